@@ -25,7 +25,7 @@ import { clusterOf, type ClusterId, type NodeId } from '@fourtwelve/protocol'
 import type { ClusterIdentity } from './node-setup.ts'
 
 /** Increase it with every change of the files. */
-const FORMAT = 2
+const FORMAT = 3
 
 type ClusterNames = Omit<ClusterIdentity, 'keys'>
 

@@ -137,6 +137,17 @@ test('by default, a checkpoint starts after as many entries as there are keys', 
   checkpoints.stop()
 })
 
+test('a state that only grows is not copied, because its log is no longer than a checkpoint', () => {
+  const state = bootstrapNode(optionsOf(N0), keys(1, 10), NOW, crypto)
+  const { storage } = createJournaledDisk()
+  const begin = vi.spyOn(storage, 'beginCheckpoint')
+  const checkpoints = createCheckpoints(state, storage, null, () => undefined)
+  for (const { changes } of keys(11, 120_000)) for (const change of changes) state.store.applyChange(change)
+  state.raft.log.applied = walIndex(120_000)
+  checkpoints.appended()
+  expect(begin).not.toHaveBeenCalled()
+})
+
 test('a checkpoint is used only when all of it is committed, and never after entries were rolled back', async () => {
   const { state, storage } = await node(N0, 600)
   const checkpoints = createCheckpoints(state, storage, 0, () => undefined)
@@ -165,7 +176,7 @@ test('a snapshot stops a running checkpoint', async () => {
   const installed = storage.install(place(5000, 1), snapshot)
   checkpoints.appended()
   await installed
-  checkpoints.installed(walIndex(5000))
+  checkpoints.installed(walIndex(5000), state.store.size)
   checkpoints.appended()
   await new Promise((goOn) => setTimeout(goOn, 50))
   expect(stateOnDisk(storage)).toEqual({ head: 5000, values: snapshot, held: 0 })

@@ -15,7 +15,7 @@ export function stateOnDisk(storage: NodeStorage): DiskState | null {
   const loaded = storage.load()
   if (loaded === null) return null
   const values = new Map<string, unknown>(loaded.pairs)
-  const { entries } = loaded
+  const entries = [...loaded.entries]
   let head: number = loaded.index
   for (const entry of entries) {
     if (entry.index !== head + 1) throw new Error(`the log has entry ${entry.index} after ${head}`)

@@ -84,7 +84,7 @@ export function createJournaledDisk(): JournaledDisk {
       await disk.storage.close()
       const again = openLmdbStorage(folder, 'nosync', () => undefined)
       const loaded = again.load()
-      const held = loaded === null ? null : { ...loaded, pairs: [...loaded.pairs] }
+      const held = loaded === null ? null : { ...loaded, pairs: [...loaded.pairs], entries: [...loaded.entries] }
       await again.close()
       return held
     },

@@ -161,7 +161,7 @@ async function checkRecovery({ state, disk }: StoredNode, writes: number, logs: 
   expect(applied.index).toBe(recovered.raft.log.applied)
   expect(stateDifference(recovered.store.entries(), logs.stateOf(applied))).toBeNull()
   // The entries that are not applied belong to a known log too.
-  const rest = loaded.entries.filter(({ index }) => index > recovered.raft.log.applied)
+  const rest = [...loaded.entries].filter(({ index }) => index > recovered.raft.log.applied)
   const end = rest.reduce((chain, { digest }) => mixNumber(chain, digest), recovered.raft.log.chain)
   expect(logs.at(end).index).toBe(recovered.raft.log.lastIndex)
 }

@@ -1,4 +1,4 @@
-/** History records are made when they are sent, and none is lost or sent twice. */
+/** History records are kept until they are asked for, and none is lost or sent twice. */
 
 import { expect, test } from 'vitest'
 import { micros, nodeId, walIndex, type HistoryRecord } from '@fourtwelve/protocol'
@@ -15,36 +15,29 @@ interface Recorded extends Recorder {
   readonly sent: (readonly HistoryRecord[])[]
   /** Of each part. */
   readonly cuts: boolean[]
-  /** Records that were made. */
-  readonly made: () => number
   add(index: number): void
 }
 
 function recorder(recording: 'off' | 'asked' | 'always'): Recorded {
   const sent: (readonly HistoryRecord[])[] = []
-  let made = 0
   const cuts: boolean[] = []
   const own = createRecorder(recording, (records, isCut) => {
     sent.push(records)
     cuts.push(isCut)
   })
-  const add = (index: number): void =>
-    own.record(() => {
-      made += 1
-      return [commit(index)]
-    })
-  return { ...own, sent, cuts, made: () => made, add }
+  const add = (index: number): void => own.record?.(commit(index))
+  return { ...own, sent, cuts, add }
 }
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-test('nothing is made until somebody asks, and the node continues between the parts', async () => {
+test('nothing is sent until somebody asks, and the node continues between the parts', async () => {
   const own = recorder('asked')
   for (let index = 1; index <= 1000; index += 1) own.add(index)
   await turn()
-  expect(own.made()).toBe(0)
+  expect(own.sent).toEqual([])
   const all = own.send()
-  expect(own.made()).toBeLessThan(1000)
+  expect(own.sent.flat().length).toBeLessThan(1000)
   own.add(1001)
   await all
   await own.send()
@@ -59,10 +52,9 @@ test('of a long history, the newest records are kept', () => {
   expect(indexes.at(-1)).toBe(500_000)
   expect(indexes.length).toBeGreaterThanOrEqual(100_000)
   expect(indexes.length).toBeLessThanOrEqual(200_000)
-  expect(own.made()).toBe(indexes.length)
   own.add(500_001)
   own.flush()
-  expect(own.cuts).toEqual([true, false])
+  expect([own.cuts.indexOf(true), own.cuts.lastIndexOf(true)]).toEqual([0, 0])
 })
 
 test('in a run that is checked, they are sent after each turn, and otherwise not at all', async () => {

@@ -45,7 +45,7 @@ describe('a row', () => {
 
   test('with another format is rejected', () => {
     const older = Uint8Array.from(pack([entry(1, 'a', null)]))
-    expect(() => unpackRow(older)).toThrow('does not have format 2')
+    expect(() => unpackRow(older)).toThrow('does not have format 3')
   })
 
   test('cannot have entries that are not consecutive or of two clusters', () => {

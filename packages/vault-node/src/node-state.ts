@@ -26,6 +26,7 @@ import { createPrimaryFeed, type PrimaryFeed, type Secondary } from './replicati
 import type { OtherCluster } from './replication/role.ts'
 import { WriteBudget } from './request/write-budget.ts'
 import { createWaiting, type Waiting } from './request/pending.ts'
+import { TokenCompactor } from './storage/compact-tokens.ts'
 import { Store } from './storage/store.ts'
 import { createKeyOperations, type KeyOperations } from './sys/seal/key-operations.ts'
 import type { RateLimits } from './sys/quotas/quota.ts'
@@ -49,6 +50,8 @@ export class NodeState {
   readonly raft: RaftState
   /** The state that the log was applied to. */
   readonly store: Store = new Store()
+  /** See `compactsTokens`. */
+  readonly compactor: TokenCompactor | null
   /** When this node became active; null while it is not. */
   activeSince: Micros | null = null
   /**
@@ -97,6 +100,7 @@ export class NodeState {
     this.config = config
     this.others = options.others ?? []
     this.addresses = options.addresses ?? {}
+    this.compactor = options.compactsTokens === true ? new TokenCompactor(this.store) : null
     this.raft = createRaft({
       id,
       voters: options.nodes,
@@ -169,6 +173,8 @@ export interface NodeOptions {
   readonly config: ServerConfig
   /** The clusters that it replicates with. Default: none. */
   readonly others?: readonly OtherCluster[]
+  /** Whether it stores smaller copies of tokens. Default: no, because simulated nodes share the originals. */
+  readonly compactsTokens?: boolean
   /** A node without an address here has a default one, see `addressOf`. */
   readonly addresses?: Readonly<Record<NodeId, NodeAddress>>
 }

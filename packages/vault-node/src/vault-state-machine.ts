@@ -10,7 +10,7 @@ import { copyReleased, restartFeed } from './replication/follow-primary.ts'
 import { shipLog } from './replication/ship-log.ts'
 import { failCommitWaits, releaseApplyWaits, releaseCommitWaits } from './request/respond.ts'
 import { applyChange, rebuildDerived, replaceStore } from './storage/apply-change.ts'
-import { LEADER_KEY, TOKEN_PREFIX, tokenLeaseKey } from './storage/keys.ts'
+import { LEADER_KEY, TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'
 import { createKeyOperations } from './sys/seal/key-operations.ts'
 import { queueRevocation } from './tokens/revoke-job.ts'
 import { abandonRevocations } from './tokens/revoke-tree.ts'
@@ -18,7 +18,6 @@ import { isNonExpiringRoot, REVOCATION_PENDING, type TokenEntry } from './tokens
 import { write, type Turn } from './turn.ts'
 
 export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
-  get: ({ node }, key) => node.store.get(key),
   apply: ({ node }, change) => applyChange(node, change),
   entries: ({ node }) => node.store.entries(),
   restore: ({ node }, values) => replaceStore(node, values),
@@ -73,10 +72,9 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
  * no client has received them, and without a lease they would never expire.
  */
 function resumeRevocations(node: NodeState): void {
-  for (const [key, value] of node.store.entries()) {
-    if (!key.startsWith(TOKEN_PREFIX)) continue
-    const entry = value as TokenEntry
-    if (entry.numUses === REVOCATION_PENDING || !(isNonExpiringRoot(entry) || node.store.has(tokenLeaseKey(entry))))
+  for (const { value: entry } of node.store.itemsUnder<TokenEntry>(TOKEN_PREFIX)) {
+    const hasLease = node.store.getIn(leasePrefix(entry.path), entry.saltedId) !== undefined
+    if (entry.numUses === REVOCATION_PENDING || !(hasLease || isNonExpiringRoot(entry)))
       queueRevocation(node, entry.saltedId)
   }
 }

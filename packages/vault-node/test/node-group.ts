@@ -294,7 +294,7 @@ export class NodeGroup {
     member.state = recoverNode({ ...this.#options, id }, recovered, this.#now, this.crypto)
     const { applied, chain } = member.state.raft.log
     Object.assign(member, { isDead: false, known: applied, skew: micros(0) })
-    this.#checker.recovered(id, recovered.index, recovered.entries, applied, chain)
+    this.#checker.recovered(id, recovered.index, [...recovered.entries], applied, chain)
     this.applied.push({ node: id, from: applied, through: applied, chain })
     this.happen(ordinal, { kind: 'timer' })
   }

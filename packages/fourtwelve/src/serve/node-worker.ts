@@ -81,13 +81,11 @@ function withRequestIds(host: NodeHost, node: NodeId, first: number, isRecording
   return (request, done) => {
     const id = next++
     if (!isRecording || request.path === UNRECORDED_PATH) return host.serve(request, done, id)
-    const called = host.clock()
-    host.record(() => [callRecord(called, { id, operation: id, attempt: 1, session: 'http', node, request })])
+    host.record?.(callRecord(host.clock(), { id, operation: id, attempt: 1, session: 'http', node, request }))
     host.serve(
       request,
       (result) => {
-        const replied = host.clock()
-        host.record(() => [replyRecord(replied, { id, request }, result)])
+        host.record?.(replyRecord(host.clock(), { id, request }, result))
         done(result)
       },
       id,

@@ -9,7 +9,6 @@ import {
   entryRecord,
   micros,
   type CryptoPort,
-  type HistoryRecord,
   type LinkId,
   type Micros,
   type NodeId,
@@ -154,12 +153,12 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       case 'hard-state':
         return storage.saveHardState(effect.hardState)
       case 'lead':
-        return recordNow({ kind: 'lead', t: clock(), node: state.id, term: effect.term, index: effect.index })
+        return record?.({ kind: 'lead', t: clock(), node: state.id, term: effect.term, index: effect.index })
       case 'resign': {
         const { term, index, chain } = effect
         log.checkpoints.abort()
         primaryLag.stop()
-        return recordNow({ kind: 'resign', t: clock(), node: state.id, term, index, chain })
+        return record?.({ kind: 'resign', t: clock(), node: state.id, term, index, chain })
       }
       case 'follow':
         return lag.follow(effect.leader, state.raft.log.released)
@@ -171,14 +170,14 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
         links.send(effect.to, effect.message)
         return endTurnSoon()
       case 'committed':
-        recordNow({ kind: 'commit', t: clock(), node: state.id, index: effect.through })
+        record?.({ kind: 'commit', t: clock(), node: state.id, index: effect.through })
         return log.checkpoints.committed()
       case 'commit-known':
         lag.learn(effect.through, effect.commitTime)
         return log.checkpoints.committed()
       case 'applied': {
         const { from, through: index, chain } = effect
-        return recordNow({ kind: 'apply', t: clock(), node: state.id, from, index, chain })
+        return record?.({ kind: 'apply', t: clock(), node: state.id, from, index, chain })
       }
       case 'audit':
         return auditLog.append(effect)
@@ -194,13 +193,9 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     }
   }
 
-  function recordNow(made: HistoryRecord): void {
-    record(() => [made])
-  }
-
   function recordEntries(entries: readonly WalEntry[]): void {
     const t = clock()
-    record(() => entries.map((entry) => entryRecord(t, state.id, entry)))
+    for (const entry of entries) record?.(entryRecord(t, state.id, entry))
   }
 
   /** Group commit: the entries of this turn of the event loop become one row. */

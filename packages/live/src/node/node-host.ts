@@ -61,8 +61,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     const { state, isRecovered } = await loadNode(storage, own, clock, crypto)
     if (isRecovered) {
       const { term, log } = state.raft
-      const recovered = { t: clock(), node: own.id, term, index: log.applied, chain: log.chain }
-      recorder.record(() => [{ kind: 'recover', ...recovered }])
+      recorder.record?.({ kind: 'recover', t: clock(), node: own.id, term, index: log.applied, chain: log.chain })
     }
     const created = createLiveNode({ ...own, state, crypto, storage, links, clock, record: recorder.record })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)

@@ -1,65 +1,70 @@
 /**
- * Keeps what a node has to add to the history, and makes the records when somebody asks for them. Making and sending
- * them at once took a third of the time of a request.
+ * Keeps the newest history records of a node until they are asked for. They are kept as bytes: as objects, they take
+ * five times the memory, and the garbage collector copies each of them twice.
  */
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
+import { Packr } from 'msgpackr'
 import type { Recording } from '../node-setup.ts'
 
-/** Makes records of something that has happened. They must not depend on when it is called. */
-type MakeRecords = () => readonly HistoryRecord[]
-
 export interface Recorder {
-  record(make: MakeRecords): void
+  /** Null if nothing is recorded, so that callers need not make a record: `record?.(...)`. */
+  readonly record: ((record: HistoryRecord) => void) | null
   /** Sends everything so far, in parts: the node continues between them. */
   send(): Promise<void>
   /** Sends everything at once. */
   flush(): void
-  /** Nobody will ask. */
+  /** For a node that stops. */
   discard(): void
 }
 
-/** A request of a client takes four. Two of them keep the request and its response in memory. */
-const KEPT_MAX = 100_000
-/** In one message. */
+/** Records in one message. */
 const PART_LENGTH = 200
+/** About 20 MB. */
+const PARTS_MAX = 1_000
 
 /** `isCut`: earlier records of this node are gone. */
 type PostRecords = (records: readonly HistoryRecord[], isCut: boolean) => void
 
 export function createRecorder(recording: Recording, post: PostRecords): Recorder {
-  let kept: MakeRecords[] = []
+  // With `structures`, the names of fields are not in the bytes.
+  const packr = new Packr({ structures: [] })
+  const parts: Uint8Array[] = []
+  let newest: HistoryRecord[] = []
   let isCut = false
-  const sendPart = (part: readonly MakeRecords[]): void => {
-    const records = part.flatMap((make) => make())
-    post(records, isCut)
+
+  const packNewest = (): void => {
+    if (newest.length > 0) parts.push(new Uint8Array(packr.pack(newest)))
+    newest = []
+  }
+  const record = (one: HistoryRecord): void => {
+    newest.push(one)
+    if (recording === 'always' && newest.length === 1) setImmediate(flush)
+    if (newest.length === PART_LENGTH) packNewest()
+    if (recording === 'always' || parts.length <= PARTS_MAX) return
+    parts.shift()
+    isCut = true
+  }
+  /** Removes all parts at once, because a busy node would drop some meanwhile. Sends one with each step. */
+  function* sendParts(): Generator<void> {
+    packNewest()
+    const wasCut = isCut
     isCut = false
+    for (const [at, bytes] of parts.splice(0).entries())
+      yield post(packr.unpack(bytes) as HistoryRecord[], wasCut && at === 0)
   }
-  const flush = (): void => {
-    if (kept.length > 0) sendPart(kept)
-    kept = []
-  }
+  const flush = (): void => void Array.from(sendParts())
   return {
-    record(make) {
-      if (recording === 'off') return
-      kept.push(make)
-      if (recording === 'always' && kept.length === 1) setImmediate(flush)
-      // Not every time, because it copies the array.
-      if (kept.length <= 2 * KEPT_MAX) return
-      kept = kept.slice(-KEPT_MAX)
-      isCut = true
-    },
+    record: recording === 'off' ? null : record,
     async send() {
-      const all = kept
-      kept = []
-      for (let at = 0; at < all.length; at += PART_LENGTH) {
-        sendPart(all.slice(at, at + PART_LENGTH))
-        await new Promise((resolve) => setImmediate(resolve))
-      }
+      if (recording === 'always') return flush()
+      for (const _part of sendParts()) await new Promise((resolve) => setImmediate(resolve))
     },
     flush,
     discard() {
-      if (recording === 'asked') kept = []
+      if (recording !== 'asked') return
+      parts.length = 0
+      newest = []
     },
   }
 }

@@ -13,10 +13,10 @@ import type { NodeStorage } from './node-storage.ts'
 import type { StoredPair } from './rows.ts'
 
 /**
- * Entries between checkpoints, or the number of keys if that is higher, so that the cost of an entry does not grow with
- * the state.
+ * A checkpoint is written when the disk has this many obsolete entries and pairs, and more of them than current ones.
+ * So the cost of an entry does not grow with the state, and a state that only grows is never copied.
  */
-const CHECKPOINT_EVERY_ENTRIES = 50_000
+const OBSOLETE_MIN = 50_000
 /** Pairs in one slice. */
 const SLICE_PAIRS = 512
 /** How often the commit index is saved while it changes. */
@@ -29,7 +29,7 @@ export interface Checkpoints {
   abort(): void
   /** Stops a running checkpoint, because a snapshot is replacing the state. `installed` follows. */
   installing(): void
-  installed(index: WalIndex): void
+  installed(index: WalIndex, pairs: number): void
   stop(): void
 }
 
@@ -43,8 +43,13 @@ export function createCheckpoints(
   every: number | null,
   writePending: () => void,
 ): Checkpoints {
-  const spacing = (): number => every ?? Math.max(CHECKPOINT_EVERY_ENTRIES, state.store.size)
-  let next = state.raft.log.applied + spacing()
+  /** Of the checkpoint that the log continues. */
+  let base = { index: state.raft.log.applied, pairs: state.store.size }
+  const isDue = (): boolean => {
+    const entries = state.raft.log.applied - base.index
+    const { size } = state.store
+    return every === null ? base.pairs + entries - size >= Math.max(OBSOLETE_MIN, size) : entries >= every
+  }
   let isWriting = false
   let isSaving = false
   let isStopped = false
@@ -60,6 +65,7 @@ export function createCheckpoints(
     const number = ++last
     const position = appliedPosition(state.raft.log)
     const writer = storage.beginCheckpoint(position)
+    const { size } = state.store
     const pairs = state.store.entries()
     const slice = (): void => {
       if (isStopped || number !== last) return
@@ -77,7 +83,7 @@ export function createCheckpoints(
             void writer.finish().then(() => {
               if (number !== last) return
               isWriting = false
-              next = position.index + spacing()
+              base = { index: position.index, pairs: size }
             })
           }
           return finishIfCommitted()
@@ -99,8 +105,7 @@ export function createCheckpoints(
   return {
     appended() {
       // Until a snapshot is visible, the state is older than the disk.
-      if (!isWriting && installs === 0 && state.raft.log.pendingSnapshot === null && state.raft.log.applied >= next)
-        begin()
+      if (!isWriting && installs === 0 && state.raft.log.pendingSnapshot === null && isDue()) begin()
     },
     committed() {
       finishIfCommitted?.()
@@ -116,9 +121,9 @@ export function createCheckpoints(
       installs += 1
       abort()
     },
-    installed(index) {
+    installed(index, pairs) {
       installs -= 1
-      next = index + spacing()
+      base = { index, pairs }
     },
     stop() {
       isStopped = true

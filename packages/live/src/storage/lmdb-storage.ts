@@ -174,10 +174,7 @@ function loadState(
     index,
     term,
     chain,
-    entries: entriesOf(
-      index,
-      Array.from(log.getRange({}), ({ value }) => unpackRow(Uint8Array.from(value))),
-    ),
+    entries: readEntries(log, index),
     hardState: readMeta<HardState>('hard-state'),
     committed: readMeta<WalIndex>('committed') ?? NO_INDEX,
     pairs: readSlices(slots[checkpoint.place], checkpoint.slices),
@@ -185,14 +182,13 @@ function loadState(
 }
 
 /** The log after `after`. A row that starts inside an earlier one replaces the rest of that one. */
-function entriesOf(after: WalIndex, rows: readonly (readonly WalEntry[])[]): readonly WalEntry[] {
-  const entries: WalEntry[] = []
-  for (const row of rows) {
-    const first = row[0]?.index ?? 0
-    while ((entries.at(-1)?.index ?? 0) >= first) entries.pop()
-    for (const entry of row) if (entry.index > after) entries.push(entry)
+function* readEntries(log: Database<Uint8Array, number>, after: WalIndex): Generator<WalEntry> {
+  let row: readonly WalEntry[] = []
+  for (const { key: first, value } of log.getRange({})) {
+    for (const entry of row) if (entry.index > after && entry.index < first) yield entry
+    row = unpackRow(value)
   }
-  return entries
+  for (const entry of row) if (entry.index > after) yield entry
 }
 
 function* readSlices(database: Database<Uint8Array, number>, slices: number): Generator<StoredPair> {
@@ -200,6 +196,6 @@ function* readSlices(database: Database<Uint8Array, number>, slices: number): Ge
     const bytes = database.get(slice)
     if (bytes === undefined)
       throw new Error(`slice ${slice} of ${slices} of the checkpoint is missing: the data directory is damaged`)
-    yield* unpackPairs(Uint8Array.from(bytes))
+    yield* unpackPairs(bytes)
   }
 }

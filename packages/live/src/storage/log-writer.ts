@@ -78,7 +78,7 @@ export function createLogWriter(
       rows.truncate(walIndex(0))
       storage.truncate(index, highest)
       void storage.install({ index, term, chain }, values).then(() => {
-        checkpoints.installed(index)
+        checkpoints.installed(index, values.length)
         onFlushed(index)
       })
     },

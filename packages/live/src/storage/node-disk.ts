@@ -32,6 +32,7 @@ export async function loadNode(
     term,
     config,
     addresses,
+    compactsTokens: true,
     electionSeed: randomBytes(4).readUInt32BE(),
     cluster: identity.cluster,
     clusterName: identity.clusterName,

@@ -49,8 +49,8 @@ export interface CheckpointWriter {
 
 export interface LoadedState extends LogPosition {
   readonly pairs: Iterable<StoredPair>
-  /** The log after the checkpoint. */
-  readonly entries: readonly WalEntry[]
+  /** The log after the checkpoint. Like `pairs`, it is read from the disk while the caller iterates. */
+  readonly entries: Iterable<WalEntry>
   readonly committed: WalIndex
   /** Null if the node has never voted. */
   readonly hardState: HardState | null

@@ -12,5 +12,7 @@ const storage = openLmdbStorage(dirname(path), 'durable', () => undefined)
 const loaded = storage.load()
 let pairs = 0
 for (const _pair of loaded?.pairs ?? []) pairs += 1
+let entries = 0
+for (const _entry of loaded?.entries ?? []) entries += 1
 await storage.close()
-process.stdout.write(`${pairs} pairs, ${loaded?.entries.length ?? 0} entries\n`)
+process.stdout.write(`${pairs} pairs, ${entries} entries\n`)

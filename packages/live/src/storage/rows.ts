@@ -17,16 +17,31 @@ import {
   type WalEntry,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { Packr, Unpackr } from 'msgpackr'
+import { Packr, Unpackr, type Options } from 'msgpackr'
 
-/** Without records, equal entries have equal bytes. */
-const packr = new Packr({ useRecords: false, int64AsType: 'number' })
+/** The fields of a token's accessor, entry and lease. Other objects are written with their names. */
+const STRUCTURES: readonly string[] = [
+  'saltedId',
+  'type namespace saltedId accessor parent policies path meta displayName numUses creationTime ttl explicitMaxTtl period entityId boundCidrs role',
+  'owner issueTime expireTime lastRenewal renewable numUses grantedTtl maxTtl',
+]
+
+/** No structure is added, so that equal entries have equal bytes in every thread. */
+const options = (): Options => ({
+  structures: STRUCTURES.map((names) => names.split(' ')),
+  maxSharedStructures: STRUCTURES.length,
+  maxOwnStructures: 0,
+  useRecords: (value: object) => 'saltedId' in value || 'owner' in value,
+  int64AsType: 'number',
+})
+
+const packr = new Packr({ ...options(), mapsAsObjects: true })
 
 const pack = (value: unknown): Uint8Array => new Uint8Array(packr.pack(value))
 
 /** msgpackr renames this key in objects, but not in maps. A secret may have any key. */
 const SPECIAL_KEY = '__proto__'
-const mapUnpackr = new Unpackr({ useRecords: false, int64AsType: 'number', mapsAsObjects: false })
+const mapUnpackr = new Unpackr({ ...options(), mapsAsObjects: false })
 
 function unpack(bytes: Uint8Array): unknown {
   const isSpecial = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(SPECIAL_KEY)
@@ -35,8 +50,9 @@ function unpack(bytes: Uint8Array): unknown {
 
 function withoutMaps(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutMaps)
-  if (!(value instanceof Map)) return value
-  return Object.fromEntries(Array.from(value, ([key, one]) => [key, withoutMaps(one)]))
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  const fields = value instanceof Map ? [...value] : Object.entries(value)
+  return Object.fromEntries(fields.map(([key, one]) => [key, withoutMaps(one)]))
 }
 
 export interface Row {
@@ -46,7 +62,7 @@ export interface Row {
 }
 
 /** Increase it with every change of the format, and FORMAT of `cluster-dir.ts` too. */
-const ROW_FORMAT = 2
+const ROW_FORMAT = 3
 
 type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, entries: readonly PackedEntry[]]
 type PackedEntry = readonly [

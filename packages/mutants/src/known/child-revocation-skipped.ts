@@ -4,7 +4,10 @@ import type { StoredValue } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
 import { defineMutant, type Mutant } from '../mutant.ts'
 
-type Apply = (node: NodeState, change: { readonly key: string; readonly value: StoredValue | null }) => void
+type Apply = (
+  node: NodeState,
+  change: { readonly key: string; readonly value: StoredValue | null },
+) => StoredValue | null
 
 /** What each standby saw of tokens and leases while they lived. */
 const KEPT = new WeakMap<NodeState, Map<string, StoredValue>>()
@@ -17,10 +20,10 @@ export const CHILD_REVOCATION_SKIPPED: Mutant = defineMutant<Apply>({
   file: 'storage/apply-change',
   replaces: 'applyChange',
   by: (original) => (node, change) => {
-    original(node, change)
+    const replaced = original(node, change)
     const { key, value } = change
     const id = /^sys\/(?:token\/id|expire\/id)\/(.+)$/.exec(key)?.[1]
-    if (id === undefined || node.role === 'active') return
+    if (id === undefined || node.role === 'active') return replaced
     const kept = KEPT.get(node) ?? new Map<string, StoredValue>()
     KEPT.set(node, kept)
     const child = kept.get(`sys/token/id/${id}`)
@@ -30,5 +33,6 @@ export const CHILD_REVOCATION_SKIPPED: Mutant = defineMutant<Apply>({
     const hasParent = (child as { readonly parent?: string } | undefined)?.parent !== ''
     if (isDead && child !== undefined && hasParent && before !== undefined)
       node.store.applyChange({ key, value: before })
+    return replaced
   },
 })

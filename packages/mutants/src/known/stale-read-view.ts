@@ -3,7 +3,7 @@
  * Each view matches its index, so only a session that reads twice notices.
  */
 
-import type { StoredValue, VaultRequest } from '@fourtwelve/protocol'
+import type { VaultRequest } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
 import { copyWith, defineMutant, type Mutant } from '../mutant.ts'
 
@@ -45,6 +45,6 @@ export const STALE_READ_VIEW: Mutant = defineMutant<Receive>({
 
 function viewOf({ store, localIndex }: NodeState): View {
   const copy = new (store.constructor as new () => Store)()
-  copy.replaceWith(store.entries() as Iterable<readonly [string, StoredValue]>)
+  for (const [key, value] of store.entries()) copy.applyChange({ key, value })
   return { store: copy, localIndex }
 }

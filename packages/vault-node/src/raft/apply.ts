@@ -103,8 +103,8 @@ export function applyEntry(turn: RaftTurn, entry: WalEntry): void {
   const { log } = raft
   const isUndoable = raft.role === 'leader' && entry.index > log.committed
   for (const change of entry.changes) {
-    if (isUndoable) log.undoLog.record(entry.index, log.chain, change.key, machine.get(turn, change.key) ?? null)
-    machine.apply(turn, change)
+    const before = machine.apply(turn, change)
+    if (isUndoable) log.undoLog.record(entry.index, log.chain, change.key, before)
   }
   log.chain = extendChain(log.chain, entry)
 }

@@ -16,7 +16,7 @@ import type { RaftTurn } from './turn.ts'
 export interface PersistedState extends LogPosition {
   /** The state at `index`. A value may be newer, if the entry that wrote it is in `entries` and committed. */
   readonly values: Iterable<readonly [string, StoredValue]>
-  readonly entries: readonly WalEntry[]
+  readonly entries: Iterable<WalEntry>
   /** The last commit index that was persisted; the log may be committed further. */
   readonly committed: WalIndex
   /** Null when the node has never voted. */
@@ -51,6 +51,9 @@ export function startTimeouts(turn: RaftTurn): void {
   raft.leaseEnd = micros(monotonicNow + leaseDuration(raft.config))
 }
 
+/** Entries that are read before they are applied, so that a long log is never in memory as a whole. */
+const REPLAYED_AT_ONCE = 1_024
+
 /** Continues from what a disk held. `isClusterStart`: all nodes start together, so no leader counts on this one. */
 export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStart: boolean): void {
   const { raft, machine, monotonicNow } = turn
@@ -63,9 +66,15 @@ export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStar
   log.applied = index
   log.appliedTerm = term
   log.chain = chain
-  for (const entry of entries) append(log, entry)
-  log.persisted = log.lastIndex
-  applyCommitted(turn, walIndex(Math.min(log.lastIndex, Math.max(committed, index))))
+  const replay = (): void => {
+    log.persisted = log.lastIndex
+    applyCommitted(turn, walIndex(Math.min(log.lastIndex, Math.max(committed, index))))
+  }
+  for (const entry of entries) {
+    append(log, entry)
+    if (entry.index % REPLAYED_AT_ONCE === 0) replay()
+  }
+  replay()
   for (const peer of raft.peers.values()) {
     peer.isConnected = false
     peer.isProbed = false

@@ -12,9 +12,8 @@ export interface KeyChange {
 
 /** `turn` is the one that Raft was called with. */
 export interface StateMachine<Turn> {
-  get(turn: Turn, key: string): StoredValue | undefined
-  /** Applies a change of an entry, or undoes one. */
-  apply(turn: Turn, change: KeyChange): void
+  /** Applies a change of an entry, or undoes one. Returns the value before; null for none. */
+  apply(turn: Turn, change: KeyChange): StoredValue | null
   /** Everything it holds, for a snapshot. */
   entries(turn: Turn): Iterable<readonly [string, StoredValue]>
   /** Replaces everything it holds. */

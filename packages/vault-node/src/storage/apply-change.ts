@@ -5,21 +5,30 @@ import type { Lease } from '../leases/lease.ts'
 import type { NodeState } from '../node-state.ts'
 import type { KeyChange } from '../raft/state-machine.ts'
 import { GROUP_PREFIX, LEASE_PREFIX, MOUNT_PREFIX, NAMESPACE_PREFIX, SEAL_KEY, SETTINGS_PREFIX } from './keys.ts'
+import { itemOf, type Item } from './store.ts'
 
-export function applyChange(node: NodeState, change: KeyChange): void {
-  node.store.applyChange(change)
-  updateDerived(node, change)
+/** Returns the value before; null for none. */
+export function applyChange(node: NodeState, { key, value }: KeyChange): StoredValue | null {
+  const item = value === null ? itemOf(key, value) : compactItemOf(node, key, value)
+  updateDerived(node, key, item)
+  return node.store.put(item)
 }
 
-function updateDerived(node: NodeState, { key, value }: KeyChange): void {
-  if (key.startsWith(MOUNT_PREFIX)) node.mounts = null
-  else if (key.startsWith(NAMESPACE_PREFIX)) node.namespaces = null
-  else if (key.startsWith(GROUP_PREFIX)) node.groups = null
-  else if (key.startsWith(SETTINGS_PREFIX)) node.settings = null
+function compactItemOf({ compactor }: NodeState, key: string, value: StoredValue): Item {
+  const item = itemOf(key, value)
+  return compactor === null ? item : compactor.compact(item)
+}
+
+function updateDerived(node: NodeState, key: string, item: Item<StoredValue | null>): void {
+  const { prefix } = item
+  if (prefix === MOUNT_PREFIX) node.mounts = null
+  else if (prefix === NAMESPACE_PREFIX) node.namespaces = null
+  else if (prefix === GROUP_PREFIX) node.groups = null
+  else if (prefix.startsWith(SETTINGS_PREFIX)) node.settings = null
   else if (key === SEAL_KEY) joinInitialized(node)
   // Only the active node revokes expired leases.
-  else if (node.role === 'active' && key.startsWith(LEASE_PREFIX))
-    node.expiries.set(key, (value as Lease | null)?.expireTime ?? null)
+  else if (node.role === 'active' && prefix.startsWith(LEASE_PREFIX))
+    node.expiries.set(item, (item.value as Lease | null)?.expireTime ?? null)
 }
 
 /** The active node was initialized, and this one joins it. */
@@ -30,7 +39,8 @@ function joinInitialized(node: NodeState): void {
 /** For a node that has received a snapshot. */
 export function replaceStore(node: NodeState, values: Iterable<readonly [string, StoredValue]>): void {
   const wasInitialized = node.store.has(SEAL_KEY)
-  node.store.replaceWith(values)
+  node.store.clear()
+  for (const [key, value] of values) node.store.put(compactItemOf(node, key, value))
   dropDerived(node)
   if (!wasInitialized && node.store.has(SEAL_KEY)) joinInitialized(node)
 }
@@ -47,5 +57,7 @@ function dropDerived(node: NodeState): void {
 export function rebuildDerived(node: NodeState): void {
   dropDerived(node)
   node.expiries.clear()
-  for (const [key, value] of node.store.entries()) updateDerived(node, { key, value })
+  if (node.store.has(SEAL_KEY)) joinInitialized(node)
+  if (node.role !== 'active') return
+  for (const lease of node.store.itemsUnder<Lease>(LEASE_PREFIX)) node.expiries.set(lease, lease.value.expireTime)
 }

@@ -35,12 +35,15 @@ export const TOKEN_PREFIX = 'sys/token/id/'
 export const tokenKey = (saltedId: string): string => `${TOKEN_PREFIX}${saltedId}`
 export const accessorKey = (accessor: string): string => `sys/token/accessor/${accessor}`
 export const ACCESSOR_PREFIX = 'sys/token/accessor/'
+export const CHILD_PREFIX = 'sys/token/parent/'
 /** Below it: the salted ids of a token's children. */
-export const childPrefix = (saltedParent: string): string => `sys/token/parent/${saltedParent}/`
+export const childPrefix = (saltedParent: string): string => `${CHILD_PREFIX}${saltedParent}/`
 
 export const LEASE_PREFIX = 'sys/expire/id/'
-/** `path`: of the request that it was issued for, with its namespace. `name`: a salted token id, or random. */
-export const leaseKey = (path: string, name: string): string => `${LEASE_PREFIX}${path}/${name}`
+/** `path`: of the request that they were issued for, with its namespace. */
+export const leasePrefix = (path: string): string => `${LEASE_PREFIX}${path}/`
+/** `name`: a salted token id, or random. */
+export const leaseKey = (path: string, name: string): string => leasePrefix(path) + name
 export const tokenLeaseKey = ({ path, saltedId }: { readonly path: string; readonly saltedId: string }): string =>
   leaseKey(path, saltedId)
 /** Below it: the names of the leased secrets that a token owns. */
@@ -85,16 +88,6 @@ export const cubbyholePrefix = (saltedId: string): string => `sys/cubbyhole/${sa
 /** What a mount stores. That of a local one stays in its cluster. */
 export const mountPrefix = ({ uuid, local }: { readonly uuid: string; readonly local: boolean }): string =>
   `logical/${local ? 'local-' : ''}${uuid}/`
-
-/**
- * The prefix of a key that is indexed as a whole: `core/mounts/`, `sys/cubbyhole/`, `logical/<uuid>/`, and one part
- * more for tokens and leases (`sys/token/parent/`). Empty for a shorter prefix.
- */
-export function areaOf(path: string): string {
-  const kind = path.indexOf('/', path.indexOf('/') + 1) + 1
-  const isDeeper = path.startsWith('sys/token/') || path.startsWith('sys/expire/')
-  return path.slice(0, isDeeper ? path.indexOf('/', kind) + 1 : kind)
-}
 
 export const ENTITY_PREFIX = 'identity/entity/'
 export const entityKey = (entityId: string): string => `${ENTITY_PREFIX}${entityId}`

@@ -1,54 +1,66 @@
 /**
- * The applied state of a node: keys and values, with listing by prefix.
+ * The applied state of a node: values by the prefix and the name of their key. So a listing reads no other keys, and a
+ * million tokens share one copy of their prefixes.
  *
  * Invariants:
  * - It is exactly what the log has made of it.
  * - Values are shared between nodes and never changed.
- *
- * An area (`areaOf`) is indexed when it is first listed. Most areas, such as tokens and leases, never are.
  */
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { KeyChange } from '../raft/state-machine.ts'
-import { areaOf } from './keys.ts'
+import { TOKEN_PREFIX } from './keys.ts'
 
-/** More than a cluster has mounts. Beyond it all indexes are dropped, and built again when needed. */
-export const AREAS_INDEXED_MAX = 4_096
+/** A key in two parts, and its value. */
+export interface Item<Value = StoredValue> {
+  /** Up to and with the last `/`. */
+  readonly prefix: string
+  readonly name: string
+  readonly value: Value
+}
+
+export function itemOf<Value>(key: string, value: Value): Item<Value> {
+  const at = key.lastIndexOf('/') + 1
+  return { prefix: key.slice(0, at), name: key.slice(at), value }
+}
+
+/** What is directly below a prefix. A name that has more below it ends in `/`, and has no value. */
+type Names = Map<string, StoredValue | undefined>
 
 export class Store {
-  readonly #values = new Map<string, StoredValue>()
-  /** By prefix, which ends in `/`: the names below it. A name that has more below it ends in `/` too. */
-  readonly #names = new Map<string, Set<string>>()
-  readonly #indexed = new Set<string>()
+  /** None of them is empty. */
+  readonly #byPrefix = new Map<string, Names>()
+  #size = 0
 
+  /** The number of keys. */
   get size(): number {
-    return this.#values.size
-  }
-
-  /** For tests: each listing of another area reads all keys once. */
-  get areasIndexed(): number {
-    return this.#indexed.size
+    return this.#size
   }
 
   /** The caller names the type: each key pattern has one writer (`keys.ts`). */
   get<T extends StoredValue>(key: string): T | undefined {
-    return this.#values.get(key) as T | undefined
+    const { prefix, name } = itemOf(key, null)
+    return this.getIn(prefix, name)
+  }
+
+  /** The same for a name without a `/`. Faster, because the key is neither joined nor split. */
+  getIn<T extends StoredValue>(prefix: string, name: string): T | undefined {
+    return this.#byPrefix.get(prefix)?.get(name) as T | undefined
   }
 
   has(key: string): boolean {
-    return this.#values.has(key)
+    return this.get(key) !== undefined
   }
 
-  /** The names directly below a prefix, sorted. Throws if the prefix contains several areas. */
+  /** The names directly below a prefix, sorted. */
   list(prefix: string): readonly string[] {
-    const names = this.#namesIn(prefix)
-    return names === undefined ? [] : [...names].sort()
+    return this.listSome(prefix, Number.POSITIVE_INFINITY)
   }
 
-  /** At most `limit` of the names directly below a prefix: whoever deletes in slices needs no complete list. */
+  /** At most `limit` of the names directly below a prefix: a deletion in slices needs no complete list. */
   listSome(prefix: string, limit: number): readonly string[] {
     const some: string[] = []
-    for (const name of this.#namesIn(prefix) ?? []) if (some.push(name) >= limit) break
+    for (const name of this.#byPrefix.get(prefix)?.keys() ?? []) if (some.push(name) >= limit) break
     return some.sort()
   }
 
@@ -56,89 +68,97 @@ export class Store {
   keysUnder(prefix: string, limit: number): readonly string[] {
     const keys: string[] = []
     // Clients choose how deep their paths are, so this does not recurse.
-    const left = [prefix]
-    for (let path = left.pop(); path !== undefined && keys.length < limit; path = left.pop()) {
-      if (path.endsWith('/'))
-        for (const name of this.listSome(path, limit - keys.length).toReversed()) left.push(path + name)
-      else keys.push(path)
+    const left: (readonly [prefix: string, name: string])[] = [['', prefix]]
+    for (let next = left.pop(); next !== undefined && keys.length < limit; next = left.pop()) {
+      const path = next[0] + next[1]
+      if (!next[1].endsWith('/')) keys.push(path)
+      else for (const name of this.listSome(path, limit - keys.length).toReversed()) left.push([path, name])
     }
     return keys
   }
 
   /** The number of names directly below a prefix. */
   count(prefix: string): number {
-    return this.#namesIn(prefix)?.size ?? 0
+    return this.#byPrefix.get(prefix)?.size ?? 0
+  }
+
+  /** Everything at any depth below a prefix. The store may change while the caller iterates. */
+  *itemsUnder<T extends StoredValue>(top: string): Generator<Item<T>> {
+    const prefixes = [top]
+    for (const prefix of prefixes) {
+      for (const [name, value] of this.#byPrefix.get(prefix) ?? []) {
+        if (value === undefined) prefixes.push(prefix + name)
+        else yield { prefix, name, value: value as T }
+      }
+    }
+  }
+
+  /**
+   * All keys and values. The store may change while the caller iterates. Tokens come first, so that a node that loads
+   * them can share their ids (`compact-tokens.ts`).
+   */
+  *entries(): Generator<[string, StoredValue]> {
+    yield* this.#entriesIn(TOKEN_PREFIX)
+    for (const prefix of this.#byPrefix.keys()) if (prefix !== TOKEN_PREFIX) yield* this.#entriesIn(prefix)
   }
 
   applyChange({ key, value }: KeyChange): void {
-    if (value === null) {
-      if (this.#values.delete(key) && this.#isIndexed(key)) this.#removeName(key)
-    } else {
-      this.#values.set(key, value)
-      if (this.#isIndexed(key)) this.#addName(key)
+    this.put(itemOf(key, value))
+  }
+
+  /** Null deletes. Returns the value before; null for none. */
+  put({ prefix, name, value }: Item<StoredValue | null>): StoredValue | null {
+    const names = this.#byPrefix.get(prefix)
+    const before = names?.get(name) ?? null
+    if (value !== null) {
+      ;(names ?? this.#addPrefix(prefix)).set(name, value)
+      if (before === null) this.#size += 1
+    } else if (names?.delete(name) === true) {
+      this.#size -= 1
+      if (names.size === 0) this.#removePrefix(prefix)
     }
+    return before
   }
 
-  /** All keys and values. The store may change while the caller iterates. */
-  entries(): IterableIterator<[string, StoredValue]> {
-    return this.#values.entries()
+  clear(): void {
+    this.#byPrefix.clear()
+    this.#size = 0
   }
 
-  replaceWith(values: Iterable<readonly [string, StoredValue]>): void {
-    this.#values.clear()
-    this.#dropIndexes()
-    for (const [key, value] of values) this.#values.set(key, value)
+  *#entriesIn(prefix: string): Generator<[string, StoredValue]> {
+    for (const [name, value] of this.#byPrefix.get(prefix) ?? []) if (value !== undefined) yield [prefix + name, value]
   }
 
-  #isIndexed(key: string): boolean {
-    return this.#indexed.has(areaOf(key))
-  }
-
-  #namesIn(prefix: string): ReadonlySet<string> | undefined {
-    const area = areaOf(prefix)
-    if (!this.#indexed.has(area)) this.#index(area, prefix)
-    return this.#names.get(prefix)
-  }
-
-  #index(area: string, prefix: string): void {
-    if (area === '') throw new Error(`cannot list ${prefix}: it contains several areas, list them one by one`)
-    if (this.#indexed.size >= AREAS_INDEXED_MAX) this.#dropIndexes()
-    this.#indexed.add(area)
-    for (const key of this.#values.keys()) if (key.startsWith(area)) this.#addName(key)
-  }
-
-  #dropIndexes(): void {
-    this.#names.clear()
-    this.#indexed.clear()
-  }
-
-  /** Adds a key to its prefix, and a prefix that is new to the one above it, up to the area. */
-  #addName(key: string): void {
-    const area = areaOf(key)
-    for (let path = key; path.length > area.length;) {
-      const at = path.lastIndexOf('/', path.length - 2) + 1
-      const prefix = path.slice(0, at)
-      const names = this.#names.get(prefix)
-      if (names !== undefined) {
-        names.add(path.slice(at))
-        return
+  /** Also adds those above it that are new. */
+  #addPrefix(added: string): Names {
+    const names: Names = new Map()
+    this.#byPrefix.set(added, names)
+    for (let path = added; path !== '';) {
+      const { prefix, name } = splitPrefix(path)
+      const above = this.#byPrefix.get(prefix)
+      if (above !== undefined) {
+        above.set(name, undefined)
+        break
       }
-      this.#names.set(prefix, new Set([path.slice(at)]))
+      this.#byPrefix.set(prefix, new Map([[name, undefined]]))
       path = prefix
     }
+    return names
   }
 
-  /** Removes a key from its prefix, and a prefix that is then empty from the one above it, up to the area. */
-  #removeName(key: string): void {
-    const area = areaOf(key)
-    for (let path = key; path.length > area.length;) {
-      const at = path.lastIndexOf('/', path.length - 2) + 1
-      const prefix = path.slice(0, at)
-      const names = this.#names.get(prefix)
-      names?.delete(path.slice(at))
-      if (names === undefined || names.size > 0) return
-      this.#names.delete(prefix)
+  /** Also removes those above it that are empty then. */
+  #removePrefix(removed: string): void {
+    for (let path = removed; this.#byPrefix.get(path)?.size === 0;) {
+      this.#byPrefix.delete(path)
+      const { prefix, name } = splitPrefix(path)
+      this.#byPrefix.get(prefix)?.delete(name)
       path = prefix
     }
   }
+}
+
+/** `a/b/` is the name `b/` below `a/`. */
+function splitPrefix(path: string): Pick<Item, 'prefix' | 'name'> {
+  const { prefix } = itemOf(path.slice(0, -1), null)
+  return { prefix, name: path.slice(prefix.length) }
 }

@@ -101,7 +101,6 @@ function listPluginsOfType({ turn, params }: RequestContext): Outcome {
 }
 
 function count({ turn }: RequestContext, name: string, prefix: string): Outcome {
-  let total = 0
-  for (const [key] of turn.node.store.entries()) if (key.startsWith(prefix)) total += 1
+  const total = turn.node.store.count(prefix)
   return { kind: 'data', data: { counters: { [name]: { total } } } }
 }

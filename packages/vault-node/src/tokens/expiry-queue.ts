@@ -4,9 +4,12 @@
  */
 
 import type { Micros } from '@fourtwelve/protocol'
+import type { Item } from '../storage/store.ts'
 
-interface Expiry {
-  readonly leaseKey: string
+/** In two parts, which the store has in memory anyway. */
+type LeaseKey = Pick<Item, 'prefix' | 'name'>
+
+interface Expiry extends LeaseKey {
   at: Micros
   /** Its place in the heap. */
   slot: number
@@ -14,7 +17,7 @@ interface Expiry {
 
 export class ExpiryQueue {
   readonly #heap: Expiry[] = []
-  readonly #byLease = new Map<string, Expiry>()
+  readonly #byPrefix = new Map<string, Map<string, Expiry>>()
 
   get size(): number {
     return this.#heap.length
@@ -26,18 +29,21 @@ export class ExpiryQueue {
   }
 
   /** The lease that expired first; null if none has. It stays until it is taken or set again. */
-  firstExpired(now: Micros): string | null {
+  firstExpired(now: Micros): LeaseKey | null {
     const first = this.#heap[0]
-    return first === undefined || first.at > now ? null : first.leaseKey
+    return first === undefined || first.at > now ? null : first
   }
 
   /** Null never expires. */
-  set(leaseKey: string, at: Micros | null): void {
-    const known = this.#byLease.get(leaseKey)
-    if (at === null) return this.take(leaseKey)
+  set(lease: LeaseKey, at: Micros | null): void {
+    if (at === null) return this.take(lease)
+    const { prefix, name } = lease
+    const byName = this.#byPrefix.get(prefix) ?? new Map<string, Expiry>()
+    if (byName.size === 0) this.#byPrefix.set(prefix, byName)
+    const known = byName.get(name)
     if (known === undefined) {
-      const added: Expiry = { leaseKey, at, slot: this.#heap.length }
-      this.#byLease.set(leaseKey, added)
+      const added: Expiry = { prefix, name, at, slot: this.#heap.length }
+      byName.set(name, added)
       this.#heap.push(added)
       this.#rise(added)
     } else if (at < known.at) {
@@ -49,10 +55,12 @@ export class ExpiryQueue {
     }
   }
 
-  take(leaseKey: string): void {
-    const taken = this.#byLease.get(leaseKey)
-    if (taken === undefined) return
-    this.#byLease.delete(leaseKey)
+  take({ prefix, name }: LeaseKey): void {
+    const byName = this.#byPrefix.get(prefix)
+    const taken = byName?.get(name)
+    if (byName === undefined || taken === undefined) return
+    byName.delete(name)
+    if (byName.size === 0) this.#byPrefix.delete(prefix)
     const last = this.#heap.pop()
     if (last === undefined || last === taken) return
     last.slot = taken.slot
@@ -63,7 +71,7 @@ export class ExpiryQueue {
 
   clear(): void {
     this.#heap.length = 0
-    this.#byLease.clear()
+    this.#byPrefix.clear()
   }
 
   #rise(item: Expiry): void {

@@ -9,13 +9,14 @@ import { namespacePathOf } from '../namespaces/namespace.ts'
 import type { Lease } from '../leases/lease.ts'
 import type { NodeState } from '../node-state.ts'
 import { keyTermOf } from '../sys/seal/keyring.ts'
-import { accessorKey, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
+import { accessorKey, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
 import { entryOfSealed, LEGACY_BATCH_PREFIX } from './batch-entry.ts'
 import { decodeToken } from './consistent-token.ts'
 import {
   expireTimeOf,
   isNonExpiringRoot,
   REVOCATION_PENDING,
+  type AccessorEntry,
   type PresentedToken,
   type TokenEntry,
 } from './token-entry.ts'
@@ -33,11 +34,6 @@ export const LEASE_MISSING =
 export interface LookupOptions {
   /** Also find a token that is pending revocation. */
   readonly tainted?: boolean
-}
-
-/** Stored at `accessorKey(accessor)`. */
-export interface AccessorEntry {
-  readonly saltedId: string
 }
 
 const ABSENT: TokenLookup = { kind: 'absent' }
@@ -64,9 +60,9 @@ export function findBySaltedId(
   { tainted = false }: LookupOptions = {},
   presented = '',
 ): TokenLookup {
-  const entry = node.store.get<TokenEntry>(tokenKey(saltedId))
+  const entry = node.store.getIn<TokenEntry>(TOKEN_PREFIX, saltedId)
   if (entry === undefined || (entry.numUses === REVOCATION_PENDING && !tainted)) return ABSENT
-  const lease = node.store.get<Lease>(tokenLeaseKey(entry)) ?? null
+  const lease = node.store.getIn<Lease>(leasePrefix(entry.path), entry.saltedId) ?? null
   // Without its lease, the active node revokes it: see `resumeRevocations`.
   if (lease === null && !isNonExpiringRoot(entry)) return node.role === 'active' ? ABSENT : { kind: 'lease-missing' }
   if (lease !== null && lease.expireTime !== null && lease.expireTime <= now) return ABSENT

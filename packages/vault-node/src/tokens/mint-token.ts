@@ -24,12 +24,12 @@ import { idSuffix, namespaceIdOf } from '../namespaces/namespace.ts'
 import type { NodeState } from '../node-state.ts'
 import type { RequestId } from '../request/resolved-request.ts'
 import { keyTermOf } from '../sys/seal/keyring.ts'
-import { accessorKey, childPrefix, cubbyholePrefix, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
+import { NO_VALUE } from '../storage/compact-tokens.ts'
+import { accessorKey, childPrefix, cubbyholePrefix, TOKEN_PREFIX, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
 import { write, writeBatch, type Turn } from '../turn.ts'
 import { sealEntry } from './batch-entry.ts'
 import { epochOf, tokenCrypto } from './consistent-token.ts'
-import type { AccessorEntry } from './find-token.ts'
-import type { NewToken, TokenEntry } from './token-entry.ts'
+import type { AccessorEntry, NewToken, TokenEntry } from './token-entry.ts'
 
 export interface MintedToken {
   /** The text for the client. */
@@ -74,7 +74,7 @@ export function sealToken(turn: Turn, token: NewToken): MintedToken {
   const { node, crypto } = turn
   const entry = entryOf(turn, token, '', '')
   const sealed = sealEntry(crypto, entry, {
-    parent: token.parent === '' ? '' : (node.store.get<TokenEntry>(tokenKey(token.parent))?.accessor ?? ''),
+    parent: token.parent === '' ? '' : (node.store.getIn<TokenEntry>(TOKEN_PREFIX, token.parent)?.accessor ?? ''),
     namespaceId: namespaceIdOf(node, token.namespace),
     legacy: node.config.switches.consistent_tokens === 'off',
     keyTerm: keyTermOf(node),
@@ -129,7 +129,7 @@ function store(
   const { saltedId, parent } = entry
   const accessor: AccessorEntry = { saltedId }
   write(turn, request, accessorKey(entry.accessor), accessor)
-  if (parent !== '') write(turn, request, childPrefix(parent) + saltedId, PARENT_INDEX)
+  if (parent !== '') write(turn, request, childPrefix(parent) + saltedId, NO_VALUE)
   const ofLease = lease === null ? [] : [{ key: tokenLeaseKey(entry), value: lease }]
   const isCombined = turn.node.config.switches.lease_entry === 'combined'
   let index = writeBatch(turn, request, [{ key: tokenKey(saltedId), value: entry }, ...(isCombined ? ofLease : [])])
@@ -137,9 +137,6 @@ function store(
   for (const [path, value] of cubbyhole) index = write(turn, request, cubbyholePrefix(saltedId) + path, value)
   return isCombined || lease === null ? index : writeBatch(turn, request, ofLease)
 }
-
-/** The parent index has keys only. */
-const PARENT_INDEX: StoredValue = {}
 
 export interface GrantedToken {
   readonly kind: 'auth'

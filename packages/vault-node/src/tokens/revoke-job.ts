@@ -91,7 +91,7 @@ export const createCleanupJob = (
   wrote: NO_INDEX,
 })
 
-/** Keys that one slice searches for leases. */
+/** Leases that one slice searches. */
 const KEYS_PER_SLICE = 4_096
 
 /**
@@ -100,11 +100,9 @@ const KEYS_PER_SLICE = 4_096
  */
 export function* leasesUnder(store: Store, path: string, now: Micros): Generator<RevokeFrame | null> {
   let searched = 0
-  for (const [key, value] of store.entries()) {
-    if (key.startsWith(LEASE_PREFIX) && key.startsWith(path, LEASE_PREFIX.length)) {
-      const lease = value as Lease
-      if (lease.issueTime <= now) yield frameOfLease(key, lease)
-    }
+  for (const { prefix, name, value: lease } of store.itemsUnder<Lease>(LEASE_PREFIX)) {
+    const key = prefix + name
+    if (key.startsWith(path, LEASE_PREFIX.length) && lease.issueTime <= now) yield frameOfLease(key, lease)
     searched += 1
     if (searched % KEYS_PER_SLICE === 0) yield null
   }

@@ -20,6 +20,7 @@ import {
   cubbyholePrefix,
   ownedLeasePrefix,
   scopeOf,
+  TOKEN_PREFIX,
   tokenKey,
   tokenLeaseKey,
 } from '../storage/keys.ts'
@@ -158,7 +159,7 @@ function writeUpTo(turn: Turn, job: RevokeJob, writes: Iterable<Write>, budget: 
  * written.
  */
 function* writesToRevoke(store: Store, { saltedId, indexKey }: TokenFrame): Generator<Write> {
-  const entry = store.get<TokenEntry>(tokenKey(saltedId))
+  const entry = store.getIn<TokenEntry>(TOKEN_PREFIX, saltedId)
   if (entry !== undefined && entry.numUses !== REVOCATION_PENDING) {
     yield { key: tokenKey(saltedId), value: { ...entry, numUses: REVOCATION_PENDING } }
   }
@@ -219,10 +220,11 @@ export const canRevokeExpired = (node: NodeState): boolean =>
 export function revokeExpired(turn: Turn): void {
   const { node, now } = turn
   for (let started = 0; started < EXPIRED_PER_TURN && canRevokeExpired(node); started++) {
-    const key = node.expiries.firstExpired(now)
-    if (key === null) return
-    node.expiries.take(key)
-    const lease = node.store.get<Lease>(key)
+    const expired = node.expiries.firstExpired(now)
+    if (expired === null) return
+    node.expiries.take(expired)
+    const key = expired.prefix + expired.name
+    const lease = node.store.getIn<Lease>(expired.prefix, expired.name)
     if (lease !== undefined) startJob(turn, createCleanupJob([], [frameOfLease(key, lease)].values(), null))
   }
 }

@@ -38,6 +38,11 @@ export interface TokenEntry {
   readonly role: string
 }
 
+/** Stored at `accessorKey(accessor)`. */
+export interface AccessorEntry {
+  readonly saltedId: string
+}
+
 /** Of a token that is being revoked, or has no use left: lookups do not find it (BEHAVIOR.md#token-ttl). */
 export const REVOCATION_PENDING = -1
 

@@ -6,7 +6,7 @@ import { Store } from '../../dist/storage/store.js'
 
 /** Key prefixes: mounts, policies, children of tokens. */
 const area = fc.constantFrom('logical/m1/', 'logical/m2/', 'sys/policy/', 'sys/token/parent/', 'sys/token/id/')
-const segment = fc.constantFrom('a', 'b', 'c', 'ab')
+const segment = fc.constantFrom('a', 'b', 'c', 'ab', '')
 const key = fc
   .tuple(area, fc.array(segment, { minLength: 1, maxLength: 4 }))
   .map(([where, segments]) => where + segments.join('/'))
@@ -57,19 +57,29 @@ test('listings return existing keys and no deleted ones, in any order of writes 
             break
           }
           case 'replace':
-            store.replaceWith(command.keys.map((each) => [each, {}] as const))
+            store.clear()
+            for (const each of command.keys) store.applyChange({ key: each, value: {} })
             model.clear()
             for (const each of command.keys) model.add(each)
             break
-          case 'list':
+          case 'list': {
             expect(store.list(command.folder)).toEqual(namesIn(model, command.folder))
+            const below = [...model].filter((each) => each.startsWith(command.folder)).sort()
+            expect(store.keysUnder(command.folder, Infinity).toSorted()).toEqual(below)
+            expect(Array.from(store.itemsUnder(command.folder), ({ prefix, name }) => prefix + name).sort()).toEqual(
+              below,
+            )
             break
+          }
           case 'count':
             expect(store.count(command.folder)).toBe(namesIn(model, command.folder).length)
         }
         expect(store.size).toBe(model.size)
       }
       for (const each of model) expect(store.has(each)).toBe(true)
+      expect(Array.from(store.entries(), ([each]) => each).sort()).toEqual([...model].sort())
+      for (const each of model) store.applyChange({ key: each, value: null })
+      expect(store.list('')).toEqual([])
     }),
   )
 })
@@ -84,5 +94,31 @@ describe('values', () => {
     expect(store.get('k')).toBe(second)
     store.applyChange({ ...change, value: null })
     expect([store.get('k'), store.has('k')]).toEqual([undefined, false])
+  })
+})
+
+function storeOf(keys: readonly string[]): Store {
+  const store = new Store()
+  for (const key of keys) store.applyChange({ key, value: {} })
+  return store
+}
+
+describe('a part of a directory', () => {
+  const store = storeOf(['c/c/1', 'c/c/2/a', 'c/c/2/b/x', 'c/c/3'])
+
+  test('is never more than requested', () => {
+    expect(store.listSome('c/c/', 2)).toEqual(['1', '2/'])
+    expect(store.listSome('c/c/', 9)).toEqual(['1', '2/', '3'])
+    for (let most = 1; most <= 5; most++) expect(store.keysUnder('c/c/', most)).toHaveLength(Math.min(most, 4))
+  })
+
+  test('may be as deep as clients like', () => {
+    const deep = `c/c/${'a/'.repeat(16_000)}x`
+    expect(storeOf([deep]).keysUnder('c/c/', 2)).toEqual([deep])
+  })
+
+  test('includes nested keys, and is empty if there are none', () => {
+    expect(store.keysUnder('c/c/', 9)).toEqual(['c/c/1', 'c/c/2/a', 'c/c/2/b/x', 'c/c/3'])
+    expect(store.keysUnder('c/d/', 9)).toEqual([])
   })
 })

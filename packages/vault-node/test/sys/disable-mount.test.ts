@@ -95,11 +95,11 @@ describe('an auth method', () => {
     },
   )
 
-  it('searches for its tokens in slices, however much is stored', () => {
+  it('searches for its tokens in slices, however many other leases there are', () => {
     const nodes = alone(1, undefined, givenUser())
     const token = login(nodes)
     for (let at = 0; at < 3 * KEYS_A_SLICE; at++) {
-      nodes.node.store.applyChange({ key: `logical/other/${at}`, value: {} })
+      nodes.node.store.applyChange({ key: `sys/expire/id/other/${at}`, value: {} })
     }
     const late = login(nodes)
     const { turns } = finish(nodes, () => nodes.begin('DELETE', 'sys/auth/userpass'))

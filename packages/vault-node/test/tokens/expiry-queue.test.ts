@@ -3,10 +3,11 @@
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { itemOf } from '../../dist/storage/store.js'
 import { ExpiryQueue } from '../../dist/tokens/expiry-queue.js'
 import { oneNode } from '../one-node.ts'
 
-const lease = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h')
+const lease = fc.constantFrom('a/1', 'a/2', 'a/3', 'a/4', 'b/1', 'b/2', 'b/5', 'c/1')
 const orders = fc.array(
   fc.oneof(
     fc.record({ do: fc.constant('set' as const), lease, at: fc.option(fc.nat(50)) }),
@@ -22,10 +23,10 @@ it('returns the same as a plain list: which lease expires first, when, and how m
       const ends = new Map<string, Micros>()
       for (const order of script) {
         if (order.do === 'take') {
-          queue.take(order.lease)
+          queue.take(itemOf(order.lease, null))
           ends.delete(order.lease)
         } else {
-          queue.set(order.lease, order.at === null ? null : micros(order.at))
+          queue.set(itemOf(order.lease, null), order.at === null ? null : micros(order.at))
           if (order.at === null) ends.delete(order.lease)
           else ends.set(order.lease, micros(order.at))
         }
@@ -34,7 +35,7 @@ it('returns the same as a plain list: which lease expires first, when, and how m
       }
       const taken: (readonly [string, Micros | undefined])[] = []
       for (let key = queue.firstExpired(micros(now)); key !== null; key = queue.firstExpired(micros(now))) {
-        taken.push([key, ends.get(key)])
+        taken.push([key.prefix + key.name, ends.get(key.prefix + key.name)])
         queue.take(key)
       }
       const times = taken.map(([, at]) => at ?? -1)

@@ -3,7 +3,14 @@
  * Invariant: a restored snapshot is one entry of the log, so every node has all of it or nothing.
  */
 
-import { isJsonObject, SNAPSHOT_TYPE, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  DIGEST_START,
+  isJsonObject,
+  mixText,
+  SNAPSHOT_TYPE,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { NodeState } from '../../node-state.ts'
 import type { KeyChange } from '../../raft/state-machine.ts'
@@ -36,17 +43,22 @@ export const SNAPSHOT_PATHS: readonly PathSpec[] = [
 /** Which keys unseal the data of a snapshot. */
 const sealIdOf = (node: NodeState): string => `${node.cluster} ${sealOf(node).nonce}`
 
+const digestOf = (values: object): number => mixText(DIGEST_START, JSON.stringify(values))
+
 function save({ turn: { node } }: RequestContext): Outcome {
-  const snapshot = { seal: sealIdOf(node), values: Object.fromEntries(node.store.entries()) }
+  const values = Object.fromEntries(node.store.entries())
+  const snapshot = { seal: sealIdOf(node), digest: digestOf(values), values }
   return { kind: 'text', status: 200, type: SNAPSHOT_TYPE, text: JSON.stringify(snapshot) }
 }
 
 /** `force`: also one that other keys unseal. */
 function restore({ turn, request, data }: RequestContext, force: boolean): Outcome {
   const { node } = turn
-  const { seal, values } = data
+  const { seal, digest, values } = data
   if (values === undefined || !isJsonObject(values) || !isState(values))
     return errorOutcome(400, 'the body is not a snapshot of fourtwelve')
+  if (digest !== digestOf(values))
+    return errorOutcome(400, 'the snapshot was changed after it was saved: restore the original')
   if (!force && seal !== sealIdOf(node)) return errorOutcome(400, OTHER_KEYS)
   writeBatch(turn, request.id, [...changesTo(node, values), newEpoch(node, values)])
   return { kind: 'done' }

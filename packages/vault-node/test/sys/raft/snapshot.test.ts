@@ -40,7 +40,7 @@ describe('a snapshot', () => {
     const node = oneNode()
     const snapshot = save(node)
     const values = snapshot['values'] as JsonObject
-    for (const unreadable of [{}, { ...values, 'core/mounts/kv|': 5 }])
+    for (const unreadable of [{}, { ...values, 'core/mounts/kv|': 5 }, { ...values, 'sys/token/id/h1': {} }])
       expect(restore(node, { ...snapshot, values: unreadable }, '-force').status).toBe(400)
     expect(node.ask('GET', 'sys/key-status').status).toBe(200)
   })
