@@ -1,25 +1,21 @@
-/** The limit for a server in Node.js: it parses a request, and returns a response as long as that for a new token. */
+/** The limit for a server in Node.js: it parses a request, and returns what was last posted to /v1/payload. */
 
 import { createServer } from 'node:http'
 
-const PAYLOAD = JSON.stringify({
-  request_id: 'x'.repeat(36),
-  data: null,
-  auth: { client_token: 'y'.repeat(100), policies: ['default'], lease_duration: 2764800 },
-  warnings: null,
-})
+let payload = 'x'.repeat(500)
 
 const server = createServer((request, response) => {
   const parts: Buffer[] = []
   request.on('data', (part: Buffer) => parts.push(part))
   request.on('end', () => {
-    if (parts.length > 0) JSON.parse(Buffer.concat(parts).toString())
+    const body: unknown = parts.length > 0 ? JSON.parse(Buffer.concat(parts).toString()) : null
+    if (request.url === '/v1/payload') payload = (body as { payload: string }).payload
     response.writeHead(200, {
       'Content-Type': 'application/json',
       'Cache-Control': 'no-store',
-      'Content-Length': PAYLOAD.length,
+      'Content-Length': payload.length,
     })
-    response.end(PAYLOAD)
+    response.end(payload, 'latin1')
   })
 })
 server.listen(0, '127.0.0.1', () => {

@@ -1,53 +1,66 @@
 /** `fourtwelve serve` as a process of its own, for benchmarks: its CPU time and memory are those of the cluster alone. */
 
-import { spawn, type ChildProcess } from 'node:child_process'
-import { once } from 'node:events'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Server } from './load.ts'
+import { firstLine, newFolder, startProcess, stopProcess } from './processes.ts'
 
 export interface ClusterProcess {
-  readonly pid: number
-  /** By node: `http://127.0.0.1:8200`. */
-  readonly addresses: Readonly<Record<string, string>>
-  /** With SIGINT, so that a profile is written. */
+  readonly active: Server
+  /** The first one. */
+  readonly standby: Server
+  readonly data: string
+  /** A request to the control API. */
+  inject(fault: string, parameters: object): Promise<void>
+  /** Resident memory, without the files that LMDB maps: the kernel drops those when it needs room. */
+  memoryBytes(): number
+  fileBytes(): number
   stop(): Promise<void>
 }
 
 interface ClusterOptions {
   readonly standbys: number
-  /** Its state is continued if there is one. */
-  readonly data: string
-  /** Options of Node.js, for profiles. */
-  readonly nodeOptions?: readonly string[]
+  /** The data directory of an earlier cluster. */
+  readonly data?: string
+  readonly flags?: readonly string[]
 }
 
-/** The root token of every cluster. */
-export const ROOT = 'root'
+interface Ready {
+  readonly addresses: Readonly<Record<string, string>>
+  readonly control: string
+}
+
+const BIN = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
+const ROOT = 'root'
+const FLAGS = `--port 0 --root-token ${ROOT} --storage durable --lag 20ms --json`.split(' ')
+const FORWARDING = ['--set', 'replication.allow_forwarding_via_header=true']
 
 /** Resolves when the cluster serves requests. */
-export async function startCluster({ standbys, data, nodeOptions = [] }: ClusterOptions): Promise<ClusterProcess> {
-  const bin = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
-  const options = ['--port', '0', '--root-token', ROOT, '--data-dir', data, '--storage', 'durable', '--lag', '20ms']
-  const forwarding = ['--set', 'replication.allow_forwarding_via_header=true']
-  const child: ChildProcess = spawn(
-    process.execPath,
-    [...nodeOptions, bin, 'serve', '--standbys', String(standbys), ...options, ...forwarding, '--json'],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
-  )
-  const addresses = await new Promise<ClusterProcess['addresses']>((resolve, reject) => {
-    let text = ''
-    child.stdout?.on('data', (part: Buffer) => {
-      text += part.toString()
-      if (!text.includes('\n')) return
-      resolve((JSON.parse(text.slice(0, text.indexOf('\n'))) as Pick<ClusterProcess, 'addresses'>).addresses)
-    })
-    child.on('exit', (code) => reject(new Error(`serve ended with ${code}`)))
-  })
+export async function startCluster(options: ClusterOptions): Promise<ClusterProcess> {
+  const { standbys, data = newFolder(), flags = [] } = options
+  const serve = ['serve', '--standbys', String(standbys), '--data-dir', data, ...FLAGS, ...FORWARDING, ...flags]
+  const child = startProcess(process.execPath, [BIN, ...serve])
+  const { addresses, control } = JSON.parse(await firstLine(child)) as Ready
+  const server = (node: string): Server => ({ pid: child.pid ?? null, address: addresses[node] ?? '', token: ROOT })
   return {
-    pid: child.pid ?? 0,
-    addresses,
-    async stop() {
-      if (child.exitCode !== null) return
-      child.kill('SIGINT')
-      await once(child, 'exit')
+    active: server('n0'),
+    standby: server('n1'),
+    data,
+    async inject(fault, parameters) {
+      const response = await fetch(`${control}/${fault}`, {
+        method: 'POST',
+        headers: { 'Content-Type': 'application/json' },
+        body: JSON.stringify(parameters),
+      })
+      const text = await response.text()
+      if (!response.ok) throw new Error(`${fault} failed: ${text}`)
     },
+    memoryBytes: () => 1024 * Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]),
+    fileBytes: () =>
+      readdirSync(data, { recursive: true, encoding: 'utf8' }).reduce(
+        (sum, name) => sum + statSync(join(data, name)).size,
+        0,
+      ),
+    stop: () => stopProcess(child),
   }
 }

@@ -5,27 +5,46 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { connect, type Socket } from 'node:net'
+import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 
-export interface Target {
-  /** Of the server's process, threads included. Null: on another machine, so its CPU time is NaN. */
+export interface Server {
+  /** Of its process, threads included. Null: on another machine, so its CPU time is NaN. */
   readonly pid: number | null
   /** `http://127.0.0.1:8200` */
   readonly address: string
+  readonly token: string
+}
+
+export interface Request {
+  /** Below `/v1/`. */
   readonly path: string
-  readonly headers: Readonly<Record<string, string>>
   /** Null for a GET. */
-  readonly body: string | null
+  readonly body: object | null
+  readonly headers?: Readonly<Record<string, string>>
+}
+
+export const CONNECTIONS = 64
+const RESPONSE_MS_MAX = 60_000
+
+/** Called before each request of a round: whether to send it. */
+type Continues = () => boolean
+
+export function forMs(ms: number): Continues {
+  const end = performance.now() + ms
+  return () => performance.now() < end
+}
+
+export function forRequests(requests: number): Continues {
+  let left = requests
+  return () => left-- > 0
 }
 
 export interface Round {
   readonly perSecond: number
   readonly cpuMicros: number
-  readonly p50Ms: number
   readonly p99Ms: number
   readonly maxMs: number
-  readonly requests: number
 }
 
 /** Linux counts CPU time in hundredths of a second. */
@@ -37,71 +56,102 @@ function cpuMicrosOf(pid: number | null): number {
   return (Number(fields[11]) + Number(fields[12])) * TICK_US
 }
 
-/** Each connection sends its next request when the last one has its response. Throws for a status other than 200. */
-export async function playRound(target: Target, connections: number, roundMs: number): Promise<Round> {
-  const request = requestBytes(target)
+/** Each connection sends its next request when the last one has its response. Throws for an error status. */
+export async function playRound(
+  server: Server,
+  request: Request,
+  continues: Continues,
+  connections: number = CONNECTIONS,
+): Promise<Round> {
   const latencies: number[] = []
-  const cpu = cpuMicrosOf(target.pid)
+  const cpu = cpuMicrosOf(server.pid)
   const began = performance.now()
-  const end = began + roundMs
-  await Promise.all(Array.from({ length: connections }, () => sendUntil(end, target, request, latencies)))
+  await Promise.all(
+    Array.from({ length: connections }, () => sendWhile(continues, server, request, (ms) => latencies.push(ms))),
+  )
   const seconds = (performance.now() - began) / 1000
   const sorted = latencies.toSorted((a, b) => a - b)
   const at = (share: number): number => sorted[Math.floor(sorted.length * share)] ?? Number.NaN
   return {
     perSecond: latencies.length / seconds,
-    cpuMicros: (cpuMicrosOf(target.pid) - cpu) / latencies.length,
-    p50Ms: at(0.5),
+    cpuMicros: (cpuMicrosOf(server.pid) - cpu) / latencies.length,
     p99Ms: at(0.99),
     maxMs: sorted.at(-1) ?? Number.NaN,
-    requests: latencies.length,
   }
 }
 
-function requestBytes({ address, path, headers, body }: Target): Buffer {
-  const lines = [`${body === null ? 'GET' : 'POST'} ${path} HTTP/1.1`, `Host: ${new URL(address).host}`]
+/** Sends one request, and returns the body of its response. */
+export async function ask(server: Server, request: Request): Promise<string> {
+  let body = ''
+  await sendWhile(forRequests(1), server, request, (_, text) => (body = text.slice(text.indexOf('\r\n\r\n') + 4)))
+  return body
+}
+
+function requestBytes({ address, token }: Server, { path, headers = {}, body: fields }: Request): Buffer {
+  const body = fields === null ? null : JSON.stringify(fields)
+  const lines = [
+    `${body === null ? 'GET' : 'POST'} /v1/${path} HTTP/1.1`,
+    `Host: ${new URL(address).host}`,
+    `X-Vault-Token: ${token}`,
+  ]
   for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`)
-  if (body !== null) lines.push(`Content-Length: ${Buffer.byteLength(body)}`)
+  if (body !== null) lines.push('Content-Type: application/json', `Content-Length: ${Buffer.byteLength(body)}`)
   return Buffer.from(`${lines.join('\r\n')}\r\n\r\n${body ?? ''}`)
 }
 
-function sendUntil(end: number, { address, path }: Target, request: Buffer, latencies: number[]): Promise<void> {
+function sendWhile(
+  continues: Continues,
+  server: Server,
+  request: Request,
+  onResponse: (ms: number, text: string) => void,
+): Promise<void> {
+  const { address } = server
+  const bytes = requestBytes(server, request)
   const { hostname, port, protocol } = new URL(address)
   const isTls = protocol === 'https:'
   return new Promise((resolve, reject) => {
     const to = { host: hostname, port: port === '' ? (isTls ? 443 : 80) : Number(port) }
-    // Whose certificate it is does not matter for its speed.
-    const socket: Socket = isTls ? connectTls({ ...to, rejectUnauthorized: false }) : connect(to)
+    const socket: Socket = isTls
+      ? connectTls({ ...to, ...(isIP(hostname) === 0 ? { servername: hostname } : {}) })
+      : connect(to)
     socket.setNoDelay(true)
     let sent = 0
     let received = ''
     const send = (): void => {
       sent = performance.now()
-      socket.write(request)
+      if (continues()) return void socket.write(bytes)
+      socket.destroy()
+      resolve()
     }
     socket.on(isTls ? 'secureConnect' : 'connect', send)
-    socket.on('error', reject)
+    socket.setTimeout(RESPONSE_MS_MAX, () => socket.destroy(new Error(`no response for ${RESPONSE_MS_MAX / 1000} s`)))
+    socket.on('error', ({ message, code }: NodeJS.ErrnoException) =>
+      reject(
+        new Error(`${address}: ${message || code}. Check the address${isTls ? ', or set NODE_EXTRA_CA_CERTS' : ''}.`),
+      ),
+    )
     socket.on('close', () => reject(new Error(`${address} closed a connection: this round is invalid`)))
     socket.on('data', (part: Buffer) => {
       received += part.toString('latin1')
       const length = responseLength(received)
       if (length === null || received.length < length) return
-      if (!received.startsWith('HTTP/1.1 200')) reject(new Error(`${path} returned ${received.slice(0, 500)}`))
+      if (Number.isNaN(length) || !received.startsWith('HTTP/1.1 20')) {
+        const [status] = received.split('\r\n', 1)
+        const what = Number.isNaN(length) ? 'no Content-Length' : received.slice(received.indexOf('\r\n\r\n')).trim()
+        reject(new Error(`${address}/v1/${request.path} returned ${status}: ${what}`))
+        return void socket.destroy()
+      }
+      onResponse(performance.now() - sent, received)
       received = ''
-      const now = performance.now()
-      latencies.push(now - sent)
-      if (now < end) return send()
-      socket.destroy()
-      resolve()
+      send()
     })
   })
 }
 
-/** In bytes; null until all headers are here. */
+/** In bytes; null until all headers are here, NaN if they do not say it. */
 function responseLength(received: string): number | null {
   const headersEnd = received.indexOf('\r\n\r\n')
   if (headersEnd < 0) return null
   const length = /\r\ncontent-length: (\d+)/i.exec(received.slice(0, headersEnd))?.[1]
-  if (length === undefined) throw new Error(`a response must have a Content-Length: ${received.slice(0, headersEnd)}`)
-  return headersEnd + 4 + Number(length)
+  return headersEnd + 4 + (received.startsWith('HTTP/1.1 204') ? 0 : Number(length))
 }

@@ -1,50 +1,69 @@
-/**
- * `npm run bench`: every figure that has a target, next to its rival or limit in the same round. `--against URL --token T`
- * sends the same requests to any Vault or OpenBao. A complete run writes bench/results/bench.json, from which README.md
- * has its table.
- */
+/** `npm run bench`: every figure that has a target, next to its rival or limit in the same round. */
 
-import { parseArgs } from 'node:util'
-import { PLAIN } from '@fourtwelve/report'
+import { Option } from 'commander'
 import { measureChecker } from './checker.ts'
-import { measureLive, measureServer } from './live.ts'
+import { count, origin, run } from './command.ts'
+import { measureLive, measureServer, type LiveOptions } from './live.ts'
+import { measureManyTokens } from './many-tokens.ts'
 import { measurePage } from './page.ts'
-import { machine, writeResult } from './result.ts'
+import { stopProcesses } from './processes.ts'
+import { readResult, showProgress, writeResult } from './result.ts'
 import { printRows, type Section } from './row.ts'
 import { measureSimulation } from './simulation.ts'
 
-const { values } = parseArgs({
-  options: {
-    rounds: { type: 'string', default: '5' },
-    /** A part: live, simulation, checker or page. */
-    part: { type: 'string' },
-    /** Only live and simulated requests whose names contain this. */
-    only: { type: 'string', default: '' },
-    /** Writes CPU profiles of all threads of the clusters to this folder. */
-    profile: { type: 'string' },
-    against: { type: 'string' },
-    token: { type: 'string', default: process.env['VAULT_TOKEN'] ?? '' },
-  },
-})
-const rounds = Number(values.rounds)
-const nodeOptions = values.profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${values.profile}`]
-
-const parts: Readonly<Record<string, () => Promise<Section>>> =
-  values.against === undefined
-    ? {
-        live: () => measureLive({ rounds, only: values.only, nodeOptions }),
-        simulation: async () => measureSimulation(rounds, values.only),
-        checker: async () => measureChecker(rounds),
-        page: async () => measurePage(rounds),
-      }
-    : { against: () => measureServer(values.against ?? '', values.token, rounds) }
-
-const sections: Section[] = []
-for (const [name, measure] of Object.entries(parts)) {
-  if (values.part !== undefined && values.part !== name) continue
-  const section = await measure()
-  sections.push(section)
-  process.stdout.write(`${printRows([section], PLAIN)}\n`)
+interface Flags {
+  readonly rounds: number
+  readonly tokens: number
+  readonly part?: string
+  readonly only?: string
+  readonly against?: string
+  readonly token?: string
 }
-if (values.against === undefined && values.part === undefined && values.only === '')
-  writeResult('bench', { date: new Date().toISOString().slice(0, 10), machine: machine(), rounds, sections })
+
+const PARTS: Readonly<Record<string, (options: Flags & LiveOptions) => Section | Promise<Section>>> = {
+  live: measureLive,
+  tokens: ({ tokens }) => measureManyTokens(tokens),
+  simulation: ({ rounds, only }) => measureSimulation(rounds, only),
+  checker: ({ rounds }) => measureChecker(rounds),
+  page: ({ rounds }) => measurePage(rounds),
+}
+
+await run(
+  'bench',
+  (command) =>
+    command
+      .description('Takes four minutes. Without options, it writes bench/results/bench.json.')
+      .option('--rounds <n>', 'rounds of each row', count, 5)
+      .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
+      .option('--only <text>', 'of requests, only those whose row contains this')
+      .option('--tokens <n>', 'tokens in the part "tokens"', count, 250_000)
+      .option(
+        '--against <url>',
+        'measure this Vault or OpenBao; creates thousands of tokens that live for an hour',
+        origin,
+      )
+      .addOption(new Option('--token <token>', 'for --against; revoke it to revoke them all').env('VAULT_TOKEN')),
+  async (flags: Flags, isComplete) => {
+    const { part, only = '', against, token } = flags
+    const options = { ...flags, only }
+    if (against !== undefined) {
+      if (token === undefined) throw new Error('--against needs a token that may create tokens: add --token')
+      return printRows([await measureServer(against, token, options)])
+    }
+    const sections: Section[] = []
+    for (const [name, measure] of Object.entries(PARTS)) {
+      if (part !== undefined && part !== name) continue
+      showProgress(name)
+      sections.push(await measure(options))
+      await stopProcesses()
+    }
+    if (isComplete) writeResult('bench', { rounds: flags.rounds, sections })
+    printRows(part === undefined ? [...sections, ...soakSections()] : sections)
+  },
+)
+
+function soakSections(): readonly Section[] {
+  const { date, machine, sections } = readResult<{ sections: readonly Section[] }>('soak')
+  const source = `From npm run soak on ${date}, ${machine.cores} cores (${machine.cpu}).`
+  return sections.map(({ title, rows }) => ({ title: `${title} ${source}`, rows }))
+}

@@ -1,11 +1,12 @@
 /** A real OpenBao with raft storage, the same as that of Vault. It needs `bao` in PATH, or BAO. */
 
-import { spawn, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import type { Server } from './live.ts'
+import type { Server } from './load.ts'
+import { newFolder, startProcess } from './processes.ts'
 
 const START_MS_MAX = 30_000
 const POLL_MS = 100
@@ -14,8 +15,9 @@ const binary = process.env['BAO'] ?? 'bao'
 
 export const hasOpenBao = (): boolean => spawnSync(binary, ['version'], { stdio: 'ignore' }).status === 0
 
-/** `folder` is for its data. Resolves when it serves requests. */
-export async function startOpenBao(folder: string): Promise<Server> {
+/** Resolves when it serves requests. */
+export async function startOpenBao(): Promise<Server> {
+  const folder = newFolder()
   const [port, clusterPort] = [await freePort(), await freePort()]
   const address = `http://127.0.0.1:${port}`
   const config = join(folder, 'openbao.json')
@@ -29,7 +31,7 @@ export async function startOpenBao(folder: string): Promise<Server> {
       disable_mlock: true,
     }),
   )
-  const child = spawn(binary, ['server', `-config=${config}`, '-log-level=error'], { stdio: 'ignore' })
+  const child = startProcess(binary, ['server', `-config=${config}`, '-log-level=error'])
   const ask = async (method: string, path: string, body?: object): Promise<Record<string, unknown>> => {
     const response = await fetch(`${address}/v1/${path}`, { method, body: JSON.stringify(body) ?? null })
     return (await response.json()) as Record<string, unknown>
@@ -40,15 +42,7 @@ export async function startOpenBao(folder: string): Promise<Server> {
   await until(async () => {
     if ((await ask('GET', 'sys/leader'))['is_self'] !== true) throw new Error('no leader yet')
   })
-  return {
-    pid: child.pid ?? null,
-    address,
-    token: String(root_token),
-    async stop() {
-      child.kill()
-      await once(child, 'exit')
-    },
-  }
+  return { pid: child.pid ?? null, address, token: String(root_token) }
 }
 
 async function until(attempt: () => Promise<unknown>): Promise<void> {

@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { machine, writeResult } from './result.ts'
+import { writeResult } from './result.ts'
 
 const ROUNDS = 10
 const RELEASE = new URL('../../release', import.meta.url).pathname
@@ -57,7 +57,7 @@ try {
     cluster_of_three_ms: Math.round(Math.min(...clusters)),
   }
   console.table(results)
-  writeResult('package', { what: 'size and start-up of the npm package', rounds: ROUNDS, machine: machine(), results })
+  writeResult('package', { what: 'size and start-up of the npm package', rounds: ROUNDS, results })
 } finally {
   rmSync(folder, { recursive: true })
 }

@@ -1,12 +1,12 @@
 /** What every benchmark needs: medians, the machine it ran on, a file for its figures. */
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 
 export const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
-export interface Machine {
+interface Machine {
   readonly node: string
   readonly cpu: string
   readonly cores: number
@@ -15,7 +15,7 @@ export interface Machine {
   readonly load: number
 }
 
-export const machine = (): Machine => ({
+const machine = (): Machine => ({
   node: process.version,
   cpu: cpus()[0]?.model ?? 'unknown',
   cores: cpus().length,
@@ -23,9 +23,19 @@ export const machine = (): Machine => ({
   load: loadavg()[0] ?? 0,
 })
 
-/** Writes bench/results/<name>.json. */
+const fileOf = (name: string): URL => new URL(`../results/${name}.json`, import.meta.url)
+
+/** Writes bench/results/<name>.json, with the date and the machine. */
 export function writeResult(name: string, result: object): void {
-  const folder = new URL('../results/', import.meta.url)
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(new URL(`${name}.json`, folder), `${JSON.stringify(result, null, 2)}\n`)
+  const date = new Date().toISOString().slice(0, 10)
+  writeFileSync(fileOf(name), `${JSON.stringify({ date, machine: machine(), ...result }, null, 2)}\n`)
+}
+
+export const readResult = <Result>(name: string): Result & { readonly date: string; readonly machine: Machine } =>
+  JSON.parse(readFileSync(fileOf(name), 'utf8'))
+
+/** One line on a terminal, which an empty text clears. Elsewhere, a line for each call. */
+export function showProgress(text: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`)
+  else if (text !== '') process.stderr.write(`${text}\n`)
 }

@@ -1,6 +1,7 @@
 /** A row of the benchmark: what was measured, next to what, and whether that is fast enough. */
 
-import { textTable, type Column, type TextStyle } from '@fourtwelve/report'
+import { PLAIN, textTable, wrapText, type Column } from '@fourtwelve/report'
+import { showProgress } from './result.ts'
 
 export interface Spread {
   readonly median: number
@@ -12,10 +13,13 @@ export interface Spread {
 /** `ratio`: to the rival in the same round. */
 export type Target = { readonly ratio: number } | { readonly atLeast: number } | { readonly atMost: number }
 
+/** Of a cost that must not grow: two runs of the same server differ by this much. */
+export const FLAT: Target = { atMost: 1.2 }
+
 export interface Row {
   readonly name: string
   readonly value: number
-  readonly unit: 'requests/s' | 'events/s' | 'calls/s' | 'ms' | 's' | 'bytes' | 'MiB'
+  readonly unit: 'requests/s' | 'events/s' | 'calls/s' | 'ms' | 's' | 'bytes' | 'MiB' | 'times'
   /** Of `value`, to that of the rival. */
   readonly ratio?: Spread
   readonly cpuMicros?: number
@@ -43,42 +47,47 @@ function isMet({ value, ratio, target }: Row): boolean | null {
 export function spreadOf(values: readonly number[]): Spread {
   const sorted = values.toSorted((a, b) => a - b)
   const at = (share: number): number =>
-    Number((sorted[Math.floor((sorted.length - 1) * share)] ?? Number.NaN).toFixed(2))
+    Number((sorted[Math.round((sorted.length - 1) * share)] ?? Number.NaN).toFixed(2))
   return { median: at(0.5), low: at(0.25), high: at(0.75) }
 }
 
-const left = (title: string): Column => ({ title, align: 'left' })
-const right = (title: string): Column => ({ title, align: 'right' })
-/** One table for each section: they have the same columns, but not the same units. */
-export function printRows(sections: readonly Section[], style: TextStyle): string {
-  return sections
+const COLUMNS: readonly Column[] = [
+  { title: '', align: 'left' },
+  ...['', 'ratio', '25-75%', 'CPU us', 'x OpenBao', 'target'].map((title): Column => ({ title, align: 'right' })),
+  { title: '', align: 'left' },
+]
+/** With all columns. */
+const WIDTH = 100
+
+/** One table, with the title of each section above its rows, and the reason below a row that misses its target. */
+export function printRows(sections: readonly Section[]): void {
+  const columns = Math.min(WIDTH, process.stdout.columns || WIDTH)
+  const cells = sections.flatMap(({ rows }) => rows.map((row) => ({ cells: cellsOf(row).map((text) => ({ text })) })))
+  if (cells.length === 0) throw new Error('no row has this text in its name: run it without --only to see the names')
+  const [titles, ...lines] = textTable(COLUMNS, cells, { style: PLAIN })
+  const body = sections
     .filter(({ rows }) => rows.length > 0)
-    .map(({ title, rows }) => {
-      const columns = ['', 'ratio', '25-75%', 'CPU us', 'p99 ms', 'x OpenBao', 'target'].map(right)
-      const table = textTable(
-        [left(''), ...columns, left('')],
-        rows.map((row) => ({
-          cells: cellsOf(row).map((text) => ({ text })),
-          below: isMet(row) === false ? [{ text: row.reason ?? '' }] : [],
-        })),
-        { style },
-      )
-      return [title, ...table, '']
-    })
-    .flat()
-    .join('\n')
+    .flatMap(({ title, rows }) => [
+      ...wrapText(title, columns),
+      ...rows.flatMap((row) => [
+        lines.shift(),
+        ...(isMet(row) === false ? wrapText(row.reason ?? '', columns - 4).map((line) => `    ${line}`) : []),
+      ]),
+      '',
+    ])
+  showProgress('')
+  process.stdout.write([titles, ...body].join('\n'))
 }
 
 function cellsOf(row: Row): readonly string[] {
-  const { name, value, unit, ratio, cpuMicros, p99Ms, overOpenBao } = row
+  const { name, value, unit, ratio, cpuMicros, overOpenBao } = row
   const met = isMet(row)
   return [
-    name,
-    `${rounded(value)} ${unit}`,
+    `  ${name}`,
+    unit.endsWith('/s') ? `${rounded(value)}/s` : `${rounded(value)} ${unit}`,
     ratio === undefined ? '' : ratio.median.toFixed(2),
     ratio === undefined ? '' : `${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)}`,
     cpuMicros === undefined ? '' : String(Math.round(cpuMicros)),
-    p99Ms === undefined ? '' : rounded(p99Ms),
     overOpenBao === undefined ? '' : overOpenBao.toFixed(1),
     targetText(row),
     met === null ? '' : met ? 'met' : 'missed',
@@ -92,4 +101,4 @@ function targetText({ target }: Row): string {
 }
 
 export const rounded = (value: number): string =>
-  value < 100 ? String(Number(value.toPrecision(2))) : Math.round(value).toLocaleString('en-US')
+  value < 100 ? String(Number(value.toPrecision(3))) : Math.round(value).toLocaleString('en-US')

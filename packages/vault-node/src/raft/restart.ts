@@ -8,7 +8,7 @@ import { micros, term as asTerm, walIndex, type StoredValue, type WalEntry, type
 import { applyCommitted } from './apply.ts'
 import { resetElectionTimer } from './election-timer.ts'
 import { leaseDuration } from './leader.ts'
-import { append, lastTerm, type LogPosition } from './log.ts'
+import { append, compact, lastTerm, type LogPosition } from './log.ts'
 import type { HardState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
@@ -52,7 +52,7 @@ export function startTimeouts(turn: RaftTurn): void {
 }
 
 /** Entries that are read before they are applied, so that a long log is never in memory as a whole. */
-const REPLAYED_AT_ONCE = 1_024
+const REPLAYED_AT_ONCE = 256
 
 /** Continues from what a disk held. `isClusterStart`: all nodes start together, so no leader counts on this one. */
 export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStart: boolean): void {
@@ -69,6 +69,8 @@ export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStar
   const replay = (): void => {
     log.persisted = log.lastIndex
     applyCommitted(turn, walIndex(Math.min(log.lastIndex, Math.max(committed, index))))
+    // Trailing entries are kept for followers, but these are not the last ones.
+    compact(log, walIndex(Math.min(log.applied, committed - raft.trailingLogs)))
   }
   for (const entry of entries) {
     append(log, entry)

@@ -210,8 +210,12 @@ export function abandonRevocations(turn: Turn): void {
   }
 }
 
-/** Expired leases that one turn starts to revoke; the next timer event continues. */
-const EXPIRED_PER_TURN = 64
+/**
+ * Expired leases that one turn starts to revoke; the next timer event continues. Few, because responses wait for their
+ * commit. One more for each response that waits, so that leases end as fast as clients can create them.
+ */
+const EXPIRED_PER_TURN = 16
+const EXPIRED_PER_TURN_MAX = 1_024
 
 /** While it may not, the node sets no timer for expired leases. */
 export const canRevokeExpired = (node: NodeState): boolean =>
@@ -219,7 +223,8 @@ export const canRevokeExpired = (node: NodeState): boolean =>
 
 export function revokeExpired(turn: Turn): void {
   const { node, now } = turn
-  for (let started = 0; started < EXPIRED_PER_TURN && canRevokeExpired(node); started++) {
+  const limit = Math.min(EXPIRED_PER_TURN + node.waiting.commits.length, EXPIRED_PER_TURN_MAX)
+  for (let started = 0; started < limit && canRevokeExpired(node); started++) {
     const expired = node.expiries.firstExpired(now)
     if (expired === null) return
     node.expiries.take(expired)

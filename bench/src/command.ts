@@ -1,0 +1,32 @@
+/** The command line of a benchmark. */
+
+import { Command, InvalidArgumentError, type OptionValues } from 'commander'
+import { stopProcesses } from './processes.ts'
+import { showProgress } from './result.ts'
+
+/** `isComplete`: no option was given, so the result is worth keeping. */
+export async function run<Options extends OptionValues>(
+  script: string,
+  define: (command: Command) => Command,
+  measure: (options: Options, isComplete: boolean) => Promise<void>,
+): Promise<void> {
+  const command = define(new Command(`npm run ${script} --`)).parse()
+  try {
+    await measure(command.opts<Options>(), process.argv.length === 2)
+    await stopProcesses()
+  } catch (error) {
+    showProgress('')
+    command.error(`error: ${error instanceof Error ? error.message : String(error)}`)
+  }
+}
+
+export function count(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Give a whole number above 0.')
+  return Number(text)
+}
+
+export function origin(text: string): string {
+  if (!/^https?:\/\//.test(text) || !URL.canParse(text))
+    throw new InvalidArgumentError('Give an address such as http://127.0.0.1:8200.')
+  return new URL(text).origin
+}

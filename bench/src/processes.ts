@@ -1,0 +1,49 @@
+/** The processes and folders of a benchmark. None outlives it, also if it fails or is interrupted. */
+
+import { spawn, type ChildProcessByStdio } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+
+type Child = ChildProcessByStdio<null, Readable, null>
+
+const running = new Set<Child>()
+const folders: string[] = []
+
+process.on('exit', () => {
+  for (const child of running) child.kill('SIGKILL')
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true })
+})
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130))
+
+export function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-bench-'))
+  folders.push(folder)
+  return folder
+}
+
+export function startProcess(file: string, words: readonly string[]): Child {
+  const child = spawn(file, words, { stdio: ['ignore', 'pipe', 'inherit'] })
+  running.add(child)
+  child.stdout.resume()
+  return child.on('exit', () => running.delete(child))
+}
+
+export async function firstLine(child: Child): Promise<string> {
+  for await (const line of createInterface(child.stdout)) return line
+  throw new Error(`this command ended before it was ready: ${child.spawnargs.join(' ')}`)
+}
+
+/** With SIGINT, so that a profile is written. */
+export async function stopProcess(child: Child): Promise<void> {
+  if (!running.has(child)) return
+  child.kill('SIGINT')
+  await once(child, 'exit')
+}
+
+export async function stopProcesses(): Promise<void> {
+  await Promise.all(Array.from(running, stopProcess))
+}

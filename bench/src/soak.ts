@@ -1,0 +1,125 @@
+/**
+ * `npm run soak`: the rows that take too long for `npm run bench`, which prints them from bench/results/soak.json. A
+ * million tokens on one node, and an hour at full load with tokens that expire.
+ */
+
+import { startCluster } from './cluster-process.ts'
+import { count, run } from './command.ts'
+import { forMs, forRequests, playRound } from './load.ts'
+import { stopProcesses } from './processes.ts'
+import { countTokens, create, SERVICE } from './requests.ts'
+import { median, showProgress, writeResult } from './result.ts'
+import { FLAT, printRows, rounded, type Row, type Section } from './row.ts'
+
+const MIB = 2 ** 20
+const STANDBYS = 2
+/** Of the soak. A token lives for one of them. */
+const STEPS = 60
+const ROUNDS = 9
+
+await run(
+  'soak',
+  (command) =>
+    command
+      .description('Takes 65 minutes. Without options, it writes bench/results/soak.json.')
+      .option('--tokens <n>', 'tokens on one node', count, 1_000_000)
+      .option('--minutes <n>', 'length of the soak; tokens live for as many seconds', count, 60),
+  async ({ tokens, minutes }: { tokens: number; minutes: number }, isComplete) => {
+    const large = await measureLargeNode(tokens)
+    await stopProcesses()
+    const samples = await soak(minutes)
+    const sections = [large, soakSection(minutes, samples)]
+    printRows(sections)
+    if (isComplete) writeResult('soak', { sections, samples })
+  },
+)
+
+async function measureLargeNode(tokens: number): Promise<Section> {
+  const hundredth = Math.ceil(tokens / 100)
+  const large = await startCluster({ standbys: 0 })
+  let slowestMs = 0
+  for (let percent = 0; percent < 100; percent += 10) {
+    showProgress(`creating ${rounded(tokens)} tokens: ${percent}%`)
+    slowestMs = Math.max(slowestMs, (await playRound(large.active, SERVICE, forRequests(10 * hundredth))).maxMs)
+  }
+  const bytes = large.memoryBytes()
+  const small = await startCluster({ standbys: 0 })
+  await playRound(small.active, SERVICE, forRequests(4 * hundredth))
+  const ratios: number[] = []
+  for (let round = 0; round < ROUNDS; round++) {
+    const base = await playRound(small.active, SERVICE, forRequests(hundredth))
+    ratios.push((await playRound(large.active, SERVICE, forRequests(hundredth))).cpuMicros / base.cpuMicros)
+  }
+  const rows: readonly Row[] = [
+    {
+      name: 'memory of the process',
+      value: bytes / MIB,
+      unit: 'MiB',
+      target: { atMost: 1024 },
+      reason: 'Resident memory includes Node.js itself, and garbage that V8 has not collected yet.',
+    },
+    {
+      name: 'CPU a token, to a new node',
+      value: median(ratios),
+      unit: 'times',
+      target: FLAT,
+      reason: 'Its tables no longer fit the caches of the processor.',
+    },
+    { name: 'slowest creation', value: slowestMs, unit: 'ms' },
+  ]
+  return { title: `One node with ${rounded(tokens)} tokens.`, rows }
+}
+
+interface Sample {
+  readonly perSecond: number
+  readonly tokens: number
+  readonly memoryMib: number
+  readonly filesMib: number
+}
+
+async function soak(minutes: number): Promise<readonly Sample[]> {
+  const cluster = await startCluster({ standbys: STANDBYS })
+  const seconds = (60 * minutes) / STEPS
+  const samples: Sample[] = []
+  for (let step = 1; step <= STEPS; step++) {
+    const { perSecond } = await playRound(cluster.active, create({ ttl: `${seconds}s` }), forMs(1000 * seconds))
+    const tokens = await countTokens(cluster.active)
+    const [memoryMib, filesMib] = [Math.round(cluster.memoryBytes() / MIB), Math.round(cluster.fileBytes() / MIB)]
+    samples.push({ perSecond: Math.round(perSecond), tokens, memoryMib, filesMib })
+    showProgress(
+      `${step}/${STEPS}: ${rounded(perSecond)}/s, ${rounded(tokens)} tokens, memory ${memoryMib} MiB, files ${filesMib} MiB`,
+    )
+  }
+  return samples
+}
+
+function soakSection(minutes: number, samples: readonly Sample[]): Section {
+  const rowsOf = (name: string, values: readonly number[]): readonly Row[] => [
+    { name: `${name}, peak`, value: Math.max(...values), unit: 'MiB' },
+    {
+      name: `${name}, growth`,
+      value: Math.max(...values.slice(STEPS / 2)) / Math.max(...values.slice(0, STEPS / 2)),
+      unit: 'times',
+      target: FLAT,
+      reason: 'It follows the number of tokens, and so the speed of the machine: see `samples` in soak.json.',
+    },
+  ]
+  return {
+    title: `${minutes} minutes of full load: ${minutes}s tokens, ${STANDBYS} standbys. Growth: peak of the second half to that of the first.`,
+    rows: [
+      {
+        name: 'tokens created and expired',
+        value: median(samples.map(({ perSecond }) => perSecond)),
+        unit: 'requests/s',
+      },
+      ...rowsOf(
+        'memory',
+        samples.map(({ memoryMib }) => memoryMib),
+      ),
+      ...rowsOf(
+        'files',
+        samples.map(({ filesMib }) => filesMib),
+      ),
+    ],
+  }
+}
