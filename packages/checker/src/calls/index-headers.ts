@@ -16,10 +16,19 @@ const RING = 16_384
 /** Other values that are kept: older ones, and those in an unknown format. */
 const OTHERS_MAX = 16_384
 
+/** The two indexes in a value. */
+interface NamedIndexes {
+  readonly local: number
+  /** 0 if it is unreadable. */
+  readonly replicated: number
+}
+
 export interface IssuedIndex {
   readonly value: string
   /** The local index that it names; null if it is not in Vault's format, or names another cluster. */
   readonly local: number | null
+  /** The replicated index that it names; 0 if unknown. */
+  readonly replicated: number
   readonly call: CallRecord
   readonly reply: ReplyRecord
   /** How often the log had been renumbered by then. */
@@ -33,11 +42,13 @@ interface LastValue {
   readonly rounds: number
 }
 
+const UNREADABLE = { local: null, replicated: 0 } as const
+
 export class IssuedIndexes {
   readonly #ring: (IssuedIndex | undefined)[] = []
   readonly #others = new LruMap<string, IssuedIndex>(OTHERS_MAX)
   readonly #ofSession: Slot<LastValue>
-  #read: (value: string) => number | null = () => null
+  #read: (value: string) => NamedIndexes | null = () => null
   #renumberings = 0
   #lastQuery: string | null = null
   #lastFound: IssuedIndex | undefined = undefined
@@ -48,13 +59,13 @@ export class IssuedIndexes {
 
   /** Sets the cluster whose values these are. */
   of(cluster: ClusterId): void {
-    this.#read = localIndexParser(cluster)
+    this.#read = indexParser(cluster)
   }
 
   /** A reply has this value. */
   add(value: string, call: CallRecord, reply: ReplyRecord): void {
-    const local = this.#read(value)
-    const issued = { value, local, call, reply, renumberings: this.#renumberings }
+    const { local, replicated } = this.#read(value) ?? UNREADABLE
+    const issued = { value, local, replicated, call, reply, renumberings: this.#renumberings }
     if (local === null) this.#others.set(value, issued)
     else {
       const before = this.#ring[local & (RING - 1)]
@@ -91,7 +102,7 @@ export class IssuedIndexes {
   localOf(value: string | null): number | null {
     if (value === null || value === '') return null
     const issued = this.find(value)
-    return issued === undefined ? this.#read(value.trim()) : issued.local
+    return (issued ?? this.#read(value.trim()) ?? UNREADABLE).local
   }
 
   #lookUp(value: string): IssuedIndex | undefined {
@@ -102,7 +113,7 @@ export class IssuedIndexes {
       last.rounds === this.#others.rounds
     )
       return last.issued
-    const local = this.#read(value)
+    const { local } = this.#read(value) ?? UNREADABLE
     const inRing = local === null ? undefined : this.#ring[local & (RING - 1)]
     const issued = inRing?.value === value ? inRing : this.#others.get(value)
     if (issued !== undefined) this.#ofSession.set({ issued, rounds: this.#others.rounds })
@@ -112,46 +123,51 @@ export class IssuedIndexes {
 
 const COLON = 0x3a
 const DIGIT_0 = 0x30
-/** Base64 letters that contain the end of the prefix, an index of up to 20 digits, and the colon after it. */
-const INDEX_WINDOW = 32
+/** Base64 letters that contain the end of the prefix, and two indexes of up to 20 digits with their colons. */
+const INDEX_WINDOW = 60
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 const NO_LETTER = 64
 const SEXTETS = new Uint8Array(128).fill(NO_LETTER)
 for (let sextet = 0; sextet < LETTERS.length; sextet++) SEXTETS[LETTERS.charCodeAt(sextet)] = sextet
 
 /**
- * Returns a function that reads the local index from a value, `base64("v1:cluster:local:replicated:mac")`
- * (BEHAVIOR.md#index-header-format). It decodes only the letters around the index: values have 148 letters, and every
+ * Returns a function that reads the indexes from a value, `base64("v1:cluster:local:replicated:mac")`
+ * (BEHAVIOR.md#index-header-format). It decodes only the letters around them: values have 148 letters, and every
  * other reply has one.
  */
-function localIndexParser(cluster: ClusterId): (value: string) => number | null {
+function indexParser(cluster: ClusterId): (value: string) => NamedIndexes | null {
   const prefix = utf8(`v1:${cluster}:`)
   const wholeGroups = Math.floor(prefix.length / 3)
   const prefixLetters = base64(prefix.subarray(0, 3 * wholeGroups))
   const prefixRest = prefix.subarray(3 * wholeGroups)
   return (value) => {
-    if (!value.startsWith(prefixLetters)) return null
     const start = prefixLetters.length
+    // `startsWith` compares letter by letter, and takes longer than all the rest.
+    if (value.slice(0, start) !== prefixLetters) return null
     const end = Math.min(value.length, start + INDEX_WINDOW)
-    let [bits, held, byteAt, local, digits] = [0, 0, 0, 0, 0]
+    let local: number | null = null
+    let [bits, held, byteAt, index, digits] = [0, 0, 0, 0, 0]
     for (let at = start; at < end; at++) {
       const sextet = SEXTETS[value.charCodeAt(at)] ?? NO_LETTER
-      if (sextet === NO_LETTER) return null
+      if (sextet === NO_LETTER) break
       bits = ((bits << 6) | sextet) & 0xffff
       held += 6
       if (held < 8) continue
       held -= 8
       const byte = (bits >> held) & 255
       if (byteAt < prefixRest.length) {
-        if (byte !== prefixRest[byteAt++]) return null
-        continue
+        if (byte !== prefixRest[byteAt++]) break
+      } else if (byte >= DIGIT_0 && byte <= DIGIT_0 + 9) {
+        index = index * 10 + (byte - DIGIT_0)
+        digits++
+      } else {
+        if (byte !== COLON || digits === 0 || !Number.isSafeInteger(index)) break
+        if (local !== null) return { local, replicated: index }
+        local = index
+        index = 0
+        digits = 0
       }
-      if (byte === COLON) return digits > 0 && Number.isSafeInteger(local) ? local : null
-      const digit = byte - DIGIT_0
-      if (digit < 0 || digit > 9) return null
-      local = local * 10 + digit
-      digits++
     }
-    return null
+    return local === null ? null : { local, replicated: 0 }
   }
 }

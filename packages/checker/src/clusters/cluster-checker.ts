@@ -37,7 +37,8 @@ export class ClusterChecker {
     const needsLog = invariant.needsLog === true
     const { reply, replyKinds, fact, notes, ...byRecord } = invariant.start(this.facts)
     if (reply !== undefined) this.#replyRules.push({ check: reply, needsLog, tally, replyKinds })
-    if (fact !== undefined) ledger.listen((...committed) => tally.count(fact(...committed), cluster))
+    if (fact !== undefined)
+      ledger.listen((committed, entry, before) => tally.count(fact(committed, entry, before), cluster))
     if (notes !== undefined) tally.addNotes(notes)
     for (const [kind, check] of Object.entries(byRecord)) {
       // Each rule is called only with records of the kind that it is listed under.

@@ -6,7 +6,7 @@
  * the last one must be sent.
  */
 
-import { decodeIndexState, isIndexStateError, type ReplyRecord } from '@fourtwelve/protocol'
+import type { ReplyRecord } from '@fourtwelve/protocol'
 import { counterexample, step } from '../counterexample.ts'
 import type { Invariant } from '../invariant.ts'
 
@@ -50,8 +50,9 @@ export const SESSION_INDEX_MONOTONIC: Invariant = {
       replyKinds: ['index-returned'],
       reply(call, reply) {
         if (call.remembers !== true) return
-        const local = facts.indexes.localOf(reply.index)
-        if (local !== null) ofSession.set(receive(ofSession.get(), local, replicatedIn(reply.index), reply))
+        const issued = facts.indexes.find(reply.index ?? '')
+        if (issued === undefined || issued.local === null) return
+        ofSession.set(receive(ofSession.get(), issued.local, issued.replicated, reply))
       },
     }
   },
@@ -73,9 +74,4 @@ function receive(before: Received | undefined, local: number, replicated: number
     maxLocal: Math.max(local, maxLocal),
     maxReplicated: Math.max(replicated, maxReplicated),
   }
-}
-
-function replicatedIn(value: string | null): number {
-  const state = decodeIndexState(value ?? '')
-  return isIndexStateError(state) ? 0 : Number(state.replicatedIndex)
 }
