@@ -108,16 +108,17 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
 /** The given configuration with the defaults for the rest. */
 export function serverConfig({ replication: stanza, switches: given, ...rest }: GivenServerConfig): ServerConfig {
   const defaults = DEFAULT_SERVER_CONFIG
-  return {
-    ...withDefaults(defaults, rest),
+  return withDefaults(defaults, {
+    ...rest,
     replication: withDefaults(defaults.replication, stanza ?? {}),
     switches: withDefaults<Switches>(defaults.switches, given ?? {}),
-  }
+  })
 }
 
 function withDefaults<T extends object>(defaults: T, given: Given<T>): T {
   const entries = Object.entries(given).filter(([, value]) => value !== undefined)
-  return Object.assign({ ...defaults }, Object.fromEntries(entries))
+  // V8 changes the shape of a spread object after some calls. It would then compile all code of the node again.
+  return Object.assign({}, defaults, Object.fromEntries(entries))
 }
 
 /** `server` of a scenario. */
