@@ -17,7 +17,7 @@ export function prepare(policy: ClientPolicy, memory: IndexMemory, request: Vaul
   const index = policy.index.kind === 'remember' ? withRemembered(request.index, memory) : request.index
   switch (policy.forward) {
     case 'never':
-      return { ...request, index }
+      return index === request.index ? request : { ...request, index }
     case 'conditional':
       // Without an index the header has no effect, except a 400 from a server that does not allow it.
       return index.length === 0

@@ -9,7 +9,7 @@ import { isJsonObject, type JsonValue } from './json.ts'
 import { seconds, type Micros } from './micros.ts'
 import type { ServiceToken } from './service-token.ts'
 import { tokenKind } from './token-kind.ts'
-import type { ServedReply, VaultReply } from './vault-reply.ts'
+import type { ServedReply, ServeInfo, VaultReply } from './vault-reply.ts'
 import type { VaultRequest } from './vault-request.ts'
 import type { NodeId } from './wal.ts'
 
@@ -82,7 +82,8 @@ export function replyRecord(
   const { reply, served } = result.value
   const created = createdToken(reply.body, request)
   const version = created === null ? versionIn(reply, request) : null
-  return {
+  // Written out, because V8 takes several times as long for an object that is spread.
+  const record: { -readonly [K in keyof ReplyRecord]: ReplyRecord[K] } = {
     kind: 'reply',
     t,
     id,
@@ -90,10 +91,20 @@ export function replyRecord(
     errors: textsOf(reply.body?.['errors']),
     index: reply.index,
     token: created === null ? null : tokenRecord(created),
-    ...(created === null ? {} : { grant: grantIn(reply.body) }),
-    ...(version === null ? {} : { version }),
-    ...served,
-  }
+    node: served.node,
+    servedBy: served.servedBy,
+    applied: served.applied,
+    nodeApplied: served.nodeApplied,
+    required: served.required,
+    epoch: served.epoch,
+    forwarded: served.forwarded,
+    lastWritten: served.lastWritten,
+    waitTimedOut: served.waitTimedOut,
+  } satisfies ReplyRecord & ServeInfo
+  if (served.unsupported !== undefined) record.unsupported = served.unsupported
+  if (created !== null) record.grant = grantIn(reply.body)
+  if (version !== null) record.version = version
+  return record
 }
 
 /** Returns what an earlier request created. */

@@ -63,3 +63,8 @@ test('finds exactly the names that are needed to fill a value', () => {
     }),
   )
 })
+
+test('fillValue treats `__proto__` like any other key', () => {
+  const filled = fillValue({ ['__proto__']: { a: '${name}' } }, new Map([['name', 'b']]))
+  expect(JSON.stringify(filled)).toBe('{"__proto__":{"a":"b"}}')
+})

@@ -12,6 +12,7 @@ export function keepTexts(
   texts: ReadonlyMap<number, ExchangeText>,
   jobs: readonly RecordedJob[],
 ): readonly RecordedRequest[] {
+  if (texts.size === 0) return [...requests.values()]
   const succeeded = new Set(jobs.flatMap(({ outcome, operations }) => (outcome === 'right' ? operations : [])))
   const ids = [...requests].toSorted(
     ([, a], [, b]) => Number(succeeded.has(a.operation)) - Number(succeeded.has(b.operation)),

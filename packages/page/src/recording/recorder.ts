@@ -72,12 +72,29 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
 
   const write = (index: number, time: number): void => {
     // A new active node writes over entries that were never committed.
-    written.length = Math.max(0, Math.min(written.length, index - firstIndex))
+    if (index - firstIndex < written.length) written.length = Math.max(0, index - firstIndex)
     if (written.length === 0) firstIndex = index
     written.push(time)
     if (written.length <= ENTRIES_MAX) return
     written = written.slice(ENTRIES_MAX / 2)
     firstIndex += ENTRIES_MAX / 2
+  }
+
+  const withReply = (call: RecordedRequest, reply: ReplyRecord, time: number): RecordedRequest => {
+    const { nodeApplied = 0, required = 0, lastWritten = 0, servedBy = call.node, forwarded = null } = reply
+    const request = {
+      ...call,
+      ended: time,
+      status: reply.status,
+      error: reply.errors[0] ?? '',
+      required: inLog(call.node, required),
+      had: nodeApplied === 0 ? 0 : positionOf(call.node, nodeApplied),
+      servedBy,
+      isForwarded: forwarded !== null,
+      wrote: inLog(servedBy, lastWritten),
+      createsToken: reply.token?.type === 'service',
+    }
+    return reply.waitTimedOut === true ? { ...request, waitTimedOut: true } : request
   }
 
   return {
@@ -123,14 +140,7 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
           return
         case 'reply': {
           const call = requests.get(record.id)
-          if (call === undefined) return
-          const { nodeApplied = 0, required = 0, lastWritten = 0, servedBy = call.node } = record
-          requests.set(record.id, {
-            ...withReply(call, record, time),
-            required: inLog(call.node, required),
-            had: nodeApplied === 0 ? 0 : positionOf(call.node, nodeApplied),
-            wrote: inLog(servedBy, lastWritten),
-          })
+          if (call !== undefined) requests.set(record.id, withReply(call, record, time))
           return
         }
         case 'commit':
@@ -159,19 +169,5 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
         .toSorted((a, b) => a.began - b.began || a.nth - b.nth)
         .map(({ outcome, began, ended: end, operations }) => ({ outcome, began, ended: end, operations })),
     }),
-  }
-}
-
-function withReply(call: RecordedRequest, reply: ReplyRecord, time: number): RecordedRequest {
-  const { status, errors, servedBy = call.node, forwarded = null, waitTimedOut = false } = reply
-  return {
-    ...call,
-    ended: time,
-    status,
-    error: errors[0] ?? '',
-    servedBy,
-    isForwarded: forwarded !== null,
-    createsToken: reply.token?.type === 'service',
-    ...(waitTimedOut ? { waitTimedOut } : {}),
   }
 }

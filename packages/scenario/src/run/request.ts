@@ -20,21 +20,26 @@ export const initialValues = ({ values }: Pick<Scenario, 'values'>, session: str
   new Map([...Object.entries(values), ...(session === null ? [] : [[SESSION_NAME, session] as const])])
 
 export function requestOf(template: RequestTemplate, saved: SavedValues, rootToken: string): VaultRequest {
-  const { token } = template
-  return vaultRequest(template.method, fillPlaceholders(template.path, saved), {
-    query: Object.fromEntries(
-      Object.entries(template.query).map(([key, value]) => [
-        key,
-        typeof value === 'string' ? fillPlaceholders(value, saved) : value.map((text) => fillPlaceholders(text, saved)),
-      ]),
-    ),
+  const { token, remoteAddress } = template
+  const request = vaultRequest(template.method, fillPlaceholders(template.path, saved), {
+    query: fillQuery(template.query, saved),
     token: token.kind === 'none' ? null : token.kind === 'root' ? rootToken : savedText(saved, token.name),
     index: template.index.map((name) => savedText(saved, name)),
     forward: template.forward ? 'active-node' : '',
     inconsistent: template.inconsistent,
-    ...(template.remoteAddress === null ? {} : { remoteAddress: template.remoteAddress }),
     body: template.body === null ? NO_BODY : { kind: 'json', value: fillObject(template.body, saved) },
   })
+  return remoteAddress === null ? request : { ...request, remoteAddress }
+}
+
+function fillQuery(query: VaultRequest['query'], saved: SavedValues): VaultRequest['query'] {
+  const filled = { ...query }
+  for (const key in query) {
+    const value = query[key] ?? ''
+    filled[key] =
+      typeof value === 'string' ? fillPlaceholders(value, saved) : value.map((text) => fillPlaceholders(text, saved))
+  }
+  return filled
 }
 
 /** Uses the values that are saved when the request is sent. */

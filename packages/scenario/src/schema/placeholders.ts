@@ -46,8 +46,11 @@ const distinctNames = new WeakMap<RequestTemplate, readonly string[]>()
 
 /** The names in a request that are not saved. */
 export function unsavedNames(request: RequestTemplate, saved: ReadonlyMap<string, JsonValue>): readonly string[] {
-  const names = distinctNames.get(request) ?? [...new Set(namesUsedBy(request).map(({ name }) => name))]
-  distinctNames.set(request, names)
+  let names = distinctNames.get(request)
+  if (names === undefined) {
+    names = [...new Set(namesUsedBy(request).map(({ name }) => name))]
+    distinctNames.set(request, names)
+  }
   return names.filter((name) => !saved.has(name))
 }
 
@@ -76,7 +79,10 @@ export function fillValue(value: JsonValue, saved: ReadonlyMap<string, JsonValue
 }
 
 export function fillObject(value: JsonObject, saved: ReadonlyMap<string, JsonValue>): JsonObject {
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, fillValue(item, saved)]))
+  // `Object.fromEntries` takes several times as long. In a copy, `__proto__` is a key like any other.
+  const filled = { ...value }
+  for (const key in value) filled[key] = fillValue(value[key] ?? null, saved)
+  return filled
 }
 
 function savedValue(saved: ReadonlyMap<string, JsonValue>, name: string): JsonValue {
