@@ -89,7 +89,8 @@ const state = new Int32Array(4)
 const word = (at: number): number => state[at] ?? 0
 
 function start(key: Int32Array, length: number): void {
-  state.set(key)
+  // For four words, `set` takes longer than a loop.
+  for (let at = 0; at < state.length; at++) state[at] = key[at] ?? 0
   state[0] = word(0) ^ length
 }
 

@@ -6,7 +6,6 @@
 import type { Micros } from '@fourtwelve/protocol'
 
 export interface PeerLink {
-  readonly isCut: boolean
   /** Delivers after the delay of the network plus `extraDelay`, unless the link is cut before. */
   send(detail: number, deliver: () => void, extraDelay?: number): void
   cut(): void
@@ -22,9 +21,6 @@ export function createPeerLink(
   let cuts = 0
   let isCut = false
   return {
-    get isCut() {
-      return isCut
-    },
     send(detail, deliver, extraDelay = 0) {
       if (isCut) return
       const cutsBefore = cuts

@@ -214,9 +214,10 @@ export function createSimulation(options: SimulationOptions): Simulation {
 
   /** The gate of the node that follows the log over this link; null if there is none. */
   function gateTimerOf(link: LinkId): GateTimer | null {
-    for (const { state, copying } of nodes.values()) {
-      if (copying === null || killed.has(state.id)) continue
-      if (clusterLink(copying.from, clusterOf(state.id)) === link) return copying.timer
+    for (const [id, node] of nodes) {
+      const copying = node.copying()
+      if (copying === null || killed.has(id)) continue
+      if (clusterLink(copying.from, clusterOf(id)) === link) return copying.timer
     }
     if (!ids.some((id) => link.endsWith(`->${id}`))) return null
     const [from, to] = linkEnds(link)

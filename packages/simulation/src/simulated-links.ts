@@ -11,6 +11,7 @@ import { messageDetail } from './fingerprint.ts'
 import type { PeerLink } from './peer-link.ts'
 
 type Lane = ReturnType<typeof laneOf>
+type Lanes = Readonly<Record<Lane, PeerLink>>
 
 export interface LinkDeps {
   readonly nodes: readonly NodeId[]
@@ -39,14 +40,19 @@ const LANES: readonly Lane[] = ['log', 'calls', 'leadership']
 
 export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
   const { nodes, runs } = deps
-  const lanes = new Map<LinkId, Readonly<Record<Lane, PeerLink>>>()
+  const lanes = new Map<LinkId, Lanes>()
+  /** The same by sender and receiver: building and hashing the name of a link costs more than sending a message. */
+  const lanesFrom = new Map<NodeId, ReadonlyMap<NodeId, Lanes>>()
   for (const from of nodes) {
+    const lanesTo = new Map<NodeId, Lanes>()
     for (const to of nodes) {
       if (from === to) continue
       const [log, calls, leadership] = LANES.map((lane) => deps.lane(from, to, lane))
       if (log !== undefined && calls !== undefined && leadership !== undefined)
-        lanes.set(linkId(from, to), { log, calls, leadership })
+        lanesTo.set(to, { log, calls, leadership })
     }
+    lanesFrom.set(from, lanesTo)
+    for (const [to, ofLink] of lanesTo) lanes.set(linkId(from, to), ofLink)
   }
   /** Cuts of both directions, with both names. */
   const cuts = new Set<LinkId>()
@@ -88,9 +94,8 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
       const isCall = message.kind === 'forward' || message.kind === 'handle' || message.kind === 'call'
       const { delay, fails } = isCall ? deps.forwarding(from) : NO_FAULT
       if (isCall && fails) return deps.loseCall(from, message.call)
-      lanes
-        .get(linkId(from, to))
-        ?.[laneOf(message)].send(messageDetail(message), () => deps.receive(to, from, message), delay)
+      const lane = lanesFrom.get(from)?.get(to)?.[laneOf(message)]
+      lane?.send(messageDetail(message), () => deps.receive(to, from, message), delay)
     },
     cut(link, oneWay) {
       const [from, to] = linkEnds(link)

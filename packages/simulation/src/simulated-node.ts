@@ -35,6 +35,11 @@ import type { ServiceTimes } from './simulation-options.ts'
 /** Simulated time 0 on the clocks of the nodes: 2026-01-01T00:00:00Z. */
 export const RUN_START: Micros = micros(1_767_225_600_000_000)
 
+interface Copying {
+  readonly from: ClusterName
+  readonly timer: GateTimer
+}
+
 export interface SimulatedNode {
   readonly state: NodeState
   readonly disk: Pick<Disk, 'slow'>
@@ -44,7 +49,7 @@ export interface SimulatedNode {
   /** Applies committed entries when the lag has passed. */
   readonly applying: GateTimer
   /** Copies the log of another cluster when the lag has passed. Null if this node copies none. */
-  readonly copying: { readonly from: ClusterName; readonly timer: GateTimer } | null
+  copying(): Copying | null
   /** Positive: its clock is ahead. */
   setSkew(skew: Micros): void
   pause(): void
@@ -106,7 +111,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       if (through > state.raft.log.released) handle({ kind: 'release', through })
     },
   )
-  let copying: SimulatedNode['copying'] = null
+  let copying: Copying | null = null
   let timer = 0
   let isContinuing = false
   let skew = 0
@@ -242,9 +247,8 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
     state,
     disk,
     applying,
-    get copying() {
-      return copying
-    },
+    // With a getter, V8 would keep this object as a hash table.
+    copying: () => copying,
     request: (id, request) =>
       unlessPaused(() => {
         const isAccepted = serve(serviceTimeOf(deps.serviceTime, state, request), id, EVENT_KINDS.serve, () =>
