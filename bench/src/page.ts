@@ -27,7 +27,7 @@ export function measurePage(rounds: number): Section {
     value: median(played.map(({ ms }) => ms)),
     unit: 'ms',
     target: { atMost: 150 },
-    reason: 'the run, its recording for the picture and the first compilation by V8',
+    reason: 'a request is about 9 events, the nodes take over half of the time, and no function more than 5%',
   }
   return { title: 'Page: a drag of the lag, in the same JavaScript engine as Chromium.', rows: [row] }
 }

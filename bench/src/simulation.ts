@@ -48,7 +48,7 @@ const WORKLOADS: readonly Workload[] = [
     next: (token) => vaultRequest('POST', 'auth/token/create', { token, body: json(TTL) }),
     node: () => nodeId(0),
     eventsMin: 500_000,
-    reason: 'each token is applied by four nodes, and each of them digests its log',
+    reason: 'the nodes take two thirds of the time: one creates each token, and all four add its keys to their stores',
   },
   {
     name: 'create batch tokens on standbys',
@@ -62,7 +62,7 @@ const WORKLOADS: readonly Workload[] = [
     next: (_, token) => vaultRequest('GET', 'auth/token/lookup-self', { token }),
     node: standby,
     eventsMin: 1_000_000,
-    reason: 'each event is a request, with its response and its entry in the audit log of the run',
+    reason: 'a lookup is three events, and the node takes two thirds of their time to authorize it and respond',
   },
 ]
 
