@@ -22,7 +22,7 @@ import {
   type WalEntry,
 } from '@fourtwelve/protocol'
 import {
-  epochOf,
+  epochIn,
   bootstrapCluster,
   bootstrapSecondary,
   renumberLog,
@@ -136,4 +136,4 @@ function bootstrapRecords(entries: readonly WalEntry[], nodes: readonly NodeId[]
 }
 
 /** The index epoch in a snapshot. */
-export const snapshotEpoch = (snapshot: Uint8Array): Epoch => epochOf({ store: new Map(unpackPairs(snapshot)) })
+export const snapshotEpoch = (snapshot: Uint8Array): Epoch => epochIn(unpackPairs(snapshot))

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { micros, nodeId, walIndex, type HistoryRecord } from '@fourtwelve/protocol'
 import { createRecorder, type Recorder } from '../dist/node/recorder.js'
 
-const commit = (index: number): HistoryRecord => ({
+const commit = (index: number): Extract<HistoryRecord, { kind: 'commit' }> => ({
   kind: 'commit',
   t: micros(index),
   node: nodeId(0),

@@ -1,4 +1,6 @@
-import type { ClusterId } from '@fourtwelve/protocol'
+import { createRealCrypto, generateKeys } from '@fourtwelve/live'
+import { DEFAULT_SERVER_CONFIG, micros, term, type ClusterId } from '@fourtwelve/protocol'
+import { bootstrapCluster } from '@fourtwelve/vault-node'
 import fc from 'fast-check'
 import { pack } from 'msgpackr'
 import { describe, expect, test } from 'vitest'
@@ -34,6 +36,28 @@ describe('a row', () => {
     const [back] = unpackRow(packRow(entries).bytes)
     expect(JSON.stringify(back)).toBe(JSON.stringify(entries[0]))
     expect(unpackPairs(packPairs([['a', value as object]]))).toEqual([['a', value]])
+  })
+
+  test('has no field names of tokens: after a change of their fields, change STRUCTURES and the format', async () => {
+    const options = { cluster: 'c1' as ClusterId, clusterName: 'c', term: term(1), config: DEFAULT_SERVER_CONFIG }
+    const { entries } = bootstrapCluster(options, 'root', [], micros(1), await createRealCrypto(generateKeys()))
+    const { bytes } = packRow(entries)
+    for (const name of ['saltedId', 'grantedTtl']) {
+      expect(JSON.stringify(entries)).toContain(name)
+      expect(Buffer.from(bytes).includes(name)).toBe(false)
+    }
+    expect(unpackRow(bytes)).toEqual(entries)
+  })
+
+  test.each([
+    '{"grantedTtl":"me","other":1}',
+    '{"saltedId":{"a":{"saltedId":100}}}',
+    '{"saltedId":{"__proto__":{"grantedTtl":1}},"x":{"saltedId":{"b":64}}}',
+    '{"grantedTtl":1,"__keys__":2,"hasOwnProperty":3}',
+    '{"saltedId":1,"__keys__":2,"length":3}',
+  ])('keeps a secret that resembles a token: %s', (text) => {
+    const entries = [entry(1, 'a', { data: JSON.parse(text) })]
+    expect(JSON.stringify(unpackRow(packRow(entries).bytes))).toBe(JSON.stringify(entries))
   })
 
   test('has its own buffer, for any size of earlier rows', () => {

@@ -67,7 +67,7 @@ export {
   type Micros,
 } from './micros.ts'
 export type { Uint64 } from './protobuf.ts'
-export { callRecord, hasBodyToken, replyRecord } from './request-records.ts'
+export { callRecord, hasBodyToken, completeReply, replyDraft, replyRecord, type ReplyDraft } from './request-records.ts'
 export {
   decodeServiceToken,
   encodeServiceToken,

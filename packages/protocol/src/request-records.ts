@@ -72,25 +72,43 @@ function bodyTokenOf({ method, body, query }: VaultRequest): string | null {
   return typeof token === 'string' ? token : null
 }
 
-export function replyRecord(
+type Attempt = Pick<AttemptFacts, 'id' | 'request'>
+type ReplyWith<Token> = Omit<ReplyRecord, 'token'> & { readonly token: Token | null }
+
+export const replyRecord = (t: Micros, attempt: Attempt, result: AttemptResult): ReplyRecord =>
+  replyWith(tokenRecord, t, attempt, result)
+
+/** A reply whose new token is not decoded yet, for a history that may never be read. It must not leave the process. */
+export type ReplyDraft = ReplyWith<string>
+
+export const replyDraft = (t: Micros, attempt: Attempt, result: AttemptResult): ReplyDraft =>
+  replyWith(String, t, attempt, result)
+
+export const completeReply = (draft: ReplyDraft): ReplyRecord => ({
+  ...draft,
+  token: draft.token === null ? null : tokenRecord(draft.token),
+})
+
+function replyWith<Token>(
+  read: (token: string) => Token,
   t: Micros,
-  { id, request }: Pick<AttemptFacts, 'id' | 'request'>,
+  { id, request }: Attempt,
   result: AttemptResult,
-): ReplyRecord {
+): ReplyWith<Token> {
   if (result.kind === 'lost')
     return { kind: 'reply', t, id, status: 0, errors: [result.reason], index: null, token: null }
   const { reply, served } = result.value
   const created = createdToken(reply.body, request)
   const version = created === null ? versionIn(reply, request) : null
   // Written out, because V8 takes several times as long for an object that is spread.
-  const record: { -readonly [K in keyof ReplyRecord]: ReplyRecord[K] } = {
+  const record: { -readonly [K in keyof ReplyWith<Token>]: ReplyWith<Token>[K] } = {
     kind: 'reply',
     t,
     id,
     status: reply.status,
     errors: textsOf(reply.body?.['errors']),
     index: reply.index,
-    token: created === null ? null : tokenRecord(created),
+    token: created === null ? null : read(created),
     node: served.node,
     servedBy: served.servedBy,
     applied: served.applied,
@@ -100,7 +118,7 @@ export function replyRecord(
     forwarded: served.forwarded,
     lastWritten: served.lastWritten,
     waitTimedOut: served.waitTimedOut,
-  } satisfies ReplyRecord & ServeInfo
+  } satisfies ReplyWith<Token> & ServeInfo
   if (served.unsupported !== undefined) record.unsupported = served.unsupported
   if (created !== null) record.grant = grantIn(reply.body)
   if (version !== null) record.version = version

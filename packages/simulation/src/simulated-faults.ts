@@ -16,7 +16,6 @@ import {
 import {
   epoch,
   linkId,
-  type Epoch,
   micros,
   term,
   type CryptoPort,
@@ -30,6 +29,7 @@ import {
 import {
   committedState,
   persistedState,
+  epochIn,
   epochOf,
   recoverNode,
   renumberLog,
@@ -59,8 +59,6 @@ export interface FaultDeps {
   /** Restarts every node of a cluster with this log. */
   readonly begin: (cluster: InitialCluster, entries: readonly WalEntry[], firstTerm: Term, now: Micros) => void
 }
-
-const epochIn = ({ values }: Snapshot): Epoch => epochOf({ store: new Map(values) })
 
 export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
   const { observe, kernel, primary, nodes, killed, links } = deps
@@ -109,7 +107,7 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
     const now = micros(RUN_START + kernel.now())
     const newEpoch = isIncremented ? epoch(epochOf(last) + 1) : null
     const entries = renumberLog({ ...primary.options, term: next }, snapshot.values, newEpoch, now, deps.crypto)
-    observe({ kind: 'renumber', t: kernel.now(), reason: why, epoch: newEpoch ?? epochIn(snapshot) })
+    observe({ kind: 'renumber', t: kernel.now(), reason: why, epoch: newEpoch ?? epochIn(snapshot.values) })
     deps.begin(primary, entries, next, now)
     // The nodes of other clusters have lost their connections.
     for (const id of primary.nodes) links.refresh(id)

@@ -11,7 +11,7 @@ import { createVaultServer } from '@fourtwelve/http/vault-server'
 import type { NodeThreadData } from '@fourtwelve/live'
 import { hostNode, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
-import { callRecord, replyRecord, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { callRecord, replyDraft, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 
 /** What the thread needs in addition to the setup of the node. */
 export interface WorkerExtra {
@@ -85,7 +85,7 @@ function withRequestIds(host: NodeHost, node: NodeId, first: number, isRecording
     host.serve(
       request,
       (result) => {
-        host.record?.(replyRecord(host.clock(), { id, request }, result))
+        host.record?.(replyDraft(host.clock(), { id, request }, result))
         done(result)
       },
       id,

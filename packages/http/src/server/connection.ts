@@ -10,6 +10,7 @@
 
 import type { Socket } from 'node:net'
 import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
+import { createBatch } from './batch.ts'
 import { errorResponse, textResponse, writeResponse, type HttpResponse } from './http-response.ts'
 import { LINGER_MS, type ServerLimits } from './options.ts'
 import { RequestReader, type HttpRequest, type ReadResult } from './request-reader.ts'
@@ -39,6 +40,9 @@ const ERRORS: Readonly<
   'body-too-large': errorResponse(413, 'error parsing JSON'),
 }
 const TIMEOUT = textResponse(408, '408 Request Timeout')
+
+const handleSoon = createBatch()
+const writeSoon = createBatch()
 
 /** What a connection waits for. */
 type Phase = 'request' | 'rest of request' | 'response' | 'end'
@@ -119,7 +123,8 @@ export class Connection {
         const { request } = result
         this.#begin('response')
         this.#request = request
-        return this.#options.handle(request, (response) => this.#respond(request, response), this.#remoteAddress)
+        const respond: Respond = (response) => writeSoon(() => this.#respond(request, response))
+        return handleSoon(() => this.#options.handle(request, respond, this.#remoteAddress))
       }
       case 'expects-continue':
         this.#socket.write('HTTP/1.1 100 Continue\r\n\r\n')

@@ -26,7 +26,7 @@ export const jsonResponse = (
   headers: readonly string[] = NO_HEADERS,
 ): HttpResponse => ({
   status,
-  headers: [...JSON_TYPE, ...headers],
+  headers: JSON_TYPE.concat(headers),
   body: body === null ? null : goJson(body),
 })
 
@@ -60,12 +60,13 @@ export function writeResponse(
   isHead: boolean,
 ): void {
   const sent = status === 204 || isHead ? null : (body ?? '')
+  const bytes = Buffer.byteLength(sent ?? '')
   const head =
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${headerLines(headers)}${headerLines(commonHeaders)}` +
-    `${dateLine()}${sent === null ? '' : `Content-Length: ${Buffer.byteLength(sent)}\r\n`}\r\n`
+    `${dateLine()}${sent === null ? '' : `Content-Length: ${bytes}\r\n`}\r\n`
   if (sent === null) return void to.write(head, 'latin1')
   // Most bodies are ASCII, and one write takes half the time of two.
-  if (typeof sent === 'string' && Buffer.byteLength(sent) === sent.length) return void to.write(head + sent, 'latin1')
+  if (typeof sent === 'string' && bytes === sent.length) return void to.write(head + sent, 'latin1')
   to.cork()
   to.write(head, 'latin1')
   to.write(sent)

@@ -31,7 +31,7 @@ export function readJson(text: string): RequestBody {
 
 /** curl sets this type by default, so a body that looks like JSON is not a form. */
 const isForm = (text: string, contentType: string): boolean =>
-  mediaType(contentType) === 'application/x-www-form-urlencoded' && !/^[ \t\r\n]*[{[]/.test(text)
+  !/^[ \t\r\n]*[{[]/.test(text) && mediaType(contentType) === 'application/x-www-form-urlencoded'
 
 function readForm(text: string): RequestBody | 'bad-form' {
   const { values, isMalformed } = parseQuery(text)

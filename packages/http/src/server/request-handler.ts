@@ -141,7 +141,7 @@ function toHttp(
     )
   }
   const index = reply.index === null ? [] : ['X-Vault-Index', reply.index]
-  const headers = [...index, ...Object.entries(reply.headers ?? {}).flat(), ...debug]
+  const headers = index.concat(reply.headers === undefined ? [] : Object.entries(reply.headers).flat(), debug)
   if (reply.text === undefined) return jsonResponse(reply.status, reply.body, headers)
   const { type, body } = reply.text
   const packed = type === SNAPSHOT_TYPE ? packSnapshot(body) : body

@@ -1,15 +1,19 @@
 /**
  * Keeps the newest history records of a node until they are asked for. They are kept as bytes: as objects, they take
- * five times the memory, and the garbage collector copies each of them twice.
+ * several times the memory, and the garbage collector copies each of them twice.
  */
 
-import type { HistoryRecord } from '@fourtwelve/protocol'
+import { completeReply, type HistoryRecord, type ReplyDraft } from '@fourtwelve/protocol'
 import { Packr } from 'msgpackr'
 import type { Recording } from '../node-setup.ts'
 
+type Draft = Exclude<HistoryRecord, { kind: 'reply' }> | ReplyDraft
+
+const complete = (draft: Draft): HistoryRecord => (draft.kind === 'reply' ? completeReply(draft) : draft)
+
 export interface Recorder {
   /** Null if nothing is recorded, so that callers need not make a record: `record?.(...)`. */
-  readonly record: ((record: HistoryRecord) => void) | null
+  readonly record: ((record: Draft) => void) | null
   /** Sends everything so far, in parts: the node continues between them. */
   send(): Promise<void>
   /** Sends everything at once. */
@@ -30,14 +34,14 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
   // With `structures`, the names of fields are not in the bytes.
   const packr = new Packr({ structures: [] })
   const parts: Uint8Array[] = []
-  let newest: HistoryRecord[] = []
+  let newest: Draft[] = []
   let isCut = false
 
   const packNewest = (): void => {
     if (newest.length > 0) parts.push(new Uint8Array(packr.pack(newest)))
     newest = []
   }
-  const record = (one: HistoryRecord): void => {
+  const record = (one: Draft): void => {
     newest.push(one)
     if (recording === 'always' && newest.length === 1) setImmediate(flush)
     if (newest.length === PART_LENGTH) packNewest()
@@ -51,7 +55,7 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
     const wasCut = isCut
     isCut = false
     for (const [at, bytes] of parts.splice(0).entries())
-      yield post(packr.unpack(bytes) as HistoryRecord[], wasCut && at === 0)
+      yield post((packr.unpack(bytes) as Draft[]).map(complete), wasCut && at === 0)
   }
   const flush = (): void => void Array.from(sendParts())
   return {

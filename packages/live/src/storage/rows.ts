@@ -31,7 +31,7 @@ const options = (): Options => ({
   structures: STRUCTURES.map((names) => names.split(' ')),
   maxSharedStructures: STRUCTURES.length,
   maxOwnStructures: 0,
-  useRecords: (value: object) => 'saltedId' in value || 'owner' in value,
+  useRecords: (value: object) => 'saltedId' in value || 'grantedTtl' in value,
   int64AsType: 'number',
 })
 

@@ -8,7 +8,7 @@
 import { entityOf, type Entity } from '../identity/entity.ts'
 import { groupIndex, groupsOf, identityPolicies, type GroupIndex } from '../identity/group.ts'
 import { policyKey } from '../storage/keys.ts'
-import type { Store } from '../storage/store.ts'
+import { itemOf, type Item, type Store } from '../storage/store.ts'
 import type { TokenEntry } from '../tokens/token-entry.ts'
 import { compileAcl, type Acl } from './acl.ts'
 import { ROOT_POLICY_NAME } from './built-in-policies.ts'
@@ -33,7 +33,7 @@ export interface AclCache {
 
 interface KeptAcl {
   readonly ownPolicies: readonly string[]
-  readonly stored: readonly (NamedPolicy & { readonly policy: StoredPolicy | undefined })[]
+  readonly stored: readonly Item<StoredPolicy | undefined>[]
   readonly entity: Entity | undefined
   readonly groups: GroupIndex | null
   readonly acl: Acl
@@ -57,13 +57,12 @@ export function aclOf(node: AclSource, entry: TokenEntry): Acl {
   const found = kept.get(key)
   if (found !== undefined && found.entity === entity && found.groups === groups && isCurrent(node, entry, found))
     return found.acl
-  const stored = namedPolicies(node, entry).map(({ namespace, name }) => ({
-    namespace,
-    name,
-    policy: node.store.get<StoredPolicy>(policyKey(namespace, name)),
-  }))
+  const stored = namedPolicies(node, entry).map(({ namespace, name }) => {
+    const key = policyKey(namespace, name)
+    return { namespace, ...itemOf(key, node.store.get<StoredPolicy>(key)) }
+  })
   const acl = compileAcl(
-    stored.flatMap(({ policy, namespace }) => parsedOf(node, policy, namespace)),
+    stored.flatMap(({ value, namespace }) => parsedOf(node, value, namespace)),
     entity === undefined ? null : policyEntity(node, entity),
   )
   if (kept.size >= ACLS_KEPT) kept.clear()
@@ -100,7 +99,7 @@ function isCurrent({ store }: AclSource, { policies }: TokenEntry, { ownPolicies
   // One name may hold a comma, so that two lists of names can share a key.
   if (ownPolicies.length !== policies.length) return false
   for (let i = 0; i < policies.length; i++) if (ownPolicies[i] !== policies[i]) return false
-  for (const { namespace, name, policy } of stored) if (store.get(policyKey(namespace, name)) !== policy) return false
+  for (const { prefix, name, value } of stored) if (store.getIn(prefix, name) !== value) return false
   return true
 }
 

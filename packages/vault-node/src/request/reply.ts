@@ -163,14 +163,14 @@ function warningsOf(
 ): readonly string[] | undefined {
   const fields = route?.spec?.fields
   if (fields === undefined) return warnings
-  const names = Object.keys(given).sort()
-  if (names.length === 0) return warnings
+  const names = Object.keys(given)
   const unknown = names.filter((name) => !Object.hasOwn(fields, name))
   const replaced = names.filter((name) => Object.hasOwn(route?.params ?? {}, name) && given[name] !== null)
+  if (unknown.length === 0 && replaced.length === 0) return warnings
   return [
     ...(warnings ?? []),
-    ...(unknown.length === 0 ? [] : [`${IGNORED}: [${unknown.join(' ')}]`]),
-    ...(replaced.length === 0 ? [] : [`${REPLACED}: [${replaced.join(' ')}]`]),
+    ...(unknown.length === 0 ? [] : [`${IGNORED}: [${unknown.sort().join(' ')}]`]),
+    ...(replaced.length === 0 ? [] : [`${REPLACED}: [${replaced.sort().join(' ')}]`]),
   ]
 }
 

@@ -118,7 +118,7 @@ const LOCAL_PREFIXES: readonly string[] = [
   REPLICATION_PREFIX,
 ]
 /** Of local mounts, and of AppRole roles with `local_secret_ids`. */
-const LOCAL_IN_MOUNTS = /^logical\/(?:local-|[^/]+\/(?:secret_id|accessor)_local\/)/
+const LOCAL_IN_MOUNTS = 'logical/(?:local-|[^/]+/(?:secret_id|accessor)_local/)'
+const LOCAL = new RegExp(`^(?:${[...LOCAL_PREFIXES, LOCAL_IN_MOUNTS].join('|')})`)
 
-export const scopeOf = (key: string): StorageScope =>
-  LOCAL_PREFIXES.some((folder) => key.startsWith(folder)) || LOCAL_IN_MOUNTS.test(key) ? 'local' : 'replicated'
+export const scopeOf = (key: string): StorageScope => (LOCAL.test(key) ? 'local' : 'replicated')

@@ -11,9 +11,11 @@ import {
   type Epoch,
   type ServerConfig,
   type ServiceToken,
+  type StoredValue,
   type TokenError,
 } from '@fourtwelve/protocol'
 import { GENERATION_KEY } from '../storage/keys.ts'
+import { itemOf, type Store } from '../storage/store.ts'
 
 /** Texts whose decoding is kept, for tokens that are used again. */
 const READINGS_KEPT = 8192
@@ -60,6 +62,13 @@ export interface GenerationCounter {
   readonly counter: number
 }
 
+/** Split once, because every request reads it. */
+const GENERATION = itemOf(GENERATION_KEY, null)
+
+/** The epoch in a copy of a node's state. */
+export const epochIn = (values: Iterable<readonly [string, StoredValue]>): Epoch =>
+  epoch((new Map(values).get(GENERATION_KEY) as GenerationCounter | undefined)?.counter ?? 0)
+
 /** The epoch that this node has applied; 0 before the first promotion. An index of an older epoch means nothing. */
-export const epochOf = ({ store }: { readonly store: Pick<ReadonlyMap<string, unknown>, 'get'> }): Epoch =>
-  epoch((store.get(GENERATION_KEY) as GenerationCounter | undefined)?.counter ?? 0)
+export const epochOf = ({ store }: { readonly store: Store }): Epoch =>
+  epoch(store.getIn<GenerationCounter>(GENERATION.prefix, GENERATION.name)?.counter ?? 0)

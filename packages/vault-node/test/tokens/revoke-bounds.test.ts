@@ -137,3 +137,21 @@ describe('the index that a revocation returns', () => {
 })
 
 const isRevoking = ({ changes: [change] }: WalEntry): boolean => change?.key.startsWith('sys/') === true
+
+describe('leases that expire at one moment', () => {
+  it.each([
+    [0, 16],
+    [200, 216],
+  ])('with %i requests that wait for a commit, one turn revokes %i', (requests, revoked) => {
+    const nodes = alone(1)
+    const create = (count: number, ttl: string): void => {
+      for (let at = 0; at < count; at++) nodes.begin('POST', 'auth/token/create', { ttl, policies: ['default'] })
+    }
+    create(300, '10s')
+    nodes.commit()
+    create(requests, '1h')
+    const { size } = nodes.node.expiries
+    nodes.happen({ kind: 'timer' }, micros(NOW + seconds(10)))
+    expect(size - nodes.node.expiries.size).toBe(revoked)
+  })
+})
