@@ -66,7 +66,7 @@ function valuesOf(alphabet: string): Uint8Array {
   return values
 }
 const HEX_DIGITS = '0123456789abcdef'
-const HEX_CODES = codesOf(HEX_DIGITS)
+export const HEX_CODES: Uint8Array = codesOf(HEX_DIGITS)
 const HEX_VALUES = valuesOf(HEX_DIGITS)
 const STANDARD_CODES = codesOf(STANDARD)
 const STANDARD_VALUES = valuesOf(STANDARD)

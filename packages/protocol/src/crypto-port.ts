@@ -1,6 +1,6 @@
 /** Randomness and cryptography, as arguments of pure code: real in a live cluster, fake and seeded in a simulation. */
 
-import { asciiText, base64Url, codesOf, fromBase64Url, fromUtf8, hex, utf8 } from './bytes.ts'
+import { asciiText, base64Url, codesOf, fromBase64Url, fromUtf8, HEX_CODES, utf8 } from './bytes.ts'
 
 export interface CryptoPort {
   random(length: number): Uint8Array
@@ -82,11 +82,21 @@ export function unpackBase62(packed: Uint8Array, length: number): string {
   return asciiText(codes)
 }
 
+/** Reused, because every response has a UUID. */
+const uuidCodes = [...codesOf('00000000-0000-0000-0000-000000000000')]
+const DASH = 0x2d
+
 /** A random UUID, version 4. */
 export function randomUuid(crypto: CryptoPort): string {
   const bytes = crypto.random(16)
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80
-  const text = hex(bytes)
-  return `${text.slice(0, 8)}-${text.slice(8, 12)}-${text.slice(12, 16)}-${text.slice(16, 20)}-${text.slice(20)}`
+  let at = 0
+  for (let i = 0; i < bytes.length; i++) {
+    const byte = bytes[i] ?? 0
+    if (uuidCodes[at] === DASH) at += 1
+    uuidCodes[at++] = HEX_CODES[byte >> 4] ?? 0
+    uuidCodes[at++] = HEX_CODES[byte & 15] ?? 0
+  }
+  return String.fromCharCode(...uuidCodes)
 }

@@ -111,7 +111,8 @@ export class Store {
     const names = this.#byPrefix.get(prefix)
     const before = names?.get(name) ?? null
     if (value !== null) {
-      ;(names ?? this.#addPrefix(prefix)).set(name, value)
+      const into = names ?? this.#addPrefix(prefix)
+      into.set(name, value)
       if (before === null) this.#size += 1
     } else if (names?.delete(name) === true) {
       this.#size -= 1

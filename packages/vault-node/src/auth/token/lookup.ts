@@ -130,8 +130,9 @@ function lookupData({ node, now }: Turn, { presented, entry, lease: stored }: Pr
 
 /** Those of the token's entity and its groups: of the token's namespace, and of others. */
 function addIdentityPolicies(node: NodeState, entry: TokenEntry, data: Record<string, JsonValue>): void {
-  const policies = new Map(identityPolicies(node, entry))
-  if (policies.size === 0) return
+  const all = identityPolicies(node, entry)
+  if (all.size === 0) return
+  const policies = new Map(all)
   data['identity_policies'] = policies.get(entry.namespace) ?? null
   policies.delete(entry.namespace)
   data['external_namespace_policies'] = Object.fromEntries(policies)
