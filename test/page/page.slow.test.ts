@@ -307,6 +307,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
       // The other answers come one after the other.
       await page.locator('.comparison tbody').getByText('…', { exact: true }).first().waitFor({ state: 'detached' })
       expect(await shownFigures(page)).toEqual(await compare('0.5s', [OWN]))
+      await drag(page, page.locator('.lag-word'), 192)
+      await page.locator('.estimate').first().waitFor({ state: 'detached' })
+      expect(await shownFigures(page)).toEqual(await compare('3.7s', [OWN]))
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       expect(problems).toEqual([])

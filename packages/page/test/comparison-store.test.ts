@@ -3,6 +3,7 @@
 import { builtInWorkload } from '@fourtwelve/comparison'
 import { drawJob, simulate, type ComparisonData } from '@fourtwelve/page'
 import { expect, it } from 'vitest'
+import { withResult } from '../dist/lag/sweep.js'
 import { createComparison, keepComparing } from '../dist/report/comparison-store.js'
 import type { SimulationTask } from '../dist/simulator/simulate.js'
 
@@ -70,4 +71,13 @@ it('keeps the rows in place during a drag', () => {
   expect(names()).toEqual(['none'])
   state.drag.value = null
   expect(names()).toEqual([])
+})
+
+it('estimates from the figures of the command where its lag is the nearest', () => {
+  const state = createComparison(DATA)
+  state.sweep.value = withResult(state.sweep.value, 'none', 0, { fates: '.', time: 1, active: 1 })
+  state.setLag(1600)
+  expect(state.figuresOf(row('none', 0.5)).failed).toBe(0.5)
+  state.setLag(100)
+  expect(state.figuresOf(row('none', 0.5)).failed).toBe(0)
 })

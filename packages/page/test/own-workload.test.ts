@@ -1,10 +1,10 @@
 /** The sweep of a scenario from the address, while it is made. */
 
-import { expect, it } from 'vitest'
-import { withResult } from '../dist/lag/sweep.js'
-import { openWorkload, sweepWorkload } from '../dist/playground/own-workload.js'
+import { signal } from '@preact/signals'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { nextRun, startSweep, SWEEP_MS_MAX, withResult } from '../dist/lag/sweep.js'
+import { openWorkload, sweepWorkload, type OwnWorkload } from '../dist/playground/own-workload.js'
 import { figuresAt } from '../dist/lag/sweep-data.js'
-import type { SimulationTask } from '../dist/simulator/simulate.js'
 
 const result = (fates: string): Parameters<typeof withResult>[3] => ({ fates, time: null, active: 0.5 })
 
@@ -17,28 +17,49 @@ it('shows the nearest lag that is known', () => {
   expect(figuresAt(sweep, 'retry', 1500)).toBeNull()
 })
 
-it('says from which lag on jobs fail when the largest one is known', () => {
+it('names a limit only when the runs on both sides of it are known', () => {
   const { sweep } = openWorkload('')
-  const some = withResult(withResult(sweep, 'none', 1000, result('..')), 'none', 2000, result('.x'))
+  const some = withResult(withResult(sweep, 'none', 1000, result('..')), 'none', 6000, result('.x'))
   expect(some.limits).toEqual({})
-  expect(withResult(some, 'none', 6000, result('xx')).limits).toEqual({ none: 1000 })
+  expect(withResult(some, 'none', 1100, result('xx')).limits).toEqual({ none: 1000 })
   expect(withResult(sweep, 'batch', 6000, result('..')).limits).toEqual({ batch: null })
 })
 
-it('begins with the lag that is shown, and ends when it is no longer wanted', () => {
-  const asked: SimulationTask[] = []
-  let left = 15
-  sweepWorkload(openWorkload('a: file'), {
-    first: 300,
-    simulator: {
-      run: () => undefined,
-      runLater(task, done) {
-        asked.push(task)
+it('finds a limit before it fills in the strip', () => {
+  let sweep = startSweep(['go'], 6000)
+  const lags: number[] = []
+  for (let run = nextRun(sweep); run !== null && sweep.limits['go'] === undefined; run = nextRun(sweep)) {
+    lags.push(run.lag)
+    sweep = withResult(sweep, 'go', run.lag, result(run.lag > 3100 ? 'x' : '.'))
+  }
+  expect(lags).toEqual([0, 1000, 2000, 3000, 4000, 5000, 6000, 3500, 3200, 3100])
+  expect(sweep.limits).toEqual({ go: 3100 })
+})
+
+it('runs every answer at the lag that is shown, also after its time is over, until the scenario is closed', () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const waiting: (() => number | undefined)[] = []
+  const finish = (runs: number): readonly number[] =>
+    Array.from({ length: runs }).flatMap(() => waiting.shift()?.() ?? [])
+  const forAllAnswers = (lag: number): readonly number[] => Array.from({ length: 7 }, () => lag)
+  const own = signal<OwnWorkload | null>(openWorkload('a: file'))
+  const lag = signal(300)
+  sweepWorkload(own, lag, {
+    run: () => undefined,
+    runLater(task, done) {
+      waiting.push(() => {
         done({ problems: ['does not apply'] })
-      },
+        return task.lag
+      })
     },
-    onResult: () => (left -= 1) > 0,
   })
-  const lags = asked.map(({ lag }) => lag)
-  expect([lags.length, new Set(lags)]).toEqual([15, new Set([300, 0, 1000])])
+  expect(finish(8)).toEqual([...forAllAnswers(300), 0])
+  vi.advanceTimersByTime(SWEEP_MS_MAX)
+  expect(finish(10)).toEqual([0])
+  lag.value = 2300
+  expect(finish(10)).toEqual(forAllAnswers(2300))
+  own.value = null
+  lag.value = 2400
+  expect(finish(10)).toEqual([])
 })

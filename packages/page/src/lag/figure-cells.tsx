@@ -24,33 +24,44 @@ interface FigureCellsProps {
   readonly time: number | null
   /** Share of the operations. */
   readonly active: number
+  /** They are those of another lag, until the simulator has run this one. */
+  readonly isEstimate: boolean
 }
 
 /** The longest time that its bar shows. */
 const TIME_MAX = 10_000
 
-export const FigureCells = ({ failed, oldValue, format, time, active }: FigureCellsProps): JSX.Element => (
+export const FigureCells = ({ failed, oldValue, format, time, active, isEstimate }: FigureCellsProps): JSX.Element => (
   <>
     <td class={failed === 0 ? 'zero' : 'bad'}>
-      {format(failed)}
+      <Figure text={format(failed)} isEstimate={isEstimate} />
       <span class="unit"> fail</span>
     </td>
     <td class={oldValue === 0 ? 'zero' : 'old'}>
-      {format(oldValue)}
+      <Figure text={format(oldValue)} isEstimate={isEstimate} />
       <span class="unit"> old value</span>
     </td>
     <td class={time === null ? 'bad never' : ''}>
-      <span class="unit">95 of 100 done </span>
-      {time === null ? 'never' : formatTime(time)}
+      <span class="unit">95 of 100 done{time === null ? ': ' : ' in '}</span>
+      <Figure text={time === null ? 'never' : formatTime(time)} isEstimate={isEstimate} />
       <ShareBar share={time === null ? 0 : time / TIME_MAX} />
     </td>
     <td>
-      {formatShare(active)}
+      <Figure text={formatShare(active)} isEstimate={isEstimate} />
       <span class="unit"> on the active node</span>
       <ShareBar share={active} />
     </td>
   </>
 )
+
+const Figure = ({ text, isEstimate }: { readonly text: string; readonly isEstimate: boolean }): JSX.Element =>
+  isEstimate ? (
+    <span class="estimate" title="From the nearest lag that is simulated so far">
+      ~{text}
+    </span>
+  ) : (
+    <>{text}</>
+  )
 
 const BAR_WIDTH = 84
 

@@ -18,15 +18,21 @@ export interface StripProps {
   readonly width: number
 }
 
-/** Made once: a drag of the lag changes none of them. */
+/** Neither a drag of the lag nor a result of another answer changes it. */
 export function Strip(props: StripProps): JSX.Element {
   const { sweep, answer, width } = props
-  return useMemo(() => drawStrip(props), [sweep, answer, width])
+  return useMemo(() => drawStrip(props), [sweep.answers[answer], answer, width])
 }
 
-function limitWords(limit: number | null): string {
+function limitWords(sweep: SweepData, answer: string): string {
+  const limit = sweep.limits[answer]
+  const first = figuresAt(sweep, answer, 0)
+  if (first?.jobs === 0) return 'does not apply'
+  // Without words, an empty strip looks like one in which no job fails.
+  if (limit === undefined) return 'limit not known yet'
   if (limit === null) return 'no job fails'
-  return limit === 0 ? 'fails with any lag' : `fails above ${formatTime(limit)}`
+  if (limit > 0) return `fails above ${formatTime(limit)}`
+  return first?.failed === 0 ? `fails at ${formatTime(sweep.lags[1] ?? 0)} already` : 'fails without lag'
 }
 
 function drawStrip({ sweep, answer, width }: StripProps): JSX.Element {
@@ -37,12 +43,11 @@ function drawStrip({ sweep, answer, width }: StripProps): JSX.Element {
     return { x: x(lag), failed: failed / (jobs || 1), oldValue: oldValue / (jobs || 1) }
   })
   const limit = sweep.limits[answer] ?? null
-  const isKnown = answer in sweep.limits
-  const words = isKnown ? limitWords(limit) : ''
+  const words = limitWords(sweep, answer)
   const hasLine = limit !== null && limit >= SHORT_LAG
   const isRight = hasLine && x(limit) > width - 100
   return (
-    <svg class="strip" width={width} height={STRIP_HEIGHT} aria-hidden="true">
+    <svg class="strip" width={width} height={STRIP_HEIGHT} role="img" aria-label={words}>
       <OutcomeAreas
         id={`strip-${answer.replaceAll('+', '-')}`}
         points={withStepsBetween(points)}

@@ -69,3 +69,7 @@ export function figuresAt({ lags, answers }: SweepData, answer: string, lag: num
   })
   return nearest === null ? null : figuresOf(nearest)
 }
+
+/** Otherwise, `figuresAt` returns an estimate. */
+export const hasResult = ({ lags, answers }: SweepData, answer: string, lag: number): boolean =>
+  (answers[answer]?.[lags.indexOf(lag)] ?? null) !== null

@@ -6,7 +6,7 @@ import { ANSWERS, type Answer } from './answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
 import type { Playground } from './store.ts'
-import { figuresAt } from '../lag/sweep-data.ts'
+import { figuresAt, hasResult } from '../lag/sweep-data.ts'
 
 /** Where there is no browser to measure it. */
 const STRIP_WIDTH = 320
@@ -77,7 +77,7 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
           {isPossible ? '…' : 'does not apply here'}
         </td>
       ) : (
-        <FigureCells {...figures} format={String} />
+        <FigureCells {...figures} format={String} isEstimate={!hasResult(sweep, answer.key, state.lag.value)} />
       )}
     </tr>
   )

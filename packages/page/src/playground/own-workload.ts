@@ -1,10 +1,11 @@
 /** A scenario from the address in place of the usual job. Its sweep is made while it is shown. */
 
+import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { LAG_MAX } from '../lag/lag-steps.ts'
 import { sweepResult, type SweepData, type SweepResult } from '../lag/sweep-data.ts'
-import { startSweep, SWEEP_MS_MAX, sweptLags } from '../lag/sweep.ts'
+import { missingRun, nextRun, startSweep, SWEEP_MS_MAX, withResult } from '../lag/sweep.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
-import { ANSWERS, type AnswerKey } from './answers.ts'
+import { ANSWERS } from './answers.ts'
 
 export interface OwnWorkload {
   /** The scenario file. */
@@ -20,28 +21,29 @@ export const openWorkload = (text: string): OwnWorkload => ({
   ),
 })
 
-export interface SweepOptions {
-  readonly simulator: SimulatorClient
-  /** The lag that is shown. */
-  readonly first: number
-  /** Returns whether to go on. */
-  readonly onResult: (answer: AnswerKey, lag: number, result: SweepResult) => boolean
-}
+const NOT_APPLICABLE: SweepResult = { fates: '', time: null, active: 0 }
 
-/** First the lag that is shown. */
-export function sweepWorkload({ text, sweep }: OwnWorkload, { simulator, first, onResult }: SweepOptions): void {
+/** The lag that is shown comes first, also after the time for the strips is over. Returns a function that stops it. */
+export function sweepWorkload(
+  own: Signal<OwnWorkload | null>,
+  lag: ReadonlySignal<number>,
+  simulator: SimulatorClient,
+): () => void {
+  const text = own.peek()?.text
   const until = performance.now() + SWEEP_MS_MAX
-  const lags = new Set([first, ...sweptLags(sweep)])
-  const tasks = [...lags].flatMap((lag) => ANSWERS.map((answer) => ({ lag, answer })))
-  const next = (at: number): void => {
-    const task = tasks[at]
-    if (task === undefined || performance.now() > until) return
-    const { lag, answer } = task
-    simulator.runLater({ scenario: text, lag, mitigation: answer.mitigation }, (result) => {
-      const isApplicable = 'recording' in result
-      const swept = isApplicable ? sweepResult(result.recording, result.totals) : { fates: '', time: null, active: 0 }
-      if (onResult(answer.key, lag, swept)) next(at + 1)
+  const isRunning = signal(false)
+  return effect(() => {
+    const workload = own.value
+    if (isRunning.value || workload === null || workload.text !== text) return
+    const run = missingRun(workload.sweep, [lag.value]) ?? (performance.now() < until ? nextRun(workload.sweep) : null)
+    const answer = ANSWERS.find(({ key }) => key === run?.answer)
+    if (run === null || answer === undefined) return
+    isRunning.value = true
+    simulator.runLater({ scenario: text, lag: run.lag, mitigation: answer.mitigation }, (result) => {
+      const latest = own.peek()
+      const swept = 'recording' in result ? sweepResult(result.recording, result.totals) : NOT_APPLICABLE
+      if (latest?.text === text) own.value = { text, sweep: withResult(latest.sweep, run.answer, run.lag, swept) }
+      isRunning.value = false
     })
-  }
-  next(0)
+  })
 }

@@ -13,6 +13,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
   const { wanted, recorded, isStale, isShowing } = state
   /** The last task, while its result is wanted. */
   let asked: (Wanted & { readonly isUrgent: boolean }) | null = null
+  let stopSweep: (() => void) | undefined
   effect(() => {
     const task = wanted.value
     const known = recorded.value
@@ -41,7 +42,9 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
         recorded.value = { ...result, ...task, plan: result.lag, hasAllJobs: true }
         if (task.scenario !== null) showOwn(state, task, result)
       })
-      if (isFirst && task.scenario !== null) sweepOwn(state, simulator)
+      if (!isFirst) return
+      stopSweep?.()
+      if (task.scenario !== null) stopSweep = sweepWorkload(state.own, state.lag, simulator)
     })
   })
 }
@@ -66,19 +69,4 @@ function showOwn({ own, job }: Playground, { answer, lag }: Wanted, { recording,
       0,
       recording.jobs.findIndex(({ outcome }) => outcome !== 'right'),
     ) + 1
-}
-
-function sweepOwn({ own, lag }: Playground, simulator: SimulatorClient): void {
-  const swept = own.peek()
-  if (swept === null) return
-  sweepWorkload(swept, {
-    simulator,
-    first: lag.peek(),
-    onResult(answer, at, result) {
-      const workload = own.peek()
-      if (workload?.text !== swept.text) return false
-      own.value = { ...workload, sweep: withResult(workload.sweep, answer, at, result) }
-      return true
-    },
-  })
 }

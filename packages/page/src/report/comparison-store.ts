@@ -5,8 +5,8 @@
 
 import { batch, computed, signal, untracked, type ReadonlySignal, type Signal } from '@preact/signals'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
-import { figuresAt, sweepResult, type SweepData } from '../lag/sweep-data.ts'
-import { startSweep, SWEEP_MS_MAX, sweptLags, withResult } from '../lag/sweep.ts'
+import { figuresAt, hasResult, sweepResult, type SweepData } from '../lag/sweep-data.ts'
+import { missingRun, nextRun, startSweep, SWEEP_MS_MAX, withResult, type SweepRun } from '../lag/sweep.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import {
   drawJob,
@@ -59,6 +59,14 @@ export function createComparison(data: ComparisonData): ComparisonState {
   const figuresOf = (row: ComparedRow): RowFigures => {
     const found = isAsCompared.value ? null : figuresAt(sweep.value, row.mitigation, lag.value)
     if (found === null || found.jobs === 0) return row
+    // The command has measured a lag, too, which can be the nearest one.
+    const distance = Math.abs(lag.value - initial)
+    if (
+      !sweep.value.lags.some(
+        (one) => Math.abs(one - lag.value) < distance && hasResult(sweep.value, row.mitigation, one),
+      )
+    )
+      return row
     const { jobs, failed, oldValue, time, active } = found
     return { failed: failed / jobs, oldValue: oldValue / jobs, time, active }
   }
@@ -88,11 +96,6 @@ export function createComparison(data: ComparisonData): ComparisonState {
   }
 }
 
-interface Task {
-  readonly mitigation: string
-  readonly lag: number
-}
-
 /** One run after the other, as long as there is something to find out. */
 export function keepComparing(state: ComparisonState, simulator: SimulatorClient): void {
   const { again, rows } = state.data
@@ -101,10 +104,10 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
   const until = performance.now() + SWEEP_MS_MAX
   let isRunning = false
   const next = (): void => {
-    const task = missingPicture(state) ?? (performance.now() < until ? missingResult(state) : null)
+    const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(state.sweep.peek()) : null)
     isRunning = task !== null
     if (task === null) return
-    simulator.runLater({ ...task, scenario: again.scenario }, (result) => {
+    simulator.runLater({ mitigation: task.answer, lag: task.lag, scenario: again.scenario }, (result) => {
       if ('problems' in result) {
         state.problem.value = result.problems.join('\n')
         return
@@ -112,10 +115,10 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
       const { recording, totals, zones } = result
       const picture = drawJob(recording, job, zones)
       batch(() => {
-        if (!isKnown(state.sweep.peek(), task))
-          state.sweep.value = withResult(state.sweep.peek(), task.mitigation, task.lag, sweepResult(recording, totals))
+        if (!hasResult(state.sweep.peek(), task.answer, task.lag))
+          state.sweep.value = withResult(state.sweep.peek(), task.answer, task.lag, sweepResult(recording, totals))
         if (task.lag === state.lag.peek())
-          state.pictures.value = new Map(state.pictures.peek()).set(task.mitigation, { lag: task.lag, picture })
+          state.pictures.value = new Map(state.pictures.peek()).set(task.answer, { lag: task.lag, picture })
       })
       next()
     })
@@ -125,22 +128,10 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
   })
 }
 
-/** At the lag that is shown. */
-function missingPicture({ data, lag, isAsCompared, pictures }: ComparisonState): Task | null {
+/** At the lag that is shown: rows without figures come before those that lack only their picture. */
+function missingAtLag({ data, lag, isAsCompared, pictures, sweep }: ComparisonState): SweepRun | null {
   if (isAsCompared.peek()) return null
   const shown = lag.peek()
   const row = data.rows.find(({ mitigation }) => pictures.peek().get(mitigation)?.lag !== shown)
-  return row === undefined ? null : { mitigation: row.mitigation, lag: shown }
+  return missingRun(sweep.peek(), [shown]) ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
 }
-
-/** Of the strips. */
-function missingResult({ data, sweep }: ComparisonState): Task | null {
-  for (const lag of sweptLags(sweep.peek())) {
-    const row = data.rows.find(({ mitigation }) => !isKnown(sweep.peek(), { mitigation, lag }))
-    if (row !== undefined) return { mitigation: row.mitigation, lag }
-  }
-  return null
-}
-
-const isKnown = ({ lags, answers }: SweepData, { mitigation, lag }: Task): boolean =>
-  (answers[mitigation]?.[lags.indexOf(lag)] ?? null) !== null

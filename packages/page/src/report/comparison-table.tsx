@@ -8,6 +8,7 @@ import { Loom } from '../loom/loom.tsx'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
+import { hasResult } from '../lag/sweep-data.ts'
 import { useWidth } from '../use-width.ts'
 import type { ComparedRow, CurvePoint, Group, Range } from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
@@ -117,6 +118,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
   const { mitigation, phrase, change, picture, curve } = row
   /** At another lag, it can be another one. */
   const isRecommended = mitigation === recommendation?.mitigation && state.isAsCompared.value
+  const isEstimate = !state.isAsCompared.value && !hasResult(state.sweep.value, mitigation, state.lag.value)
   return (
     <tr class={isRecommended ? 'chosen' : ''}>
       <th scope="row">
@@ -140,7 +142,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
       {again === null ? null : (
         <StripCell sweep={state.sweep.value} answer={mitigation} control={state} width={width} />
       )}
-      <FigureCells {...state.figuresOf(row)} format={formatShare} />
+      <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={isEstimate} />
     </tr>
   )
 }
