@@ -11,7 +11,8 @@ export function findBadLabels() {
     bad.push(`the page is ${document.documentElement.scrollWidth - width} px too wide`)
 
   const isHidden = (element) =>
-    element.closest('title, script, style, noscript, desc, .hidden') !== null || !element.checkVisibility()
+    element.closest('title, script, style, noscript, desc, .hidden') !== null ||
+    !element.checkVisibility({ visibilityProperty: true })
   const boxes = []
   const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT)
   while (walker.nextNode()) {

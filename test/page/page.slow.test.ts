@@ -315,6 +315,12 @@ describe.skipIf(!hasBrowser())('the page', () => {
       expect(problems).toEqual([])
     })
 
+    it('warns of a lag beyond its scale', async () => {
+      const files = { [OWN]: OWN_SCENARIO.replace('lag: 500ms', 'lag: 10s') }
+      const { err } = await command(['playground', OWN, '--out', REPORT], { files })
+      expect(err).toContain('shows a lag of 10s as 6s')
+    })
+
     it('scales a random lag, and prints the command for it', async () => {
       const random = OWN_SCENARIO.replace('lag: 500ms', 'lag: { dist: uniform, min: 300ms, max: 700ms }')
       const { page } = await open('playground', await addressOf(random))
@@ -368,6 +374,36 @@ describe.skipIf(!hasBrowser())('the page', () => {
         Promise.resolve([]),
       )
 
+    it.each(['10s', 'raft', '300ms..3s'])('drags a lag of %s, and goes back to its recommendation', async (lag) => {
+      await save(lag, 'compare', '--lag', lag, '--runs', '1', '--only', 'none,go', '--report', REPORT)
+      const { page, problems } = await open(lag)
+      const before = await page.locator('h1').innerText()
+      expect(before).toContain('no mitigation keeps all jobs right')
+      await drag(page, page.locator('.knob'), 40)
+      expect(await page.locator('.explanation').innerText()).not.toContain('with a lag of')
+      const printed = (await page.locator('main > code').innerText()).replaceAll("'", '')
+      const { out } = await command([...printed.split(' ').slice(2), '--json'])
+      expect(await page.locator('.group td.axis + td').allInnerTexts()).toEqual(
+        (JSON.parse(out) as ComparisonJson).rows.map((row) => `${Math.round(row.failed_share * 100)} %`),
+      )
+      await page.getByRole('button', { name: 'Back to the compared lag' }).click()
+      await page.getByRole('button', { name: 'What to do' }).click()
+      await page.locator('.recommendation:focus').waitFor()
+      expect(await page.locator('h1').innerText()).toBe(before)
+      expect(problems).toEqual([])
+    })
+
+    it('marks figures that are not simulated yet', async () => {
+      const { page } = await open('comparison')
+      await page.addInitScript('delete window.Worker')
+      await page.reload()
+      await page.locator('.knob').press('End')
+      const row = page.getByRole('row', { name: /^proxy-retry.*limit not known yet ~0 %/ })
+      await row.waitFor()
+      expect(await page.locator('.estimate').count()).toBe(await row.locator('.estimate').count())
+      expect(await badLabels(page)).toEqual([])
+    })
+
     it('sorts the mitigations again when a drag ends, and shows the figures of the command line', async () => {
       const { page, problems } = await open('comparison')
       const before = await groups(page)
@@ -419,6 +455,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await page.getByRole('slider', { name: 'Lag of the standbys' }).press('Home')
     await settled(page)
     expect(await failed.count()).toBeLessThan(before)
+    await page.getByText('The original run on your machine').waitFor()
     // The other answers are those at this lag, too.
     await result.filter({ hasText: 'Do nothing' }).getByText('done in').waitFor()
     await page.getByRole('button', { name: 'Forward new tokens' }).click()

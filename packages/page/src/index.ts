@@ -11,6 +11,7 @@ export { ANSWERS } from './playground/answers.ts'
 export { computeAnswer, computePlayground } from './playground/compute.ts'
 export {
   drawJob,
+  ticksOf,
   type ComparedAgain,
   type ComparedLag,
   type ComparedRow,
@@ -18,5 +19,5 @@ export {
 } from './report/comparison-data.ts'
 export { withOperations, zoneKindsOf, type RunData } from './report/run-data.ts'
 export type { PlaygroundData } from './playground/store.ts'
-export { LAG_MAX, lagsUpTo } from './lag/lag-steps.ts'
+export { clampLag, LAG_MAX, lagsUpTo } from './lag/lag-steps.ts'
 export type { SweepData, SweepResult } from './lag/sweep-data.ts'

@@ -1,7 +1,7 @@
 /** The report of a comparison asks the simulator what each mitigation does at other lags. */
 
 import { builtInWorkload } from '@fourtwelve/comparison'
-import { drawJob, simulate, type ComparisonData } from '@fourtwelve/page'
+import { drawJob, simulate, ticksOf, type ComparisonData } from '@fourtwelve/page'
 import { expect, it } from 'vitest'
 import { withResult } from '../dist/lag/sweep.js'
 import { createComparison, keepComparing } from '../dist/report/comparison-store.js'
@@ -80,4 +80,9 @@ it('estimates from the figures of the command where its lag is the nearest', () 
   expect(state.figuresOf(row('none', 0.5)).failed).toBe(0.5)
   state.setLag(100)
   expect(state.figuresOf(row('none', 0.5)).failed).toBe(0)
+})
+
+it('labels the axis of a sweep with round values, or with those of a short list', () => {
+  expect(ticksOf([1, 2, 2.01, 3.19, 4.5, 6])).toEqual([1, 2, 3, 4, 5, 6])
+  expect(ticksOf([1, 3, 15, 3])).toEqual([1, 3, 15])
 })

@@ -1,6 +1,6 @@
 /** `fourtwelve playground` */
 
-import { encodeScenario } from '@fourtwelve/page'
+import { clampLag, encodeScenario, LAG_MAX } from '@fourtwelve/page'
 import type { Command } from 'commander'
 import { spawn } from 'node:child_process'
 import { tmpdir } from 'node:os'
@@ -40,12 +40,18 @@ async function playground(scenario: string | undefined, out: string | undefined,
 }
 
 /** The part of the address that shows a scenario. Throws UserError. */
-async function stateOf(file: string, { readText }: Io): Promise<string> {
+async function stateOf(file: string, { readText, stderr }: Io): Promise<string> {
   const { scenario } = loadWorkload(file, {}, readText)
   const read = readText(file)
   const encoded = await encodeScenario('text' in read ? read.text : '')
   if (encoded === null) throw new UserError(`${file} is too long for an address: remove its comments`)
-  return `#lag=${lagOf(scenario).time / 1000}s&scenario=${encoded}`
+  const { time } = lagOf(scenario)
+  const lag = clampLag(time)
+  if (time > LAG_MAX || (time > 0 && lag === 0))
+    stderr.write(
+      `${file}: the playground shows a lag of ${time / 1000}s as ${lag / 1000}s. For your lag, use \`compare --report\`.\n`,
+    )
+  return `#lag=${lag / 1000}s&scenario=${encoded}`
 }
 
 /** On a machine without a browser, the printed address has to do. */

@@ -8,6 +8,7 @@ import {
   drawJob,
   LAG_MAX,
   lagsUpTo,
+  ticksOf,
   zoneKindsOf,
   type ComparedAgain,
   type ComparedLag,
@@ -168,14 +169,4 @@ export function sweepData(sweep: SweepJson): ComparisonData {
     lag: null,
     again: null,
   }
-}
-
-const TICKS = 5
-
-/** The values of a short list. Those of a range are where its curves change: then others, at equal distances. */
-function ticksOf(values: readonly number[]): readonly number[] {
-  const listed = [...new Set(values)]
-  if (listed.length <= TICKS) return listed
-  const [from, to] = [Math.min(...listed), Math.max(...listed)]
-  return Array.from({ length: TICKS }, (_, at) => Number((from + (at * (to - from)) / (TICKS - 1)).toPrecision(2)))
 }

@@ -2,6 +2,7 @@
 
 import type { Snippet } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
+import { scaleLinear } from 'd3-scale'
 import type { ZoneKinds } from '../loom/marks.ts'
 import type { SweepData } from '../lag/sweep-data.ts'
 import { cutRecording, type Recording } from '../recording/recording.ts'
@@ -50,6 +51,18 @@ export interface Range {
   readonly name: string
   /** Labels of its axis. */
   readonly ticks: readonly { readonly at: number; readonly text: string }[]
+}
+
+const TICKS = 5
+
+/** The values of a short list. Those of a range are where its curves change: then round ones. */
+export function ticksOf(values: readonly number[]): readonly number[] {
+  const listed = [...new Set(values)]
+  return listed.length <= TICKS
+    ? listed
+    : scaleLinear()
+        .domain([Math.min(...listed), Math.max(...listed)])
+        .ticks(TICKS - 1)
 }
 
 export interface RowFigures {

@@ -3,6 +3,7 @@
 import { withMedianLag } from '@fourtwelve/cluster'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { ComponentChildren, JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import { Bar } from '../bar.tsx'
 import { formatTime } from '../format.ts'
 import { CopyLink } from '../copy-link.tsx'
@@ -10,10 +11,11 @@ import { lagOption } from '../lag/lag-option.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import type { ComparisonState } from './comparison-store.ts'
 import { ComparisonTable } from './comparison-table.tsx'
+import { Jump } from './jump.tsx'
 
 export function ComparisonReportView({ state }: { readonly state: ComparisonState }): JSX.Element {
-  const { title, seed, workload, recommendation, rows, range, lag, again } = state.data
-  const hasPictures = rows.some(({ picture }) => picture !== null)
+  const { title, seed, recommendation } = state.data
+  const advice = useRef<HTMLElement>(null)
   return (
     <>
       <Bar actions={<CopyLink />}>
@@ -22,12 +24,7 @@ export function ComparisonReportView({ state }: { readonly state: ComparisonStat
       </Bar>
       <main>
         <Sentence state={state} />
-        <p class="explanation">
-          {workload}
-          {hasPictures ? ' The pictures show one and the same job.' : ''}
-          {range === null ? '' : ' The figures are the worst in the range.'}
-          {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}
-        </p>
+        <Explanation state={state} onAdvice={recommendation === null ? null : () => advice.current?.focus()} />
         {state.problem.value === null ? null : (
           <p class="error" role="alert">
             {state.problem.value}
@@ -35,7 +32,7 @@ export function ComparisonReportView({ state }: { readonly state: ComparisonStat
         )}
         <ComparisonTable state={state} />
         {recommendation === null ? null : (
-          <section class="recommendation">
+          <section class="recommendation" ref={advice} tabIndex={-1}>
             <h2>What to do</h2>
             <p>{recommendation.text}</p>
             {recommendation.code.map(({ where, text }) => (
@@ -49,6 +46,36 @@ export function ComparisonReportView({ state }: { readonly state: ComparisonStat
         <Command state={state} />
       </main>
     </>
+  )
+}
+
+interface ExplanationProps {
+  readonly state: ComparisonState
+  /** Goes to the recommendation, which can be several screens below. */
+  readonly onAdvice: (() => void) | null
+}
+
+/** Both texts keep their room, so that the table does not move during a drag. */
+function Explanation({ state, onAdvice }: ExplanationProps): JSX.Element {
+  const { workload, rows, range, lag, again } = state.data
+  const isAsCompared = state.isAsCompared.value
+  return (
+    <div class="explanation either">
+      <p class={isAsCompared ? '' : 'invisible'}>
+        {workload}
+        {rows.some(({ picture }) => picture !== null) ? ' The pictures show one and the same job.' : ''}
+        {range === null ? '' : ' The figures are the worst in the range.'}
+        {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}{' '}
+        <Jump text="What to do" onClick={onAdvice} />
+      </p>
+      {lag === null || again === null ? null : (
+        <p class={isAsCompared ? 'invisible' : ''}>
+          At this lag, the page runs each mitigation once. Until then, ~ marks an estimate.{' '}
+          {/* The lag of the command can be between two steps of the handle. */}
+          <Jump text="Back to the compared lag" onClick={() => (state.lag.value = lag.time)} />
+        </p>
+      )}
+    </div>
   )
 }
 
@@ -79,6 +106,11 @@ function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
 
 const NUMBERS = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten']
 
+function countWords(right: number, all: number): string {
+  if (right === 0) return 'no mitigation'
+  return all === 1 ? 'the mitigation' : `${NUMBERS[right] ?? right} of ${NUMBERS[all] ?? all} mitigations`
+}
+
 interface WordsProps {
   readonly state: ComparisonState
   /** The lag. Null in a sweep. */
@@ -90,17 +122,15 @@ function Words({ state, children }: WordsProps): JSX.Element {
   const { rows, range } = state.data
   const mitigations = rows.filter(({ mitigation }) => mitigation !== 'none').map(state.figuresOf)
   const right = mitigations.filter(({ failed, oldValue }) => failed === 0 && oldValue === 0).length
-  const inWords = (count: number): string => NUMBERS[count] ?? String(count)
-  const number = inWords(right)
+  const count = countWords(right, mitigations.length)
   const lag = state.lag.value
   return (
     <>
       {children === null ? null : lag === 0 ? <>When standbys {children}, </> : <>With standbys {children} behind, </>}
       <b class={right > 0 ? 'ok' : 'bad'}>
-        {children === null ? number.charAt(0).toUpperCase() + number.slice(1) : number} of {inWords(mitigations.length)}{' '}
-        mitigation{mitigations.length === 1 ? '' : 's'}
+        {children === null ? count.charAt(0).toUpperCase() + count.slice(1) : count}
       </b>{' '}
-      keep{right === 1 ? 's' : ''} all jobs right{range === null ? '' : ' in the whole range'}.
+      keep{right <= 1 ? 's' : ''} all jobs right{range === null ? '' : ' in the whole range'}.
     </>
   )
 }

@@ -33,6 +33,7 @@ export function RunReportView({ state }: { readonly state: RunState }): JSX.Elem
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
+  const isJob = state.data.hasClients && !(recording.hasSteps && state.job.value === 0)
   return (
     <>
       <Bar actions={<CopyLink />}>
@@ -69,12 +70,12 @@ export function RunReportView({ state }: { readonly state: RunState }): JSX.Elem
         <Picture state={state} job={part?.job} />
         <div class="columns">
           <section>
-            <h2>{state.data.hasClients ? 'What this job did' : 'What happened'}</h2>
+            <h2>{isJob ? 'What this job did' : 'What happened'}</h2>
             {part === null ? null : <Requests state={state} part={part} />}
           </section>
           <section>
             <WhatIfList state={state} />
-            <p class="small">The same run on your machine</p>
+            <p class="small">The {state.isAsItRan.value ? 'same' : 'original'} run on your machine</p>
             <code>{command}</code>
           </section>
         </div>
@@ -83,12 +84,13 @@ export function RunReportView({ state }: { readonly state: RunState }): JSX.Elem
   )
 }
 
-/** Of many jobs, those around the one that is drawn. */
+/** Of many jobs, those around the one that is drawn; while the steps are drawn, around the first problem. */
 function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readonly RecordedJob[] }): JSX.Element {
   const { unit } = state.data
   const steps = state.recording.value.hasSteps ? 1 : 0
   const selected = state.job.value - steps
-  const from = Math.floor(Math.max(0, selected) / JOBS_MAX) * JOBS_MAX
+  const around = selected < 0 ? jobs.findIndex(({ outcome }) => outcome !== 'right') : selected
+  const from = Math.floor(Math.max(0, around) / JOBS_MAX) * JOBS_MAX
   const shown = jobs.slice(from, from + JOBS_MAX)
   return (
     <JobsGrid
