@@ -181,6 +181,14 @@ describe.skipIf(!hasBrowser())('the page', () => {
     }
   })
 
+  it.each(['19-lag-idle-vs-busy', '44-read-in-another-cluster', '47-mount-hidden-from-a-cluster'])(
+    'has room for the labels of %s',
+    async (name) => {
+      await save(name, 'run', `scenarios/${name}.yaml`, '--report', REPORT)
+      expect(await badLabels((await open(name)).page)).toEqual([])
+    },
+  )
+
   /** Presses on the middle of an element, and moves as far. */
   async function drag(page: Page, element: Locator, pixels: number): Promise<void> {
     const box = await element.boundingBox()

@@ -2,7 +2,7 @@
 
 import type { Geometry, Lane } from './geometry.ts'
 import { MARK_RADIUS, MARK_SPACE, type Label, type Mark, type Zone, type ZoneKind } from './marks.ts'
-import { textWidth } from './text-width.ts'
+import { shorten, textWidth } from './text-width.ts'
 
 const STEP_SIZE = 12.5
 /** Steps that are closer share a label. */
@@ -53,8 +53,9 @@ function textOf(words: readonly string[], width: number): string {
     const times = (end < 0 ? words.length : end) - at
     return [times === 1 ? word : `${word} ×${times}`]
   })
-  while (parts.length > 1 && textWidth(parts.join(', '), STEP_SIZE) > Math.min(width - 24, STEPS_WIDTH)) parts.shift()
-  return parts.join(', ')
+  const room = Math.min(width - 24, STEPS_WIDTH)
+  while (parts.length > 1 && textWidth(parts.join(', '), STEP_SIZE) > room) parts.shift()
+  return shorten(parts.join(', '), STEP_SIZE, room)
 }
 
 const belongTogether = (before: StepLabel, { first, x, y }: StepLabel): boolean =>
@@ -95,7 +96,7 @@ export function zoneLabel(
   { namesAt }: Geometry,
 ): Label | null {
   const end = Math.min(to ?? namesAt, namesAt)
-  const inside = marks.filter((mark) => mark.lane === lane && mark.x > from - MARK_RADIUS && mark.x < end)
+  const inside = marks.filter((mark) => mark.lane === lane && mark.x > from - MARK_RADIUS && mark.x < end + MARK_RADIUS)
   const [first, second] = inside
   const x = first !== undefined && first.x < from + MARK_SPACE * 2 ? first.x + MARK_RADIUS + 8 : from + 8
   const until = (first !== undefined && first.x > x ? first : second)?.x ?? Infinity

@@ -3,6 +3,7 @@
 import type { JSX } from 'preact'
 import { activePeriods, downPeriods, roleAt, type Recording } from '../recording/recording.ts'
 import type { Geometry, Lane, TimeWindow } from './geometry.ts'
+import { shorten, textWidth } from './text-width.ts'
 
 interface LanesProps {
   readonly geometry: Geometry
@@ -38,7 +39,9 @@ interface LaneNameProps {
   readonly recording: Recording
 }
 
-/** Inside of the lane, where there is no room for a head. */
+const NAME_SIZE = 12
+
+/** Inside of the lane, where there is no room for a head. A name with a cluster leaves no room for the role. */
 export function LaneName({
   lane: { node, top, height },
   geometry: { width, namesAt, timeAt },
@@ -46,6 +49,8 @@ export function LaneName({
 }: LaneNameProps): JSX.Element {
   const role = roleAt(recording, node, timeAt(width))
   const isActive = role === 'active'
+  const room = width - namesAt
+  const whole = `${node} ${role}`
   const middle = top + height / 2
   return (
     <g>
@@ -53,11 +58,11 @@ export function LaneName({
         class={isActive ? 'behind-step active' : 'behind-words'}
         x={namesAt}
         y={middle - 8}
-        width={width - namesAt}
+        width={room}
         height="16"
       />
       <text class={isActive ? 'inside on-active' : 'inside'} x={width - 6} y={middle + 4} text-anchor="end">
-        {node} {role}
+        {textWidth(whole, NAME_SIZE) <= room ? whole : shorten(node, NAME_SIZE, room)}
       </text>
     </g>
   )

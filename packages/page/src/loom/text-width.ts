@@ -6,7 +6,7 @@ const WIDTHS: readonly (readonly [characters: string, width: number])[] = [
   ['r-_"{}^', 0.46],
   ['aceksvxyzJLF?*', 0.58],
   ['ACDGHKNOQUVXY', 0.74],
-  ['mwMW%@', 0.92],
+  ['mwMW%@…', 0.92],
 ]
 const OTHERS = 0.64
 
@@ -16,3 +16,11 @@ export const textWidth = (text: string, size: number): number =>
     (sum, character) => sum + (WIDTHS.find(([characters]) => characters.includes(character))?.[1] ?? OTHERS),
     0,
   )
+
+/** With an ellipsis in place of what has no room. */
+export function shorten(text: string, size: number, room: number): string {
+  if (textWidth(text, size) <= room) return text
+  let used = textWidth('…', size)
+  const kept = Array.from(text).filter((character) => (used += textWidth(character, size)) <= room)
+  return `${kept.join('')}…`
+}
