@@ -72,3 +72,11 @@ it.each([
   second?.finish(DONE)
   expect(results).toEqual([{ problems: [expect.stringContaining('too large for a page')] }, DONE])
 })
+
+it('replaces a worker that cannot load only when there is a task', () => {
+  const client = start()
+  FakeWorker.started[0]?.dispatchEvent(new Event('error'))
+  expect(FakeWorker.started).toHaveLength(1)
+  client.run(task('next'), () => undefined)
+  expect(FakeWorker.started[1]?.tasks).toEqual([task('next')])
+})

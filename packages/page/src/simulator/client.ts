@@ -40,12 +40,13 @@ export function createSimulatorClient(): SimulatorClient | null {
   const startWorker = (): Worker => {
     const started = new Worker(address)
     started.addEventListener('message', ({ data }: MessageEvent<SimulationResult>) => finish(data))
-    started.addEventListener('error', replaceWorker)
+    started.addEventListener('error', giveUp)
     return started
   }
-  const replaceWorker = (): void => {
-    worker.terminate()
-    worker = startWorker()
+  const giveUp = (): void => {
+    worker?.terminate()
+    // The next task starts another one. Otherwise, a worker that cannot load would be replaced forever.
+    worker = null
     finish({ problems: [TOO_LARGE] })
   }
   const start = (): void => {
@@ -53,10 +54,11 @@ export function createSimulatorClient(): SimulatorClient | null {
     if (next !== null) [running, next] = [next, null]
     else [running, later] = [later, null]
     if (running === null) return
+    worker ??= startWorker()
     worker.postMessage(running.task)
-    timer = setTimeout(replaceWorker, RUN_MS_MAX)
+    timer = setTimeout(giveUp, RUN_MS_MAX)
   }
-  let worker = startWorker()
+  let worker: Worker | null = startWorker()
   return {
     run(task, done) {
       next = { task, done }
