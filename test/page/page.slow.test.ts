@@ -470,6 +470,18 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await page.locator('.loom .zone.fwd').first().waitFor()
   })
 
+  it('runs a scenario with the lag of Raft again at a constant one', async () => {
+    const { files } = await command(['run', OWN, '--set', 'lag=raft', '--report', REPORT], {
+      files: { [OWN]: OWN_SCENARIO },
+    })
+    writeFileSync(join(folder, 'raft-run.html'), files.get(REPORT) ?? '')
+    const { page } = await open('raft-run')
+    expect(await page.locator('h1').innerText()).toContain('Standbys were up to 0.1 s behind.')
+    await drag(page, page.locator('.lag-word'), 174)
+    const row = (await comparedRows('3s', [OWN])).find(({ mitigation }) => mitigation === 'none')
+    expect(await page.locator('h1').innerText()).toBe(`Standbys were 3.0 s behind. ${row?.failed} of 30 jobs failed.`)
+  })
+
   it('names a fault as the cause of a run, and runs it again for as long as it is dragged', async () => {
     const argv = ['run', OWN, '--report', REPORT]
     const { files } = await command(argv, { files: { [OWN]: STALL_SCENARIO } })

@@ -19,5 +19,5 @@ export {
 } from './report/comparison-data.ts'
 export { withOperations, zoneKindsOf, type RunData } from './report/run-data.ts'
 export type { PlaygroundData } from './playground/store.ts'
-export { clampLag, LAG_MAX, lagsUpTo } from './lag/lag-steps.ts'
+export { clampLag, LAG_MAX, lagsUpTo, RAFT_LAG_MS } from './lag/lag-steps.ts'
 export type { SweepData, SweepResult } from './lag/sweep-data.ts'

@@ -8,6 +8,7 @@ import {
   drawJob,
   LAG_MAX,
   lagsUpTo,
+  RAFT_LAG_MS,
   ticksOf,
   zoneKindsOf,
   type ComparedAgain,
@@ -64,9 +65,6 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     again: runtime === 'live' ? null : againOf(scenario, commandWithLag),
   }
 }
-
-/** An entry waits for the next one, or for a timeout of the leader. */
-const RAFT_LAG_MS = 100
 
 export function lagOf(scenario: Scenario): ComparedLag {
   const median = medianLag(scenario.lag)

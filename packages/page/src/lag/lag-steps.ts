@@ -2,6 +2,8 @@
 
 /** The end of the usual scale. */
 export const LAG_MAX = 6_000
+/** Where a handle is for the lag `raft`: an entry waits for the next one, or for a timeout of the leader. */
+export const RAFT_LAG_MS = 100
 const STEPS = 60
 const STEPS_WITH_SHIFT = 5
 

@@ -30,11 +30,13 @@ function Cause({ state }: { readonly state: RunState }): JSX.Element | null {
         {fault.node} {fault.past} for <Time handle={stall} initial={fault.ended - fault.began} />.{' '}
       </>
     )
-  const initial = state.data.lag
+  const initial = lag?.initial ?? state.data.lag
   if (initial === null) return null
+  const isRaft = state.data.lag === null && lag?.lag.value === initial
   return (
     <>
-      Standbys were <Time handle={lag} initial={initial} /> behind.{' '}
+      Standbys were {isRaft ? 'up to ' : ''}
+      <Time handle={lag} initial={initial} /> behind.{' '}
     </>
   )
 }

@@ -2,6 +2,7 @@
 
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { RAFT_LAG_MS } from '../lag/lag-steps.ts'
 import type { ZoneKinds } from '../loom/marks.ts'
 import { ANSWERS, type Answer, type AnswerKey } from '../playground/answers.ts'
 import { firstProblem, hasFailed, requestsOf, type RecordedJob, type RecordedRequest } from '../recording/recording.ts'
@@ -75,7 +76,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
   const { scenario } = data
   const fault = findFault(asItRan)
   const plan = scenario === null || fault === null ? null : planOf(scenario, asItRan, fault)
-  const lag = scenario !== null && data.lag !== null ? createHandle(data.lag) : null
+  const lag = scenario === null ? null : createHandle(data.lag ?? RAFT_LAG_MS)
   const stall = plan !== null ? createHandle(plan.for / MICROS_PER_MS) : null
   const answer = signal<AnswerKey | null>(null)
   const times = computed(() => `${lag?.lag.value} ${stall?.lag.value}`)
