@@ -6,6 +6,7 @@
 import axe, { type AxeResults } from 'axe-core'
 import { existsSync } from 'node:fs'
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import { onTestFinished } from 'vitest'
 import { findBadLabels } from './find-bad-labels.js'
 
 const EXECUTABLE = process.env['CHROMIUM'] ?? '/usr/bin/chromium'
@@ -36,6 +37,8 @@ export async function openPage(
   { width = 1440, ...options }: BrowserContextOptions & { readonly width?: number } = {},
 ): Promise<WatchedPage> {
   const page = await browser.newPage({ viewport: { width, height: HEIGHT }, ...options })
+  // An open page can simulate for minutes.
+  onTestFinished(() => page.close())
   // A busy machine takes longer: the timeout of the test decides.
   page.setDefaultTimeout(0)
   const problems: string[] = []

@@ -1,9 +1,14 @@
 /** The console of `serve` in a real browser: a person holds a standby, sees 412s, and kills a node. */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
+import { execFile } from 'node:child_process'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
+
+const COMMAND = fileURLToPath(new URL('../../node_modules/.bin/fourtwelve', import.meta.url))
 
 describe.skipIf(!hasBrowser())('the console in a browser', () => {
   let browser: Browser
@@ -67,6 +72,23 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
       expect(problems).toEqual([])
     },
   )
+
+  test('saves a history that opens as a report', async () => {
+    await send(0, 'auth/token/lookup-self', cluster.token)
+    const { page } = await openPage(browser, cluster.controlAddress)
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('link', { name: 'Save history' }).click(),
+    ])
+    // The browser removes this directory when it closes.
+    const history = await download.path()
+    await promisify(execFile)(COMMAND, ['check', history, '--report', `${history}.html`])
+    const report = await openPage(browser, pathToFileURL(`${history}.html`).href)
+    expect(await report.page.locator('.requests').innerText()).toContain('GET auth/token/lookup-self')
+    expect(await badLabels(report.page)).toEqual([])
+    expect(await accessibilityProblems(report.page)).toEqual([])
+    expect(report.problems).toEqual([])
+  })
 
   test('says that the connection is lost', async () => {
     const other = await startCluster({ standbys: 1 })

@@ -10,6 +10,7 @@ import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-c
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage, type WatchedPage } from './browser.ts'
+import { REFERENCE_FIGURES, REFERENCE_LAGS, REFERENCE_LIMITS } from './reference-figures.ts'
 
 const REPORT = 'report.html'
 const STATES = [
@@ -234,6 +235,22 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const [first, second] = [await read(), await read()]
     expect(first).toEqual(second)
     expect(first[0]).toEqual(await printedFigures('2.5s'))
+  })
+
+  it.each(REFERENCE_LAGS)('shows the reference figures at %s, as the command line does', async (lag) => {
+    const { page } = await open('playground', `#lag=${lag}`)
+    const at = REFERENCE_LAGS.indexOf(lag)
+    const expected = Object.fromEntries(
+      Object.entries(REFERENCE_FIGURES).map(([name, all]) => [name, all[at]?.split('/')]),
+    )
+    expect(await shownFigures(page)).toEqual(expected)
+    expect(await printedFigures(lag)).toEqual(expected)
+  })
+
+  it('names the reference limits, also for a screen reader', async () => {
+    const { page } = await open('playground')
+    for (const [name, limit] of Object.entries(REFERENCE_LIMITS))
+      expect(await page.getByRole('row', { name }).ariaSnapshot()).toContain(limit)
   })
 
   it('works by keyboard alone', async () => {

@@ -8,7 +8,7 @@ export { cutRecording, type Recording } from './recording/recording.ts'
 export { simulate } from './simulator/simulate.ts'
 export { encodeScenario } from './playground/scenario-link.ts'
 export { ANSWERS } from './playground/answers.ts'
-export { computeAnswer, computePlayground } from './playground/compute.ts'
+export { computePlayground } from './playground/compute.ts'
 export {
   drawJob,
   ticksOf,

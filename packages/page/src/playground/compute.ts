@@ -50,7 +50,7 @@ function limitOf(answer: AnswerKey): number | null {
 }
 
 /** What an answer does at each lag. */
-export const computeAnswer = (answer: AnswerKey): readonly SweepResult[] => LAGS.map((lag) => run(answer, lag).result)
+const computeAnswer = (answer: AnswerKey): readonly SweepResult[] => LAGS.map((lag) => run(answer, lag).result)
 
 /** `onAnswer` gets the number of finished answers. */
 export function computePlayground(onAnswer: (done: number) => void): PlaygroundData {
