@@ -16,7 +16,7 @@ export const REFERENCE_FIGURES: Readonly<Record<string, readonly [string, string
   'Sticky routing': ['0/0/3.0 s/67 %', '66/0/never/75 %', '66/0/never/75 %'],
 }
 
-/** With seeds 1 to 8, up to a lag of 6 s. */
+/** With seeds 1 to 4, as in `sweep`, up to a lag of 6 s. */
 export const REFERENCE_LIMITS: Readonly<Record<string, string>> = {
   'Do nothing': 'fails above 10 ms',
   'Retry on 412': 'fails above 3.1 s',

@@ -18,6 +18,16 @@ export interface Range {
   readonly precision: number
 }
 
+/** For each point. The 95 % interval of a share is then at most 5 points to each side. */
+const JOBS_MIN = 400
+const RUNS_MAX = 4
+
+/**
+ * Whether a point needs a run with the next seed. More jobs find rarer failures, so break points agree only if their
+ * points have the same sample.
+ */
+export const isSampleTooSmall = (runs: number, jobs: number): boolean => runs < RUNS_MAX && jobs < JOBS_MIN
+
 /** Next to the ends. */
 const FIRST_VALUES_MAX = 13
 const POINTS_MAX = 40

@@ -9,7 +9,15 @@ export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.t
 export { isLoading, recommend, type Alternative, type Recommendation } from './recommend.ts'
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
 export { isSameRun, withoutMitigations } from './same-run.ts'
-export { breakPoints, nextValues, type BreakPoint, type BreakPointKind, type CurvePoint, type Range } from './curve.ts'
+export {
+  breakPoints,
+  isSampleTooSmall,
+  nextValues,
+  type BreakPoint,
+  type BreakPointKind,
+  type CurvePoint,
+  type Range,
+} from './curve.ts'
 export { builtInWorkload, fitJobs, rateOf, WORKLOADS, type WorkloadName } from './workloads.ts'
 export {
   activeShare,

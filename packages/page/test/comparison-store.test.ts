@@ -1,6 +1,6 @@
 /** The report of a comparison asks the simulator what each mitigation does at other lags. */
 
-import { builtInWorkload } from '@fourtwelve/comparison'
+import { builtInWorkload, NO_JOBS } from '@fourtwelve/comparison'
 import { drawJob, simulate, ticksOf, type ComparisonData } from '@fourtwelve/page'
 import { expect, it } from 'vitest'
 import { withResult } from '../dist/lag/sweep.js'
@@ -46,7 +46,8 @@ it('asks for the lag that is shown first, and ends, also if a run has fewer jobs
     runLater(task, done) {
       asked.push(task)
       if (asked.length > 1000) throw new Error('it never ends')
-      done({ ...RUN, recording: { ...recording, jobs: recording.jobs.slice(0, 1) } })
+      const sample = task.hasSample === true ? NO_JOBS : undefined
+      done({ ...RUN, sample, recording: { ...recording, jobs: recording.jobs.slice(0, 1) } })
     },
   })
   expect(asked.slice(0, 2).map(({ mitigation, lag }) => [mitigation, lag])).toEqual([
@@ -54,7 +55,10 @@ it('asks for the lag that is shown first, and ends, also if a run has fewer jobs
     ['go', 2500],
   ])
   // Every tenth of a second from 0 to 6 s, for both.
-  expect([asked.length, new Set(asked.map(({ lag }) => lag)).size]).toEqual([122, 61])
+  expect([
+    asked.filter(({ hasSample }) => hasSample !== true).length,
+    new Set(asked.map(({ lag }) => lag)).size,
+  ]).toEqual([122, 61])
   expect(state.isSettled.value).toBe(true)
 })
 

@@ -7,6 +7,7 @@ import { openWorkload, sweepWorkload, type OwnWorkload } from '../dist/playgroun
 import { figuresAt } from '../dist/lag/sweep-data.js'
 
 const result = (fates: string): Parameters<typeof withResult>[3] => ({ fates, time: null, active: 0.5 })
+const RIGHT_IN_SAMPLE = { ...result('..'), failedInSample: 0 }
 
 it('shows the nearest lag that is known', () => {
   const opened = openWorkload('a: file').sweep
@@ -19,21 +20,23 @@ it('shows the nearest lag that is known', () => {
 
 it('names a limit only when the runs on both sides of it are known', () => {
   const { sweep } = openWorkload('')
-  const some = withResult(withResult(sweep, 'none', 1000, result('..')), 'none', 6000, result('.x'))
+  const some = withResult(withResult(sweep, 'none', 1000, RIGHT_IN_SAMPLE), 'none', 6000, result('.x'))
   expect(some.limits).toEqual({})
   expect(withResult(some, 'none', 1100, result('xx')).limits).toEqual({ none: 1000 })
-  expect(withResult(sweep, 'batch', 6000, result('..')).limits).toEqual({ batch: null })
+  expect(withResult(sweep, 'batch', 6000, RIGHT_IN_SAMPLE).limits).toEqual({ batch: null })
 })
 
-it('finds a limit before it fills in the strip', () => {
+it('finds a limit before it fills in the strip, and lowers it where other seeds fail', () => {
   let sweep = startSweep(['go'], 6000)
   const lags: number[] = []
   for (let run = nextRun(sweep); run !== null && sweep.limits['go'] === undefined; run = nextRun(sweep)) {
     lags.push(run.lag)
-    sweep = withResult(sweep, 'go', run.lag, result(run.lag > 3100 ? 'x' : '.'))
+    const sample = run.hasSample === true ? { failedInSample: run.lag > 3100 ? 0.01 : 0 } : {}
+    sweep = withResult(sweep, 'go', run.lag, { ...result(run.lag > 3200 ? 'x' : '.'), ...sample })
   }
-  expect(lags).toEqual([0, 1000, 2000, 3000, 4000, 5000, 6000, 3500, 3200, 3100])
+  expect(lags).toEqual([0, 1000, 2000, 3000, 4000, 5000, 6000, 3500, 3200, 3300, 3200, 3100, 3100])
   expect(sweep.limits).toEqual({ go: 3100 })
+  expect(withResult(sweep, 'go', 3100, result('.')).limits).toEqual({ go: 3100 })
 })
 
 it('runs every answer at the lag that is shown, also after its time is over, until the scenario is closed', () => {

@@ -4,6 +4,7 @@ import {
   addTotals,
   AXES,
   applyMitigation,
+  isSampleTooSmall,
   nextValues,
   rateOf,
   type Axis,
@@ -67,13 +68,9 @@ export async function sweep(options: SweepOptions): Promise<void> {
   await Promise.all(options.curves.map(runCurve))
 }
 
-/** For each point. The 95 % interval of a share is then at most 5 points to each side. */
-const JOBS_MIN = 400
-const RUNS_MAX = 4
-
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {
   let totals = await run(scenario)
-  for (let nth = 1; nth < RUNS_MAX && totals.jobs < JOBS_MIN; nth += 1)
+  for (let nth = 1; isSampleTooSmall(nth, totals.jobs); nth += 1)
     totals = addTotals(totals, await run({ ...scenario, seed: scenario.seed + nth }))
   return totals
 }

@@ -3,7 +3,7 @@
  * is built, for a scenario in the address while that is shown.
  */
 
-import { activeShare, jobTime, type JobTotals } from '@fourtwelve/comparison'
+import { activeShare, failedShare, jobTime, type JobTotals } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { JobOutcome } from '@fourtwelve/scenario'
 import type { Recording } from '../recording/recording.ts'
@@ -27,6 +27,8 @@ export interface SweepResult {
   readonly time: number | null
   /** Share of operations that the active node worked on. */
   readonly active: number
+  /** Share of failed jobs with all seeds that `sweep` runs. Measured only where a limit depends on it. */
+  readonly failedInSample?: number
 }
 
 export interface Figures extends SweepResult {
@@ -38,12 +40,13 @@ export interface Figures extends SweepResult {
 /** As many as `compare --json` has, so that both round to the same percentage. */
 const SHARE_DIGITS = 10_000
 
-export function sweepResult({ jobs }: Recording, totals: JobTotals): SweepResult {
+export function sweepResult({ jobs }: Recording, totals: JobTotals, sample?: JobTotals): SweepResult {
   const time = jobTime(totals, 95)
   return {
     fates: jobs.map(({ outcome }) => FATES[outcome]).join(''),
     time: time === null ? null : Math.round(time / MICROS_PER_MS),
     active: Math.round(activeShare(totals) * SHARE_DIGITS) / SHARE_DIGITS,
+    ...(sample === undefined ? {} : { failedInSample: failedShare(sample) }),
   }
 }
 

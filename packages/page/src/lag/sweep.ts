@@ -1,7 +1,8 @@
 /** A sweep that is made in the page, run by run: strips get sharper and sharper. */
 
+import { breakPoints } from '@fourtwelve/comparison'
 import { lagsUpTo } from './lag-steps.ts'
-import { FATES, hasResult, type SweepData, type SweepResult } from './sweep-data.ts'
+import { figuresOf, hasResult, type SweepData, type SweepResult } from './sweep-data.ts'
 
 /** A heavy scenario has a coarse sweep: nobody wants a page that keeps a machine busy. */
 export const SWEEP_MS_MAX = 180_000
@@ -23,6 +24,7 @@ export const startSweep = (
 export interface SweepRun {
   readonly answer: string
   readonly lag: number
+  readonly hasSample?: true
 }
 
 /** The first run at these lags that has no result. */
@@ -44,23 +46,37 @@ export function nextRun(sweep: SweepData): SweepRun | null {
   return every(10) ?? runNearLimit(sweep) ?? every(5) ?? every(1)
 }
 
-/** A step of a bisection. */
-function runNearLimit({ lags, answers }: SweepData): SweepRun | null {
+/** The next run that an unknown limit needs. */
+export function runNearLimit({ lags, answers, limits }: SweepData): SweepRun | null {
   for (const [answer, results] of Object.entries(answers)) {
-    const failed = firstFailure(results)
-    const right = results.findLastIndex((result, at) => result !== null && at < failed)
-    const lag = lags[(right + failed) >> 1]
-    if (failed - right > 1 && lag !== undefined) return { answer, lag }
+    const run = limits[answer] === undefined ? missingForLimit(lags, results) : null
+    if (run !== null) return { answer, ...run }
   }
   return null
 }
 
-const firstFailure = (results: readonly (SweepResult | null)[]): number =>
-  results.findIndex((result) => result?.fates.includes(FATES.failed) === true)
+type Results = readonly (SweepResult | null)[]
+
+/** A bisection with single runs. One run misses rare failures, so the whole sample then checks the last right lag. */
+function missingForLimit(lags: readonly number[], results: Results): Omit<SweepRun, 'answer'> | null {
+  const failed = results.findIndex((result) => result !== null && failedShareOf(result) > 0)
+  const right = failed < 0 ? lags.length - 1 : results.findLastIndex((result, at) => result !== null && at < failed)
+  if (failed - right > 1) return { lag: lags[(right + failed) >> 1] ?? 0 }
+  const lag = lags[right]
+  return lag === undefined || results[right]?.failedInSample !== undefined ? null : { lag, hasSample: true }
+}
+
+function failedShareOf(result: SweepResult): number {
+  const { failed, jobs } = figuresOf(result)
+  return result.failedInSample ?? failed / (jobs || 1)
+}
 
 export function withResult(sweep: SweepData, answer: string, lag: number, result: SweepResult): SweepData {
   const { lags, answers, limits } = sweep
-  const results = lags.map((one, at) => (one === lag ? result : (answers[answer]?.[at] ?? null)))
+  // A single run at the same lag must not discard the sample.
+  const results = lags.map((one, at) =>
+    one === lag ? { ...answers[answer]?.[at], ...result } : (answers[answer]?.[at] ?? null),
+  )
   return {
     lags,
     answers: { ...answers, [answer]: results },
@@ -68,10 +84,11 @@ export function withResult(sweep: SweepData, answer: string, lag: number, result
   }
 }
 
-/** Of one run at each lag. Undefined until the runs on both sides of it are known. */
-function limitOf(lags: readonly number[], results: readonly (SweepResult | null)[]): number | null | undefined {
-  const failed = firstFailure(results)
-  if (failed < 0) return results.at(-1) === null ? undefined : null
-  if (failed === 0) return 0
-  return results[failed - 1] === null ? undefined : lags[failed - 1]
+/** The break point of `sweep`, at the lags of the page. Undefined until the runs on both sides of it are known. */
+function limitOf(lags: readonly number[], results: Results): number | null | undefined {
+  if (missingForLimit(lags, results) !== null) return undefined
+  const points = results.flatMap((result, at) =>
+    result === null ? [] : [{ x: lags[at] ?? 0, failedShare: failedShareOf(result), oldValueShare: 0 }],
+  )
+  return breakPoints(points).find(({ kind }) => kind === 'stops-being-enough' || kind === 'never-enough')?.x ?? null
 }

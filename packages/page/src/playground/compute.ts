@@ -1,4 +1,4 @@
-/** Computes the data of the playground. Every figure is that of `compare --runs 1`. */
+/** Computes the data of the playground. Every figure is that of `compare --runs 1`, every limit that of `sweep`. */
 
 import { LAG_MAX, lagsUpTo } from '../lag/lag-steps.ts'
 import { cutRecording, requestsOf, type Recording } from '../recording/recording.ts'
@@ -6,7 +6,8 @@ import { simulate, type RunIdentity } from '../simulator/simulate.ts'
 import { ANSWERS, type AnswerKey } from './answers.ts'
 import type { PlaygroundData } from './store.ts'
 import { SNIPPETS } from './snippets.ts'
-import { sweepResult, type SweepResult } from '../lag/sweep-data.ts'
+import { sweepResult, type SweepData, type SweepResult } from '../lag/sweep-data.ts'
+import { runNearLimit, withResult } from '../lag/sweep.ts'
 
 /** Where `Do nothing` starts to fail. */
 const SMALL_LAGS: readonly number[] = [10, 20, 50]
@@ -19,34 +20,23 @@ const BEFORE = 8_000
 const AFTER = 14_000
 
 function run(
-  answer: AnswerKey,
+  answer: string,
   lag: number,
-  seed: number = 1,
+  hasSample: boolean = false,
 ): { readonly recording: Recording; readonly result: SweepResult; readonly identity: RunIdentity } {
   const mitigation = ANSWERS.find(({ key }) => key === answer)?.mitigation ?? null
-  const simulated = simulate({ scenario: null, settings: [['seed', String(seed)]], lag, mitigation })
+  const simulated = simulate({ scenario: null, lag, mitigation, hasSample })
   if ('problems' in simulated) throw new Error(simulated.problems.join('\n'))
-  const { recording, totals, identity } = simulated
-  return { recording, result: sweepResult(recording, totals), identity }
+  const { recording, totals, sample, identity } = simulated
+  return { recording, result: sweepResult(recording, totals, sample), identity }
 }
 
-/** Chance hides a few failures in 100 jobs, so a limit is measured with 800. */
-const SEEDS_FOR_LIMIT = 8
-
-/** The largest lag up to which no job fails, by bisection. Null if none fails at the largest lag. */
-function limitOf(answer: AnswerKey): number | null {
-  const fails = (lag: number): boolean =>
-    Array.from({ length: SEEDS_FOR_LIMIT }, (_, at) => at + 1).some((seed) =>
-      run(answer, lag, seed).result.fates.includes('x'),
-    )
-  let [right, wrong] = [0, LAGS.length - 1]
-  if (!fails(LAG_MAX)) return null
-  while (wrong - right > 1) {
-    const middle = (right + wrong) >>> 1
-    if (fails(LAGS[middle] ?? 0)) wrong = middle
-    else right = middle
-  }
-  return LAGS[right] ?? 0
+/** As the page finds them for other workloads. Ends, because each run completes the sample of another lag. */
+function findLimits(answers: SweepData['answers']): SweepData['limits'] {
+  let sweep: SweepData = { lags: LAGS, answers, limits: {} }
+  for (let next = runNearLimit(sweep); next !== null; next = runNearLimit(sweep))
+    sweep = withResult(sweep, next.answer, next.lag, run(next.answer, next.lag, next.hasSample).result)
+  return sweep.limits
 }
 
 /** What an answer does at each lag. */
@@ -70,7 +60,7 @@ export function computePlayground(onAnswer: (done: number) => void): PlaygroundD
     sweep: {
       lags: LAGS,
       answers,
-      limits: Object.fromEntries(ANSWERS.map(({ key }) => [key, limitOf(key)])) as Record<AnswerKey, number | null>,
+      limits: findLimits(answers),
     },
     initial: { lag: INITIAL_LAG, answer: INITIAL_ANSWER, job, at: null, scenario: null },
     snippets: SNIPPETS,

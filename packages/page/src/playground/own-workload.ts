@@ -21,7 +21,7 @@ export const openWorkload = (text: string): OwnWorkload => ({
   ),
 })
 
-const NOT_APPLICABLE: SweepResult = { fates: '', time: null, active: 0 }
+const NOT_APPLICABLE: SweepResult = { fates: '', time: null, active: 0, failedInSample: 0 }
 
 /** The lag that is shown comes first, also after the time for the strips is over. Returns a function that stops it. */
 export function sweepWorkload(
@@ -39,9 +39,10 @@ export function sweepWorkload(
     const answer = ANSWERS.find(({ key }) => key === run?.answer)
     if (run === null || answer === undefined) return
     isRunning.value = true
-    simulator.runLater({ scenario: text, lag: run.lag, mitigation: answer.mitigation }, (result) => {
+    const task = { scenario: text, lag: run.lag, mitigation: answer.mitigation, hasSample: run.hasSample }
+    simulator.runLater(task, (result) => {
       const latest = own.peek()
-      const swept = 'recording' in result ? sweepResult(result.recording, result.totals) : NOT_APPLICABLE
+      const swept = 'recording' in result ? sweepResult(result.recording, result.totals, result.sample) : NOT_APPLICABLE
       if (latest?.text === text) own.value = { text, sweep: withResult(latest.sweep, run.answer, run.lag, swept) }
       isRunning.value = false
     })

@@ -107,18 +107,19 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
     const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(state.sweep.peek()) : null)
     isRunning = task !== null
     if (task === null) return
-    simulator.runLater({ mitigation: task.answer, lag: task.lag, scenario: again.scenario }, (result) => {
+    const { answer, lag, hasSample } = task
+    simulator.runLater({ mitigation: answer, lag, hasSample, scenario: again.scenario }, (result) => {
       if ('problems' in result) {
         state.problem.value = result.problems.join('\n')
         return
       }
-      const { recording, totals, zones } = result
+      const { recording, totals, sample, zones } = result
       const picture = drawJob(recording, job, zones)
       batch(() => {
-        if (!hasResult(state.sweep.peek(), task.answer, task.lag))
-          state.sweep.value = withResult(state.sweep.peek(), task.answer, task.lag, sweepResult(recording, totals))
-        if (task.lag === state.lag.peek())
-          state.pictures.value = new Map(state.pictures.peek()).set(task.answer, { lag: task.lag, picture })
+        if (sample !== undefined || !hasResult(state.sweep.peek(), answer, lag))
+          state.sweep.value = withResult(state.sweep.peek(), answer, lag, sweepResult(recording, totals, sample))
+        if (lag === state.lag.peek())
+          state.pictures.value = new Map(state.pictures.peek()).set(answer, { lag, picture })
       })
       next()
     })

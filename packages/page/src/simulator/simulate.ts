@@ -1,6 +1,14 @@
 /** Runs a workload under one mitigation, for the page. The same figures as `compare --runs 1`. */
 
-import { applyMitigation, builtInWorkload, parseMitigation, totalsOf, type JobTotals } from '@fourtwelve/comparison'
+import {
+  addTotals,
+  applyMitigation,
+  builtInWorkload,
+  isSampleTooSmall,
+  parseMitigation,
+  totalsOf,
+  type JobTotals,
+} from '@fourtwelve/comparison'
 import { withMedianLag, type LagPlan } from '@fourtwelve/cluster'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/runner'
@@ -21,6 +29,8 @@ export interface SimulationTask {
   readonly mitigation: string | null
   /** With the texts of requests and responses. */
   readonly hasTexts?: boolean
+  /** Also runs the other seeds that `sweep` runs for a point. */
+  readonly hasSample?: boolean | undefined
 }
 
 /** What the command line prints of the same run. */
@@ -33,6 +43,8 @@ export type SimulationResult =
   | {
       readonly recording: Recording
       readonly totals: JobTotals
+      /** Of all seeds, with `hasSample`. */
+      readonly sample: JobTotals | undefined
       readonly zones: ZoneKinds
       readonly identity: RunIdentity
       readonly lag: LagPlan
@@ -40,7 +52,13 @@ export type SimulationResult =
   /** The scenario is invalid, or the mitigation does not apply to it. */
   | { readonly problems: readonly string[] }
 
-export function simulate({ mitigation, lag, hasTexts = false, ...task }: SimulationTask): SimulationResult {
+export function simulate({
+  mitigation,
+  lag,
+  hasTexts = false,
+  hasSample = false,
+  ...task
+}: SimulationTask): SimulationResult {
   try {
     const read = readScenario(task)
     if ('problems' in read) return read
@@ -60,9 +78,11 @@ export function simulate({ mitigation, lag, hasTexts = false, ...task }: Simulat
           `The page does not simulate ${unsupported.join(', ')}: remove it, or use \`npx fourtwelve run FILE\`.`,
         ],
       }
+    const totals = totalsOf(run, changed)
     return {
       recording: recorder.recording(),
-      totals: totalsOf(run, changed),
+      totals,
+      sample: hasSample ? completeSample(changed, totals) : undefined,
       zones: zoneKindsOf(changed),
       identity: { seed: changed.seed, fingerprint: run.fingerprint },
       lag: changed.lag,
@@ -70,6 +90,15 @@ export function simulate({ mitigation, lag, hasTexts = false, ...task }: Simulat
   } catch (error) {
     return { problems: [error instanceof Error ? error.message : String(error)] }
   }
+}
+
+function completeSample(scenario: Scenario, first: JobTotals): JobTotals {
+  let totals = first
+  for (let nth = 1; isSampleTooSmall(nth, totals.jobs); nth += 1) {
+    const next = { ...scenario, seed: scenario.seed + nth }
+    totals = addTotals(totals, totalsOf(runWorkload(next), next))
+  }
+  return totals
 }
 
 function readScenario({
