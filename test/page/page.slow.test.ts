@@ -468,6 +468,86 @@ describe.skipIf(!hasBrowser())('the page', () => {
     })
   })
 
+  describe('with the run of a row', () => {
+    /** The sentence names as many failed jobs as the command below it prints. */
+    async function expectAsPrinted(page: Page, mitigation: string, flags: string): Promise<void> {
+      const line = await page.locator('.columns section > code').innerText()
+      expect(line).toContain(flags)
+      const { out } = await command([...line.split(' ').slice(2), '--json'])
+      const row = (JSON.parse(out) as ComparisonJson).rows.find((one) => one.mitigation === mitigation)
+      expect(await page.locator('.top h1').innerText()).toContain(` ${row?.failed} of ${row?.jobs} jobs failed.`)
+    }
+
+    it('opens a point of a sweep at its first 412, steps through time, and returns to the row', async () => {
+      const { page, problems } = await open('sweep')
+      const row = page.getByRole('row', { name: /^none/ })
+      await row.getByRole('combobox').selectOption('1.4s')
+      await row.getByRole('button').press('Enter')
+      await expectAsPrinted(page, 'none', '--lag 1.4s')
+      const response = page.locator('.exchange pre').last()
+      expect(await response.innerText()).toMatch(/^412 /)
+      expect(await badLabels(page)).toEqual([])
+      expect(await accessibilityProblems(page)).toEqual([])
+      await page.locator('.time-handle').press('Home')
+      await response.filter({ hasText: /^200 / }).waitFor()
+      await page.getByRole('button', { name: 'Back to all mitigations' }).click()
+      await row.locator('button:focus').waitFor()
+      expect(problems).toEqual([])
+    })
+
+    it('runs it again with another lag and another mitigation, also from a link', async () => {
+      const { page } = await open('sweep')
+      await page.getByRole('img', { name: 'Jobs that fail with batch' }).click()
+      await page.getByText('Standbys were 2.0 s behind. No job failed').waitFor()
+      await drag(page, page.locator('.lag-word'), 30)
+      expect(await page.locator('.top h1').innerText()).toContain('No job failed, but 60 of 100 read an old value.')
+      await page.getByRole('button', { name: 'Sticky routing' }).click()
+      await page.waitForURL('**#run=batch&point=2000&lag=2.5s&with=sticky')
+      const linked = await open('sweep', new URL(page.url()).hash)
+      for (const one of [page, linked.page]) await one.getByText('2.5 s behind. 66 of 100 jobs failed.').waitFor()
+      await page.goBack()
+      await page.locator('.group').waitFor()
+    })
+
+    it('opens a point on other axes than the lag', async () => {
+      await save(
+        'axes',
+        'sweep',
+        '--over',
+        'standbys=1,3',
+        '--over',
+        'rate=4/s,8/s',
+        '--only',
+        'none',
+        '--report',
+        REPORT,
+      )
+      const { page } = await open('axes', '#run=none&point=7')
+      await page.getByRole('button', { name: /4 jobs a second/ }).click()
+      await expectAsPrinted(page, 'none', '--standbys 3 --rate 4/s')
+    })
+
+    it('opens a point at the rate of each client, although the curve shows their sum', async () => {
+      const second = OWN_SCENARIO.slice(OWN_SCENARIO.indexOf('  - name')).replace('reader', 'other')
+      const argv = ['sweep', OWN, '--over', 'rate=5/s,10/s', '--only', 'none', '--report', REPORT]
+      const { files } = await command(argv, { files: { [OWN]: OWN_SCENARIO + second } })
+      writeFileSync(join(folder, 'rates.html'), files.get(REPORT) ?? '')
+      const { page } = await open('rates', '#run=none&point=10')
+      expect(await page.locator('.top h1').innerText()).toContain('30 jobs')
+    })
+
+    it('opens a row of a comparison at its lag, and continues to compare afterwards', async () => {
+      const { page, problems } = await open('comparison', '#lag=4s')
+      await page.getByRole('button', { name: 'Show the run with go' }).click()
+      await expectAsPrinted(page, 'go', '--lag 4s')
+      await page.getByRole('button', { name: 'Back to all mitigations' }).click()
+      await page.locator('.knob').press('ArrowRight')
+      await page.waitForURL('**#lag=4.1s')
+      await settled(page)
+      expect(problems).toEqual([])
+    })
+  })
+
   it('runs a scenario again in its report, with another lag and with each answer', async () => {
     const { page } = await open('workload')
     const result = page.locator('.what-if tr')

@@ -1,5 +1,6 @@
 /** What a page shows that works offline, and how it comes alive. */
 
+import { effect } from '@preact/signals'
 import type { JSX } from 'preact'
 import { keepAddress, openAddress } from './playground/address.ts'
 import { showOnFirstVisit } from './playground/first-visit.ts'
@@ -14,9 +15,10 @@ import { keepComparison, keepRun } from './report/address.ts'
 import { askWhatIf } from './report/ask-what-if.ts'
 import { ComparisonReportView } from './report/comparison-report.tsx'
 import { createComparison, keepComparing } from './report/comparison-store.ts'
+import { simulateOpenedRun } from './report/opened-run.ts'
 import type { RunData } from './report/run-data.ts'
 import { RunReportView } from './report/run-report.tsx'
-import { createRunState } from './report/run-store.ts'
+import { createRunState, type RunState } from './report/run-store.ts'
 import type { SimulatorClient } from './simulator/client.ts'
 
 export interface App {
@@ -55,13 +57,7 @@ export function createApp(data: OfflineData, simulator: SimulatorClient | null):
       return {
         view: <RunReportView state={state} />,
         start() {
-          const job = (): RecordedJob | undefined => state.recording.peek().jobs[state.job.peek()]
-          playWithSpace({
-            cursor: () => state.cursor.peek(),
-            end: () => job()?.ended ?? 0,
-            steps: () => stepTimes(state.recording.peek(), job()),
-            moveTo: (time) => (state.cursor.value = time),
-          })
+          playRun(state)
           keepRun(state)
           if (simulator !== null) askWhatIf(state, simulator)
         },
@@ -69,13 +65,25 @@ export function createApp(data: OfflineData, simulator: SimulatorClient | null):
     }
     case 'comparison': {
       const state = createComparison(data)
+      const opened = simulateOpenedRun(state, simulator)
       return {
-        view: <ComparisonReportView state={state} />,
+        view: <ComparisonReportView state={state} opened={opened} />,
         start() {
-          keepComparison(state)
+          effect(() => (opened.run.value === null ? undefined : playRun(opened.run.value)))
+          keepComparison(state, opened)
           if (simulator !== null) keepComparing(state, simulator)
         },
       }
     }
   }
+}
+
+function playRun(state: RunState): () => void {
+  const job = (): RecordedJob | undefined => state.recording.peek().jobs[state.job.peek()]
+  return playWithSpace({
+    cursor: () => state.cursor.peek(),
+    end: () => job()?.ended ?? 0,
+    steps: () => stepTimes(state.recording.peek(), job()),
+    moveTo: (time) => (state.cursor.value = time),
+  })
 }

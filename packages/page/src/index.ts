@@ -16,6 +16,7 @@ export {
   type ComparedLag,
   type ComparedRow,
   type ComparisonData,
+  type PointRun,
 } from './report/comparison-data.ts'
 export { withOperations, zoneKindsOf, type RunData } from './report/run-data.ts'
 export type { PlaygroundData } from './playground/store.ts'

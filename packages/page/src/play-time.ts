@@ -12,7 +12,8 @@ export interface Played {
 /** In these, Space has another meaning. A slider is a button, too. */
 const USES_SPACE = 'a, button:not([role=slider]), summary, select, textarea, input:not([type=radio], [type=range])'
 
-export function playWithSpace({ cursor, end, steps, moveTo }: Played): void {
+/** Returns a function that gives Space its usual meaning again. */
+export function playWithSpace({ cursor, end, steps, moveTo }: Played): () => void {
   let frame: number | null = null
   const stop = (): void => {
     if (frame !== null) cancelAnimationFrame(frame)
@@ -30,13 +31,19 @@ export function playWithSpace({ cursor, end, steps, moveTo }: Played): void {
     }
     draw()
   }
-  addEventListener('pointerdown', stop)
-  addEventListener('keydown', (event) => {
+  const onKey = (event: KeyboardEvent): void => {
     const wasPlaying = frame !== null
     stop()
     if (event.key !== ' ' || (event.target instanceof Element && event.target.closest(USES_SPACE) !== null)) return
     // It would scroll the page.
     event.preventDefault()
     if (!wasPlaying && !event.repeat) play()
-  })
+  }
+  addEventListener('pointerdown', stop)
+  addEventListener('keydown', onKey)
+  return () => {
+    stop()
+    removeEventListener('pointerdown', stop)
+    removeEventListener('keydown', onKey)
+  }
 }

@@ -10,7 +10,10 @@ export function useWidth(fallback: number): readonly [RefCallback<HTMLElement>, 
   const measure = useCallback((element: HTMLElement | null) => {
     observer.current?.disconnect()
     if (element === null) return
-    const update = (): void => setWidth(Math.round(element.clientWidth))
+    const update = (): void => {
+      // A hidden element has no width.
+      if (element.clientWidth > 0) setWidth(Math.round(element.clientWidth))
+    }
     update()
     observer.current = new ResizeObserver(update)
     observer.current.observe(element)

@@ -32,6 +32,7 @@ const DATA: ComparisonData = {
   recommendation: null,
   rows: [row('none', 0.5), row('go', 0)],
   range: null,
+  scenarios: [],
   command: '',
   lag: { kind: 'constant', time: 1500 },
   again: { scenario: WORKLOAD.scenario, command: '', sweep: { answers: {}, limits: {} } },

@@ -15,6 +15,7 @@ import {
   type ComparedLag,
   type ComparedRow,
   type ComparisonData,
+  type PointRun,
   type Recording,
 } from '@fourtwelve/page'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
@@ -28,6 +29,7 @@ import {
   workloadText,
   type ComparisonReport,
   type SweepJson,
+  type SweepPoint,
 } from '@fourtwelve/report'
 import { runWorkload } from '@fourtwelve/runner'
 import type { Scenario } from '@fourtwelve/scenario'
@@ -48,6 +50,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     workload: workloadText(report),
     recommendation,
     range: null,
+    scenarios: [],
     rows: rows.map((row, at): ComparedRow => ({
       mitigation: row.mitigation,
       phrase: results[at]?.mitigation.changes.map(({ phrase }) => phrase).join(', and ') ?? '',
@@ -129,7 +132,12 @@ function instructiveJob(recorded: readonly RecordedResult[]): number {
   return Math.max(0, scores.indexOf(Math.max(...scores)))
 }
 
-export function sweepData(sweep: SweepJson): ComparisonData {
+export interface SweepRuns {
+  readonly scenarios: readonly Scenario[]
+  readonly runAt: (point: SweepPoint, mitigation: string) => PointRun
+}
+
+export function sweepData(sweep: SweepJson, runs: SweepRuns | null = null): ComparisonData {
   const { axis } = sweep
   const values = sweep.points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
   const [from, to] = [Math.min(...values), Math.max(...values)]
@@ -160,11 +168,14 @@ export function sweepData(sweep: SweepJson): ComparisonData {
           at: point[AXIS_KEYS[axis]] ?? 0,
           failed: point.row.failed_share,
           oldValue: point.row.old_value_share,
+          text: AXES[axis].format(point[AXIS_KEYS[axis]] ?? 0),
+          run: runs?.runAt(point, mitigation) ?? null,
         })),
       }
     }),
     command: sweep.command,
     lag: null,
     again: null,
+    scenarios: runs?.scenarios ?? [],
   }
 }

@@ -35,7 +35,8 @@ import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { SWEEP_FORMAT } from './sweep-format.ts'
-import { flagsOf, isList, sweep, type Curve } from './sweep.ts'
+import { sweepRuns } from './sweep-runs.ts'
+import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from './sweep.ts'
 
 const EXAMPLES = `
 Examples:
@@ -86,7 +87,7 @@ export function addSweepCommand(program: Command, { io, finish }: CommandContext
   command
     .addOption(shardOption(io.env))
     .addOption(saveOption())
-    .option('--report <file>', 'write a page that shows the curves, and works offline')
+    .option('--report <file>', 'write a page that shows the curves and their runs, and works offline')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (file: string | undefined, options: SweepOptions) => finish(await run(file, options, io)))
@@ -111,6 +112,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     if (options[name] !== undefined)
       throw new UserError(`--${name} and --over ${name}=... exclude each other: remove one`)
   const load = (at: Coordinates) => loadWorkload(file, { ...options, ...flagsOf(at) }, io.readText)
+  const scenarioAt = (at: Coordinates) => load(at).scenario
   const others = combinations(
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
   )
@@ -145,11 +147,12 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
+  let coordinatesOf: CoordinatesOf
   try {
-    await sweep({
+    coordinatesOf = await sweep({
       curves: mine,
       axis,
-      scenarioAt: (at) => load(at).scenario,
+      scenarioAt,
       run: shareRuns(pool.run),
       known: [...points],
       onPoint(point, { points: done, finishedCurves }) {
@@ -164,7 +167,11 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const result = sweepJson({ ...head, finished: true }, points)
   saved.finish(result)
-  writeReport(page, () => sweepData(result))
+  const commandAt = (at: Coordinates, mitigation: string): string => {
+    const flags = { ...options, ...flagsOf(at), only: applicable.filter(({ name }) => name === mitigation) }
+    return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
+  }
+  writeReport(page, () => sweepData(result, sweepRuns(result.points, { coordinatesOf, scenarioAt, commandAt })))
   return printSweep(result, options, io)
 }
 

@@ -41,14 +41,20 @@ interface SweepProgress {
   readonly finishedCurves: number
 }
 
-export async function sweep(options: SweepOptions): Promise<void> {
+/** A point does not tell them: its rate is that of all clients, and the axis sets that of each. */
+export type CoordinatesOf = (point: SweepPoint) => Coordinates
+
+export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
+  const coordinates = new Map<string, Coordinates>()
   const known = new Map(options.known.flatMap((point) => point.rows.map((row) => [keyOf(point, row.mitigation), row])))
   let points = 0
   let finishedCurves = 0
 
   const measure = async ({ mitigation, at }: Curve, x: number): Promise<FigureRow> => {
-    const scenario = options.scenarioAt({ ...at, [options.axis.name]: x })
+    const here = { ...at, [options.axis.name]: x }
+    const scenario = options.scenarioAt(here)
     const place = placeOf(scenario)
+    coordinates.set(keyOf(place), here)
     const earlier = known.get(keyOf(place, mitigation.name))
     const changed = applyMitigation(mitigation, scenario)
     if (changed === null) throw new Error(`${mitigation.name} does not apply`)
@@ -66,6 +72,7 @@ export async function sweep(options: SweepOptions): Promise<void> {
   }
 
   await Promise.all(options.curves.map(runCurve))
+  return (point) => coordinates.get(keyOf(point)) ?? {}
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {
@@ -94,7 +101,7 @@ export const isList = (values: Axis['values']): values is readonly number[] => A
 
 type Place = Omit<SweepPoint, 'rows'>
 
-const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation: string): string =>
+const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation?: string): string =>
   JSON.stringify([lag_ms, standbys, jobs_per_second, mitigation])
 
 function placeOf(scenario: Scenario): Place {

@@ -1,11 +1,12 @@
 /** The address of a report keeps what a reader has changed: `#stall=2s&with=retry&job=12&at=4.1s`. */
 
-import { batch } from '@preact/signals'
+import { batch, computed } from '@preact/signals'
 import { keepHash } from '../playground/address.ts'
 import { ANSWERS } from '../playground/answers.ts'
 import type { LagControl } from '../lag/lag-control.ts'
 import { parseSeconds } from '../playground/url-state.ts'
-import type { ComparisonState } from './comparison-store.ts'
+import type { ComparisonState, RunChoice } from './comparison-store.ts'
+import { sourceOf, type OpenedRun } from './opened-run.ts'
 import { selectJob, type RunState } from './run-store.ts'
 
 interface Part {
@@ -16,17 +17,19 @@ interface Part {
   readonly open: (text: string | null) => void
 }
 
-function keepParts(parts: readonly Part[]): void {
-  const open = (): void => {
-    const given = new URLSearchParams(location.hash.slice(1))
-    batch(() => {
-      for (const part of parts) part.open(given.get(part.name))
-    })
-  }
-  if (location.hash !== '') open()
-  addEventListener('hashchange', open)
+function openParts(parts: readonly Part[], given: URLSearchParams): void {
+  batch(() => {
+    for (const part of parts) part.open(given.get(part.name))
+  })
+}
+
+function keepParts(parts: () => readonly Omit<Part, 'open'>[], open: (given: URLSearchParams) => void): void {
+  const openHash = (): void => open(new URLSearchParams(location.hash.slice(1)))
+  if (location.hash !== '') openHash()
+  // Unlike hashchange, it also reports a step back from an entry whose hash is not written yet.
+  addEventListener('popstate', openHash)
   keepHash(() => {
-    const texts = parts.flatMap(({ name, read }) => {
+    const texts = parts().flatMap(({ name, read }) => {
       const text = read()
       return text === null ? [] : [`${name}=${text}`]
     })
@@ -53,13 +56,53 @@ function timePart(name: string, control: LagControl | null, initial: number): re
   ]
 }
 
-export const keepComparison = (state: ComparisonState): void =>
-  keepParts(state.data.again === null ? [] : timePart('lag', state, state.lag.peek()))
+/** An opened run is `#run=go&point=3500`, followed by what a reader has changed in it. */
+export function keepComparison(state: ComparisonState, { run }: OpenedRun): void {
+  const ofTable = state.data.again === null ? [] : timePart('lag', state, state.lag.peek())
+  const ofRun = computed(() => (run.value === null ? [] : runParts(run.value)))
+  /** The rest of an address waits until its run is simulated. */
+  let linked: { readonly choice: RunChoice; readonly given: URLSearchParams } | null = null
+  ofRun.subscribe((parts) => {
+    if (linked?.choice === state.opened.peek()) openParts(parts, linked.given)
+  })
+  keepParts(
+    () => {
+      const choice = state.opened.value
+      if (choice === null) return ofTable
+      return [
+        { name: 'run', read: () => encodeURIComponent(choice.row.mitigation) },
+        { name: 'point', read: () => String(choice.at) },
+        ...ofRun.value,
+      ]
+    },
+    (given) => {
+      const choice = parseChoice(state, given)
+      linked = choice === null ? null : { choice, given }
+      state.opened.value = choice
+      if (choice === null) openParts(ofTable, given)
+    },
+  )
+}
+
+function parseChoice({ data, max }: ComparisonState, given: URLSearchParams): RunChoice | null {
+  const row = data.rows.find(({ mitigation }) => mitigation === given.get('run'))
+  const at = Number(given.get('point') ?? Number.NaN)
+  const isOnScale = at >= 0 && at <= (data.range?.to ?? max)
+  return row !== undefined && isOnScale && sourceOf(data, { row, at }) !== null ? { row, at } : null
+}
 
 export function keepRun(state: RunState): void {
+  const parts = runParts(state)
+  keepParts(
+    () => parts,
+    (given) => openParts(parts, given),
+  )
+}
+
+function runParts(state: RunState): readonly Part[] {
   const { lag, stall, answer, job, cursor } = state
   const start = { job: job.peek(), at: cursor.peek() }
-  keepParts([
+  return [
     ...timePart('lag', lag, lag?.initial ?? 0),
     ...timePart('stall', stall, stall?.initial ?? 0),
     {
@@ -80,5 +123,5 @@ export function keepRun(state: RunState): void {
         cursor.value = parseSeconds(text) ?? (job.value === start.job ? start.at : cursor.value)
       },
     },
-  ])
+  ]
 }

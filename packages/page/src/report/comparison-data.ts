@@ -28,6 +28,8 @@ export interface ComparisonData {
   readonly lag: ComparedLag | null
   /** To compare at other lags in the page. Null in a sweep, and for a live cluster. */
   readonly again: ComparedAgain | null
+  /** Those of the points of a sweep. Empty after `merge`, whose parts have figures only. */
+  readonly scenarios: readonly Scenario[]
 }
 
 export interface ComparedLag {
@@ -96,6 +98,21 @@ export interface CurvePoint {
   readonly at: number
   readonly failed: number
   readonly oldValue: number
+  /** `3.5s` */
+  readonly text: string
+  /** Null without scenarios. */
+  readonly run: PointRun | null
+}
+
+/** The first run of a point. */
+export interface PointRun {
+  /** An index of `scenarios`. */
+  readonly scenario: number
+  /** In milliseconds. Absent: as in the scenario. */
+  readonly lag?: number | undefined
+  readonly mitigation: string
+  /** Repeats it. */
+  readonly command: string
 }
 
 /** Around the start of the job, in milliseconds. */

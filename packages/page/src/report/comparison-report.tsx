@@ -12,9 +12,17 @@ import { LagWord } from '../lag/lag-word.tsx'
 import type { ComparisonState } from './comparison-store.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 import { Jump } from './jump.tsx'
+import { OpenedRunView } from './opened-run-view.tsx'
+import type { OpenedRun } from './opened-run.ts'
 
-export function ComparisonReportView({ state }: { readonly state: ComparisonState }): JSX.Element {
+interface ComparisonReportProps {
+  readonly state: ComparisonState
+  readonly opened: OpenedRun
+}
+
+export function ComparisonReportView({ state, opened }: ComparisonReportProps): JSX.Element {
   const { title, seed, recommendation } = state.data
+  const choice = state.opened.value
   const advice = useRef<HTMLElement>(null)
   return (
     <>
@@ -22,7 +30,8 @@ export function ComparisonReportView({ state }: { readonly state: ComparisonStat
         <span>{title}</span>
         <span>seed {seed}</span>
       </Bar>
-      <main>
+      {choice === null ? null : <OpenedRunView state={state} choice={choice} {...opened} />}
+      <main hidden={choice !== null}>
         <Sentence state={state} />
         <Explanation state={state} onAdvice={recommendation === null ? null : () => advice.current?.focus()} />
         {state.problem.value === null ? null : (
@@ -57,7 +66,7 @@ interface ExplanationProps {
 
 /** Both texts keep their room, so that the table does not move during a drag. */
 function Explanation({ state, onAdvice }: ExplanationProps): JSX.Element {
-  const { workload, rows, range, lag, again } = state.data
+  const { workload, rows, range, lag, again, scenarios } = state.data
   const isAsCompared = state.isAsCompared.value
   return (
     <div class="explanation either">
@@ -65,6 +74,7 @@ function Explanation({ state, onAdvice }: ExplanationProps): JSX.Element {
         {workload}
         {rows.some(({ picture }) => picture !== null) ? ' The pictures show one and the same job.' : ''}
         {range === null ? '' : ' The figures are the worst in the range.'}
+        {scenarios.length === 0 ? '' : ' Click a curve to see the run at that point.'}
         {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}{' '}
         <Jump text="What to do" onClick={onAdvice} />
       </p>

@@ -24,6 +24,12 @@ interface LaterPicture {
   readonly picture: RowPicture | null
 }
 
+export interface RunChoice {
+  readonly row: ComparedRow
+  /** The lag of a comparison, or a point of the row's curve. */
+  readonly at: number
+}
+
 export interface ComparisonState extends LagControl {
   readonly data: ComparisonData
   /** The lag is that of the command, and so are all figures. */
@@ -33,6 +39,8 @@ export interface ComparisonState extends LagControl {
   readonly pictures: Signal<ReadonlyMap<string, LaterPicture>>
   /** Why it cannot run in a page. */
   readonly problem: Signal<string | null>
+  /** The run that is shown in place of the table. */
+  readonly opened: Signal<RunChoice | null>
   /** Every picture is that of the lag. */
   readonly isSettled: ReadonlySignal<boolean>
   /** Best first. They stay where they are while somebody drags. */
@@ -91,6 +99,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
     pictures,
     isSettled,
     problem: signal(null),
+    opened: signal(null),
     figuresOf,
     groups: computed(() => (occasion.value === null ? latest : (latest = untracked(sortRows)))),
   }
@@ -104,9 +113,12 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
   const until = performance.now() + SWEEP_MS_MAX
   let isRunning = false
   const next = (): void => {
+    isRunning = false
+    // The simulator keeps one waiting task, and an opened run needs that place.
+    if (state.opened.peek() !== null) return
     const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(state.sweep.peek()) : null)
-    isRunning = task !== null
     if (task === null) return
+    isRunning = true
     const { answer, lag, hasSample } = task
     simulator.runLater({ mitigation: answer, lag, hasSample, scenario: again.scenario }, (result) => {
       if ('problems' in result) {
@@ -124,9 +136,10 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
       next()
     })
   }
-  state.lag.subscribe(() => {
-    if (!isRunning) next()
-  })
+  for (const changed of [state.lag, state.opened])
+    changed.subscribe(() => {
+      if (!isRunning) next()
+    })
 }
 
 /** At the lag that is shown: rows without figures come before those that lack only their picture. */

@@ -12,6 +12,8 @@ import { hasResult } from '../lag/sweep-data.ts'
 import { useWidth } from '../use-width.ts'
 import type { ComparedRow, CurvePoint, Group, Range } from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
+import { RunOpener } from './opened-run-view.tsx'
+import { openRun } from './opened-run.ts'
 
 const GROUPS: readonly { readonly group: Group; readonly title: string; readonly kind: string }[] = [
   { group: 'right', title: 'All jobs right', kind: 'ok' },
@@ -114,7 +116,7 @@ interface RowProps {
 }
 
 function Row({ row, state, width }: RowProps): JSX.Element {
-  const { range, again, recommendation } = state.data
+  const { range, again, recommendation, scenarios } = state.data
   const { mitigation, phrase, change, picture, curve } = row
   /** At another lag, it can be another one. */
   const isRecommended = mitigation === recommendation?.mitigation && state.isAsCompared.value
@@ -128,6 +130,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
           {phrase}
         </span>
         <code>{change}</code>
+        <RunOpener row={row} state={state} />
       </th>
       {picture === null ? null : (
         <td class="small-picture">
@@ -136,7 +139,13 @@ function Row({ row, state, width }: RowProps): JSX.Element {
       )}
       {range === null ? null : (
         <td class="axis">
-          <Curve points={curve} range={range} name={mitigation} width={width} />
+          <Curve
+            points={curve}
+            range={range}
+            name={mitigation}
+            width={width}
+            onOpen={scenarios.length === 0 ? null : (at) => openRun(state, { row, at })}
+          />
         </td>
       )}
       {again === null ? null : (
@@ -189,12 +198,20 @@ interface CurveProps {
   readonly range: Range
   readonly name: string
   readonly width: number
+  /** Gets the point that is nearest to a click. The keyboard has `RunOpener`. */
+  readonly onOpen: ((at: number) => void) | null
 }
 
-function Curve({ points, range, name, width }: CurveProps): JSX.Element {
+function Curve({ points, range, name, width, onOpen }: CurveProps): JSX.Element {
+  const openNearest = (x: number): void => {
+    const distance = ({ at }: CurvePoint): number => Math.abs(placeOn(range, at, width) - x)
+    const [nearest] = points.toSorted((a, b) => distance(a) - distance(b))
+    if (nearest !== undefined) onOpen?.(nearest.at)
+  }
   return (
     <svg
-      class="strip"
+      class={onOpen === null ? 'strip' : 'strip opens'}
+      onClick={({ clientX, currentTarget }) => openNearest(clientX - currentTarget.getBoundingClientRect().left)}
       width={width}
       height={CURVE_HEIGHT}
       role="img"

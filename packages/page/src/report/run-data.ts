@@ -12,11 +12,14 @@ export interface RunData {
   readonly question: string | null
   readonly answer: string | null
   readonly seed: number
-  readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
+  /** Null for a run of a comparison, which checks nothing. */
+  readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   /** Why, in words. */
   readonly reason: string
   /** To run it again. Null for a live run, which cannot be repeated. */
   readonly scenario: Scenario | null
+  /** What was applied to the scenario. An answer replaces it. */
+  readonly mitigation?: string
   /** The median lag of the slowest standby in milliseconds. Null if it is not known. */
   readonly lag: number | null
   readonly zones: ZoneKinds
@@ -26,8 +29,8 @@ export interface RunData {
   readonly unit: 'job' | 'request'
   readonly violation: { readonly name: string; readonly text: string; readonly at: number } | null
   readonly recording: Recording
-  /** Repeats the run. */
-  readonly command: string
+  /** Repeats the run. Null if no option can express its lag. */
+  readonly command: string | null
 }
 
 /** What happens where something is missing: the servers and the first client decide. */

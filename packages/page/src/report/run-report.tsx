@@ -28,58 +28,75 @@ const JOBS_MAX = 200
 
 const VERDICTS = { pass: 'ok', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
 
-export function RunReportView({ state }: { readonly state: RunState }): JSX.Element {
-  const { title, question, answer, seed, verdict, reason, violation, command } = state.data
+interface RunReportProps {
+  readonly state: RunState
+}
+
+export function RunReportView({ state }: RunReportProps): JSX.Element {
+  const { title, seed, verdict, reason } = state.data
+  return (
+    <>
+      <Bar actions={<CopyLink />}>
+        <span>{title}</span>
+        <span>seed {seed}</span>
+        {verdict === null ? null : <span class={VERDICTS[verdict]}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>}
+      </Bar>
+      <main>
+        <RunDetails state={state} />
+      </main>
+    </>
+  )
+}
+
+export function RunDetails({ state }: RunReportProps): JSX.Element {
+  const { question, answer, violation, command } = state.data
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
   const isJob = state.data.hasClients && !(recording.hasSteps && state.job.value === 0)
   return (
     <>
-      <Bar actions={<CopyLink />}>
-        <span>{title}</span>
-        <span>seed {seed}</span>
-        <span class={VERDICTS[verdict]}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>
-      </Bar>
-      <main>
-        <header class="top">
-          <div>
-            <RunSentence state={state} />
-            {question === null ? null : (
-              <p class="explanation">
-                {question} {answer}
-              </p>
-            )}
-            <Handles state={state} />
-            {state.error.value === null ? null : (
-              <p class="error" role="alert">
-                {state.error.value}
-              </p>
-            )}
-          </div>
-          {jobs.length < 2 ? null : <Jobs state={state} jobs={jobs} />}
-        </header>
-        {violation === null ? null : (
-          <p class="violation">
-            <button type="button" onClick={() => showViolation(state, violation.at)}>
-              <b class="bad">{violation.name} violated</b>
-            </button>{' '}
-            {violation.text}
-          </p>
-        )}
-        <Picture state={state} job={part?.job} />
-        <div class="columns">
-          <section>
-            <h2>{isJob ? 'What this job did' : 'What happened'}</h2>
-            {part === null ? null : <Requests state={state} part={part} />}
-          </section>
-          <section>
-            <WhatIfList state={state} />
-            <p class="small">The {state.isAsItRan.value ? 'same' : 'original'} run on your machine</p>
-            <code>{command}</code>
-          </section>
+      <header class="top">
+        <div>
+          <RunSentence state={state} />
+          {question === null ? null : (
+            <p class="explanation">
+              {question} {answer}
+            </p>
+          )}
+          <Handles state={state} />
+          {state.error.value === null ? null : (
+            <p class="error" role="alert">
+              {state.error.value}
+            </p>
+          )}
         </div>
-      </main>
+        {jobs.length < 2 ? null : <Jobs state={state} jobs={jobs} />}
+      </header>
+      {violation === null ? null : (
+        <p class="violation">
+          <button type="button" onClick={() => showViolation(state, violation.at)}>
+            <b class="bad">{violation.name} violated</b>
+          </button>{' '}
+          {violation.text}
+        </p>
+      )}
+      <Picture state={state} job={part?.job} />
+      <div class="columns">
+        <section>
+          <h2>{isJob ? 'What this job did' : 'What happened'}</h2>
+          {part === null ? null : <Requests state={state} part={part} />}
+        </section>
+        <section>
+          <WhatIfList state={state} />
+          {command === null ? null : (
+            <>
+              <p class="small">The {state.isAsItRan.value ? 'same' : 'original'} run on your machine</p>
+              <code>{command}</code>
+            </>
+          )}
+        </section>
+      </div>
     </>
   )
 }

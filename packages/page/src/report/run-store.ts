@@ -96,7 +96,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
       chosen.stall === undefined ? scenario : (plan?.change(micros(chosen.stall * MICROS_PER_MS)) ?? scenario)
     return changed === null
       ? null
-      : { scenario: changed, lag: chosen.lag, mitigation: chosen.answer?.mitigation ?? null }
+      : { scenario: changed, lag: chosen.lag, mitigation: chosen.answer?.mitigation ?? data.mitigation ?? null }
   }
   if (simulator !== null)
     effect(() => {

@@ -25,7 +25,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
           <tr class={state.isAsItRan.value ? 'chosen' : ''}>
             <td>
               <button type="button" onClick={() => showAsItRan(state)}>
-                As it ran
+                As it ran{state.data.mitigation === undefined ? '' : `: ${state.data.mitigation}`}
               </button>
             </td>
             <Fate outcomes={state.asItRan} job={state.job.value} />

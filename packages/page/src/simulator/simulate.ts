@@ -9,10 +9,10 @@ import {
   totalsOf,
   type JobTotals,
 } from '@fourtwelve/comparison'
-import { withMedianLag, type LagPlan } from '@fourtwelve/cluster'
-import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import type { LagPlan } from '@fourtwelve/cluster'
 import { runWorkload } from '@fourtwelve/runner'
 import { parseScenario, formatProblem, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { withLag } from '../lag/with-lag.ts'
 import type { ZoneKinds } from '../loom/marks.ts'
 import { createRecorder } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
@@ -44,7 +44,7 @@ export type SimulationResult =
       readonly recording: Recording
       readonly totals: JobTotals
       /** Of all seeds, with `hasSample`. */
-      readonly sample: JobTotals | undefined
+      readonly sample?: JobTotals | undefined
       readonly zones: ZoneKinds
       readonly identity: RunIdentity
       readonly lag: LagPlan
@@ -62,7 +62,7 @@ export function simulate({
   try {
     const read = readScenario(task)
     if ('problems' in read) return read
-    const scenario = lag === undefined ? read.scenario : withLag(read.scenario, lag)
+    const scenario = withLag(read.scenario, lag)
     const changed = mitigation === null ? scenario : withMitigation(scenario, mitigation)
     if (changed === null) return { problems: [`${mitigation} does not apply to this scenario`] }
     const recorder = createRecorder()
@@ -112,11 +112,6 @@ function readScenario({
   const parsed = parseScenario(scenario, { file: 'scenario', set: settings })
   return 'problems' in parsed ? { problems: parsed.problems.map(formatProblem) } : parsed
 }
-
-const withLag = (scenario: Scenario, lag: number): Scenario => ({
-  ...scenario,
-  lag: withMedianLag(scenario.lag, micros(Math.round(lag * MICROS_PER_MS))),
-})
 
 function withMitigation(scenario: Scenario, name: string): Scenario | null {
   const mitigation = parseMitigation(name)
