@@ -9,6 +9,7 @@ import { deflateSync } from 'node:zlib'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
+import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage, type WatchedPage } from './browser.ts'
 import { REFERENCE_FIGURES, REFERENCE_LAGS, REFERENCE_LIMITS } from './reference-figures.ts'
 
@@ -523,7 +524,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
         REPORT,
       )
       const { page } = await open('axes', '#run=none&point=7')
-      await page.getByRole('button', { name: /4 jobs a second/ }).click()
+      const row = page.getByRole('row', { name: /4 jobs a second/ })
+      await row.getByRole('combobox').selectOption('3')
+      await row.getByRole('button').click()
       await expectAsPrinted(page, 'none', '--standbys 3 --rate 4/s')
     })
 
@@ -608,6 +611,36 @@ describe.skipIf(!hasBrowser())('the page', () => {
     for (let times = 0; times < 30; times += 1) await lag.press('ArrowRight')
     await sentence.getByText('jobs failed').waitFor()
     expect(problems).toEqual([])
+  })
+
+  it('opens at a violated invariant, and jumps back to it from another job and another lag', async () => {
+    writeFileSync(join(folder, OWN), OWN_SCENARIO)
+    // A mutant replaces a function for its whole process.
+    const { code, out } = startIn(folder)('run', OWN, '--mutant', 'no-token-index-check', '--report', 'mutant.html')
+    expect(code).toBe(1)
+    const { page, problems } = await open('mutant')
+    const [, node = 'no node'] = /(n\d)\s+rejected\s+token/.exec(out) ?? []
+    expect(await page.locator('.requests .chosen').innerText()).toMatch(new RegExp(`${node}\\s+403`))
+    const read = (): Promise<readonly string[]> =>
+      page.locator('h1, .pill.time, .loom .head, .requests .chosen').allTextContents()
+    const atViolation = await read()
+    await page.locator('[data-job="30"]').click()
+    await page.getByRole('slider', { name: 'Lag of the standbys' }).press('End')
+    await settled(page)
+    expect(await read()).not.toEqual(atViolation)
+    await page.getByRole('button', { name: 'valid-token-never-rejected violated' }).click()
+    expect(await read()).toEqual(atViolation)
+    expect(await badLabels(page)).toEqual([])
+    expect(await accessibilityProblems(page)).toEqual([])
+    expect(problems).toEqual([])
+  })
+
+  it('needs no color to tell a forwarded request from another, or a failed job from an old value', async () => {
+    const { page } = await open('playground', '#with=token')
+    const shapeOf = (kind: string): Promise<string> => page.locator(`.loom .mark.${kind}`).first().innerHTML()
+    expect(await shapeOf('fwd')).not.toBe(await shapeOf('ok'))
+    expect(await page.locator('.legend > :has(.job.bad)').innerText()).toContain('failed')
+    expect(await page.locator('.legend > :has(.job.old)').innerText()).toContain('old value')
   })
 
   it('draws little anew when the time cursor moves, also in a run with thousands of requests', async () => {

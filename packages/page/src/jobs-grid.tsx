@@ -11,6 +11,21 @@ const FATES: Readonly<Record<string, { readonly kind: string; readonly words: st
   '.': { kind: 'dot', words: 'succeeded', path: 'M-2.8 0a2.8 2.8 0 1 0 5.6 0a2.8 2.8 0 1 0 -5.6 0' },
 }
 
+/** For a legend. */
+export const JobShape = ({
+  fate,
+  x,
+  y,
+}: {
+  readonly fate: string
+  readonly x: number
+  readonly y: number
+}): JSX.Element => (
+  <g class={`job ${FATES[fate]?.kind}`} transform={`translate(${x} ${y})`}>
+    <path d={FATES[fate]?.path} />
+  </g>
+)
+
 export interface JobsGridProps {
   readonly fates: string
   /** The number of the first one. */

@@ -145,6 +145,9 @@ function MarkSymbol({ kind, r }: { readonly kind: Mark['kind']; readonly r: numb
   return (
     <>
       {kind === 'old' ? <path d={`M0 ${-r}L${r} 0L0 ${r}L${-r} 0z`} /> : <circle r={r} />}
+      {kind === 'fwd' ? (
+        <path class="cross" d={`M${-cross / 2} ${-cross}l${cross} ${cross}l${-cross} ${cross}`} />
+      ) : null}
       {kind === 'bad' ? (
         <path class="cross" d={`M${-cross} ${-cross}L${cross} ${cross}M${cross} ${-cross}L${-cross} ${cross}`} />
       ) : null}

@@ -12,6 +12,7 @@ import type { Story } from '../loom/story.ts'
 import { TimeAxis } from '../loom/time-axis.tsx'
 import { useWidth } from '../use-width.ts'
 import { Comparison } from './comparison.tsx'
+import { Legend } from './legend.tsx'
 import { JobsGrid } from '../jobs-grid.tsx'
 import { CopyLink } from '../copy-link.tsx'
 import { dragLag } from '../lag/lag-control.ts'
@@ -59,16 +60,19 @@ function Jobs({ state }: { readonly state: Playground }): JSX.Element {
   const selected = state.job.value
   const from = Math.floor(Math.max(0, selected - 1) / JOBS_MAX) * JOBS_MAX
   return (
-    <JobsGrid
-      fates={fates.slice(from, from + JOBS_MAX)}
-      first={from + 1}
-      selected={selected}
-      onSelect={(job) => selectJob(state, job)}
-    >
-      {fates.length <= JOBS_MAX
-        ? undefined
-        : `Jobs ${from + 1} to ${Math.min(fates.length, from + JOBS_MAX)} of ${fates.length}. The framed one is drawn below.`}
-    </JobsGrid>
+    <div>
+      <Legend />
+      <JobsGrid
+        fates={fates.slice(from, from + JOBS_MAX)}
+        first={from + 1}
+        selected={selected}
+        onSelect={(job) => selectJob(state, job)}
+      >
+        {fates.length <= JOBS_MAX
+          ? undefined
+          : `Jobs ${from + 1} to ${Math.min(fates.length, from + JOBS_MAX)} of ${fates.length}. The framed one is drawn below.`}
+      </JobsGrid>
+    </div>
   )
 }
 

@@ -1,0 +1,31 @@
+/** Names the shapes of the jobs and the fills of the strips. In deuteranopia, their colors do not tie them to the words. */
+
+import type { JSX } from 'preact'
+import { JobShape } from '../jobs-grid.tsx'
+import { OutcomeAreas } from '../lag/outcome-areas.tsx'
+import { FATES } from '../lag/sweep-data.ts'
+
+const ENTRIES = [
+  { fate: FATES.failed, words: 'failed', failed: 1, oldValue: 0 },
+  { fate: FATES['old-value'], words: 'read an old value', failed: 0, oldValue: 1 },
+]
+const SIZE = 10
+
+export const Legend = (): JSX.Element => (
+  <span class="legend" aria-hidden="true">
+    {ENTRIES.map(({ fate, words, ...shares }) => (
+      <span key={fate}>
+        <svg class="strip" width={3 * SIZE} height={SIZE}>
+          <OutcomeAreas
+            id={`legend-${fate}`}
+            points={[0, 1.5 * SIZE].map((x) => ({ ...shares, x }))}
+            top={0}
+            height={SIZE}
+          />
+          <JobShape fate={fate} x={2.5 * SIZE} y={SIZE / 2} />
+        </svg>{' '}
+        {words}
+      </span>
+    ))}
+  </span>
+)
