@@ -14,7 +14,7 @@ import {
   type Switches,
   type VaultReply,
 } from '@fourtwelve/protocol'
-import { epochOf, bootstrapNode, renumberLog, step, type NodeState } from '@fourtwelve/vault-node'
+import { epochIn, epochOf, bootstrapNode, renumberLog, step, type NodeState } from '@fourtwelve/vault-node'
 import { describe, expect, test } from 'vitest'
 import { BEGINS_AT, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
 
@@ -39,7 +39,7 @@ function renumbered(
   const entries = renumberLog(
     founding,
     values,
-    raisesEpoch ? epoch(epochOf({ store: new Map(values) }) + 1) : null,
+    raisesEpoch ? epoch(epochIn(values) + 1) : null,
     BEGINS_AT,
     group.crypto,
   )
