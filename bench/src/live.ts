@@ -8,7 +8,7 @@ import { startCluster } from './cluster-process.ts'
 import { ask, CONNECTIONS, forMs, playRound, type Request, type Round, type Server } from './load.ts'
 import { hasOpenBao, startOpenBao } from './openbao.ts'
 import { firstLine, startProcess } from './processes.ts'
-import { BATCH, LOOKUP, SERVICE } from './requests.ts'
+import { BATCH, LOOKUP, SERVICE, withNewToken } from './requests.ts'
 import { median, showProgress } from './result.ts'
 import { FLAT, rounded, spreadOf, type Row, type Section } from './row.ts'
 
@@ -26,6 +26,7 @@ interface Contest extends Pick<Row, 'name' | 'target' | 'reason'> {
   readonly request: Request
   readonly server: Server
   readonly openBao?: Server | null
+  readonly connections?: number
 }
 
 /** One round of a contest. */
@@ -42,6 +43,8 @@ export async function measureLive({ rounds, only }: LiveOptions): Promise<Sectio
   const three = await startCluster({ standbys: 3 })
   const eight = await startCluster({ standbys: 8 })
   const openBao = hasOpenBao() ? await startOpenBao() : null
+  // Unlike the root token, it has an index and a policy to check.
+  const reader = await withNewToken(three.standby, SERVICE)
   const service: Contest = {
     name: 'service token',
     request: SERVICE,
@@ -73,18 +76,19 @@ export async function measureLive({ rounds, only }: LiveOptions): Promise<Sectio
       target: { ratio: 0.6 },
       reason: 'Checking the request, encrypting the token and recording both cost more than the HTTP around them.',
     },
+    { name: 'batch token, 1 connection', request: BATCH, server: three.standby, connections: 1 },
     {
       name: 'lookup on a standby',
       request: LOOKUP,
-      server: three.standby,
-      openBao,
+      server: reader,
+      openBao: openBao && (await withNewToken(openBao, SERVICE)),
       target: { ratio: 0.65 },
       reason: 'The token is checked, and the response is encoded and recorded. The bare server sends a constant.',
     },
     {
       name: 'lookup, forwarded',
       request: { ...LOOKUP, headers: { 'X-Vault-Forward': 'active-node' } },
-      server: three.standby,
+      server: reader,
     },
   ]
   const played = await playContests(
@@ -106,9 +110,11 @@ export async function measureLive({ rounds, only }: LiveOptions): Promise<Sectio
 /** The same requests to any Vault or OpenBao, next to the bare server. The tokens are children of `token`. */
 export async function measureServer(address: string, token: string, { rounds, only }: LiveOptions): Promise<Section> {
   const server: Server = { pid: null, address, token }
-  const contests = Object.entries({ 'service token': SERVICE, 'batch token': BATCH, lookup: LOOKUP })
-    .filter(([name]) => name.includes(only))
-    .map(([name, request]) => ({ name, request, server }))
+  const contests = [
+    { name: 'service token', request: SERVICE, server },
+    { name: 'batch token', request: BATCH, server },
+    { name: 'lookup', request: LOOKUP, server: await withNewToken(server, SERVICE) },
+  ].filter(({ name }) => name.includes(only))
   return {
     title: `${address}: ${CONNECTIONS} connections. Ratio: to a bare node:http server on this machine.`,
     rows: rowsOf(await playContests(contests, await startBare(), rounds)),
@@ -120,13 +126,14 @@ type Results = ReadonlyMap<Contest, readonly Played[]>
 /** In each round, the servers of a contest follow each other, because the machine is slower at times. */
 async function playContests(contests: readonly Contest[], bare: Server, rounds: number): Promise<Results> {
   const results = new Map<Contest, Played[]>()
+  await playRound(bare, SERVICE, forMs(WARM_UP_MS))
   for (const contest of contests) {
-    const { name, request, server, openBao } = contest
-    const play = (one: Server): Promise<Round> => playRound(one, request, forMs(ROUND_MS))
+    const { name, request, server, openBao, connections } = contest
+    const play = (one: Server): Promise<Round> => playRound(one, request, forMs(ROUND_MS), connections)
     showProgress(name)
     await ask(bare, { path: 'payload', body: { payload: await ask(server, request) } })
     await playRound(server, request, forMs(WARM_UP_MS))
-    await play(bare)
+    if (openBao) await play(openBao)
     const played: Played[] = []
     for (let round = 0; round < rounds; round++)
       played.push({ bare: await play(bare), own: await play(server), openBao: openBao ? await play(openBao) : null })
@@ -136,19 +143,20 @@ async function playContests(contests: readonly Contest[], bare: Server, rounds: 
 }
 
 const rowsOf = (results: Results): readonly Row[] =>
-  Array.from(results, ([{ request: _, server, openBao, ...row }, played]) => ({
-    ...row,
+  Array.from(results, ([{ name, server, openBao, target, reason = '' }, played]) => ({
+    name,
+    ...(target === undefined ? {} : { target, reason }),
     value: median(played.map(({ own }) => own.perSecond)),
     unit: 'requests/s',
     ratio: spreadOf(played.map(({ own, bare }) => own.perSecond / bare.perSecond)),
-    ...(server.pid === null ? {} : { cpuMicros: cpuMicrosOf(played) }),
+    ...(server.pid === null ? {} : { cpuMicros: median(played.map(({ own }) => own.cpuMicros)) }),
     p99Ms: median(played.map(({ own }) => own.p99Ms)),
     ...(openBao
       ? { overOpenBao: median(played.map((one) => one.own.perSecond / (one.openBao?.perSecond ?? Number.NaN))) }
       : {}),
   }))
 
-const cpuMicrosOf = (played: readonly Played[]): number => median(played.map(({ own }) => own.cpuMicros))
+const threadMicrosOf = (played: readonly Played[]): number => median(played.map(({ own }) => own.threadMicros))
 
 function latencyRows(played: readonly Played[] | undefined): readonly Row[] {
   if (played === undefined) return []
@@ -169,11 +177,11 @@ function flatRows(three: readonly Played[] | undefined, eight: readonly Played[]
   if (three === undefined || eight === undefined) return []
   return [
     {
-      name: 'CPU a node, 8 to 3 standbys',
-      value: cpuMicrosOf(eight) / 9 / (cpuMicrosOf(three) / 4),
+      name: 'active CPU, 8 to 3 standbys',
+      value: threadMicrosOf(eight) / threadMicrosOf(three),
       unit: 'times',
       target: FLAT,
-      reason: 'With more threads than cores, each flush covers fewer tokens.',
+      reason: 'The active node exchanges three messages with each standby for each flush.',
     },
   ]
 }

@@ -4,12 +4,12 @@
  * shares the machine with the server: a request costs it a quarter of what it costs an HTTP client.
  */
 
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 
 export interface Server {
-  /** Of its process, threads included. Null: on another machine, so its CPU time is NaN. */
+  /** Of its process, threads included. Null: on another machine, so its CPU time is unknown. */
   readonly pid: number | null
   /** `http://127.0.0.1:8200` */
   readonly address: string
@@ -43,6 +43,8 @@ export function forRequests(requests: number): Continues {
 export interface Round {
   readonly perSecond: number
   readonly cpuMicros: number
+  /** Of the busiest thread: that of the node which gets the requests. */
+  readonly threadMicros: number
   readonly p99Ms: number
   readonly maxMs: number
 }
@@ -50,10 +52,15 @@ export interface Round {
 /** Linux counts CPU time in hundredths of a second. */
 const TICK_US = 10_000
 
-function cpuMicrosOf(pid: number | null): number {
-  if (pid === null) return Number.NaN
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
-  return (Number(fields[11]) + Number(fields[12])) * TICK_US
+/** The CPU time of each thread of a process. */
+function threadTimes(pid: number | null): ReadonlyMap<string, number> {
+  const threads = pid === null ? [] : readdirSync(`/proc/${pid}/task`)
+  return new Map(
+    threads.map((thread) => {
+      const fields = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
+      return [thread, (Number(fields[11]) + Number(fields[12])) * TICK_US]
+    }),
+  )
 }
 
 /** Each connection sends its next request when the last one has its response. Throws for an error status. */
@@ -64,17 +71,19 @@ export async function playRound(
   connections: number = CONNECTIONS,
 ): Promise<Round> {
   const latencies: number[] = []
-  const cpu = cpuMicrosOf(server.pid)
+  const before = threadTimes(server.pid)
   const began = performance.now()
   await Promise.all(
     Array.from({ length: connections }, () => sendWhile(continues, server, request, (ms) => latencies.push(ms))),
   )
   const seconds = (performance.now() - began) / 1000
+  const spent = Array.from(threadTimes(server.pid), ([thread, time]) => time - (before.get(thread) ?? 0))
   const sorted = latencies.toSorted((a, b) => a - b)
   const at = (share: number): number => sorted[Math.floor(sorted.length * share)] ?? Number.NaN
   return {
     perSecond: latencies.length / seconds,
-    cpuMicros: (cpuMicrosOf(server.pid) - cpu) / latencies.length,
+    cpuMicros: spent.reduce((sum, time) => sum + time, 0) / latencies.length,
+    threadMicros: Math.max(0, ...spent) / latencies.length,
     p99Ms: at(0.99),
     maxMs: sorted.at(-1) ?? Number.NaN,
   }

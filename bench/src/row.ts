@@ -46,8 +46,7 @@ function isMet({ value, ratio, target }: Row): boolean | null {
 
 export function spreadOf(values: readonly number[]): Spread {
   const sorted = values.toSorted((a, b) => a - b)
-  const at = (share: number): number =>
-    Number((sorted[Math.round((sorted.length - 1) * share)] ?? Number.NaN).toFixed(2))
+  const at = (share: number): number => sorted[Math.round((sorted.length - 1) * share)] ?? Number.NaN
   return { median: at(0.5), low: at(0.25), high: at(0.75) }
 }
 

@@ -52,7 +52,7 @@ async function measureLargeNode(tokens: number): Promise<Section> {
   }
   const rows: readonly Row[] = [
     {
-      name: 'memory of the process',
+      name: 'memory without mapped files',
       value: bytes / MIB,
       unit: 'MiB',
       target: { atMost: 1024 },
@@ -101,16 +101,23 @@ function soakSection(minutes: number, samples: readonly Sample[]): Section {
       value: Math.max(...values.slice(STEPS / 2)) / Math.max(...values.slice(0, STEPS / 2)),
       unit: 'times',
       target: FLAT,
-      reason: 'It follows the number of tokens, and so the speed of the machine: see `samples` in soak.json.',
+      reason: 'A leak, unless the number of tokens grew as much: see `samples` in soak.json.',
     },
   ]
   return {
     title: `${minutes} minutes of full load: ${minutes}s tokens, ${STANDBYS} standbys. Growth: peak of the second half to that of the first.`,
     rows: [
       {
-        name: 'tokens created and expired',
+        name: 'service tokens',
         value: median(samples.map(({ perSecond }) => perSecond)),
         unit: 'requests/s',
+      },
+      {
+        name: 'stored to valid tokens',
+        value: Math.max(...samples.map(({ tokens, perSecond }) => tokens / (perSecond * minutes))),
+        unit: 'times',
+        target: FLAT,
+        reason: 'Tokens were created faster than expired ones were deleted.',
       },
       ...rowsOf(
         'memory',

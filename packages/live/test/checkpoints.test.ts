@@ -137,6 +137,16 @@ test('by default, a checkpoint starts after as many entries as there are keys', 
   checkpoints.stop()
 })
 
+test('the log from before a restart counts, so a node that restarts often writes checkpoints, too', async () => {
+  const { state, storage } = await node(N0, 100)
+  const begin = vi.spyOn(storage, 'beginCheckpoint')
+  createCheckpoints(state, storage, 100, () => undefined).appended()
+  expect(begin).toHaveBeenCalledOnce()
+  expect(storage.lastCheckpoint()).toMatchObject({ index: 100, pairs: 100 })
+  await until(() => storage.load()?.index === 100)
+  await storage.close()
+})
+
 test('a state that only grows is not copied, because its log is no longer than a checkpoint', () => {
   const state = bootstrapNode(optionsOf(N0), keys(1, 10), NOW, crypto)
   const { storage } = createJournaledDisk()

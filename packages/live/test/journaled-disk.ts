@@ -36,6 +36,7 @@ export function createJournaledDisk(): JournaledDisk {
   let begun = 0
   let finished = 0
   const storage: NodeStorage = {
+    lastCheckpoint: () => null,
     load: () => null,
     append: (row) => void journal.push({ kind: 'append', last: row.last, to: (disk) => disk.storage.append(row) }),
     truncate: (after, last) =>

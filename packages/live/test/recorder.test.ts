@@ -1,7 +1,7 @@
 /** History records are kept until they are asked for, and none is lost or sent twice. */
 
 import { expect, test } from 'vitest'
-import { micros, nodeId, walIndex, type HistoryRecord } from '@fourtwelve/protocol'
+import { callRecord, vaultRequest, micros, nodeId, walIndex, type HistoryRecord } from '@fourtwelve/protocol'
 import { createRecorder, type Recorder } from '../dist/node/recorder.js'
 
 const commit = (index: number): Extract<HistoryRecord, { kind: 'commit' }> => ({
@@ -55,6 +55,15 @@ test('of a long history, the newest records are kept', () => {
   own.add(500_001)
   own.flush()
   expect([own.cuts.indexOf(true), own.cuts.lastIndexOf(true)]).toEqual([0, 0])
+})
+
+test('of large records, fewer are kept', () => {
+  const own = recorder('asked')
+  const request = vaultRequest('GET', 'x'.repeat(100_000))
+  for (let id = 1; id <= 1000; id += 1)
+    own.record?.(callRecord(micros(id), { id, operation: id, attempt: 1, session: 'http', node: nodeId(0), request }))
+  own.flush()
+  expect([own.sent.flat().length, own.cuts]).toEqual([600, [true, false, false]])
 })
 
 test('in a run that is checked, they are sent after each turn, and otherwise not at all', async () => {

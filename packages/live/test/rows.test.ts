@@ -54,9 +54,15 @@ describe('a row', () => {
     '{"saltedId":{"a":{"saltedId":100}}}',
     '{"saltedId":{"__proto__":{"grantedTtl":1}},"x":{"saltedId":{"b":64}}}',
     '{"grantedTtl":1,"__keys__":2,"hasOwnProperty":3}',
+    '{"constructor":"a","toJSON":"b"}',
     '{"saltedId":1,"__keys__":2,"length":3}',
-  ])('keeps a secret that resembles a token: %s', (text) => {
+  ])('keeps a secret with fields that mean something to the encoder: %s', (text) => {
     const entries = [entry(1, 'a', { data: JSON.parse(text) })]
+    expect(JSON.stringify(unpackRow(packRow(entries).bytes))).toBe(JSON.stringify(entries))
+  })
+
+  test('keeps a secret with more than 65,535 fields', () => {
+    const entries = [entry(1, 'a', Object.fromEntries(Array.from({ length: 66_000 }, (_, at) => [`k${at}`, at])))]
     expect(JSON.stringify(unpackRow(packRow(entries).bytes))).toBe(JSON.stringify(entries))
   })
 

@@ -1,7 +1,7 @@
 /**
  * Work of one kind, done together at the end of a turn of the event loop. A server that reads all requests, then
- * handles them, then writes all responses keeps its code in the processor's caches. With system calls in between,
- * a batch token takes almost twice the CPU time (`npm run bench`).
+ * handles them, then writes all responses keeps its code in the processor's caches. `npm run bench` shows what it
+ * saves: with one connection, a batch has one request.
  */
 
 /** The rest follows in the next turn, so that a node flushes some writes while it handles others. */

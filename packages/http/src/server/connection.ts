@@ -123,8 +123,11 @@ export class Connection {
         const { request } = result
         this.#begin('response')
         this.#request = request
-        const respond: Respond = (response) => writeSoon(() => this.#respond(request, response))
-        return handleSoon(() => this.#options.handle(request, respond, this.#remoteAddress))
+        return handleSoon(() => {
+          // Otherwise it has timed out meanwhile.
+          if (this.#request === request)
+            this.#options.handle(request, (response) => this.#respond(request, response), this.#remoteAddress)
+        })
       }
       case 'expects-continue':
         this.#socket.write('HTTP/1.1 100 Continue\r\n\r\n')
@@ -150,6 +153,10 @@ export class Connection {
   #respond(request: HttpRequest, response: HttpResponse | null): void {
     if (this.#request !== request) return
     this.#request = null
+    writeSoon(() => this.#write(request, response))
+  }
+
+  #write(request: HttpRequest, response: HttpResponse | null): void {
     this.#served += 1
     if (response === null) return void this.#socket.destroy()
     const isLast = request.isLast || this.#isClosing || (this.#hasEnded && this.#reader.length === 0)

@@ -20,7 +20,7 @@ export function readJson(text: string): RequestBody {
   if (!/[^ \t\r\n]/.test(text)) return NO_BODY
   let value: JsonValue
   try {
-    value = JSON.parse(text) as JsonValue
+    value = JSON.parse(withoutLoneSurrogates(text)) as JsonValue
   } catch {
     return { kind: 'bad' }
   }
@@ -28,6 +28,13 @@ export function readJson(text: string): RequestBody {
   if (!isJsonObject(value) || isTooDeep(value, text.length)) return { kind: 'bad' }
   return { kind: 'json', value }
 }
+
+/** An escape in JSON: a pair of surrogates, a lone one, or the start of any other. */
+const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g
+
+/** They become U+FFFD, as in Go. UTF-8 has none, so a disk and a standby would get another text than the client. */
+const withoutLoneSurrogates = (json: string): string =>
+  json.includes('\\u') ? json.replace(ESCAPE, (escape, lone) => (lone === undefined ? escape : '\ufffd')) : json
 
 /** curl sets this type by default, so a body that looks like JSON is not a form. */
 const isForm = (text: string, contentType: string): boolean =>

@@ -24,8 +24,14 @@ export interface Recorder {
 
 /** Records in one message. */
 const PART_LENGTH = 200
-/** About 20 MB. */
 const PARTS_MAX = 1_000
+/** Usual records take half of it, but clients choose how long their paths are. */
+const BYTES_MAX = 64 * 2 ** 20
+
+interface Part {
+  readonly packed: Uint8Array
+  readonly isAfterCut: boolean
+}
 
 /** `isCut`: earlier records of this node are gone. */
 type PostRecords = (records: readonly HistoryRecord[], isCut: boolean) => void
@@ -35,40 +41,49 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
   const packr = new Packr({ structures: [] })
   const parts: Uint8Array[] = []
   let newest: Draft[] = []
+  let bytes = 0
   let isCut = false
 
   const packNewest = (): void => {
-    if (newest.length > 0) parts.push(new Uint8Array(packr.pack(newest)))
+    if (newest.length === 0) return
+    const part = new Uint8Array(packr.pack(newest))
+    parts.push(part)
+    bytes += part.length
     newest = []
   }
   const record = (one: Draft): void => {
     newest.push(one)
     if (recording === 'always' && newest.length === 1) setImmediate(flush)
     if (newest.length === PART_LENGTH) packNewest()
-    if (recording === 'always' || parts.length <= PARTS_MAX) return
-    parts.shift()
-    isCut = true
+    if (recording === 'always') return
+    while (parts.length > PARTS_MAX || bytes > BYTES_MAX) {
+      bytes -= parts.shift()?.length ?? 0
+      isCut = true
+    }
   }
-  /** Removes all parts at once, because a busy node would drop some meanwhile. Sends one with each step. */
-  function* sendParts(): Generator<void> {
+  /** All at once, because a busy node would drop some while they are sent. */
+  const takeParts = (): readonly Part[] => {
     packNewest()
-    const wasCut = isCut
-    isCut = false
-    for (const [at, bytes] of parts.splice(0).entries())
-      yield post((packr.unpack(bytes) as Draft[]).map(complete), wasCut && at === 0)
+    const taken = parts.splice(0).map((packed, at) => ({ packed, isAfterCut: isCut && at === 0 }))
+    bytes = 0
+    if (taken.length > 0) isCut = false
+    return taken
   }
-  const flush = (): void => void Array.from(sendParts())
+  const sendPart = ({ packed, isAfterCut }: Part): void =>
+    post((packr.unpack(packed) as Draft[]).map(complete), isAfterCut)
+  const flush = (): void => takeParts().forEach(sendPart)
   return {
     record: recording === 'off' ? null : record,
     async send() {
       if (recording === 'always') return flush()
-      for (const _part of sendParts()) await new Promise((resolve) => setImmediate(resolve))
+      for (const part of takeParts()) {
+        sendPart(part)
+        await new Promise((resolve) => setImmediate(resolve))
+      }
     },
     flush,
     discard() {
-      if (recording !== 'asked') return
-      parts.length = 0
-      newest = []
+      if (recording === 'asked') takeParts()
     },
   }
 }

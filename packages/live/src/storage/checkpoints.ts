@@ -44,7 +44,7 @@ export function createCheckpoints(
   writePending: () => void,
 ): Checkpoints {
   /** Of the checkpoint that the log continues. */
-  let base = { index: state.raft.log.applied, pairs: state.store.size }
+  let base = storage.lastCheckpoint() ?? { index: state.raft.log.applied, pairs: state.store.size }
   const isDue = (): boolean => {
     const entries = state.raft.log.applied - base.index
     const { size } = state.store

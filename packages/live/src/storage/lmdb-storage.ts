@@ -21,6 +21,7 @@ type Slot = 'state-a' | 'state-b'
 interface CheckpointRecord extends LogPosition {
   readonly place: Slot
   readonly slices: number
+  readonly pairs: number
 }
 
 /** Pairs in one row of an installed snapshot. */
@@ -84,16 +85,18 @@ export function openLmdbStorage(
     const before = current
     const slot: Slot = before?.place === 'state-a' ? 'state-b' : 'state-a'
     let slices = 0
+    let written = 0
     void slots[slot].clearAsync()
     return {
       slice(pairs) {
         if (number !== lastCheckpoint) return
         void slots[slot].put(slices, packPairs(pairs))
         slices += 1
+        written += pairs.length
       },
       async finish() {
         if (number !== lastCheckpoint) return
-        const record: CheckpointRecord = { place: slot, slices, index, term, chain }
+        const record: CheckpointRecord = { place: slot, slices, pairs: written, index, term, chain }
         void meta.put('checkpoint', packMeta(record))
         current = record
         await root.flushed
@@ -109,6 +112,7 @@ export function openLmdbStorage(
 
   return {
     load: () => loadState(log, slots, readMeta),
+    lastCheckpoint: () => current,
     append(row) {
       lastAppended = row.last
       void log.put(row.first, row.bytes)

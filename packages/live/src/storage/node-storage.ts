@@ -13,6 +13,8 @@ export type StorageMode = 'durable' | 'nosync' | 'memory'
 export interface NodeStorage {
   /** Null for a new disk. */
   load(): LoadedState | null
+  /** The checkpoint that the log continues; null for none. */
+  lastCheckpoint(): { readonly index: WalIndex; readonly pairs: number } | null
   /** Appends a row. The storage reports when it is flushed. */
   append(row: Row): void
   /**
@@ -62,6 +64,7 @@ export function createMemoryStorage(flushed: (through: WalIndex) => void): NodeS
   let generation = 0
   return {
     load: () => null,
+    lastCheckpoint: () => null,
     append(row) {
       const started = generation
       setImmediate(() => {

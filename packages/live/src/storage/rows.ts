@@ -32,6 +32,9 @@ const options = (): Options => ({
   maxSharedStructures: STRUCTURES.length,
   maxOwnStructures: 0,
   useRecords: (value: object) => 'saltedId' in value || 'grantedTtl' in value,
+  // A secret may have a field `toJSON`, and more than 65,535 fields.
+  useToJSON: false,
+  variableMapSize: true,
   int64AsType: 'number',
 })
 

@@ -5,17 +5,15 @@
  * Invariant: an item and its compact form are equal, so nothing but the memory depends on it.
  */
 
-import type { StoredValue } from '@fourtwelve/protocol'
 import type { Lease } from '../leases/lease.ts'
-import type { AccessorEntry, TokenEntry } from '../tokens/token-entry.ts'
+import { CHILD_ENTRY, type AccessorEntry, type TokenEntry } from '../tokens/token-entry.ts'
 import { ACCESSOR_PREFIX, CHILD_PREFIX, LEASE_PREFIX, TOKEN_PREFIX } from './keys.ts'
 import type { Item, Store } from './store.ts'
 
 /** Different texts, and different lists, that are remembered. Beyond, it starts again. */
 const SHARED_MAX = 4_096
-
-/** The value of every key in the parent index. */
-export const NO_VALUE: StoredValue = {}
+/** Of a text that is remembered. Clients choose their metadata, and it is remembered after its token is gone. */
+const SHARED_LENGTH_MAX = 256
 
 export class TokenCompactor {
   readonly #store: Store
@@ -32,27 +30,27 @@ export class TokenCompactor {
     const { prefix, name, value } = item
     if (prefix === TOKEN_PREFIX) {
       const entry = this.#entry(value as TokenEntry)
-      return { prefix: TOKEN_PREFIX, name: preferring(entry.saltedId, name), value: entry }
+      return { prefix: TOKEN_PREFIX, name: reuseOrCopy(entry.saltedId, name), value: entry }
     }
     if (prefix === ACCESSOR_PREFIX) {
-      const { saltedId, accessor } = this.#token((value as AccessorEntry).saltedId, name)
-      return { prefix: ACCESSOR_PREFIX, name: preferring(accessor, name), value: { saltedId } }
+      const { saltedId, accessor } = this.#shareIds((value as AccessorEntry).saltedId, name)
+      return { prefix: ACCESSOR_PREFIX, name: reuseOrCopy(accessor, name), value: { saltedId } }
     }
     if (prefix.startsWith(CHILD_PREFIX))
-      return { prefix: this.#text(prefix), name: this.#token(name).saltedId, value: NO_VALUE }
+      return { prefix: this.#text(prefix), name: this.#shareIds(name).saltedId, value: CHILD_ENTRY }
     if (!prefix.startsWith(LEASE_PREFIX) || (value as Lease).owner !== name) return item
-    const owner = this.#token(name).saltedId
+    const owner = this.#shareIds(name).saltedId
     return { prefix: this.#text(prefix), name: owner, value: { ...value, owner } }
   }
 
   #entry(entry: TokenEntry): TokenEntry {
-    const { saltedId, accessor } = this.#token(entry.saltedId, entry.accessor)
+    const { saltedId, accessor } = this.#shareIds(entry.saltedId, entry.accessor)
     return {
       ...entry,
       type: this.#text(entry.type),
       namespace: this.#text(entry.namespace),
       saltedId,
-      accessor: preferring(accessor, entry.accessor),
+      accessor: reuseOrCopy(accessor, entry.accessor),
       parent: this.#text(entry.parent),
       policies: this.#list(entry.policies),
       path: this.#text(entry.path),
@@ -64,7 +62,7 @@ export class TokenCompactor {
     }
   }
 
-  #token(saltedId: string, accessor = ''): Pick<TokenEntry, 'saltedId' | 'accessor'> {
+  #shareIds(saltedId: string, accessor = ''): Pick<TokenEntry, 'saltedId' | 'accessor'> {
     if (saltedId === this.#last.saltedId) return this.#last
     const stored = this.#store.getIn<TokenEntry>(TOKEN_PREFIX, saltedId)
     this.#last = stored ?? { saltedId: copyOf(saltedId), accessor: copyOf(accessor) }
@@ -89,12 +87,12 @@ export class TokenCompactor {
 
 function remember<Value>(shared: Map<string, Value>, key: string, value: Value): Value {
   if (shared.size >= SHARED_MAX) shared.clear()
-  shared.set(key, value)
+  if (key.length <= SHARED_LENGTH_MAX) shared.set(key, value)
   return value
 }
 
 /** `text`, in the memory of `kept` if they are equal. */
-const preferring = (kept: string, text: string): string => (kept === text ? kept : copyOf(text))
+const reuseOrCopy = (kept: string, text: string): string => (kept === text ? kept : copyOf(text))
 
 /** In V8, a part of a text keeps all of it in memory: a whole request, or a whole row of the log. */
 const copyOf = (text: string): string => [text.slice(0, 1), text.slice(1)].join('')

@@ -164,19 +164,14 @@ function storedGauges(node: NodeState): readonly GaugeRow[] {
   const byPolicy = new Map<string, number>()
   const byMethod = new Map<string, number>()
   let leases = 0
-  let tokens = 0
-  let entities = 0
-  for (const [key, value] of node.store.entries()) {
-    if (key.startsWith(LEASE_PREFIX)) leases += 1
-    else if (key.startsWith(ENTITY_PREFIX)) entities += 1
-    else if (key.startsWith(TOKEN_PREFIX)) {
-      const { policies, path } = value as TokenEntry
-      tokens += 1
-      for (const policy of policies) addOne(byPolicy, policy)
-      const method = methods.find((mount) => path.startsWith(mount.path))
-      // While a disabled method's tokens are being revoked, it is not in the table any more.
-      if (method !== undefined) addOne(byMethod, method.type)
-    }
+  for (const _lease of node.store.itemsUnder(LEASE_PREFIX)) leases += 1
+  const tokens = node.store.count(TOKEN_PREFIX)
+  const entities = node.store.count(ENTITY_PREFIX)
+  for (const { value } of node.store.itemsUnder<TokenEntry>(TOKEN_PREFIX)) {
+    for (const policy of value.policies) addOne(byPolicy, policy)
+    const method = methods.find((mount) => value.path.startsWith(mount.path))
+    // While a disabled method's tokens are being revoked, it is not in the table any more.
+    if (method !== undefined) addOne(byMethod, method.type)
   }
   return [
     ['vault.expire.num_leases', leases],

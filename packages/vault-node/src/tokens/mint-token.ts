@@ -24,12 +24,11 @@ import { idSuffix, namespaceIdOf } from '../namespaces/namespace.ts'
 import type { NodeState } from '../node-state.ts'
 import type { RequestId } from '../request/resolved-request.ts'
 import { keyTermOf } from '../sys/seal/keyring.ts'
-import { NO_VALUE } from '../storage/compact-tokens.ts'
 import { accessorKey, childPrefix, cubbyholePrefix, TOKEN_PREFIX, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
 import { write, writeBatch, type Turn } from '../turn.ts'
 import { sealEntry } from './batch-entry.ts'
 import { epochOf, tokenCrypto } from './consistent-token.ts'
-import type { AccessorEntry, NewToken, TokenEntry } from './token-entry.ts'
+import { CHILD_ENTRY, type AccessorEntry, type NewToken, type TokenEntry } from './token-entry.ts'
 
 export interface MintedToken {
   /** The text for the client. */
@@ -129,7 +128,7 @@ function store(
   const { saltedId, parent } = entry
   const accessor: AccessorEntry = { saltedId }
   write(turn, request, accessorKey(entry.accessor), accessor)
-  if (parent !== '') write(turn, request, childPrefix(parent) + saltedId, NO_VALUE)
+  if (parent !== '') write(turn, request, childPrefix(parent) + saltedId, CHILD_ENTRY)
   const ofLease = lease === null ? [] : [{ key: tokenLeaseKey(entry), value: lease }]
   const isCombined = turn.node.config.switches.lease_entry === 'combined'
   let index = writeBatch(turn, request, [{ key: tokenKey(saltedId), value: entry }, ...(isCombined ? ofLease : [])])

@@ -43,6 +43,9 @@ export interface AccessorEntry {
   readonly saltedId: string
 }
 
+/** Stored at `childPrefix(parent) + saltedId`: the parent index has keys only. */
+export const CHILD_ENTRY: object = {}
+
 /** Of a token that is being revoked, or has no use left: lookups do not find it (BEHAVIOR.md#token-ttl). */
 export const REVOCATION_PENDING = -1
 

@@ -43,6 +43,7 @@ export const SNAPSHOT_PATHS: readonly PathSpec[] = [
 /** Which keys unseal the data of a snapshot. */
 const sealIdOf = (node: NodeState): string => `${node.cluster} ${sealOf(node).nonce}`
 
+/** Notices a snapshot that was edited: nodes rely on the shape of what they have stored. */
 const digestOf = (values: object): number => mixText(DIGEST_START, JSON.stringify(values))
 
 function save({ turn: { node } }: RequestContext): Outcome {
@@ -58,7 +59,10 @@ function restore({ turn, request, data }: RequestContext, force: boolean): Outco
   if (values === undefined || !isJsonObject(values) || !isState(values))
     return errorOutcome(400, 'the body is not a snapshot of fourtwelve')
   if (digest !== digestOf(values))
-    return errorOutcome(400, 'the snapshot was changed after it was saved: restore the original')
+    return errorOutcome(
+      400,
+      'the snapshot does not match its digest: restore one that this version has saved, unchanged',
+    )
   if (!force && seal !== sealIdOf(node)) return errorOutcome(400, OTHER_KEYS)
   writeBatch(turn, request.id, [...changesTo(node, values), newEpoch(node, values)])
   return { kind: 'done' }
