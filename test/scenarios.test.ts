@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startTranscript } from '@fourtwelve/report'
+import { PLAIN, runText, startTranscript } from '@fourtwelve/report'
 import { expectedFile } from 'fourtwelve/commands'
 import { expect, test } from 'vitest'
 import { explainVerdict, runScenario } from './run-scenario.ts'
@@ -21,6 +21,7 @@ test.each(files)('%s passes, and happens as its transcript says', async (file) =
   transcript.end(report.fingerprint)
   expect(explainVerdict(report)).toEqual(['pass'])
   expect(`${lines.join('\n')}\n`).toBe(readFileSync(expectedFile(path), 'utf8'))
+  expect(runText(report, { style: { ...PLAIN, columns: 80 }, repro: '' })).not.toMatch(/^.{81}/m)
   // A scenario teaches: it names what must happen, and answers its question.
   expect(report.evaluation.mustHappen).not.toEqual([])
   expect(report.scenario.answer).not.toBeNull()

@@ -86,9 +86,14 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     part: 'login role',
     decides: 'the type of token',
     line: 'token_type=batch',
-    code: [{ where: 'the role that your jobs log in with', text: 'vault write auth/approle/role/ci token_type=batch' }],
+    code: [
+      {
+        where: 'the role that your jobs log in with (for jwt, repeat its other parameters)',
+        text: 'vault write auth/approle/role/ci token_type=batch',
+      },
+    ],
     limits:
-      'Batch tokens cannot be renewed or revoked, and create no other tokens: Terraform needs skip_child_token = true. A jwt role is replaced by a write: repeat its other parameters.',
+      'Batch tokens cannot be renewed or revoked, and create no other tokens: Terraform needs skip_child_token = true.',
     apply: batchTokens,
   },
 
@@ -96,7 +101,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     phrase: 'create a batch token after the login',
     part: 'jobs',
     decides: 'the type of token',
-    line: 'vault token create -type=batch',
+    line: 'token create -type=batch',
     code: [
       {
         where: 'a policy of the role that your jobs log in with',

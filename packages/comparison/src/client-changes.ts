@@ -59,7 +59,7 @@ function enforcer(kind: Enforcer, when: WhenInconsistent): Change {
     phrase: `${isShared ? 'put one Vault Proxy before all jobs' : 'run a Vault Agent with each job'}, with when_inconsistent = "${when}"`,
     part: 'sidecar',
     decides: 'retries',
-    line: `when_inconsistent = "${when}"`,
+    line: `when_inconsistent="${when}"`,
     code: [
       {
         where: `${isShared ? 'proxy.hcl' : 'agent.hcl'}, with a listener that the jobs use as VAULT_ADDR`,
@@ -172,8 +172,13 @@ export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
     phrase: 'send X-Vault-Index and retry five times',
     part: 'jobs',
     decides: 'retries',
-    line: 'the same, VAULT_MAX_RETRIES=5',
-    code: [{ where: 'the environment of Terraform', text: 'VAULT_MAX_RETRIES=5' }],
+    line: 'ReadYourWrites, 5 retries',
+    code: [
+      {
+        where: 'the environment of Terraform, or of a Go program that sets ReadYourWrites',
+        text: 'VAULT_MAX_RETRIES=5',
+      },
+    ],
     limits: 'The retries end after 15 to 22 s.',
     apply: withPreset('read-your-writes-retry-5'),
   },

@@ -26,10 +26,10 @@ const KNOWN_CLIENTS: readonly KnownClient[] = [
   {
     name: 'Go programs',
     asItComes: 'go',
-    better: { setting: `ReadYourWrites, ${MAX_RETRIES}`, mitigation: 'read-your-writes-retry-5' },
+    better: { setting: 'ReadYourWrites, MaxRetries = 5', mitigation: 'read-your-writes-retry-5' },
   },
   {
-    name: 'Secrets Operator, CSI provider',
+    name: 'Secrets Operator, CSI',
     asItComes: 'go',
     better: { setting: MAX_RETRIES, mitigation: 'go-retry-5' },
   },

@@ -39,7 +39,7 @@ describe('mitigations', () => {
   })
 
   it('have lines that fit the table', () => {
-    for (const [name, { line }] of Object.entries(CHANGES)) expect(line.length, name).toBeLessThanOrEqual(30)
+    for (const [name, { line }] of Object.entries(CHANGES)) expect(line.length, name).toBeLessThanOrEqual(27)
     for (const { name } of ALL_MITIGATIONS) expect(name.length, name).toBeLessThanOrEqual(27)
   })
 

@@ -50,7 +50,9 @@ Start here:
   $ fourtwelve compare --lag 2s                  which mitigation, at my lag?
   $ fourtwelve serve --standbys 2 --lag 400ms    does my client survive a 412?
   $ fourtwelve exec --lag 400ms -- pytest        does my test suite?
-  $ fourtwelve token decode TOKEN                which index does this token require?
+  $ fourtwelve token decode TOKEN                which index does it require?
+
+Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.
 `
 
 function createProgram(context: CommandContext): Command {

@@ -4,7 +4,8 @@ import type { ComparisonJson } from '@fourtwelve/report'
 import { describe, expect, it } from 'vitest'
 import { command, type Ended } from './memory-io.ts'
 
-const compare = (...argv: readonly string[]): Promise<Ended> => command(['compare', '--jobs', '1', ...argv])
+const compare = (...argv: readonly string[]): Promise<Ended> =>
+  command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '80' } })
 const json = ({ code, out, err }: Ended): ComparisonJson => {
   expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/^comparing .+\n$/) })
   return JSON.parse(out) as ComparisonJson
@@ -55,11 +56,14 @@ describe('compare', () => {
     const rowOf = (client: string): readonly string[] | undefined => rows.find(([first]) => first === client)
     expect(rowOf('Terraform')).toEqual(['Terraform', '0%', '0%', 'nothing to do'])
     const [, failed, old, ...better] = rowOf('Go programs') ?? []
-    expect([failed, ...better]).toEqual(['0%', 'ReadYourWrites, VAULT_MAX_RETRIES=5', '0%', '0%'])
+    expect([failed, ...better]).toEqual(['0%', 'ReadYourWrites, MaxRetries = 5', '0%', '0%'])
     expect(old).not.toBe('0%')
-    expect(rowOf('Secrets Operator, CSI provider')?.at(-1)).toBe('nothing to do if it only reads')
-    expect(rowOf('GitLab secrets')?.at(-1)).toBe('change the servers or the login role')
-    expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThan(101)
+    expect(rowOf('Secrets Operator, CSI')?.at(-1)).toBe('nothing to do if it only reads')
+    expect(rowOf('GitLab secrets')?.at(-1)).toBe('change servers or login role')
+    expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThan(81)
+    expect(out).toContain(
+      '\nIf you can change only one part:\n- the load balancer: active-only (100% on the active node)\n',
+    )
     expect(out.replaceAll('\n', ' ')).toContain('Not active-only, because the standbys would take hardly any load.')
   })
 
@@ -90,12 +94,16 @@ describe('compare', () => {
     expect(out).toContain('fourtwelve compare ci.yaml --only none,batch,sticky --seed 1')
   })
 
-  it('prints a table of at most 100 columns, CSV and Markdown', async () => {
+  it('prints a table of at most 80 columns with the lines to change, CSV and Markdown', async () => {
     const argv = ['--only', 'none,batch+fast-read-your-writes', '--rate', '40/s', '--set', 'duration=1s', '--runs', '1']
     const { out } = await compare(...argv)
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
-      100,
+      80,
     )
+    expect(out).toMatch(/ token_type=batch \+\n +ReadYourWrites, MaxRetries$/m)
+    expect(out).toContain('More columns (active, writes)')
+    const wide = await command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '100' } })
+    expect(wide.out).toMatch(/^mitigation +failed +old +p95 +active +writes +change$/m)
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')
     expect(csv[0]).toBe(
       'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters',

@@ -19,7 +19,8 @@ interface MemoryOptions {
 export function memoryIo({ files = {}, input = '', env = {}, isTerminal = false }: MemoryOptions = {}): MemoryIo {
   const stored = new Map(Object.entries(files))
   let [out, err] = ['', '']
-  const columns = isTerminal ? 80 : Number.POSITIVE_INFINITY
+  // Wider than a real pipe, so that tests find whole sentences. See terminal-width.test.ts for that.
+  const columns = Number(env['COLUMNS'] ?? (isTerminal ? 80 : 100))
   return {
     files: stored,
     out: () => out,

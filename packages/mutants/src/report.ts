@@ -32,10 +32,10 @@ const isCaught = ({ finding }: MutantRun): boolean => finding !== null
 const COLUMNS: readonly Column[] = [
   left('mutant'),
   left('caught by'),
-  left('also violated'),
-  { title: 'seeds', align: 'right' },
-  left('shrunk to'),
-  left('scenario'),
+  { ...left('also violated'), importance: 1 },
+  { title: 'seeds', align: 'right', importance: 4 },
+  { ...left('shrunk to'), importance: 3 },
+  { ...left('scenario'), importance: 2 },
 ]
 
 export function mutantsText(

@@ -23,7 +23,7 @@ export const CLIENT_COLUMNS: readonly Column[] = [
   { title: 'your client', align: 'left' },
   ...SHARES,
   { title: 'what helps', align: 'left' },
-  ...SHARES,
+  ...SHARES.map((column, at) => ({ ...column, importance: SHARES.length - at })),
 ]
 
 /** No rows if the comparison lacks the mitigations of these clients. */
@@ -38,7 +38,7 @@ function helpCells(result: ClientResult): readonly string[] {
   if (setting !== null && withSetting !== null && isHelped(result)) return [setting, ...shares(withSetting)]
   // Only a job that writes can miss its own write.
   if (asItComes.failed === 0) return ['nothing to do if it only reads', '', '']
-  return ['change the servers or the login role', '', '']
+  return ['change servers or login role', '', '']
 }
 
 export function clientLines(results: readonly MitigationResult[], style: TextStyle): readonly string[] {

@@ -4,7 +4,7 @@ import { formatDuration, micros } from '@fourtwelve/protocol'
 import type { Aggregate, MetricName } from '@fourtwelve/scenario'
 import type { TextStyle } from './text.ts'
 import type { RunReport } from './run-report.ts'
-import { fits, textTable, type Column } from './text-table.ts'
+import { fits, textTable, type Column, type Row } from './text-table.ts'
 
 interface Figure {
   readonly title: string
@@ -68,18 +68,21 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
       }),
     ],
   }))
-  return fits(columns, rows, style)
-    ? textTable(columns, rows, { style })
-    : textTable(
-        ['client', ...scenario.clients.map(({ name }) => name)].map((title, at): Column => ({
-          title,
-          align: at === 0 ? 'left' : 'right',
-        })),
-        columns.slice(1).map(({ title }, at) => ({
-          cells: [{ text: title }, ...rows.map(({ cells }) => ({ text: cells[at + 1]?.text ?? '' }))],
-        })),
-        { style },
-      )
+  return fits(columns, rows, style) ? textTable(columns, rows, { style }) : transposed(columns, rows, style)
+}
+
+/** No client is less important than another, so those that do not fit get another table. */
+function transposed(figures: readonly Column[], clients: readonly Row[], style: TextStyle): string[] {
+  const columns: readonly Column[] = [
+    { title: 'client', align: 'left' },
+    ...clients.map(({ cells }): Column => ({ title: cells[0]?.text ?? '', align: 'right' })),
+  ]
+  const rows = figures.slice(1).map(({ title }, at) => ({
+    cells: [{ text: title }, ...clients.map(({ cells }) => ({ text: cells[at + 1]?.text ?? '' }))],
+  }))
+  if (clients.length === 1 || fits(columns, rows, style)) return textTable(columns, rows, { style })
+  const half = Math.ceil(clients.length / 2)
+  return [...transposed(figures, clients.slice(0, half), style), '', ...transposed(figures, clients.slice(half), style)]
 }
 
 const LATENCY_DIGITS = 4

@@ -11,7 +11,6 @@ import {
   recommend,
   TIME_PERCENT,
   type AcrossClusters,
-  type Alternative,
   WORKLOADS,
   type JobTotals,
   type MitigationResult,
@@ -100,22 +99,31 @@ export function acrossClustersText({ results, acrossClusters: across }: Comparis
   return `Across clusters: a performance secondary accepts tokens of the primary with ${namesIn(across.token)}; jobs read there what they wrote in the primary with ${namesIn(across.secret)}.`
 }
 
-/** One paragraph: what to do, what it achieves, its price, its limits, and the best ways for others. */
+/** The same for the recommended mitigation only, because most people have one cluster. */
+export function bestAcrossClustersText(report: ComparisonReport): string {
+  const { results, acrossClusters: across } = report
+  if (across === null) return acrossClustersText(report)
+  const { name } = recommend(results).best.mitigation
+  const tokens = across.token.has(name) ? 'accepts' : 'rejects'
+  const writes = across.secret.has(name) ? 'read' : 'may miss'
+  return `Across clusters: a performance secondary ${tokens} these tokens, and jobs ${writes} there what they wrote in the primary.`
+}
+
+/** One paragraph: what to do, what it achieves, its price and its limits. */
 export function recommendationText({ scenario, results }: ComparisonReport): string {
-  const { best, equal, alternatives } = recommend(results)
+  const { best, equal } = recommend(results)
   const others = results.find((result) => result.mitigation.name === 'none' && result !== best)
   const lag = lagText(scenario.lag.default)
   return [
     `At a lag of ${lag}: ${best.mitigation.changes.map(({ phrase }) => phrase).join('; ')}.`,
     `Then ${outcomeOf(best.totals)}.`,
-    ...passedOver(best, results),
     ...remainingErrors(best.totals),
     ...(others === undefined ? [] : [`If you change nothing, ${outcomeOf(others.totals)}.`]),
     `The active node works on ${loadText(best.totals, others?.totals)}.`,
+    ...passedOver(best, results),
     ...(equal.length === 0 ? [] : [`Equally good: ${equal.map(({ mitigation }) => mitigation.name).join(', ')}.`]),
     ...best.mitigation.changes.flatMap(({ limits }) => (limits === '' ? [] : [limits])),
     ...(activeShare(best.totals) === 1 ? [] : [NOT_COVERED]),
-    ...alternativesText(alternatives),
   ].join(' ')
 }
 
@@ -152,15 +160,18 @@ function remainingErrors({ failed, rejections }: JobTotals): readonly string[] {
   return failed === 0 || first === undefined ? [] : [`The most frequent error is ${first[0]}.`]
 }
 
-/** The table has their figures. */
-function alternativesText(alternatives: readonly Alternative[]): readonly string[] {
+/** The best ways for those who cannot follow the recommendation, as a list. */
+export function alternativeLines({ results }: ComparisonReport): readonly string[] {
+  const { alternatives } = recommend(results)
   const parts = alternatives.flatMap(({ only, result }) =>
-    only === 'load' ? [] : [`the ${only}: ${result.mitigation.name}${priceOf(result)}`],
+    only === 'load' ? [] : [`- the ${only}: ${result.mitigation.name}${priceOf(result)}`],
   )
   const loaded = alternatives.find(({ only }) => only === 'load')
   return [
-    ...(parts.length === 0 ? [] : [`If you can change only one part, the best way is, for ${parts.join('; for ')}.`]),
-    ...(loaded === undefined ? [] : [`If the active node can carry every request: ${loaded.result.mitigation.name}.`]),
+    ...(loaded === undefined
+      ? []
+      : ['', `If the active node can carry every request: ${loaded.result.mitigation.name}.`]),
+    ...(parts.length === 0 ? [] : ['', 'If you can change only one part:', ...parts]),
   ]
 }
 

@@ -115,18 +115,21 @@ export const FIGURES: readonly Figure[] = [
   },
   {
     title: 'p95',
+    importance: 3,
     align: 'right',
-    help: 'time in which 95 of 100 jobs are done (a forwarded request waits for its standby to catch up)',
+    help: 'time in which 95 of 100 jobs are done; forwarding waits for the standby',
     text: ({ job_time_ms }) => (job_time_ms.p95 === null ? 'never' : formatJobTime(job_time_ms.p95)),
   },
   {
     title: 'active',
+    importance: 2,
     align: 'right',
     help: 'operations that the active node worked on',
     text: ({ active_share }) => percent(active_share),
   },
   {
     title: 'writes',
+    importance: 1,
     align: 'right',
     help: 'storage writes for each job',
     text: ({ writes_per_job }) => writes_per_job.toFixed(1),

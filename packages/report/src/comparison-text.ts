@@ -4,16 +4,18 @@ import { rateOf, recommend, type MitigationResult, type Snippet } from '@fourtwe
 import { formatLag } from '@fourtwelve/cluster'
 import type { JsonValue } from '@fourtwelve/protocol'
 import { CLIENT_COLUMNS, clientCells, clientLines, clientRows, type ClientRow } from './client-lines.ts'
-import { comparisonRow, FIGURES, type ComparisonRow } from './comparison-rows.ts'
+import { comparisonRow, figureRow, FIGURES, type ComparisonRow } from './comparison-rows.ts'
 import {
   acrossClustersText,
+  alternativeLines,
+  bestAcrossClustersText,
   lagPercentilesMs,
   recommendationText,
   workloadText,
   type ComparisonReport,
 } from './comparison-report.ts'
-import { textWidth, wrapText, type TextStyle } from './text.ts'
-import { textTable } from './text-table.ts'
+import { textWidth, wrapLines, type TextStyle } from './text.ts'
+import { shownColumns, textTable, type Row } from './text-table.ts'
 
 export interface ComparisonJson {
   readonly workload: string
@@ -72,42 +74,54 @@ const codeOf = ({ mitigation }: MitigationResult): readonly Snippet[] => mitigat
 export function comparisonText(report: ComparisonReport, style: TextStyle): string {
   const { results, notApplicable, command } = report
   const { best } = recommend(results)
-  const paragraph = (text: string): readonly string[] => wrapText(text, textWidth(style))
-  const rows = results.map((result) => {
-    const row = comparisonRow(result, report.acrossClusters)
-    const isBest = result === best
-    return {
-      cells: FIGURES.map(({ title, text }) => ({
-        // Each of the two has a row of its own.
-        text: title === 'change' && result.mitigation.changes.length > 1 ? 'both of these' : text(row),
-        ...(isBest ? { paint: style.bold } : {}),
-      })),
-    }
-  })
-  const legend = FIGURES.flatMap(({ title, help }) => (help === '' ? [] : [`${title}: ${help}`])).join('; ')
+  const paragraph = (text: string): readonly string[] => wrapLines(text, textWidth(style)).split('\n')
+  const rows = results.flatMap((result) => tableRows(result, result === best, style))
   const clients = clientLines(results, style)
   return `${[
     ...paragraph(workloadText(report)),
     '',
     ...textTable(FIGURES, rows, { style }),
     '',
-    ...paragraph(`${legend}.`).map(style.dim),
+    ...legendLines(rows, style).flatMap(paragraph).map(style.dim),
     ...(notApplicable.length === 0
       ? []
       : paragraph(`Not applicable to this workload: ${notApplicable.join(', ')}.`).map(style.dim)),
-    ...paragraph(acrossClustersText(report)).map(style.dim),
     ...(clients.length === 0 ? [] : ['', ...clients]),
     '',
     ...paragraph(recommendationText(report)),
     ...codeOf(best).flatMap(({ where, text }) => [
       '',
-      style.dim(`  ${where}:`),
+      ...paragraph(`  ${where}:`).map(style.dim),
       ...text.split('\n').map((line) => `    ${line}`),
     ]),
+    '',
+    ...paragraph(bestAcrossClustersText(report)).map(style.dim),
+    ...alternativeLines(report).flatMap(paragraph),
     '',
     style.dim('The lines for another mitigation: --only NAME'),
     style.dim(`Repeat it: ${command}`),
   ].join('\n')}\n`
+}
+
+/** A row for each change of a mitigation, because two lines to change are too wide for one. */
+function tableRows(result: MitigationResult, isBest: boolean, { bold }: TextStyle): readonly Row[] {
+  const row = figureRow(result)
+  return result.mitigation.changes.map(({ line }, at, all) => {
+    const change = at < all.length - 1 ? `${line} +` : line
+    const texts = FIGURES.map(({ title, text }) => (title === 'change' ? change : at === 0 ? text(row) : ''))
+    return { cells: texts.map((text) => (isBest ? { text, paint: bold } : { text })) }
+  })
+}
+
+function legendLines(rows: readonly Row[], style: TextStyle): readonly string[] {
+  const shown = shownColumns(FIGURES, rows, style)
+  const dropped = FIGURES.filter((figure) => !shown.includes(figure)).map(({ title }) => title)
+  return [
+    ...shown.flatMap(({ title, help }) => (help === '' ? [] : [`${title}: ${help}`])),
+    ...(dropped.length === 0
+      ? []
+      : [`More columns (${dropped.join(', ')}): a wider terminal, COLUMNS=100, or --markdown`]),
+  ]
 }
 
 /** For a ticket or a pull request: the decision first, the whole table folded. */
@@ -119,6 +133,7 @@ export function comparisonMarkdown(report: ComparisonReport): string {
   return `${[
     recommendationText(report),
     ...codeOf(best).flatMap(({ where, text }) => ['', `${where}:`, '', '```', text, '```']),
+    ...alternativeLines(report),
     ...(clients.length === 0
       ? []
       : [

@@ -3,11 +3,12 @@
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from './text.ts'
-import { fits, textTable, type Cell, type Column, type Row } from './text-table.ts'
+import { fits, shownColumns, textTable, type Cell, type Column, type Row } from './text-table.ts'
 
 /** Longest response in a row. */
 const RESPONSE_MAX = 60
 
+const SERVED_BY: Column = { title: 'served by', align: 'left', importance: 3 }
 const COLUMNS: readonly Column[] = [
   { title: '', align: 'left' },
   { title: 'time', align: 'right' },
@@ -15,17 +16,15 @@ const COLUMNS: readonly Column[] = [
   { title: 'node', align: 'left' },
   { title: 'request', align: 'left' },
   { title: 'response', align: 'left' },
-  { title: 'served by', align: 'left' },
-  { title: 'applied', align: 'right' },
-  { title: 'duration', align: 'right' },
+  SERVED_BY,
+  { title: 'applied', align: 'right', importance: 2 },
+  { title: 'duration', align: 'right', importance: 1 },
 ]
 const REQUEST_COLUMN = 4
-/** A narrow terminal shows at least this many columns. */
-const COLUMNS_MIN = 7
 
 /**
  * No lines without steps.
- * On a narrow terminal, the reasons of rejections are below the rows, and the last columns are omitted.
+ * On a narrow terminal, the reasons of rejections are below the rows.
  */
 export function stepsTable(steps: readonly StepResult[], style: TextStyle): string[] {
   if (steps.length === 0) return []
@@ -34,12 +33,16 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle): stri
     steps.map((step) => rowOf(step, { ...options, withClient: clients.size > 1 }, style))
   const wide = rowsWith({ isNarrow: false })
   const rows = fits(COLUMNS, wide, style) ? wide : rowsWith({ isNarrow: true })
-  let columns = COLUMNS
-  // A file keeps all columns.
-  const isTerminal = Number.isFinite(style.columns)
-  while (isTerminal && columns.length > COLUMNS_MIN && !fits(columns, rows, style)) columns = columns.slice(0, -1)
-  return textTable(columns, rows, { style, indentAt: REQUEST_COLUMN })
+  const hasServedBy = shownColumns(COLUMNS, rows, style).includes(SERVED_BY)
+  const shown = hasServedBy ? rows : rows.map((row, at) => withForwarding(row, steps[at]))
+  return textTable(COLUMNS, shown, { style, indentAt: REQUEST_COLUMN })
 }
+
+/** Many scenarios are about forwarding, so it stays visible without its column. */
+const withForwarding = (row: Row, step: StepResult | undefined): Row =>
+  step?.reply?.forwarded == null || step.reply.servedBy === null
+    ? row
+    : { ...row, below: [{ text: `served by ${servedBy(step, false)}` }, ...(row.below ?? [])] }
 
 interface RowOptions {
   readonly withClient: boolean

@@ -4,9 +4,11 @@ import type { AxisName } from '@fourtwelve/comparison'
 import { formatLagMs, percent, type FigureRow } from './comparison-rows.ts'
 import { AXIS_KEYS, curvesOf, type SweepCurve, type SweepJson, type SweepPoint } from './sweep-json.ts'
 import { count, textWidth, wrapText, type TextStyle } from './text.ts'
-import { textTable, type Column } from './text-table.ts'
+import { fits, textTable, type Column } from './text-table.ts'
 
-const CHART_WIDTH = 60
+const CHART_WIDTH_MAX = 60
+/** Has room for the first and the last value. */
+const CHART_WIDTH_MIN = 12
 /** From a few failed jobs to all. */
 const BARS = '▁▂▃▄▅▆▇█'
 const RIGHT = '·'
@@ -100,9 +102,10 @@ function chart(
   style: TextStyle,
 ): readonly string[] {
   const width = Math.max(...curves.map(({ mitigation }) => mitigation.length)) + 2
+  const cells = Math.max(CHART_WIDTH_MIN, Math.min(CHART_WIDTH_MAX, style.columns - width))
   const key = AXIS_KEYS[axis]
   const cellAt = ({ points }: SweepCurve, cell: number): string => {
-    const value = from + ((cell + 0.5) / CHART_WIDTH) * (to - from)
+    const value = from + ((cell + 0.5) / cells) * (to - from)
     const distance = (point: SweepPoint): number => Math.abs((point[key] ?? 0) - value)
     const nearest = points.reduce((best, point) => (distance(point) < distance(best) ? point : best))
     return cellOf(nearest.row)
@@ -111,9 +114,9 @@ function chart(
   return [
     ...curves.map(
       (curve) =>
-        curve.mitigation.padEnd(width) + Array.from({ length: CHART_WIDTH }, (_, cell) => cellAt(curve, cell)).join(''),
+        curve.mitigation.padEnd(width) + Array.from({ length: cells }, (_, cell) => cellAt(curve, cell)).join(''),
     ),
-    style.dim(`${' '.repeat(width)}${first}${last.padStart(CHART_WIDTH - first.length)}`),
+    style.dim(`${' '.repeat(width)}${first}${last.padStart(cells - first.length)}`),
   ]
 }
 
@@ -122,31 +125,35 @@ function cellOf({ failed_share: failed, old_value_share: old }: FigureRow): stri
   return BARS[Math.min(BARS.length - 1, Math.floor(failed * BARS.length))] ?? ''
 }
 
-/** Failed jobs at the values that all curves have. */
-function table(curves: readonly SweepCurve[], axis: AxisName, style: TextStyle): readonly string[] {
+/** Failed jobs at the values that all curves have. A narrow terminal gets fewer values of the same range. */
+function table(
+  curves: readonly SweepCurve[],
+  axis: AxisName,
+  style: TextStyle,
+  limit: number = VALUES_MAX,
+): readonly string[] {
   const key = AXIS_KEYS[axis]
   const valuesOf = ({ points }: SweepCurve): readonly number[] => points.map((point) => point[key] ?? 0)
   const common = (curves[0] === undefined ? [] : valuesOf(curves[0])).filter((value) =>
     curves.every((curve) => valuesOf(curve).includes(value)),
   )
-  const values = evenly(common, VALUES_MAX)
+  const values = evenly(common, limit)
   const columns: readonly Column[] = [
     { title: 'jobs that fail', align: 'left' },
     ...values.map((value): Column => ({ title: AXIS_VALUES[axis](value), align: 'right' })),
   ]
-  return textTable(
-    columns,
-    curves.map((curve) => ({
-      cells: [
-        { text: curve.mitigation },
-        ...values.map((value) => {
-          const point = curve.points.find((one) => (one[key] ?? 0) === value)
-          return { text: point === undefined ? '' : percent(point.row.failed_share) }
-        }),
-      ],
-    })),
-    { style },
-  )
+  const rows = curves.map((curve) => ({
+    cells: [
+      { text: curve.mitigation },
+      ...values.map((value) => {
+        const point = curve.points.find((one) => (one[key] ?? 0) === value)
+        return { text: point === undefined ? '' : percent(point.row.failed_share) }
+      }),
+    ],
+  }))
+  return limit > 2 && !fits(columns, rows, style)
+    ? table(curves, axis, style, limit - 1)
+    : textTable(columns, rows, { style })
 }
 
 /** The values that are nearest to evenly spread ones. */

@@ -4,7 +4,6 @@ export type Paint = (text: string) => string
 
 /** How text is printed: the colors and the width of a terminal. */
 export interface TextStyle {
-  /** Infinity for files and pipes. */
   readonly columns: number
   readonly bold: Paint
   readonly dim: Paint
@@ -15,7 +14,7 @@ export interface TextStyle {
 
 const unchanged: Paint = (text) => text
 
-/** For files and pipes. */
+/** Without colors, and with tables of any width. */
 export const PLAIN: TextStyle = {
   columns: Number.POSITIVE_INFINITY,
   bold: unchanged,
@@ -27,7 +26,7 @@ export const PLAIN: TextStyle = {
 
 /** Longer lines are hard to read. */
 const TEXT_WIDTH_MAX = 100
-/** Some terminals report 0 columns. */
+/** Shorter lines are, too. */
 const TEXT_WIDTH_MIN = 40
 
 /** The width for paragraphs, after an indentation. */

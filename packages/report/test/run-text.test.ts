@@ -167,13 +167,15 @@ expect: { must_happen: ['http_412 >= 1'] }
     const path = 'GET auth/token/lookup-self'
     const forwarded = step({ action: path, reply: reply({ node: 'n1' as NodeId, forwarded: 'inconsistent-header' }) })
     const text = runText(handMadeRun({ steps: [forwarded] }), { style: { ...PLAIN, columns: 80 }, repro })
+    const narrower = runText(handMadeRun({ steps: [forwarded] }), { style: { ...PLAIN, columns: 60 }, repro })
+    expect(narrower).toMatch(/^ +served by n0 /m)
     expect(text.split('\n').filter((line) => line.length > 80)).toEqual([])
     expect(text).toContain('n0 (inconsistent-header)')
   })
 
-  it('prints reasons below the rows of a file if lines would be longer than 120, and keeps all columns', () => {
+  it('prints reasons below the rows before it drops columns', () => {
     const rejected = step({ action: `GET secret/data/${'a'.repeat(40)}`, reply: reply({ reason: 'r'.repeat(30) }) })
-    const text = runText(handMadeRun({ steps: [rejected] }), plain)
+    const text = runText(handMadeRun({ steps: [rejected] }), { style: { ...PLAIN, columns: 120 }, repro })
     expect(text).toMatch(/ 200 .* 700us\n +r{30}\n/)
   })
 

@@ -25,6 +25,44 @@ describe('textTable', () => {
     expect(textTable(columns, rows, { style: PLAIN, indentAt: 2 })).toEqual(['name  count', 'a         1', '      why'])
   })
 
+  it.each([
+    [21, 'name  low  high  line'],
+    [20, 'name  high  line'],
+    [15, 'name  line'],
+  ])('drops the least important columns first, at a width of %i', (width, titles) => {
+    const ranked: readonly Column[] = [
+      { title: 'name', align: 'left' },
+      { title: 'low', align: 'left', importance: 1 },
+      { title: 'high', align: 'left', importance: 2 },
+      { title: 'line', align: 'left' },
+    ]
+    expect(textTable(ranked, [{ cells: cells('a', 'b', 'c', 'd') }], { style: { ...PLAIN, columns: width } })[0]).toBe(
+      titles,
+    )
+  })
+
+  it('cuts an essential cell that is too long, and repeats it below its row', () => {
+    const rows = [{ cells: cells('auth/token/lookup', '', '1') }]
+    expect(textTable(columns, rows, { style: { ...PLAIN, columns: 20 } })).toEqual([
+      'name           count',
+      'auth/token/l…      1',
+      '  auth/token/lookup',
+    ])
+  })
+
+  it('is never wider than the terminal', () => {
+    const text = fc.string({ maxLength: 120, size: 'max' })
+    const row = fc
+      .tuple(text, text, text, text)
+      .map(([below, ...three]) => ({ cells: cells(...three), below: cells(below) }))
+    fc.assert(
+      fc.property(fc.array(row), fc.integer({ min: 20, max: 150 }), (rows, width) => {
+        const lines = textTable(columns, rows, { style: { ...PLAIN, columns: width }, indentAt: 2 })
+        expect(lines.filter((line) => line.length > width)).toEqual([])
+      }),
+    )
+  })
+
   it('has no trailing spaces, and the same text with and without colors', () => {
     const marked: TextStyle = {
       ...PLAIN,

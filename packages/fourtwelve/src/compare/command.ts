@@ -39,7 +39,7 @@ Examples:
   $ fourtwelve compare workload.yaml --only none,go,batch+read-your-writes
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
-All mitigations take about a minute on two cores, and more with a higher rate. --only is faster.
+All mitigations take about ten seconds on two cores, and more with a higher rate. --only is faster.
 
 Mitigations:
 ${ALL_MITIGATIONS.map(({ name, changes }) => `  ${name.padEnd(29)}${changes.map(({ phrase }) => phrase).join(', and ')}`).join('\n')}

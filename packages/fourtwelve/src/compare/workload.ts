@@ -40,7 +40,9 @@ export function loadWorkload(file: string | undefined, options: WorkloadOptions,
   const loaded = loadScenario(file, { set: settings, seed, readText })
   if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
   if (loaded.scenario.clients.length === 0)
-    throw new UserError(`${file} has no \`clients\`: only their jobs are compared`)
+    throw new UserError(
+      `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file for the usual job`,
+    )
   return { name: file, scenario: { ...loaded.scenario, crypto: 'fake' } }
 }
 

@@ -13,6 +13,7 @@ import type { Command } from 'commander'
 import type { CommandContext } from '../command.ts'
 import { callControl, controlAddress, readControl, READY_FILE_VARIABLE } from './control-client.ts'
 import { statusText } from './text.ts'
+import { textStyle } from '../terminal/output.ts'
 import { EXIT } from '../exit-codes.ts'
 
 const HELP = `
@@ -91,7 +92,9 @@ function addQueries(ctl: Command, { io, finish }: CommandContext): void {
     .option('--json', 'print one JSON object')
     .action(async (flags: CtlFlags) => {
       const state = await callControl(controlAddress(flags.address, io), 'status', null)
-      io.stdout.write(flags.json === true ? `${JSON.stringify(state)}\n` : statusText(state))
+      io.stdout.write(
+        flags.json === true ? `${JSON.stringify(state)}\n` : statusText(state, textStyle(io.stdout, io.env)),
+      )
       finish(EXIT.pass)
     })
   command(ctl, 'history', 'print the recorded history as NDJSON', 'history')
@@ -105,7 +108,7 @@ function addQueries(ctl: Command, { io, finish }: CommandContext): void {
 
 async function post(path: string, body: JsonObject, flags: CtlFlags, { io, finish }: CommandContext): Promise<void> {
   const state = await callControl(controlAddress(flags.address, io), path, body)
-  io.stdout.write(flags.json === true ? `${JSON.stringify(state)}\n` : statusText(state))
+  io.stdout.write(flags.json === true ? `${JSON.stringify(state)}\n` : statusText(state, textStyle(io.stdout, io.env)))
   finish(EXIT.pass)
 }
 

@@ -9,19 +9,19 @@ import {
   type JsonValue,
   type NodeId,
 } from '@fourtwelve/protocol'
-import { PLAIN, textTable, type Column, type Row } from '@fourtwelve/report'
+import { textTable, textWidth, wrapText, type Column, type Row, type TextStyle } from '@fourtwelve/report'
 
-export function statusText(state: JsonObject): string {
+export function statusText(state: JsonObject, style: TextStyle): string {
   const root = state['root_token']
   return [
     ...(typeof root === 'string' ? [`Root Token: ${root}`, ''] : []),
-    ...clusterLines(state['clusters']),
-    ...table(NODE_COLUMNS, state['nodes']),
+    ...clusterLines(state['clusters'], style),
+    ...table(NODE_COLUMNS, state['nodes'], style),
     '',
-    ...table(LINK_COLUMNS, state['links']),
+    ...table(LINK_COLUMNS, state['links'], style),
     '',
-    ...faultLines(state['faults']),
-    ...electionLines(state['nodes']),
+    ...faultLines(state['faults'], style),
+    ...electionLines(state['nodes']).flatMap((line) => wrapText(line, textWidth(style))),
   ].join('\n')
 }
 
@@ -37,13 +37,14 @@ const whenTrue = (title: string, key: string, text: string): TableColumn => [
   { title, align: 'left' },
   (item) => (item[key] === true ? text : ''),
 ]
+const optional = (importance: number, [head, format]: TableColumn): TableColumn => [{ ...head, importance }, format]
 
 const NODE_COLUMNS: readonly TableColumn[] = [
   left('node'),
-  left('address'),
+  optional(3, left('address')),
   left('role'),
-  right('persisted'),
-  right('applied'),
+  optional(1, right('persisted')),
+  optional(2, right('applied')),
   right('behind'),
   [
     { title: 'process', align: 'left' },
@@ -55,7 +56,7 @@ const NODE_COLUMNS: readonly TableColumn[] = [
 
 const CLUSTER_COLUMNS: readonly TableColumn[] = [
   left('cluster'),
-  left('cluster_id', 'id'),
+  optional(1, left('cluster_id', 'id')),
   left('mode'),
   left('primary'),
 ]
@@ -68,14 +69,14 @@ const LINK_COLUMNS: readonly TableColumn[] = [
 ]
 
 /** With performance replication: which cluster copies which. */
-function clusterLines(clusters: JsonValue | undefined): string[] {
-  const lines = table(CLUSTER_COLUMNS, clusters)
+function clusterLines(clusters: JsonValue | undefined, style: TextStyle): string[] {
+  const lines = table(CLUSTER_COLUMNS, clusters, style)
   return lines.length === 0 ? [] : [...lines, '']
 }
 
 /** Each fault that has not ended, also those that no column shows. */
-function faultLines(faults: JsonValue | undefined): string[] {
-  const lines = table([left('fault'), left('target'), left('parameters')], faults)
+function faultLines(faults: JsonValue | undefined, style: TextStyle): string[] {
+  const lines = table([left('fault'), left('target'), left('parameters')], faults, style)
   return lines.length === 0 ? [] : [...lines, '']
 }
 
@@ -102,13 +103,13 @@ function forwardingText(forwarding: JsonValue | undefined): string {
   return forwarding['delay'] === '0s' ? '' : `+${cellText(forwarding['delay'])}`
 }
 
-function table(columns: readonly TableColumn[], items: JsonValue | undefined): string[] {
+function table(columns: readonly TableColumn[], items: JsonValue | undefined, style: TextStyle): string[] {
   const rows = objectsIn(items).map((item): Row => ({ cells: columns.map(([, format]) => ({ text: format(item) })) }))
   return rows.length === 0
     ? []
     : textTable(
         columns.map(([head]) => head),
         rows,
-        { style: PLAIN },
+        { style },
       )
 }

@@ -74,8 +74,14 @@ const outputOf = (stream: NodeJS.WriteStream): Output => ({
     stream.write(text)
   },
   isTerminal: stream.isTTY === true,
-  columns: stream.isTTY ? stream.columns : Number.POSITIVE_INFINITY,
+  columns: [Number(process.env['COLUMNS']), stream.columns].find(isWidth) ?? DEFAULT_COLUMNS,
 })
+
+/** People read files and pipes in pagers, tickets and the logs of CI. */
+const DEFAULT_COLUMNS = 80
+/** Some terminals report 0 columns. */
+const COLUMNS_MIN = 20
+const isWidth = (columns: number): boolean => Number.isInteger(columns) && columns >= COLUMNS_MIN
 
 /** Writes are buffered, because a history has millions of short lines. In UTF-16 units or bytes. */
 const BUFFER_LENGTH = 65_536

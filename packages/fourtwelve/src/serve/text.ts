@@ -37,12 +37,14 @@ export function serveBanner(
     style.bold(`fourtwelve ${VERSION}: a simulated Vault Enterprise cluster`),
     'For testing only: do not store real secrets.',
     '',
-    ...nodes,
-    ...linkRows(running, served),
-    ...(balancerAddress === null ? [] : [row('balancer', balancerAddress, `round-robin, checks ${check}`)]),
-    row('console', controlAddress, 'watch the cluster in a browser'),
-    row('control', controlAddress, 'fourtwelve ctl --help'),
-    row('data', flags.dataDir ?? 'temporary', `storage ${storageOf(flags)}`),
+    ...[
+      ...nodes,
+      ...linkRows(running, served),
+      ...(balancerAddress === null ? [] : [row('balancer', balancerAddress, `round-robin, checks ${check}`)]),
+      row('console', controlAddress, 'watch the cluster in a browser'),
+      row('control', controlAddress, 'fourtwelve ctl --help'),
+      row('data', flags.dataDir ?? 'temporary', `storage ${storageOf(flags)}`),
+    ].flatMap((each) => rowLines(each, style)),
     ...(isExisting && hasGiven(served)
       ? ['', '  The directory already contains a cluster, so `given` was not applied.']
       : []),
@@ -69,7 +71,7 @@ const SEVERAL_CLUSTERS: readonly string[] = [
 ]
 
 /** From the primary to each secondary. */
-const linkRows = ({ active, primary }: RunningCluster, { lag }: ServeConfig): readonly string[] =>
+const linkRows = ({ active, primary }: RunningCluster, { lag }: ServeConfig): readonly Row[] =>
   active.map(clusterOf).flatMap((name) => {
     if (primary === null || name === primary) return []
     const link = clusterLink(primary, name)
@@ -81,8 +83,20 @@ const clusterNote = ({ primary }: RunningCluster, node: NodeId): string =>
 
 const NAME_WIDTH = 9
 const ADDRESS_WIDTH = 24
-const row = (name: string, address: string, note: string): string =>
-  `  ${`${name.padEnd(NAME_WIDTH)} ${address}`.padEnd(NAME_WIDTH + 1 + ADDRESS_WIDTH)} ${note}`
+
+interface Row {
+  readonly start: string
+  readonly note: string
+}
+
+const row = (name: string, address: string, note: string): Row => ({
+  start: `  ${`${name.padEnd(NAME_WIDTH)} ${address}`.padEnd(NAME_WIDTH + 1 + ADDRESS_WIDTH)} `,
+  note,
+})
+
+/** Not a `textTable`, which may cut an address. */
+const rowLines = ({ start, note }: Row, { columns }: TextStyle): readonly string[] =>
+  wrapText(note, columns - start.length).map((line, at) => (at === 0 ? start : ' '.repeat(start.length)) + line)
 
 export const openHostWarning = (host: string): string =>
   `fourtwelve: WARNING: listening on ${host}: everyone who can reach this machine can use the cluster. Do not store real secrets.\n`

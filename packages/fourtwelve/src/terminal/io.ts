@@ -8,7 +8,7 @@ import type { ReadText } from '@fourtwelve/scenario'
 export interface Output {
   write(text: string): void
   readonly isTerminal: boolean
-  /** Width of the terminal. Infinity if it is not a terminal. */
+  /** The variable COLUMNS, or the width of the terminal, or 80. */
   readonly columns: number
 }
 

@@ -19,8 +19,6 @@ export interface ProgressLine {
 }
 
 const UPDATE_INTERVAL_MS = 200
-/** A line that wraps could not be cleared. */
-const PROGRESS_WIDTH = 79
 const CLEAR_LINE = '\r\u001B[K'
 
 /**
@@ -38,7 +36,8 @@ export function startProgressLine(
     update(text) {
       if (!isVisible || (updated !== null && now() - updated < UPDATE_INTERVAL_MS)) return
       updated = now()
-      stderr.write(`${CLEAR_LINE}${text().slice(0, PROGRESS_WIDTH)}`)
+      // A line that wraps could not be cleared.
+      stderr.write(`${CLEAR_LINE}${text().slice(0, stderr.columns - 1)}`)
     },
     end() {
       if (updated !== null) stderr.write(CLEAR_LINE)
