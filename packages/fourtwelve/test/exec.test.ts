@@ -1,6 +1,7 @@
 /** `fourtwelve exec` with real processes. */
 
-import { spawn } from 'node:child_process'
+import { parseServeConfig } from '@fourtwelve/scenario'
+import { execFileSync, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { BIN, startIn } from './start-process.ts'
@@ -46,5 +47,21 @@ test('says what is wrong if the command cannot be started', () => {
     code: 4,
     out: '',
     err: 'fourtwelve: no-such-command cannot be started: no such file or directory\n',
+  })
+})
+
+test('does not pass on the namespace of another Vault', () => {
+  const argv = [BIN, 'exec', '--standbys', '0', ...script('console.log(process.env.VAULT_NAMESPACE)')]
+  expect(execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8' })).toBe(
+    'undefined\n',
+  )
+})
+
+test.each([
+  ['standbys: 0', 1_000_000],
+  ['{ standbys: 0, election_timeout: 3s }', 3_000_000],
+])('a default election timeout applies unless the configuration has one: %s', (config, micros) => {
+  expect(parseServeConfig(config, { file: 'cluster.yaml', defaults: [['election_timeout', '1s']] })).toMatchObject({
+    cluster: { config: { election_timeout: micros } },
   })
 })

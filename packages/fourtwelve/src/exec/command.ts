@@ -24,6 +24,7 @@ The command gets these environment variables:
   FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
   FOURTWELVE_READY_FILE  a file with all of this as JSON, by which fourtwelve ctl finds the cluster
 
+VAULT_NAMESPACE, VAULT_AGENT_ADDR and VAULT_PROXY_ADDR are removed: they belong to another Vault.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds, unless --config says otherwise.
 
@@ -49,10 +50,9 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
     .option('--root-token <token>', 'root token to use', 'root')
     .addHelpText('after', HELP)
     .action(async (words: readonly [string, ...string[]], given: ExecFlags) => {
-      const { config, set = [] } = given
       const flags: ServeFlags = {
         ...given,
-        set: config === undefined ? [ELECTION_TIMEOUT, ...set] : set,
+        defaults: [ELECTION_TIMEOUT],
         port: 0,
         host: '127.0.0.1',
         readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),

@@ -34,6 +34,7 @@ const variablesOf = (
   VAULT_ADDR: running.vaultAddress,
   VAULT_TOKEN: running.rootToken() ?? undefined,
   VAULT_CACERT: caFile ?? undefined,
+  VAULT_NAMESPACE: undefined,
   VAULT_AGENT_ADDR: undefined,
   VAULT_PROXY_ADDR: undefined,
   FOURTWELVE_STANDBYS: standbysOf(running).join(','),

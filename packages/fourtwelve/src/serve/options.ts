@@ -33,6 +33,8 @@ export interface ServeFlags extends TlsChoice {
   readonly uninitialized?: true
   readonly config?: string
   readonly set?: readonly Setting[]
+  /** Of the command, for keys that neither `config` nor `set` has. */
+  readonly defaults?: readonly Setting[]
   readonly dataDir?: string
   readonly storage?: StorageMode
   readonly balancer?: true | BalancerCheck
@@ -48,7 +50,7 @@ export const CONTROL_PORT_OFFSET = 100
 
 /** Throws UserError, with one line for each error. */
 export function readServeConfig(
-  { config: path, set = [], clusters, standbys, lag, uninitialized }: ServeFlags,
+  { config: path, set = [], defaults = [], clusters, standbys, lag, uninitialized }: ServeFlags,
   readText: Io['readText'],
 ): ServeConfig {
   const text = path === undefined ? { text: '{}' } : readText(path)
@@ -59,6 +61,7 @@ export function readServeConfig(
     file,
     readText: readRelative,
     set,
+    defaults,
     standbys: standbys ?? null,
     clusters: clusters ?? null,
   })

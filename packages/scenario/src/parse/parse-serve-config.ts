@@ -36,6 +36,8 @@ export interface ServeConfigOptions {
   readonly readText?: ReadText
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
+  /** Values for keys at the top level that the file lacks. */
+  readonly defaults?: readonly Setting[]
   /** These replace the numbers in the file. */
   readonly standbys?: number | null
   readonly clusters?: number | null
@@ -44,16 +46,25 @@ export interface ServeConfigOptions {
 /** `{}` is valid: all keys are optional. */
 export function parseServeConfig(
   text: string,
-  { file, readText, set = [], standbys = null, clusters = null }: ServeConfigOptions,
+  { file, readText, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
-    set: [...set, ...Object.entries({ standbys, clusters }).flatMap(given)],
+    set: [
+      ...defaults.filter(([key]) => !hasKey(text, key)),
+      ...set,
+      ...Object.entries({ standbys, clusters }).flatMap(given),
+    ],
     shortNames: SERVER_SHORT_NAMES,
     schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), readText), placeOf }),
     check: () => [],
   })
   return 'problems' in read ? read : { cluster: read.value }
+}
+
+function hasKey(text: string, key: string): boolean {
+  const source = readYaml(text)
+  return 'value' in source && isMapping(source.value) && Object.hasOwn(source.value, key)
 }
 
 const given = ([key, value]: readonly [string, number | null]): readonly Setting[] =>
