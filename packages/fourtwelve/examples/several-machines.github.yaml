@@ -1,5 +1,6 @@
 # Runs a sweep, or a range of fuzz seeds, on four runners, and prints the joined result in the job `merge`.
 # Copy it to .github/workflows/.
+# It needs fourtwelve-1.0.0.tgz in your repository, from: npm run release && npm pack ./release
 
 name: Several machines
 on:
@@ -21,10 +22,12 @@ jobs:
       matrix:
         part: [1, 2, 3, 4]
     steps:
+      - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - run: npx --yes fourtwelve $COMMAND --shard ${{ matrix.part }}/${{ strategy.job-total }} --save parts/${{ matrix.part }}.json
+      - run: npm install --global ./fourtwelve-1.0.0.tgz
+      - run: npx fourtwelve $COMMAND --shard ${{ matrix.part }}/${{ strategy.job-total }} --save parts/${{ matrix.part }}.json
         env:
           COMMAND: ${{ inputs.command }}
       # Also after a violation, which fails the step before.
@@ -40,14 +43,16 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
+      - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: 24
+      - run: npm install --global ./fourtwelve-1.0.0.tgz
       - uses: actions/download-artifact@v5
         with:
           path: parts
           merge-multiple: true
-      - run: npx --yes fourtwelve merge parts/*.json
+      - run: npx fourtwelve merge parts/*.json
       # The scenario that violates an invariant.
       - uses: actions/upload-artifact@v5
         if: failure()

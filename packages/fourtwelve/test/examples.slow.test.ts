@@ -98,3 +98,15 @@ test('the command of the Dockerfile, and the health check of compose.yaml', opti
   expect(out).toMatch(/^n0 .* active /m)
   expect(code).toBe(0)
 })
+
+test('the Dockerfile and the workflows install the packed file', options, async () => {
+  const [line, ...others] = ['Dockerfile', 'github-actions.yaml', 'several-machines.github.yaml'].map(
+    (name) => /npm install .+/.exec(readExample(name))?.[0],
+  )
+  expect(others).toEqual([line, line])
+  // In the root directory, npx can find only the global one.
+  const { out } = await run(
+    `export npm_config_prefix=${folder}/global && ${line} && cd / && npx --offline fourtwelve --version`,
+  )
+  expect(out).toMatch(/^\d+\.\d+\.\d+$/m)
+})
