@@ -119,8 +119,7 @@ describe('mutants', () => {
     expect(code).toBe(0)
     const lines = out.trimEnd().split('\n')
     expect(lines.slice(-3, -1)).toEqual(['caught 2 of 2 mutants', 'baseline: no violations in 5 seeds'])
-    const row = lines.find((line) => line.includes('dirty-read')) ?? ''
-    expect(row).toMatch(/response-matches-log +\d+ +\d+ steps? +written\/dirty-read\.yaml$/)
+    expect(lines.join('\n')).toMatch(/response-matches-log +\d+ +\d+ steps?\n +written\/dirty-read\.yaml$/m)
     expect(start('run', join('written', 'dirty-read.yaml'), '--mutant', 'dirty-read').code).toBe(1)
     expect(start('run', join('written', 'dirty-read.yaml')).code).toBe(0)
   })

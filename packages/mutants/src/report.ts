@@ -33,9 +33,8 @@ const COLUMNS: readonly Column[] = [
   left('mutant'),
   left('caught by'),
   { ...left('also violated'), importance: 1 },
-  { title: 'seeds', align: 'right', importance: 4 },
-  { ...left('shrunk to'), importance: 3 },
-  { ...left('scenario'), importance: 2 },
+  { title: 'seeds', align: 'right', importance: 3 },
+  { ...left('shrunk to'), importance: 2 },
 ]
 
 export function mutantsText(
@@ -72,8 +71,8 @@ function rowOf({ mutant, finding, totals }: MutantRun, file: string | null, { re
       { text: others.join(', ') },
       { text: String(totals.scenarios) },
       { text: finding === null || finding.tries === 0 ? '' : sizeOf(finding) },
-      { text: file ?? '' },
     ],
+    below: file === null ? [] : [{ text: file }],
   }
 }
 
