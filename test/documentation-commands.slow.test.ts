@@ -1,9 +1,10 @@
 /**
  * Runs the commands in the documentation as a reader does, and compares what they print. A block in the language
  * `console` has commands (`$ `) with their output; `...` stands for any lines. Without output, a command must succeed.
+ * So must the commands in the sentences of the README.
  */
 
-import { spawn, type ChildProcess } from 'node:child_process'
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,6 +16,8 @@ const FILES = ['README.md', 'packages/comparison/README.md', 'packages/vault-nod
 const TIMEOUT_MS = 1_800_000
 /** They are run before: by `npm install` itself, and by CI. */
 const RUN_ELSEWHERE = /^npm /
+/** The default width, and no browser for the playground. */
+const ENV = { ...process.env, COLUMNS: undefined, DISPLAY: undefined, WAYLAND_DISPLAY: undefined }
 
 interface Step {
   readonly command: string
@@ -32,6 +35,12 @@ const stepsOf = (text: string): readonly Step[] =>
       })
       .filter(({ command }) => !RUN_ELSEWHERE.test(command)),
   )
+
+/** Not those with a placeholder, and not `exec -- pytest`, which is in examples.slow.test.ts. */
+const inlineStepsOf = (text: string): readonly Step[] =>
+  [...text.matchAll(/`(npx\sfourtwelve\s[^`]+)`/g)]
+    .map(([, command = '']) => ({ command: command.replaceAll('\n', ' '), printed: '' }))
+    .filter(({ command }) => !/COMMAND|pytest/.test(command))
 
 /** `save it as `ci.yaml`:` and the block after it. */
 const filesOf = (text: string): readonly (readonly [name: string, content: string])[] =>
@@ -62,7 +71,12 @@ afterAll(() => {
 /** Resolves with all output when the command ends; a server goes on, and resolves when it has printed a first text. */
 function run(script: string, isServer: boolean): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn('bash', ['-c', script], { cwd: folder, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn('bash', ['-c', script], {
+      cwd: folder,
+      env: ENV,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
     if (isServer) servers.push(child)
     let [out, errors] = ['', '']
     child.stdout.on('data', (text: Buffer) => {
@@ -70,7 +84,7 @@ function run(script: string, isServer: boolean): Promise<string> {
       if (isServer) resolve(out)
     })
     child.stderr.on('data', (text: Buffer) => (errors += String(text)))
-    child.on('exit', (code) =>
+    child.on('close', (code) =>
       code === 0 ? resolve(out) : reject(new Error(`exit code ${code}: ${script}\n${errors}`)),
     )
   })
@@ -81,7 +95,7 @@ test.each(FILES)(
   async (file) => {
     const text = readFileSync(join(ROOT, file), 'utf8')
     for (const [name, content] of filesOf(text)) writeFileSync(join(folder, name), content)
-    const steps = stepsOf(text)
+    const steps = [...stepsOf(text), ...(file === 'README.md' ? inlineStepsOf(text) : [])]
     expect(steps).not.toEqual([])
     /** Later commands use their variables. */
     let exports = ''
@@ -92,6 +106,20 @@ test.each(FILES)(
         if (printed !== '') expect(out, command).toMatch(pattern(printed))
       }
     }
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  'npm start prints at most 60 lines, and ends with what to try next',
+  () => {
+    const out = execFileSync('npm', ['start'], {
+      cwd: ROOT,
+      env: ENV,
+      encoding: 'utf8',
+    })
+    expect(out.split('\n').length).toBeLessThanOrEqual(60)
+    expect(out.endsWith(readFileSync(join(ROOT, 'scenarios/next-steps.txt'), 'utf8'))).toBe(true)
   },
   TIMEOUT_MS,
 )

@@ -98,7 +98,7 @@ function keyTable(...path: readonly string[]): Table {
 }
 
 /** Those that most people meet. */
-const COMMON_SCENARIOS = ['03', '05', '06', '10', '22', '23', '33', '36', '38', '43']
+const COMMON_SCENARIOS = ['06', '33', '36']
 
 /** Questions with their answers. Each is a link to its scenario. */
 const scenarioList = (folder: string, isWanted: (file: string) => boolean): string =>

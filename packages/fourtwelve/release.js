@@ -6,7 +6,7 @@
  */
 
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
@@ -183,17 +183,33 @@ function manifest() {
 }
 const writeJson = (path, value) => writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`)
 
+/** Copies a document with the documents, pictures and examples that it links to, so that the links work offline. */
+function copyDocument(file, copied = new Set()) {
+  if (copied.has(file)) return
+  copied.add(file)
+  cpSync(join(ROOT, file), join(TO, file), { recursive: true })
+  if (!file.endsWith('.md')) return
+  for (const [, link] of readFileSync(join(ROOT, file), 'utf8').matchAll(/(?:\]\(|src(?:set)?=")([\w./-]+)[)#"]/g))
+    if (/\.(md|png)$|examples/.test(link)) copyDocument(join(dirname(file), link), copied)
+}
+
+/** Marks a folder as a release. It is written first, so that a release that failed can be replaced. */
+const LICENSES = join(TO, 'dist/LICENSES.txt')
+
+if (existsSync(TO) && readdirSync(TO).length > 0 && !existsSync(LICENSES))
+  throw new Error(`${TO} is not empty, and not an earlier release: name another folder`)
 rmSync(TO, { recursive: true, force: true })
+mkdirSync(dirname(LICENSES), { recursive: true })
+writeFileSync(LICENSES, '')
 const modules = await bundleAll()
 copyTypes(compiled('index.d.ts'))
 writeFileSync(join(TO, 'types/index.d.cts'), TYPES_FOR_REQUIRE)
-writeFileSync(join(TO, 'dist/LICENSES.txt'), licensesOf([...modules, ...FONTS]))
+writeFileSync(LICENSES, licensesOf([...modules, ...FONTS]))
 writeJson(join(TO, 'package.json'), manifest())
 for (const file of Object.values(PAGE_FILES).filter((each) => typeof each === 'string'))
   cpSync(join(PACKAGES, 'page', file), join(TO, 'dist', basename(file)))
-for (const file of ['README.md', 'CHANGELOG.md', 'LICENSE']) cpSync(join(ROOT, file), join(TO, file))
-for (const folder of ['bin', 'examples'])
-  cpSync(join(PACKAGES, 'fourtwelve', folder), join(TO, folder), { recursive: true })
+for (const file of ['README.md', 'LICENSE']) copyDocument(file)
+cpSync(join(PACKAGES, 'fourtwelve/bin'), join(TO, 'bin'), { recursive: true })
 cpSync(join(ROOT, 'scenarios'), join(TO, 'scenarios'), {
   recursive: true,
   filter: (path) => !path.endsWith('/expected') && !path.endsWith('.txt'),

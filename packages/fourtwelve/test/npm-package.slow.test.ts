@@ -1,7 +1,7 @@
 /** The packed npm package in an empty folder: command line, examples and types, on each supported version of Node.js. */
 
 import { EXIT } from 'fourtwelve/commands'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { COMMAND_MS_MAX, copyExample, folder, installNode, installPacked, run } from './packed-package.ts'
@@ -62,6 +62,31 @@ test('the first example of FIXTURE.md passes', async () => {
   writeFileSync(join(folder, 'first.test.ts'), /^```ts\n([^]*?)^```/m.exec(text)?.[1] ?? '')
   writeFileSync(join(folder, 'my-client.js'), CLIENT)
   expect((await run('npx vitest run first.test.ts')).out).toMatch(/Tests +1 passed/)
+})
+
+test('the ten lines of the README pass', async () => {
+  const text = readFileSync(join(folder, 'node_modules/fourtwelve/README.md'), 'utf8')
+  const example = /^```ts\n([^]*?)\n```/m.exec(text)?.[1] ?? ''
+  expect(example.split('\n').length).toBeLessThanOrEqual(10)
+  writeFileSync(join(folder, 'readme.test.ts'), example)
+  expect((await run(`npx vitest run readme.test.ts --testTimeout ${COMMAND_MS_MAX}`)).out).toMatch(/Tests +1 passed/)
+})
+
+test('has every file that its README links to', () => {
+  const installed = join(folder, 'node_modules/fourtwelve')
+  const links = Array.from(
+    readFileSync(join(installed, 'README.md'), 'utf8').matchAll(/\]\(([^)#]+)/g),
+    ([, link = '']) => link,
+  )
+  expect(links).toContain('packages/fourtwelve/FIXTURE.md')
+  expect(links.filter((link) => !link.startsWith('http') && !existsSync(join(installed, link)))).toEqual([])
+})
+
+test('a release does not replace a folder with other files', async () => {
+  mkdirSync(join(folder, 'mine/work'), { recursive: true })
+  const { out } = await run(`node ${new URL('../release.js', import.meta.url).pathname} mine`)
+  expect(out).toContain('mine is not empty')
+  expect(existsSync(join(folder, 'mine/work'))).toBe(true)
 })
 
 test('has types for every kind of module, also with skipLibCheck: false', async () => {
