@@ -32,10 +32,9 @@ const isCaught = ({ finding }: MutantRun): boolean => finding !== null
 const COLUMNS: readonly Column[] = [
   left('mutant'),
   left('caught by'),
-  left('also violated'),
-  { title: 'seeds', align: 'right' },
-  left('shrunk to'),
-  left('scenario'),
+  { ...left('also violated'), importance: 1 },
+  { title: 'seeds', align: 'right', importance: 3 },
+  { ...left('shrunk to'), importance: 2 },
 ]
 
 export function mutantsText(
@@ -72,8 +71,8 @@ function rowOf({ mutant, finding, totals }: MutantRun, file: string | null, { re
       { text: others.join(', ') },
       { text: String(totals.scenarios) },
       { text: finding === null || finding.tries === 0 ? '' : sizeOf(finding) },
-      { text: file ?? '' },
     ],
+    below: file === null ? [] : [{ text: file }],
   }
 }
 
