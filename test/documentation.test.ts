@@ -20,6 +20,8 @@ import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { readResult } from '../bench/dist/result.js'
+import { cellsOf, tableText, type Section } from '../bench/dist/row.js'
 import { parse } from 'yaml'
 import { API_PATHS } from './api-paths.ts'
 
@@ -111,36 +113,37 @@ const scenarioList = (folder: string, isWanted: (file: string) => boolean): stri
     })
     .join('')
 
-interface Bench {
-  readonly date: string
-  readonly machine: { readonly node: string; readonly cpu: string; readonly cores: number }
-  readonly sections: readonly {
-    readonly rows: readonly {
-      readonly name: string
-      readonly value: number
-      readonly unit: string
-      readonly ratio?: { readonly median: number }
-    }[]
-  }[]
+const results = (name: string): ReturnType<typeof readResult<{ sections: readonly Section[] }>> => readResult(name)
+
+function measuredOn(name: string): string {
+  const { date, machine } = results(name)
+  return `On ${machine.cores} cores (${machine.cpu}), Node.js ${machine.node.slice(1)}, ${date}:`
 }
 
-/** The last result of `npm run bench`: live requests, next to a bare server. */
+const markdownRow = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.trim()).join(' | ')} |\n`
+
+/** The last result of `npm run bench`: live requests that have a target. */
 function performanceTable(): string {
-  const { date, machine, sections } = JSON.parse(readFileSync(join(ROOT, 'bench/results/bench.json'), 'utf8')) as Bench
-  const rows = (sections[0]?.rows ?? [])
-    .filter(({ name, unit }) => unit === 'requests/s' && !name.includes('noise'))
-    .map(({ name, value, ratio }) => `| ${name} | ${thousands(value)} | ${ratio?.median.toFixed(2)} |\n`)
-  return `On ${machine.cores} cores (${machine.cpu}), Node.js ${machine.node.slice(1)}, ${date}:
+  const rows = (results('bench').sections[0]?.rows ?? []).filter(
+    ({ target }) => target !== undefined && 'ratio' in target,
+  )
+  return `${measuredOn('bench')}
 
-| | requests/s | of a bare \`node:http\` server |
-|---|---|---|
-${rows.join('')}`
+| | requests | of a bare \`node:http\` server | to OpenBao |
+|---|---|---|---|
+${rows
+  .map(cellsOf)
+  .map(([name = '', value = '', ratio = '', , , openBao = '']) => markdownRow([name, value, ratio, openBao]))
+  .join('')}`
 }
 
-const thousands = (value: number): string => (Math.round(value / 100) * 100).toLocaleString('en-US')
+const resultText = (name: string): string =>
+  `${measuredOn(name)}\n\n\`\`\`\n${tableText(results(name).sections)}\`\`\`\n`
 
 const LISTS: Readonly<Record<string, string>> = {
   performance: performanceTable(),
+  bench: resultText('bench'),
+  soak: resultText('soak'),
   scenarios: scenarioList('', () => true),
   'common scenarios': scenarioList('scenarios/', (file) => COMMON_SCENARIOS.includes(file.slice(0, 2))),
 }
@@ -177,6 +180,7 @@ test('README.md has the right number of invariants', () => {
 
 test.each([
   'README.md',
+  'bench/README.md',
   'scenarios/README.md',
   'packages/fourtwelve/FIXTURE.md',
   'packages/scenario/SCENARIOS.md',

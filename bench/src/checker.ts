@@ -152,16 +152,16 @@ export function measureChecker(rounds: number): Section {
   for (let round = 0; round < WARM_UP_ROUNDS; round++) measure(lines)
   const played = Array.from({ length: rounds }, () => ({ own: measure(lines), parse: measureParsing(lines) }))
   const row: Row = {
-    name: `check ${INVARIANTS.length} invariants in one pass`,
+    name: `all ${INVARIANTS.length} invariants`,
     value: Math.round(1e6 / median(played.map(({ own }) => own))),
     unit: 'calls/s',
     ratio: spreadOf(played.map(({ own, parse }) => parse / own)),
     cpuMicros: median(played.map(({ own }) => own)),
     target: { atLeast: 500_000 },
-    reason: 'rebuilding the log, tokens and sessions takes 30% of the time, the rules half, and no rule more than 6%',
+    reason: 'Rebuilding the log, tokens and sessions takes 30% of the time, the rules half, and no rule more than 6%.',
   }
   return {
-    title: 'Checker: for each second of CPU time. The ratio is to parsing the same records as JSON.',
+    title: 'Checker: calls in a second of CPU time. Ratio: to parsing the same records as JSON.',
     rows: [row],
   }
 }

@@ -23,11 +23,11 @@ export function measurePage(rounds: number): Section {
   for (let round = 0; round < WARM_UP_ROUNDS; round++) play()
   const played = Array.from({ length: rounds }, play)
   const row: Row = {
-    name: `20 simulated seconds with ${played[0]?.operations.toLocaleString('en-US')} requests`,
+    name: `20 s with ${played[0]?.operations.toLocaleString('en-US')} requests`,
     value: median(played.map(({ ms }) => ms)),
     unit: 'ms',
     target: { atMost: 150 },
-    reason: 'a request is about 9 events, the nodes take over half of the time, and no function more than 5%',
+    reason: 'A request is about 9 events, the nodes take over half of the time, and no function more than 5%.',
   }
   return { title: 'Page: a drag of the lag, in the same JavaScript engine as Chromium.', rows: [row] }
 }

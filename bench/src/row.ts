@@ -52,18 +52,29 @@ export function spreadOf(values: readonly number[]): Spread {
 
 const COLUMNS: readonly Column[] = [
   { title: '', align: 'left' },
-  ...['', 'ratio', '25-75%', 'CPU us', 'x OpenBao', 'target'].map((title): Column => ({ title, align: 'right' })),
+  { title: '', align: 'right' },
+  { title: 'ratio', align: 'right' },
+  { title: '25-75%', align: 'right', importance: 1 },
+  { title: 'CPU us', align: 'right', importance: 2 },
+  { title: 'OpenBao', align: 'right', importance: 3 },
+  { title: 'target', align: 'right' },
   { title: '', align: 'left' },
 ]
 /** With all columns. */
 const WIDTH = 100
+/** With the essential ones. */
+const WIDTH_MIN = 76
+
+export function printRows(sections: readonly Section[]): void {
+  showProgress('')
+  process.stdout.write(tableText(sections, Math.max(WIDTH_MIN, Math.min(WIDTH, process.stdout.columns || WIDTH))))
+}
 
 /** One table, with the title of each section above its rows, and the reason below a row that misses its target. */
-export function printRows(sections: readonly Section[]): void {
-  const columns = Math.min(WIDTH, process.stdout.columns || WIDTH)
+export function tableText(sections: readonly Section[], columns: number = WIDTH): string {
   const cells = sections.flatMap(({ rows }) => rows.map((row) => ({ cells: cellsOf(row).map((text) => ({ text })) })))
   if (cells.length === 0) throw new Error('no row has this text in its name: run it without --only to see the names')
-  const [titles, ...lines] = textTable(COLUMNS, cells, { style: PLAIN })
+  const [titles, ...lines] = textTable(COLUMNS, cells, { style: { ...PLAIN, columns } })
   const body = sections
     .filter(({ rows }) => rows.length > 0)
     .flatMap(({ title, rows }) => [
@@ -74,20 +85,20 @@ export function printRows(sections: readonly Section[]): void {
       ]),
       '',
     ])
-  showProgress('')
-  process.stdout.write([titles, ...body].join('\n'))
+  return [titles, ...body].join('\n')
 }
 
-function cellsOf(row: Row): readonly string[] {
+/** Name, value, ratio, its spread, CPU time, factor over OpenBao, target, and whether that is met. */
+export function cellsOf(row: Row): readonly string[] {
   const { name, value, unit, ratio, cpuMicros, overOpenBao } = row
   const met = isMet(row)
   return [
-    `  ${name}`,
+    ` ${name}`,
     unit.endsWith('/s') ? `${rounded(value)}/s` : `${rounded(value)} ${unit}`,
     ratio === undefined ? '' : ratio.median.toFixed(2),
     ratio === undefined ? '' : `${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)}`,
     cpuMicros === undefined ? '' : String(Math.round(cpuMicros)),
-    overOpenBao === undefined ? '' : overOpenBao.toFixed(1),
+    overOpenBao === undefined ? '' : `${overOpenBao.toFixed(1)}x`,
     targetText(row),
     met === null ? '' : met ? 'met' : 'missed',
   ]
@@ -96,7 +107,7 @@ function cellsOf(row: Row): readonly string[] {
 function targetText({ target }: Row): string {
   if (target === undefined) return ''
   if ('ratio' in target) return target.ratio.toFixed(2)
-  return 'atLeast' in target ? `>= ${rounded(target.atLeast)}` : `<= ${rounded(target.atMost)}`
+  return 'atLeast' in target ? `>${rounded(target.atLeast)}` : `<${rounded(target.atMost)}`
 }
 
 export const rounded = (value: number): string =>

@@ -44,25 +44,25 @@ interface Workload {
 const TTL = { policies: ['default'], ttl: '1h' }
 const WORKLOADS: readonly Workload[] = [
   {
-    name: 'create service tokens on the active node',
+    name: 'service tokens',
     next: (token) => vaultRequest('POST', 'auth/token/create', { token, body: json(TTL) }),
     node: () => nodeId(0),
     eventsMin: 500_000,
-    reason: 'the nodes take two thirds of the time: one creates each token, and all four add its keys to their stores',
+    reason: 'The nodes take two thirds of the time: one creates each token, and all four add its keys to their stores.',
   },
   {
-    name: 'create batch tokens on standbys',
+    name: 'batch tokens on standbys',
     next: (token) => vaultRequest('POST', 'auth/token/create', { token, body: json({ ...TTL, type: 'batch' }) }),
     node: standby,
     eventsMin: null,
     reason: '',
   },
   {
-    name: 'look up tokens on standbys',
+    name: 'lookups on standbys',
     next: (_, token) => vaultRequest('GET', 'auth/token/lookup-self', { token }),
     node: standby,
     eventsMin: 1_000_000,
-    reason: 'a lookup is three events, and the node takes two thirds of their time to authorize it and respond',
+    reason: 'A lookup is three events, and the node takes two thirds of their time to authorize it and respond.',
   },
 ]
 
@@ -146,5 +146,5 @@ export function measureSimulation(rounds: number, only: string): Section {
       reason,
     }
   })
-  return { title: `Simulation: ${STANDBYS} standbys. The ratio is to events that do nothing.`, rows }
+  return { title: `Simulation: events a second, ${STANDBYS} standbys. Ratio: to events that do nothing.`, rows }
 }

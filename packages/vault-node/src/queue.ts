@@ -1,7 +1,8 @@
 /** A first-in first-out queue. Invariant: `take` costs the same, however long the queue is. */
 
 export class Queue<T> {
-  #items: T[] = []
+  /** Taken items are removed at once: garbage that stays here for a while costs the collector far more. */
+  #items: (T | undefined)[] = []
   #taken = 0
 
   get length(): number {
@@ -18,7 +19,7 @@ export class Queue<T> {
 
   /** Copies what is left, oldest first. */
   toArray(): T[] {
-    return this.#items.slice(this.#taken)
+    return this.#items.slice(this.#taken) as T[]
   }
 
   clear(): void {
@@ -35,6 +36,7 @@ export class Queue<T> {
   take(): T | undefined {
     const item = this.#items[this.#taken]
     if (item === undefined) return undefined
+    this.#items[this.#taken] = undefined
     this.#taken += 1
     if (this.#taken > 1024 && this.#taken * 2 > this.#items.length) {
       this.#items = this.#items.slice(this.#taken)

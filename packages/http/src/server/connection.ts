@@ -1,6 +1,9 @@
 /**
  * One connection of a client: reads its requests, and sends the responses.
  *
+ * Handling and writing wait for `setImmediate`. So a server reads from all connections, then handles, then writes, with
+ * no system calls between the requests that it handles. That saves a batch token almost half of its CPU time.
+ *
  * Invariants:
  * - Requests are handled one after the other, as in Go, so responses are in their order.
  * - A client always gets a response, or its connection is closed. A response after the timeout is ignored.
@@ -10,7 +13,6 @@
 
 import type { Socket } from 'node:net'
 import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
-import { createBatch } from './batch.ts'
 import { errorResponse, textResponse, writeResponse, type HttpResponse } from './http-response.ts'
 import { LINGER_MS, type ServerLimits } from './options.ts'
 import { RequestReader, type HttpRequest, type ReadResult } from './request-reader.ts'
@@ -40,9 +42,6 @@ const ERRORS: Readonly<
   'body-too-large': errorResponse(413, 'error parsing JSON'),
 }
 const TIMEOUT = textResponse(408, '408 Request Timeout')
-
-const handleSoon = createBatch()
-const writeSoon = createBatch()
 
 /** What a connection waits for. */
 type Phase = 'request' | 'rest of request' | 'response' | 'end'
@@ -123,7 +122,7 @@ export class Connection {
         const { request } = result
         this.#begin('response')
         this.#request = request
-        return handleSoon(() => {
+        return void setImmediate(() => {
           // Otherwise it has timed out meanwhile.
           if (this.#request === request)
             this.#options.handle(request, (response) => this.#respond(request, response), this.#remoteAddress)
@@ -153,7 +152,7 @@ export class Connection {
   #respond(request: HttpRequest, response: HttpResponse | null): void {
     if (this.#request !== request) return
     this.#request = null
-    writeSoon(() => this.#write(request, response))
+    setImmediate(() => this.#write(request, response))
   }
 
   #write(request: HttpRequest, response: HttpResponse | null): void {

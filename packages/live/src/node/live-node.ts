@@ -102,7 +102,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   })
   const log = createLogWriter(state, storage, deps.checkpointEvery, (through) => handle({ kind: 'persisted', through }))
   const auditLog = createAuditWriter()
-  const pending = new Map<number, (result: SendResult) => void>()
+  const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
   let isTurnEnding = false
   let isContinuing = false
@@ -122,13 +122,19 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   function enqueue(waiting: NodeEvent[], event: NodeEvent): void {
     if (waiting.length >= PAUSED_EVENTS_MAX) {
       if (event.kind === 'message') return links.dropIncoming(event.from)
-      if (event.kind === 'request') {
-        const onResult = pending.get(event.id)
-        pending.delete(event.id)
-        return onResult?.({ kind: 'lost', reason: `${state.id} is paused, and ${PAUSED_EVENTS_MAX} events wait` })
-      }
+      if (event.kind === 'request')
+        return finish(event.id, { kind: 'lost', reason: `${state.id} is paused, and ${PAUSED_EVENTS_MAX} events wait` })
     }
     waiting.push(event)
+  }
+
+  function finish(id: number, result: SendResult): void {
+    const request = pending.get(id)
+    if (request === undefined) return
+    pending.delete(id)
+    request.onResult?.(result)
+    // The tables that a Map has outgrown keep their values until a full collection: here, every request.
+    request.onResult = null
   }
 
   function nodeClock(): Micros {
@@ -137,11 +143,8 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
 
   function perform(effect: Effect): void {
     switch (effect.kind) {
-      case 'reply': {
-        const onResult = pending.get(effect.id)
-        pending.delete(effect.id)
-        return onResult?.({ kind: 'reply', value: effect.response })
-      }
+      case 'reply':
+        return finish(effect.id, { kind: 'reply', value: effect.response })
       case 'append':
         if (effect.origin === 'written') recordEntries(effect.entries)
         log.append(effect.entries)
@@ -232,7 +235,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     serve(id, request, onResult) {
       if (stopReason !== null) return onResult({ kind: 'lost', reason: stopReason })
       const number = id === 0 ? nextRequest++ : id
-      pending.set(number, onResult)
+      pending.set(number, { onResult })
       handle({ kind: 'request', id: number, request })
     },
     receive(from, message) {
@@ -267,8 +270,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     resume,
     stop(reason) {
       stopReason = reason
-      for (const onResult of pending.values()) onResult({ kind: 'lost', reason })
-      pending.clear()
+      for (const id of pending.keys()) finish(id, { kind: 'lost', reason })
       log.checkpoints.stop()
       lag.stop()
       primaryLag.stop()

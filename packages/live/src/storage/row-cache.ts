@@ -30,24 +30,22 @@ export function unpackReceived(bytes: Uint8Array): readonly WalEntry[] {
 }
 
 export function createRowCache(): RowCache {
-  const rows = new Map<WalIndex, Row>()
+  /** Oldest first. */
+  let rows: Row[] = []
   let lastReceived: Row | null = null
   return {
     keep(row, first) {
-      rows.set(row.first, row)
-      for (const [index, old] of rows) {
-        if (old.last >= first) break
-        rows.delete(index)
-      }
+      rows.push(row)
+      while ((rows[0]?.last ?? first) < first) rows.shift()
     },
     rowsFor(entries) {
       const encoded: Uint8Array[] = []
       let at = 0
+      let next = rows.findLastIndex(({ first }) => first <= (entries[0]?.index ?? 0))
       while (at < entries.length) {
-        const start = entries[at]
-        const row = start === undefined ? undefined : rows.get(start.index)
+        const row = rows[next++]
         const length = row === undefined ? 0 : row.last - row.first + 1
-        if (row === undefined || at + length > entries.length) {
+        if (row === undefined || row.first !== entries[at]?.index || at + length > entries.length) {
           encoded.push(packRow(entries.slice(at)).bytes)
           break
         }
@@ -61,7 +59,7 @@ export function createRowCache(): RowCache {
     },
     truncate(after) {
       lastReceived = null
-      for (const [index, row] of rows) if (row.last > after) rows.delete(index)
+      rows = rows.filter(({ last }) => last <= after)
     },
     rowOf(entries) {
       const row = lastReceived
