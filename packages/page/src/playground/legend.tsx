@@ -1,4 +1,4 @@
-/** Names the shapes of the jobs and the fills of the strips. In deuteranopia, their colors do not tie them to the words. */
+/** Names the shapes of the jobs and the fills of the strips. In deuteranopia, their colors look alike. */
 
 import type { JSX } from 'preact'
 import { JobShape } from '../jobs-grid.tsx'

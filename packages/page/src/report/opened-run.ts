@@ -1,4 +1,4 @@
-/** The run behind a row of a comparison or a point of a sweep. The report has only its scenario: the page simulates it. */
+/** The run behind a row of a comparison or a point of a sweep. The page simulates it from its scenario. */
 
 import { medianLag } from '@fourtwelve/cluster'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
