@@ -31,7 +31,8 @@ export async function startOpenBao(): Promise<Server> {
       disable_mlock: true,
     }),
   )
-  const child = startProcess(binary, ['server', `-config=${config}`, '-log-level=error'])
+  // It logs errors about its lock at every start and stop.
+  const child = startProcess(binary, ['server', `-config=${config}`, '-log-level=error'], 'ignore')
   const ask = async (method: string, path: string, body?: object): Promise<Record<string, unknown>> => {
     const response = await fetch(`${address}/v1/${path}`, { method, body: JSON.stringify(body) ?? null })
     return (await response.json()) as Record<string, unknown>
@@ -51,7 +52,7 @@ async function until(attempt: () => Promise<unknown>): Promise<void> {
       await attempt()
       return
     } catch (error) {
-      if (Date.now() > end) throw error
+      if (Date.now() > end) throw new Error(`${binary} does not start. Set BAO to another one.`, { cause: error })
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }

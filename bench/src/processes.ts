@@ -25,8 +25,8 @@ export function newFolder(): string {
   return folder
 }
 
-export function startProcess(file: string, words: readonly string[]): Child {
-  const child = spawn(file, words, { stdio: ['ignore', 'pipe', 'inherit'] })
+export function startProcess(file: string, words: readonly string[], stderr: 'inherit' | 'ignore' = 'inherit'): Child {
+  const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr] })
   running.add(child)
   child.stdout.resume()
   return child.on('exit', () => running.delete(child))

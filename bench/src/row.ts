@@ -94,7 +94,7 @@ export function cellsOf(row: Row): readonly string[] {
   const met = isMet(row)
   return [
     ` ${name}`,
-    unit.endsWith('/s') ? `${rounded(value)}/s` : `${rounded(value)} ${unit}`,
+    unit.endsWith('/s') ? `${rounded(value)}/s` : `${unit === 'times' ? value.toFixed(2) : rounded(value)} ${unit}`,
     ratio === undefined ? '' : ratio.median.toFixed(2),
     ratio === undefined ? '' : `${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)}`,
     cpuMicros === undefined ? '' : String(Math.round(cpuMicros)),

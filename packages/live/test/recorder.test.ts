@@ -33,15 +33,15 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 
 test('nothing is sent until somebody asks, and the node continues between the parts', async () => {
   const own = recorder('asked')
-  for (let index = 1; index <= 1000; index += 1) own.add(index)
+  for (let index = 1; index <= 5000; index += 1) own.add(index)
   await turn()
   expect(own.sent).toEqual([])
   const all = own.send()
-  expect(own.sent.flat().length).toBeLessThan(1000)
-  own.add(1001)
+  expect(own.sent.flat().length).toBeLessThan(5000)
+  own.add(5001)
   await all
   await own.send()
-  expect(own.sent.flat()).toEqual(Array.from({ length: 1001 }, (_, at) => commit(at + 1)))
+  expect(own.sent.flat()).toEqual(Array.from({ length: 5001 }, (_, at) => commit(at + 1)))
 })
 
 test('of a long history, the newest records are kept', () => {

@@ -1,9 +1,6 @@
 /**
  * One connection of a client: reads its requests, and sends the responses.
  *
- * Handling and writing wait for `setImmediate`. So a server reads from all connections, then handles, then writes, with
- * no system calls between the requests that it handles. That saves a batch token almost half of its CPU time.
- *
  * Invariants:
  * - Requests are handled one after the other, as in Go, so responses are in their order.
  * - A client always gets a response, or its connection is closed. A response after the timeout is ignored.
@@ -44,7 +41,7 @@ const ERRORS: Readonly<
 const TIMEOUT = textResponse(408, '408 Request Timeout')
 
 /** What a connection waits for. */
-type Phase = 'request' | 'rest of request' | 'response' | 'end'
+type Phase = 'request' | 'rest of request' | 'response' | 'drain' | 'end'
 
 export class Connection {
   readonly #socket: Socket
@@ -98,6 +95,9 @@ export class Connection {
       case 'response':
         if (this.#request !== null && isOver(limits.response)) this.#respond(this.#request, timedOut(this.#request))
         return
+      case 'drain':
+        if (isOver(limits.idle)) this.#socket.destroy()
+        return
       case 'end':
         if (now - this.#since > LINGER_MS) this.#socket.destroy()
     }
@@ -111,7 +111,7 @@ export class Connection {
   #receive(bytes: Buffer): void {
     if (this.#phase === 'end') return
     this.#reader.add(bytes)
-    if (this.#phase !== 'response') this.#readNext()
+    if (this.#phase !== 'response' && this.#phase !== 'drain') this.#readNext()
     else if (this.#reader.length > READ_AHEAD_MAX) this.#socket.pause()
   }
 
@@ -122,6 +122,8 @@ export class Connection {
         const { request } = result
         this.#begin('response')
         this.#request = request
+        // The server reads from all connections, then handles, then writes. Without system calls between the requests,
+        // a batch token takes almost half the CPU time.
         return void setImmediate(() => {
           // Otherwise it has timed out meanwhile.
           if (this.#request === request)
@@ -170,8 +172,9 @@ export class Connection {
 
   /** A slow client has to read its responses before the next one is made. */
   #continue(): void {
-    if (this.#socket.writableNeedDrain) this.#socket.once('drain', () => this.#readNext())
-    else this.#readNext()
+    if (!this.#socket.writableNeedDrain) return this.#readNext()
+    this.#begin('drain')
+    this.#socket.once('drain', () => this.#readNext())
   }
 
   #endWith(error: HttpResponse): void {

@@ -133,7 +133,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     if (request === undefined) return
     pending.delete(id)
     request.onResult?.(result)
-    // The tables that a Map has outgrown keep their values until a full collection: here, every request.
+    // Releases the callback, because old tables of the Map keep this object until a full garbage collection.
     request.onResult = null
   }
 

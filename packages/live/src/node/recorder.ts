@@ -25,6 +25,8 @@ export interface Recorder {
 /** Records in one message. */
 const PART_LENGTH = 200
 const PARTS_MAX = 1_000
+/** Sent in one turn of the event loop. With fewer, a busy node would take seconds, and a `kill` waits for it. */
+const PARTS_PER_TURN = 10
 /** Usual records take half of it, but clients choose how long their paths are. */
 const BYTES_MAX = 64 * 2 ** 20
 
@@ -56,7 +58,8 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
     if (recording === 'always' && newest.length === 1) setImmediate(flush)
     if (newest.length === PART_LENGTH) packNewest()
     if (recording === 'always') return
-    while (parts.length > PARTS_MAX || bytes > BYTES_MAX) {
+    // One part stays, to report the cut.
+    while (parts.length > PARTS_MAX || (bytes > BYTES_MAX && parts.length > 1)) {
       bytes -= parts.shift()?.length ?? 0
       isCut = true
     }
@@ -76,9 +79,9 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
     record: recording === 'off' ? null : record,
     async send() {
       if (recording === 'always') return flush()
-      for (const part of takeParts()) {
+      for (const [at, part] of takeParts().entries()) {
+        if (at > 0 && at % PARTS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve))
         sendPart(part)
-        await new Promise((resolve) => setImmediate(resolve))
       }
     },
     flush,

@@ -36,7 +36,8 @@ export function createRowCache(): RowCache {
   return {
     keep(row, first) {
       rows.push(row)
-      while ((rows[0]?.last ?? first) < first) rows.shift()
+      const obsolete = rows.findIndex(({ last }) => last >= first)
+      if (obsolete > 0) rows.splice(0, obsolete)
     },
     rowsFor(entries) {
       const encoded: Uint8Array[] = []
