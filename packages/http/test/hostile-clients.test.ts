@@ -127,6 +127,16 @@ test.each([
   expect((await responses).map(({ status }) => status)).toEqual([400])
 })
 
+test('a client that sends requests and reads no responses is disconnected', async () => {
+  const other = await serveWith({ limits: { idle: SHORT }, serve: (_, done) => done(LATE) })
+  const socket = connect(other.port, '127.0.0.1').pause()
+  const failed = new Promise<NodeJS.ErrnoException>((resolve) => socket.on('error', resolve))
+  // More than the buffers of the system hold, so the client is still writing when the server closes.
+  socket.write(HEALTH.repeat(1_000_000))
+  expect((await failed).code).toMatch(/ECONNRESET|EPIPE/)
+  await other.close()
+})
+
 test('a client may disconnect at any point', async () => {
   const whole = raw('PUT /v1/secret/data/app', { 'X-Vault-Token': ROOT }, '{"data":{"a":"LIST"}}')
   for (let at = 1; at <= whole.length; at += 7) {

@@ -146,6 +146,7 @@ export class Connection {
   #waitForRest(): void {
     const part = this.#reader.incompletePart
     if (this.#hasEnded) return part === null ? this.#end() : this.#endWith(ERRORS.invalid)
+    if (this.#socket.isPaused()) this.#socket.resume()
     const next = part === null ? 'request' : 'rest of request'
     // The time for a request starts with its first byte.
     if (this.#phase !== next) this.#begin(next)
@@ -164,10 +165,9 @@ export class Connection {
     const connection = isLast ? 'close' : request.version === '1.0' ? 'keep-alive' : null
     this.#send(response, connection, request.method === 'HEAD')
     if (isLast) return this.#end()
-    if (this.#socket.isPaused()) this.#socket.resume()
     // Not from here, because a client may send many requests at once, whose responses are ready immediately.
     if (this.#reader.length > 0) setImmediate(() => this.#continue())
-    else this.#begin('request')
+    else this.#waitForRest()
   }
 
   /** A slow client has to read its responses before the next one is made. */
