@@ -11,6 +11,7 @@ const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 const SLOW = '**/*.slow.test.ts'
 /** These replace functions of built packages, so vitest has to load those. */
 const MOCKS = [
+  'packages/fourtwelve/test/exec-defaults.test.ts',
   'packages/live/test/plans-on-disk.test.ts',
   'packages/simulation/test/replay-matches-state.test.ts',
   'packages/simulation/test/replies-match-model.test.ts',

@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const COMMAND = fileURLToPath(new URL('../../node_modules/.bin/fourtwelve', import.meta.url))
@@ -74,8 +74,11 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
   )
 
   test('saves a history that opens as a report', async () => {
-    await send(0, 'auth/token/lookup-self', cluster.token)
-    const { page } = await openPage(browser, cluster.controlAddress)
+    // A report opens at its first problem, which on the shared cluster is that of another test.
+    const own = await startCluster({ standbys: 1 })
+    onTestFinished(() => own.stop())
+    await fetch(`${own.addresses[0]}/v1/secret/data/saved`, { headers: { 'X-Vault-Token': own.token } })
+    const { page } = await openPage(browser, own.controlAddress)
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Save history' }).click(),
@@ -84,7 +87,7 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
     const history = await download.path()
     await promisify(execFile)(COMMAND, ['check', history, '--report', `${history}.html`])
     const report = await openPage(browser, pathToFileURL(`${history}.html`).href)
-    expect(await report.page.locator('.requests').innerText()).toContain('GET auth/token/lookup-self')
+    expect(await report.page.locator('.requests').innerText()).toContain('GET secret/data/saved')
     expect(await badLabels(report.page)).toEqual([])
     expect(await accessibilityProblems(report.page)).toEqual([])
     expect(report.problems).toEqual([])

@@ -1,6 +1,5 @@
 /** `fourtwelve exec` with real processes. */
 
-import { parseServeConfig } from '@fourtwelve/scenario'
 import { execFileSync, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -55,13 +54,4 @@ test('does not pass on the namespace of another Vault', () => {
   expect(execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8' })).toBe(
     'undefined\n',
   )
-})
-
-test.each([
-  ['standbys: 0', 1_000_000],
-  ['{ standbys: 0, election_timeout: 3s }', 3_000_000],
-])('a default election timeout applies unless the configuration has one: %s', (config, micros) => {
-  expect(parseServeConfig(config, { file: 'cluster.yaml', defaults: [['election_timeout', '1s']] })).toMatchObject({
-    cluster: { config: { election_timeout: micros } },
-  })
 })
