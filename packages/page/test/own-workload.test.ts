@@ -39,6 +39,17 @@ it('finds a limit before it fills in the strip, and lowers it where other seeds 
   expect(withResult(sweep, 'go', 3100, result('.')).limits).toEqual({ go: 3100 })
 })
 
+it('keeps the results and leaves the limit unknown after a timeout, and does not repeat the run', () => {
+  const empty = startSweep(['none'], 6000)
+  const sweep = empty.lags.reduce((before, lag) => withResult(before, 'none', lag, result('..')), empty)
+  const own = signal<OwnWorkload | null>({ text: 'a: file', sweep })
+  const runLater = vi.fn<Parameters<typeof sweepWorkload>[2]['runLater']>()
+  onTestFinished(sweepWorkload(own, signal(300), { run: () => undefined, runLater }))
+  runLater.mock.lastCall?.[1]({ problems: ['too large'] })
+  expect(runLater.mock.calls.map(([task]) => task.hasSample)).toEqual([true])
+  expect(own.value?.sweep).toEqual({ ...sweep, limits: {} })
+})
+
 it('runs every answer at the lag that is shown, also after its time is over, until the scenario is closed', () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -52,7 +63,7 @@ it('runs every answer at the lag that is shown, also after its time is over, unt
     run: () => undefined,
     runLater(task, done) {
       waiting.push(() => {
-        done({ problems: ['does not apply'] })
+        done({ problems: ['does not apply'], isNotApplicable: true })
         return task.lag
       })
     },

@@ -50,7 +50,7 @@ export type SimulationResult =
       readonly lag: LagPlan
     }
   /** The scenario is invalid, or the mitigation does not apply to it. */
-  | { readonly problems: readonly string[] }
+  | { readonly problems: readonly string[]; readonly isNotApplicable?: true }
 
 export function simulate({
   mitigation,
@@ -64,7 +64,7 @@ export function simulate({
     if ('problems' in read) return read
     const scenario = withLag(read.scenario, lag)
     const changed = mitigation === null ? scenario : withMitigation(scenario, mitigation)
-    if (changed === null) return { problems: [`${mitigation} does not apply to this scenario`] }
+    if (changed === null) return { problems: [`${mitigation} does not apply to this scenario`], isNotApplicable: true }
     const recorder = createRecorder()
     const run = runWorkload(changed, {
       observe: recorder.observe,
