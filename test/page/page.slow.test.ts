@@ -419,6 +419,11 @@ describe.skipIf(!hasBrowser())('the page', () => {
       expect(problems).toEqual([])
     })
 
+    it('lists the alternatives to its recommendation', async () => {
+      const { page } = await open('comparison')
+      expect(await page.locator('.recommendation').innerText()).toContain('If you can change only one part:\n- the ')
+    })
+
     it('marks figures that are not simulated yet', async () => {
       const { page } = await open('comparison')
       await page.addInitScript('delete window.Worker')
@@ -426,6 +431,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
       await page.locator('.knob').press('End')
       const row = page.getByRole('row', { name: /^proxy-retry.*limit not known yet ~0 %/ })
       await row.waitFor()
+      expect(await page.locator('h1').innerText()).toMatch(/behind, about \w+ of/)
       expect(await page.locator('.estimate').count()).toBe(await row.locator('.estimate').count())
       expect(await badLabels(page)).toEqual([])
     })
@@ -543,6 +549,8 @@ describe.skipIf(!hasBrowser())('the page', () => {
       const { page, problems } = await open('comparison', '#lag=4s')
       await page.getByRole('button', { name: 'Show the run with go' }).click()
       await expectAsPrinted(page, 'go', '--lag 4s')
+      await page.waitForURL('**#run=go&point=4000')
+      await page.reload()
       await page.getByRole('button', { name: 'Back to all mitigations' }).click()
       await page.locator('.knob').press('ArrowRight')
       await page.waitForURL('**#lag=4.1s')

@@ -4,12 +4,20 @@ import { NO_JOBS } from '@fourtwelve/comparison'
 import type { PlaygroundData } from '@fourtwelve/page'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { openWorkload } from '../dist/playground/own-workload.js'
 import { keepSimulating } from '../dist/playground/simulation.js'
 import { SNIPPETS } from '../dist/playground/snippets.js'
 import { createPlayground } from '../dist/playground/store.js'
 import type { SimulatorClient } from '../dist/simulator/client.js'
 
 const DATA = JSON.parse(readFileSync(new URL('../playground.json', import.meta.url), 'utf8')) as PlaygroundData
+
+it('marks figures as an estimate while a scenario has no result', () => {
+  const state = createPlayground(DATA)
+  expect(state.isEstimate.value).toBe(false)
+  state.own.value = openWorkload('a: file')
+  expect(state.isEstimate.value).toBe(true)
+})
 
 it('draws a lag that was left before its result came, and chosen again', () => {
   const results: (() => void)[] = []

@@ -8,7 +8,7 @@ export {
   comparisonText,
   type ComparisonJson,
 } from './comparison-text.ts'
-export { jobText, workloadText, type ComparisonReport } from './comparison-report.ts'
+export { alternativeLines, jobText, workloadText, type ComparisonReport } from './comparison-report.ts'
 export type { ComparisonRow } from './comparison-rows.ts'
 export {
   AXIS_KEYS,

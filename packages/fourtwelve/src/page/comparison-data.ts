@@ -22,6 +22,7 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import {
   AXIS_KEYS,
   breakPointTexts,
+  alternativeLines,
   comparisonJson,
   curvesOf,
   nameCurves,
@@ -48,7 +49,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     title: `compare ${workload}`,
     seed,
     workload: workloadText(report),
-    recommendation,
+    recommendation: { ...recommendation, alternatives: alternativeLines(report).join('\n').trim() },
     range: null,
     scenarios: [],
     rows: rows.map((row, at): ComparedRow => ({

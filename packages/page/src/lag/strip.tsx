@@ -32,7 +32,7 @@ function limitWords(sweep: SweepData, answer: string): string {
   if (limit === undefined) return 'limit not known yet'
   if (limit === null) return 'no job fails'
   if (limit > 0) return `fails above ${formatTime(limit)}`
-  return first?.failed === 0 ? `fails at ${formatTime(sweep.lags[1] ?? 0)} already` : 'fails without lag'
+  return first?.failed === 0 ? `fails from ${formatTime(sweep.lags[1] ?? 0)}` : 'fails without lag'
 }
 
 function drawStrip({ sweep, answer, width }: StripProps): JSX.Element {

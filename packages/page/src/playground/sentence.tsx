@@ -22,7 +22,7 @@ export function Sentence({ state }: { readonly state: Playground }): JSX.Element
   return (
     <>
       <h1 class="sentence">
-        <Words lag={lag} answer={state.current.value} figures={state.figures.value}>
+        <Words lag={lag} answer={state.current.value} figures={state.figures.value} isEstimate={state.isEstimate.value}>
           <LagWord control={state}>{lagWords(lag)}</LagWord>
         </Words>
       </h1>
@@ -43,7 +43,7 @@ function Announcement({ state }: { readonly state: Playground }): JSX.Element | 
   const isMoving = state.drag.value !== null || state.isShowing.value
   if (!isMoving && (told.current !== null || lag !== initial.lag || current.key !== initial.answer))
     told.current = (
-      <Words lag={lag} answer={current} figures={figures}>
+      <Words lag={lag} answer={current} figures={figures} isEstimate={state.isEstimate.value}>
         {lagWords(lag)}
       </Words>
     )
@@ -54,36 +54,49 @@ interface WordsProps {
   readonly lag: number
   readonly answer: Answer
   readonly figures: Figures
+  readonly isEstimate: boolean
   /** The lag. */
   readonly children: ComponentChildren
 }
 
-function Words({ lag, answer, figures, children }: WordsProps): JSX.Element {
+function Words({ lag, answer, figures, isEstimate, children }: WordsProps): JSX.Element {
   return (
     <>
       When standbys {lag === 0 ? '' : 'are '}
       {children}
       {lag === 0 ? ', ' : ` behind ${answer.who}, `}
-      <Result figures={figures} />
+      <Result figures={figures} isEstimate={isEstimate} />
     </>
   )
 }
 
-function Result({ figures }: { readonly figures: Figures }): JSX.Element {
+function Result({ figures, isEstimate }: Pick<WordsProps, 'figures' | 'isEstimate'>): JSX.Element {
   const { jobs, failed, oldValue } = figures
-  const fails = <b class="bad">{failText(figures)}</b>
+  const [about, probably] = isEstimate ? ['about ', 'probably '] : ['', '']
+  const fails = (
+    <b class="bad">
+      {about}
+      {failText(figures)}
+    </b>
+  )
   if (failed > 0 && oldValue > 0)
     return (
       <>
-        {fails} and <b class="old">{oldValue} read an old value</b>.
+        {fails} and{' '}
+        <b class="old">
+          {about}
+          {oldValue} read an old value
+        </b>
+        .
       </>
     )
   if (failed > 0) return <>{fails}.</>
   if (oldValue > 0)
     return (
       <>
-        no job fails, but{' '}
+        {probably}no job fails, but{' '}
         <b class="old">
+          {about}
           {oldValue} of {jobs} read an old value
         </b>
         .
@@ -91,7 +104,10 @@ function Result({ figures }: { readonly figures: Figures }): JSX.Element {
     )
   return (
     <>
-      <b class="ok">all {jobs} jobs succeed</b>.
+      <b class="ok">
+        {probably}all {jobs} jobs succeed
+      </b>
+      .
     </>
   )
 }

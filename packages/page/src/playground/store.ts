@@ -8,7 +8,7 @@ import type { RunIdentity } from '../simulator/simulate.ts'
 import { answerOf, type Answer, type AnswerKey } from './answers.ts'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
 import type { OwnWorkload } from './own-workload.ts'
-import { figuresAt, figuresOf, type Figures, type SweepData } from '../lag/sweep-data.ts'
+import { figuresAt, figuresOf, hasResult, type Figures, type SweepData } from '../lag/sweep-data.ts'
 import type { UrlState } from './url-state.ts'
 
 export interface PlaygroundData {
@@ -60,6 +60,8 @@ export interface Playground extends LagControl {
   readonly current: ReadonlySignal<Answer>
   readonly sweep: ReadonlySignal<SweepData>
   readonly figures: ReadonlySignal<Figures>
+  /** The figures are those of another run. */
+  readonly isEstimate: ReadonlySignal<boolean>
   readonly recorded: Signal<Recorded>
   readonly recording: ReadonlySignal<Recording>
   /** What is simulated next, if it is not known. */
@@ -110,6 +112,7 @@ export function createPlayground(data: PlaygroundData): Playground {
     current: computed(() => answerOf(answer.value)),
     // Until the first result of a scenario is there, those before it stay.
     figures: computed(() => (latest = figuresAt(sweep.value, answer.value, lag.value) ?? latest)),
+    isEstimate: computed(() => !hasResult(sweep.value, answer.value, lag.value)),
     isStale: computed(
       () => !isSameRun(recorded.value, wanted.value) || !(recorded.value.hasAllJobs || job.value === initial.job),
     ),

@@ -80,6 +80,9 @@ export function keepComparison(state: ComparisonState, { run }: OpenedRun): void
       linked = choice === null ? null : { choice, given }
       state.opened.value = choice
       if (choice === null) openParts(ofTable, given)
+      // The point is the lag of the table. That of the command can be between two steps of the handle.
+      else if (choice.at === state.data.lag?.time) state.lag.value = choice.at
+      else if (state.data.again !== null) state.setLag(choice.at)
     },
   )
 }

@@ -18,6 +18,8 @@ export interface ComparisonData {
     readonly mitigation: string
     readonly text: string
     readonly code: readonly Snippet[]
+    /** Lines of text, as `compare` prints them. */
+    readonly alternatives: string
   } | null
   readonly rows: readonly ComparedRow[]
   /** What the curves are over. Null without curves. */

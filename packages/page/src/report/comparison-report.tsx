@@ -50,6 +50,7 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
                 <pre>{text}</pre>
               </figure>
             ))}
+            {recommendation.alternatives === '' ? null : <p class="alternatives">{recommendation.alternatives}</p>}
           </section>
         )}
         <Command state={state} />
@@ -80,7 +81,7 @@ function Explanation({ state, onAdvice }: ExplanationProps): JSX.Element {
       </p>
       {lag === null || again === null ? null : (
         <p class={isAsCompared ? 'invisible' : ''}>
-          At this lag, the page runs each mitigation once. Until then, ~ marks an estimate.{' '}
+          At this lag, the page runs each mitigation once. ~ marks an estimate until its run ends.{' '}
           {/* The lag of the command can be between two steps of the handle. */}
           <Jump text="Back to the compared lag" onClick={() => (state.lag.value = lag.time)} />
         </p>
@@ -116,9 +117,10 @@ function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
 
 const NUMBERS = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten']
 
-function countWords(right: number, all: number): string {
-  if (right === 0) return 'no mitigation'
-  return all === 1 ? 'the mitigation' : `${NUMBERS[right] ?? right} of ${NUMBERS[all] ?? all} mitigations`
+function countWords(right: number, all: number, isEstimate: boolean): string {
+  const some = `${NUMBERS[right] ?? right} of ${NUMBERS[all] ?? all} mitigations`
+  if (right > 0 && all > 1) return isEstimate ? `about ${some}` : some
+  return `${isEstimate ? 'probably ' : ''}${right === 0 ? 'no' : 'the'} mitigation`
 }
 
 interface WordsProps {
@@ -130,9 +132,9 @@ interface WordsProps {
 /** To do nothing is no mitigation. */
 function Words({ state, children }: WordsProps): JSX.Element {
   const { rows, range } = state.data
-  const mitigations = rows.filter(({ mitigation }) => mitigation !== 'none').map(state.figuresOf)
-  const right = mitigations.filter(({ failed, oldValue }) => failed === 0 && oldValue === 0).length
-  const count = countWords(right, mitigations.length)
+  const mitigations = rows.filter(({ mitigation }) => mitigation !== 'none')
+  const right = mitigations.map(state.figuresOf).filter(({ failed, oldValue }) => failed === 0 && oldValue === 0).length
+  const count = countWords(right, mitigations.length, mitigations.some(state.isEstimate))
   const lag = state.lag.value
   return (
     <>

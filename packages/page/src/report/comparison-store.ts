@@ -46,6 +46,8 @@ export interface ComparisonState extends LagControl {
   /** Best first. They stay where they are while somebody drags. */
   readonly groups: ReadonlySignal<Readonly<Record<Group, readonly ComparedRow[]>>>
   figuresOf(row: ComparedRow): RowFigures
+  /** Its figures are those of another lag. */
+  isEstimate(row: ComparedRow): boolean
 }
 
 export function createComparison(data: ComparisonData): ComparisonState {
@@ -101,6 +103,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
     problem: signal(null),
     opened: signal(null),
     figuresOf,
+    isEstimate: (row) => !isAsCompared.value && !hasResult(sweep.value, row.mitigation, lag.value),
     groups: computed(() => (occasion.value === null ? latest : (latest = untracked(sortRows)))),
   }
 }

@@ -8,7 +8,6 @@ import { Loom } from '../loom/loom.tsx'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
-import { hasResult } from '../lag/sweep-data.ts'
 import { useWidth } from '../use-width.ts'
 import type { ComparedRow, CurvePoint, Group, Range } from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
@@ -120,7 +119,6 @@ function Row({ row, state, width }: RowProps): JSX.Element {
   const { mitigation, phrase, change, picture, curve } = row
   /** At another lag, it can be another one. */
   const isRecommended = mitigation === recommendation?.mitigation && state.isAsCompared.value
-  const isEstimate = !state.isAsCompared.value && !hasResult(state.sweep.value, mitigation, state.lag.value)
   return (
     <tr class={isRecommended ? 'chosen' : ''}>
       <th scope="row">
@@ -151,7 +149,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
       {again === null ? null : (
         <StripCell sweep={state.sweep.value} answer={mitigation} control={state} width={width} />
       )}
-      <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={isEstimate} />
+      <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={state.isEstimate(row)} />
     </tr>
   )
 }
