@@ -101,7 +101,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     phrase: 'create a batch token after the login',
     part: 'jobs',
     decides: 'the type of token',
-    line: 'token create -type=batch',
+    line: 'vault token create -type=batch',
     code: [
       {
         where: 'a policy of the role that your jobs log in with',

@@ -26,7 +26,7 @@ const KNOWN_CLIENTS: readonly KnownClient[] = [
   {
     name: 'Go programs',
     asItComes: 'go',
-    better: { setting: 'ReadYourWrites, MaxRetries = 5', mitigation: 'read-your-writes-retry-5' },
+    better: { setting: 'ReadYourWrites, 5 retries', mitigation: 'read-your-writes-retry-5' },
   },
   {
     name: 'Secrets Operator, CSI',

@@ -39,7 +39,9 @@ describe('mitigations', () => {
   })
 
   it('have lines that fit the table', () => {
-    for (const [name, { line }] of Object.entries(CHANGES)) expect(line.length, name).toBeLessThanOrEqual(27)
+    // The table wraps a long command at its option.
+    for (const [name, { line }] of Object.entries(CHANGES))
+      for (const part of line.split(' -')) expect(part.length, name).toBeLessThanOrEqual(27)
     for (const { name } of ALL_MITIGATIONS) expect(name.length, name).toBeLessThanOrEqual(27)
   })
 

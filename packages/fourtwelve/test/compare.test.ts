@@ -56,7 +56,7 @@ describe('compare', () => {
     const rowOf = (client: string): readonly string[] | undefined => rows.find(([first]) => first === client)
     expect(rowOf('Terraform')).toEqual(['Terraform', '0%', '0%', 'nothing to do'])
     const [, failed, old, ...better] = rowOf('Go programs') ?? []
-    expect([failed, ...better]).toEqual(['0%', 'ReadYourWrites, MaxRetries = 5', '0%', '0%'])
+    expect([failed, ...better]).toEqual(['0%', 'ReadYourWrites, 5 retries', '0%', '0%'])
     expect(old).not.toBe('0%')
     expect(rowOf('Secrets Operator, CSI')?.at(-1)).toBe('nothing to do if it only reads')
     expect(rowOf('GitLab secrets')?.at(-1)).toBe('change servers or login role')
@@ -94,6 +94,11 @@ describe('compare', () => {
     expect(out).toContain('fourtwelve compare ci.yaml --only none,batch,sticky --seed 1')
   })
 
+  it('wraps a long command so that a shell accepts it', async () => {
+    const { out } = await compare('--only', 'child-batch', '--set', 'duration=1s', '--runs', '1')
+    expect(out).toMatch(/ vault token create \\\n +-type=batch$/m)
+  })
+
   it('prints a table of at most 80 columns with the lines to change, CSV and Markdown', async () => {
     const argv = ['--only', 'none,batch+fast-read-your-writes', '--rate', '40/s', '--set', 'duration=1s', '--runs', '1']
     const { out } = await compare(...argv)
@@ -101,6 +106,7 @@ describe('compare', () => {
       80,
     )
     expect(out).toMatch(/ token_type=batch \+\n +ReadYourWrites, MaxRetries$/m)
+    expect(out).toContain('With batch+fast-read-your-writes, a performance secondary accepts tokens')
     expect(out).toContain('More columns (active, writes)')
     const wide = await command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '100' } })
     expect(wide.out).toMatch(/^mitigation +failed +old +p95 +active +writes +change$/m)

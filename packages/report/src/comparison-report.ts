@@ -105,8 +105,8 @@ export function bestAcrossClustersText(report: ComparisonReport): string {
   if (across === null) return acrossClustersText(report)
   const { name } = recommend(results).best.mitigation
   const tokens = across.token.has(name) ? 'accepts' : 'rejects'
-  const writes = across.secret.has(name) ? 'read' : 'may miss'
-  return `Across clusters: a performance secondary ${tokens} these tokens, and jobs ${writes} there what they wrote in the primary.`
+  const writes = across.secret.has(name) ? 'see' : 'may miss'
+  return `With ${name}, a performance secondary ${tokens} tokens of the primary. Reads there ${writes} writes to the primary.`
 }
 
 /** One paragraph: what to do, what it achieves, its price and its limits. */

@@ -103,11 +103,17 @@ export function comparisonText(report: ComparisonReport, style: TextStyle): stri
   ].join('\n')}\n`
 }
 
+/** A wider change can cost the column p95 at 80 columns. */
+const CHANGE_WIDTH_MAX = 27
+
+/** Continues a long command at its first option, as a shell accepts it. */
+const wrapCommand = (line: string): string => (line.length > CHANGE_WIDTH_MAX ? line.replace(' -', ' \\\n  -') : line)
+
 /** A row for each change of a mitigation, because two lines to change are too wide for one. */
 function tableRows(result: MitigationResult, isBest: boolean, { bold }: TextStyle): readonly Row[] {
   const row = figureRow(result)
-  return result.mitigation.changes.map(({ line }, at, all) => {
-    const change = at < all.length - 1 ? `${line} +` : line
+  const changes = result.mitigation.changes.map(({ line }) => wrapCommand(line)).join(' +\n')
+  return changes.split('\n').map((change, at) => {
     const texts = FIGURES.map(({ title, text }) => (title === 'change' ? change : at === 0 ? text(row) : ''))
     return { cells: texts.map((text) => (isBest ? { text, paint: bold } : { text })) }
   })

@@ -41,7 +41,7 @@ interface SweepProgress {
   readonly finishedCurves: number
 }
 
-/** A point does not tell them: its rate is that of all clients, and the axis sets that of each. */
+/** A point has the total rate; the axis sets the rate per client. */
 export type CoordinatesOf = (point: SweepPoint) => Coordinates
 
 export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
