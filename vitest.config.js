@@ -25,6 +25,8 @@ const project = (name, include, exclude, { isolate = true, external = [] } = {})
     include,
     exclude: [...configDefaults.exclude, ...exclude],
     isolate,
+    // Of the tests that are marked so: they start processes that mostly wait.
+    maxConcurrency: 3,
     testTimeout: TIMEOUT_MS,
     hookTimeout: TIMEOUT_MS,
     setupFiles: ['test/property-report.ts'],
@@ -35,8 +37,6 @@ const project = (name, include, exclude, { isolate = true, external = [] } = {})
 export default defineConfig({
   test: {
     globalSetup: ['test/global-setup.ts'],
-    // Of the tests that are marked so: they start processes that mostly wait.
-    maxConcurrency: 3,
     reporters: resultsFile === undefined ? ['default'] : ['default', ['json', { outputFile: resultsFile }]],
     projects: [
       // They share one module cache, which saves half a second of CPU a file.

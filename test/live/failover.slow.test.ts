@@ -14,8 +14,6 @@ import { runs } from '../random-runs.ts'
 
 const COMMAND = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 const RUNS = runs(24)
-/** A run takes some six seconds on a quiet machine. */
-const RUN_MS_MAX = 90_000
 
 const SCENARIO = `
 question: What do clients with ordinary retries lose when nodes fail at random?
@@ -78,6 +76,5 @@ describe('a live cluster whose nodes fail at random', () => {
       const held = new Set(invariants.filter((result) => result.verdict === 'held').map(({ name }) => name))
       expect([verdict, held.has('no-lost-writes'), held.has('convergence')]).toEqual(['pass', true, true])
     },
-    RUN_MS_MAX,
   )
 })

@@ -140,7 +140,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     )
   }
 
-  const sendToBoth = async (link: LinkId, kind: 'cut' | 'heal'): Promise<void> => {
+  const sendToBoth = async (link: LinkId, kind: 'cut' | 'heal' | 'connect'): Promise<void> => {
     const pairs = connectedNodes(link, nodes)
     await Promise.all(pairs.flatMap(([a, b]) => [threads.send(a, { kind, to: b }), threads.send(b, { kind, to: a })]))
   }
@@ -252,7 +252,11 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       if (!oneWay) return sendToBoth(link, 'cut')
       await Promise.all(connectedNodes(link, nodes).map(([from, to]) => threads.send(from, { kind: 'mute', to })))
     },
-    heal: (link) => sendToBoth(link, 'heal'),
+    async heal(link) {
+      // In two steps, so that no end sends a request while the other still drops it.
+      await sendToBoth(link, 'heal')
+      await sendToBoth(link, 'connect')
+    },
     kill: (id) =>
       runOperation(async () => {
         // While it still serves requests, because sending many takes a while.

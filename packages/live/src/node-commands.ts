@@ -11,8 +11,8 @@ import type { NodeSetup } from './node-setup.ts'
 export type NodeCommand =
   | { readonly kind: 'join'; readonly to: NodeId; readonly port: MessagePort }
   | { readonly kind: 'leave'; readonly to: NodeId }
-  /** `mute` silently loses its outgoing messages. */
-  | { readonly kind: 'cut' | 'mute' | 'heal'; readonly to: NodeId }
+  /** `mute` silently loses its outgoing messages. After `heal`, the link is disconnected until `connect`. */
+  | { readonly kind: 'cut' | 'mute' | 'heal' | 'connect'; readonly to: NodeId }
   | { readonly kind: 'fault'; readonly fault: NodeFault }
   /** `die` exits immediately, after sending the last history records. */
   | { readonly kind: 'pause' | 'resume' | 'status' | 'stop' | 'die' }

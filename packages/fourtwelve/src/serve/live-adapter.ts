@@ -109,7 +109,8 @@ export function adaptLiveCluster(
     send(node, _id, request, done) {
       void injected.then(() =>
         transport.send(node, request, (result) => {
-          if (result.kind === 'reply') {
+          // After an internal error, the write may be rolled back.
+          if (result.kind === 'reply' && result.value.reply.status < 500) {
             const { servedBy, lastWritten: written } = result.value.served
             const writer = clusterOf(servedBy)
             if (written > writtenIn(writer)) lastWritten.set(writer, written)

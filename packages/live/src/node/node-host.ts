@@ -85,10 +85,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         return links.dropOutgoing(command.to)
       case 'heal':
         links.heal(command.to)
-        if (!links.isJoined(command.to)) return
-        // Reconnect both ends, because silently lost messages are a gap.
-        current().disconnected(command.to)
-        return current().connected(command.to)
+        // Also after `mute`, because silently lost messages are a gap.
+        return current().disconnected(command.to)
+      case 'connect':
+        if (links.isJoined(command.to) && !links.isCut(command.to)) current().connected(command.to)
+        return
       case 'fault':
         return injectIntoNode(current(), links, command.fault)
       case 'pause':
