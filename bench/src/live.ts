@@ -52,7 +52,7 @@ export async function measureLive({ rounds, only }: LiveOptions): Promise<Sectio
     openBao,
     target: { ratio: 0.5 },
     reason:
-      'A token is four log entries, as in Vault. Each is digested, encoded, stored and recorded. No function takes over 4% of the time.',
+      'A token is four log entries, as in Vault. Each is digested, encoded, stored and recorded. The next row shows what recording costs.',
   }
   const replicated: Contest = {
     name: 'service token, 3 standbys',

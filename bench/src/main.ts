@@ -32,7 +32,7 @@ await run(
   'bench',
   (command) =>
     command
-      .description('Takes four minutes. Without options, it writes bench/results/bench.json.')
+      .description('Takes under five minutes. Without options, it writes bench/results/bench.json.')
       .option('--rounds <n>', 'rounds of each row', count, 5)
       .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
       .option('--only <text>', 'of requests, only those whose row contains this')

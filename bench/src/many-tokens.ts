@@ -45,7 +45,7 @@ export async function measureManyTokens(tokens: number): Promise<Section> {
   const stall = {
     unit: 'ms',
     target: { atMost: 50 },
-    reason: 'A response waits for the flush of what was deleted before it, and for the garbage collector.',
+    reason: 'A response waits for the flush of the deletions before it, or while V8 compacts the heap.',
   } as const
   const rows: readonly Row[] = [
     {

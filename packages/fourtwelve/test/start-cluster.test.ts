@@ -294,6 +294,7 @@ describe('startCluster', () => {
     [{ balancer: 'foo' }, 'balancer: must be one of plain, perfstandbyok'],
     [{ storage: 'zzz' }, 'storage: must be one of durable, nosync, memory'],
     [{ storage: 'memory', dataDir: '/tmp/x' }, 'storage: memory stores nothing'],
+    [{ config: { standbys: 99 } }, 'standbys: must be at most 15'],
     [{ port: 1.5 }, 'port: must be an integer'],
   ])('rejects %j', async (options, line) => {
     await expect(startCluster(options as StartOptions)).rejects.toThrow(`startCluster: ${line}`)

@@ -76,7 +76,7 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
     .option('--tls-key <file>', 'key of the certificate (PEM)')
     .option('--ready-file <file>', 'write addresses and root token to this file when the cluster is ready')
     .option('--no-debug-headers', 'omit and ignore X-Fourtwelve-* headers')
-    .option('--no-history', 'do not record a history')
+    .option('--no-history', 'do not record a history: faster under load')
     .option('--json', 'print only one JSON object when ready')
     .addHelpText('after', EXAMPLES)
     .action(async (flags: ServeFlags) => {
