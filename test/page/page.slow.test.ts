@@ -651,7 +651,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     expect(await page.locator('.legend > :has(.job.old)').innerText()).toContain('old value')
   })
 
-  it('draws little anew when the time cursor moves, also in a run with thousands of requests', async () => {
+  it('redraws little when the time cursor moves, also in a run with thousands of requests', async () => {
     const { page } = await open('workload')
     await page.locator('.what-if').getByText('calculating').first().waitFor({ state: 'detached' })
     await page.evaluate(`{
