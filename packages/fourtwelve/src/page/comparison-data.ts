@@ -34,6 +34,8 @@ import {
 } from '@fourtwelve/report'
 import { runWorkload } from '@fourtwelve/runner'
 import type { Scenario } from '@fourtwelve/scenario'
+import type { SweepRuns } from '../sweep/sweep-runs.ts'
+import { keyOf } from '../sweep/sweep.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { constantLag } from './run-data.ts'
 import { readPlayground } from './write-page.ts'
@@ -133,12 +135,13 @@ function instructiveJob(recorded: readonly RecordedResult[]): number {
   return Math.max(0, scores.indexOf(Math.max(...scores)))
 }
 
-export interface SweepRuns {
-  readonly scenarios: readonly Scenario[]
-  readonly runAt: (point: SweepPoint, mitigation: string) => PointRun
-}
-
-export function sweepData(sweep: SweepJson, runs: SweepRuns | null = null): ComparisonData {
+export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
+  // Sorted, so that the order of the parts does not change the page.
+  const scenarios = Object.entries(runs.scenarios).toSorted(([a], [b]) => (a < b ? -1 : 1))
+  const runAt = (point: SweepPoint, mitigation: string): PointRun | null => {
+    const run = runs.points[keyOf(point, mitigation)]
+    return run === undefined ? null : { ...run, scenario: scenarios.findIndex(([key]) => key === run.scenario) }
+  }
   const { axis } = sweep
   const values = sweep.points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
   const [from, to] = [Math.min(...values), Math.max(...values)]
@@ -170,13 +173,13 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns | null = null): Comp
           failed: point.row.failed_share,
           oldValue: point.row.old_value_share,
           text: AXES[axis].format(point[AXIS_KEYS[axis]] ?? 0),
-          run: runs?.runAt(point, mitigation) ?? null,
+          run: runAt(point, mitigation),
         })),
       }
     }),
     command: sweep.command,
     lag: null,
     again: null,
-    scenarios: runs?.scenarios ?? [],
+    scenarios: scenarios.map(([, scenario]) => scenario),
   }
 }

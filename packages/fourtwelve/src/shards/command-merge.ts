@@ -10,6 +10,7 @@ import { sweepData } from '../page/comparison-data.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { printSweep } from '../sweep/command.ts'
 import { joinSweeps, SWEEP_FORMAT } from '../sweep/sweep-format.ts'
+import { joinRuns, NO_RUNS } from '../sweep/sweep-runs.ts'
 import type { Io } from '../terminal/io.ts'
 import { kindOf, parseAllParts } from './part.ts'
 
@@ -52,8 +53,11 @@ function merge(paths: readonly string[], options: MergeOptions, io: Io): ExitCod
   if (first === undefined) throw new Error('commander requires a part')
   switch (kindOf(first)) {
     case 'sweep': {
-      const sweep = joinSweeps(parseAllParts(files, SWEEP_FORMAT))
-      writeReport(openReport(options.report, io), () => sweepData(sweep))
+      const parts = parseAllParts(files, SWEEP_FORMAT)
+      const sweep = joinSweeps(parts)
+      writeReport(openReport(options.report, io), () =>
+        sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))),
+      )
       return printSweep(sweep, options, io)
     }
     case 'fuzz':

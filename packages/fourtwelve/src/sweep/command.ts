@@ -34,7 +34,7 @@ import { digestOf } from '../shards/part.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
-import { SWEEP_FORMAT } from './sweep-format.ts'
+import { SWEEP_FORMAT, type SweepPart } from './sweep-format.ts'
 import { sweepRuns } from './sweep-runs.ts'
 import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from './sweep.ts'
 
@@ -117,7 +117,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
   )
   const first = isList(axis.values) ? axis.values[0] : axis.values.from
-  const { name: workload, scenario } = load({ ...others[0], [axis.name]: first })
+  const origin = { ...others[0], [axis.name]: first }
+  const { name: workload, scenario } = load(origin)
 
   const mitigations = options.only ?? DEFAULT_MITIGATIONS.map(defaultMitigation)
   const applicable = mitigations.filter((mitigation) => applyMitigation(mitigation, scenario) !== null)
@@ -166,13 +167,19 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     await pool.stop()
   }
   const result = sweepJson({ ...head, finished: true }, points)
-  saved.finish(result)
   const commandAt = (at: Coordinates, mitigation: string): string => {
     const flags = { ...options, ...flagsOf(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
-  writeReport(page, () => sweepData(result, sweepRuns(result.points, { coordinatesOf, scenarioAt, commandAt })))
-  return printSweep(result, options, io)
+  const runs = sweepRuns(result.points, {
+    coordinatesOf,
+    scenarioAt: (at) => scenarioAt({ ...origin, ...at }),
+    commandAt,
+  })
+  const part: SweepPart = shard === null ? result : { ...result, runs }
+  saved.finish(part)
+  writeReport(page, () => sweepData(result, runs))
+  return printSweep(part, options, io)
 }
 
 export function printSweep(result: SweepJson, { json }: Pick<SweepOptions, 'json'>, io: Io): ExitCode {

@@ -1,8 +1,15 @@
 /** The result of a sweep as a part that can be saved and joined. */
 
 import { sweepJson, type SweepJson } from '@fourtwelve/report'
+import type { Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
 import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
+import type { SweepRuns } from './sweep-runs.ts'
+
+export interface SweepPart extends SweepJson {
+  /** Only in a finished shard. */
+  readonly runs?: SweepRuns | undefined
+}
 
 const share = z.number().min(0).max(1)
 const time = z.number().min(0).nullable()
@@ -23,7 +30,19 @@ const row = z.object({
   change: z.string(),
 })
 
-const sweep: z.ZodType<SweepJson> = z.object({
+const runs = z.object({
+  // Only the page runs them.
+  scenarios: z.record(
+    z.string(),
+    z.custom<Scenario>((value) => typeof value === 'object' && value !== null),
+  ),
+  points: z.record(
+    z.string(),
+    z.object({ scenario: z.string(), lag: z.number().min(0).optional(), mitigation: z.string(), command: z.string() }),
+  ),
+})
+
+const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
   workload: z.string(),
@@ -40,13 +59,14 @@ const sweep: z.ZodType<SweepJson> = z.object({
       text: z.string(),
     }),
   ),
+  runs: runs.optional(),
 })
 
-export const SWEEP_FORMAT: PartFormat<SweepJson> = { kind: 'sweep', schema: sweep }
+export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
 
 /** `parts` are all parts of one sweep. */
-export function joinSweeps(parts: readonly [SweepJson, ...(readonly SweepJson[])]): SweepJson {
-  const { points: _, break_points: __, ...head } = parts[0]
+export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
+  const { points: _, break_points: __, runs: ___, ...head } = parts[0]
   return sweepJson(
     { ...head, shard: null },
     parts.flatMap(({ points }) => points),

@@ -1,30 +1,44 @@
-/** What the report of a sweep needs to run each point again. */
+/** What the report of a sweep needs to run each point again. Parts carry it, because `merge` has no scenario file. */
 
 import type { Coordinates } from '@fourtwelve/comparison'
+import type { PointRun } from '@fourtwelve/page'
 import type { SweepPoint } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import type { SweepRuns } from '../page/comparison-data.ts'
-import type { CoordinatesOf } from './sweep.ts'
+import { keyOf, type CoordinatesOf } from './sweep.ts'
+
+export interface SweepRuns {
+  /** Points that differ only in their lag share a scenario, because the page can set a lag. */
+  readonly scenarios: Readonly<Record<string, Scenario>>
+  /** By `keyOf`. `scenario` is a key of `scenarios`. */
+  readonly points: Readonly<Record<string, Omit<PointRun, 'scenario'> & { readonly scenario: string }>>
+}
+
+export const NO_RUNS: SweepRuns = { scenarios: {}, points: {} }
 
 interface SweptWorkload {
   readonly coordinatesOf: CoordinatesOf
-  readonly scenarioAt: (at: Coordinates) => Scenario
+  readonly scenarioAt: (at: Omit<Coordinates, 'lag'>) => Scenario
   readonly commandAt: (at: Coordinates, mitigation: string) => string
 }
 
-/** Points that differ only in their lag share a scenario, because the page can set a lag. */
 export function sweepRuns(
-  points: readonly SweepPoint[],
+  swept: readonly SweepPoint[],
   { coordinatesOf, scenarioAt, commandAt }: SweptWorkload,
 ): SweepRuns {
-  const keyOf = ({ standbys, rate }: Coordinates): string => `${standbys} ${rate}`
-  const places = new Map(points.map(coordinatesOf).map((at) => [keyOf(at), at]))
-  const keys = [...places.keys()]
-  return {
-    scenarios: [...places.values()].map(scenarioAt),
-    runAt(point, mitigation) {
-      const at = coordinatesOf(point)
-      return { scenario: keys.indexOf(keyOf(at)), lag: at.lag, mitigation, command: commandAt(at, mitigation) }
-    },
+  const scenarios: Record<string, Scenario> = {}
+  const points = { ...NO_RUNS.points }
+  for (const point of swept) {
+    const at = coordinatesOf(point)
+    const { lag, ...others } = at
+    const scenario = JSON.stringify(others)
+    scenarios[scenario] ??= scenarioAt(others)
+    for (const { mitigation } of point.rows)
+      points[keyOf(point, mitigation)] = { scenario, lag, mitigation, command: commandAt(at, mitigation) }
   }
+  return { scenarios, points }
 }
+
+export const joinRuns = (parts: readonly SweepRuns[]): SweepRuns => ({
+  scenarios: Object.fromEntries(parts.flatMap(({ scenarios }) => Object.entries(scenarios))),
+  points: Object.fromEntries(parts.flatMap(({ points }) => Object.entries(points))),
+})

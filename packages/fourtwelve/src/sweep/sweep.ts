@@ -101,7 +101,7 @@ export const isList = (values: Axis['values']): values is readonly number[] => A
 
 type Place = Omit<SweepPoint, 'rows'>
 
-const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation?: string): string =>
+export const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation?: string): string =>
   JSON.stringify([lag_ms, standbys, jobs_per_second, mitigation])
 
 function placeOf(scenario: Scenario): Place {

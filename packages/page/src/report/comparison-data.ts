@@ -30,7 +30,7 @@ export interface ComparisonData {
   readonly lag: ComparedLag | null
   /** To compare at other lags in the page. Null in a sweep, and for a live cluster. */
   readonly again: ComparedAgain | null
-  /** Those of the points of a sweep. Empty after `merge`, whose parts have figures only. */
+  /** Those of the points of a sweep. Empty after `merge` of a result without `--shard`, which has figures only. */
   readonly scenarios: readonly Scenario[]
 }
 
