@@ -9,6 +9,8 @@ const TIMEOUT_MS = (process.env.CI === undefined ? 60_000 : 600_000) * Math.max(
 const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */
 const SLOW = '**/*.slow.test.ts'
+/** Tests that are too long for CI: `npm run test:long`, before a release. */
+const LONG = '**/*.long.test.ts'
 /** These replace functions of built packages, so vitest has to load those. */
 const MOCKS = [
   'packages/fourtwelve/test/exec-defaults.test.ts',
@@ -40,9 +42,10 @@ export default defineConfig({
     reporters: resultsFile === undefined ? ['default'] : ['default', ['json', { outputFile: resultsFile }]],
     projects: [
       // They share one module cache, which saves half a second of CPU a file.
-      project('quick', TESTS, [SLOW, ...MOCKS], { isolate: false, external: BUILT }),
+      project('quick', TESTS, [SLOW, LONG, ...MOCKS], { isolate: false, external: BUILT }),
       project('mocks', MOCKS, []),
       project('slow', [SLOW], []),
+      project('long', [LONG], []),
     ],
   },
 })

@@ -141,7 +141,8 @@ describe.each(names)('package %s', (name) => {
     expect(importCycle(own)).toEqual([])
   })
 
-  test.skipIf(IMPURE.has(name))('is pure: no node: import, no clock, no chance, nothing asynchronous', () => {
+  if (IMPURE.has(name)) return
+  test('is pure: no node: import, no clock, no chance, nothing asynchronous', () => {
     const wrong = own
       .filter(({ path }) => !path.endsWith('.d.ts'))
       .flatMap((source) => {

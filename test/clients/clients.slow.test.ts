@@ -15,6 +15,7 @@ import {
   tokensCreated,
 } from './cluster-for-clients.ts'
 import { build, BUILD_MS_MAX, CLIENTS, runClient, whyNot } from './clients.ts'
+import { shouldSkip } from '../skip.ts'
 
 /** Longer than any of these clients retries. */
 const ENDLESS = '30s'
@@ -46,7 +47,6 @@ const STATUSES: Readonly<Record<string, { readonly endless?: string; readonly sh
 }
 
 const clients = await Promise.all(CLIENTS.map(async (client) => ({ ...client, skipped: await whyNot(client) })))
-for (const { name, skipped } of clients) if (skipped !== null) console.info(`${name} is skipped: ${skipped}`)
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -55,7 +55,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop())
 
 describe.each(clients)('$name', (client) => {
-  describe.skipIf(client.skipped !== null)(`in ${client.language}`, () => {
+  describe.skipIf(shouldSkip(client.skipped))(`in ${client.language}`, () => {
     beforeAll(() => build(client), BUILD_MS_MAX)
 
     test.each([

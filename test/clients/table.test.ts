@@ -11,20 +11,21 @@ import { measuredTable, ROWS, TABLE_END, TABLE_START } from './table.ts'
 
 const README = new URL('./README.md', import.meta.url).pathname
 
-test.runIf(process.env.UPDATE === '1')(
-  'measures how every client handles a 412',
-  async () => {
-    const cluster = await clusterForClients()
-    try {
-      const table = await measuredTable(cluster)
-      const [before, after] = around(readFileSync(README, 'utf8'))
-      writeFileSync(README, `${before}${TABLE_START}\n${table}\n${TABLE_END}${after}`)
-    } finally {
-      await cluster.stop()
-    }
-  },
-  BUILD_MS_MAX,
-)
+if (process.env.UPDATE === '1')
+  test(
+    'measures how every client handles a 412',
+    async () => {
+      const cluster = await clusterForClients()
+      try {
+        const table = await measuredTable(cluster)
+        const [before, after] = around(readFileSync(README, 'utf8'))
+        writeFileSync(README, `${before}${TABLE_START}\n${table}\n${TABLE_END}${after}`)
+      } finally {
+        await cluster.stop()
+      }
+    },
+    BUILD_MS_MAX,
+  )
 
 test('the table has a row for every client, in its pinned version', () => {
   const [, , table] = around(readFileSync(README, 'utf8'))

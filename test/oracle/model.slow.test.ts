@@ -2,10 +2,10 @@
 
 import { beforeAll, describe, expect, test } from 'vitest'
 import { BUILD_MS_MAX, oracleFor, whyNot } from './oracle.ts'
+import { shouldSkip } from '../skip.ts'
 
 const { build, check } = oracleFor('model')
-const skipped = await whyNot()
-if (skipped !== null) console.info(`Porcupine is skipped: ${skipped}`)
+const isSkipped = shouldSkip(await whyNot())
 
 /**
  * `w1 10-20` writes version 1, with a call at 10 and a reply at 20. `r0` finds no secret, `w?` has an unknown version,
@@ -27,7 +27,7 @@ function exported(operations: readonly string[]): string {
   return [run, ...lines, end].map((line) => `${JSON.stringify(line)}\n`).join('')
 }
 
-describe.skipIf(skipped !== null)('a register', () => {
+describe.skipIf(isSkipped)('a register', () => {
   beforeAll(build, BUILD_MS_MAX)
 
   test.each<readonly [string, 'Ok' | 'Illegal', readonly string[]]>([

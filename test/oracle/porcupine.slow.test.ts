@@ -13,10 +13,10 @@ import { checkByLog } from './check-by-log.ts'
 import { BUILD_MS_MAX, oracleFor, whyNot, type Verdict } from './oracle.ts'
 import { playRegisters, type Mitigation, type RunWish } from './register-runs.ts'
 import { corrupt, type Corruption } from './corrupt-history.ts'
+import { shouldSkip } from '../skip.ts'
 
 const { build, check } = oracleFor('porcupine')
-const skipped = await whyNot()
-if (skipped !== null) console.info(`Porcupine is skipped: ${skipped}`)
+const isSkipped = shouldSkip(await whyNot())
 
 /** Each test runs each seed once; with faults this takes up to half a second on a slow machine. */
 const SEED_MAX_MS = 4_000
@@ -92,7 +92,7 @@ const wrong = (checked: readonly Checked[]): readonly string[] =>
 const bothWays = (mitigation: Mitigation): readonly RunWish[] =>
   [false, true].map((withFaults) => ({ mitigation, withFaults }))
 
-describe.skipIf(skipped !== null)('Porcupine', { timeout: seeds.length * SEED_MAX_MS }, () => {
+describe.skipIf(isSkipped)('Porcupine', { timeout: seeds.length * SEED_MAX_MS }, () => {
   beforeAll(build, BUILD_MS_MAX)
 
   test.each(bothWays('unconditional-forward'))('finds forwarded reads linearizable (faults: $withFaults)', (wish) => {

@@ -8,14 +8,14 @@ import type { TestCluster } from 'fourtwelve'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { APPROLE, clusterForClients, STANDBY } from '../cluster-for-clients.ts'
 import { BAO, build, BUILD_MS_MAX, whyNot } from '../clients.ts'
+import { shouldSkip } from '../../skip.ts'
 
-const skipped = await whyNot(BAO)
-if (skipped !== null) console.info(`bao agent is skipped: ${skipped}`)
+const isSkipped = shouldSkip(await whyNot(BAO))
 
 const PROGRAM = new URL('../../../tmp/clients/openbao/bin/bao', import.meta.url).pathname
 const RENDERED_WITHIN_MS = 30_000
 
-describe.skipIf(skipped !== null)('bao agent', () => {
+describe.skipIf(isSkipped)('bao agent', () => {
   let cluster: TestCluster
   let folder: string
   let agent: ChildProcess | null = null

@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients.ts'
+import { shouldSkip } from '../../skip.ts'
 
 const ROOT = new URL('../../../', import.meta.url).pathname
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-python-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const skipped = await whyNot(HVAC)
-if (skipped !== null) console.info(`Python is skipped: ${skipped}`)
+const isSkipped = shouldSkip(await whyNot(HVAC))
 
 /** The only example in Python of a document. */
 function exampleIn(file: string): string {
@@ -36,7 +36,7 @@ ${recipe.replaceAll(/^(?=.)/gm, '    ')}
     assert client.auth.token.lookup_self()["data"]["policies"] == ["default"]
 `
 
-test.skipIf(skipped !== null)(
+test.skipIf(isSkipped)(
   'the example of 412.md passes in pytest',
   async () => {
     await build(HVAC)

@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { BUILD_MS_MAX, HVAC, versionOf, whyNot } from '../clients.ts'
+import { shouldSkip } from '../../skip.ts'
 
 const HERE = new URL('./', import.meta.url).pathname
 const WORK = new URL('../../../tmp/clients/hvac-suite/', import.meta.url).pathname
@@ -29,8 +30,7 @@ const IGNORED = [
 ]
 
 const version = versionOf(HVAC)
-const skipped = await whyNot(HVAC)
-if (skipped !== null) console.info(`The tests of hvac are skipped: ${skipped}`)
+const isSkipped = shouldSkip(await whyNot(HVAC))
 
 interface SuiteTest {
   readonly name: string
@@ -43,7 +43,7 @@ const run = async (file: string, ...args: readonly string[]): Promise<void> => {
   await promisify(execFile)(file, args, { cwd: WORK, env, timeout: SUITE_MS_MAX, maxBuffer: 64 * 1024 * 1024 })
 }
 
-describe.skipIf(skipped !== null)(`hvac ${version}`, () => {
+describe.skipIf(isSkipped)(`hvac ${version}`, () => {
   beforeAll(async () => {
     rmSync(WORK, { recursive: true, force: true })
     mkdirSync(`${WORK}bin`, { recursive: true })
