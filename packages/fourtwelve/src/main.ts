@@ -14,10 +14,12 @@ import { UserError, EXIT } from './exit-codes.ts'
 import { internalError } from './terminal/errors.ts'
 import { nodeIo } from './serve/node-io.ts'
 import type { Io, Output } from './terminal/io.ts'
+import { guardOutput } from './terminal/output.ts'
 import { VERSION } from './version.ts'
 
 /** Runs one command; `argv` begins after the program's name. */
-export async function main(argv: readonly string[], io: Io = nodeIo()): Promise<number> {
+export async function main(argv: readonly string[], machine: Io = nodeIo()): Promise<number> {
+  const io: Io = { ...machine, stdout: guardOutput(machine.stdout), stderr: guardOutput(machine.stderr) }
   let code: number = EXIT.pass
   const context: CommandContext = {
     io,

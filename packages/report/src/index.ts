@@ -22,6 +22,7 @@ export {
 export { breakPointTexts, nameCurves, sweepText } from './sweep-text.ts'
 export { figureRow, type FigureRow } from './comparison-rows.ts'
 export { exactJson, historyLine } from './run-json.ts'
+export { escapeMarkdown, formatCodeSpan, formatCsv } from './escape.ts'
 export { junitXml, type JunitSuite } from './junit.ts'
 export { PLAIN, type Paint, type TextStyle } from './text.ts'
 export { compareCommand, reproCommand, shellQuote, type ReproOptions } from './repro-command.ts'

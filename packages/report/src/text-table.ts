@@ -4,7 +4,8 @@
  * below their rows. If that is not enough, it loses columns from the right.
  */
 
-import { truncate, wrapText, type Paint, type TextStyle } from './text.ts'
+import stringWidth from 'string-width'
+import { showControlCharacters, wrapText, type Paint, type TextStyle } from './text.ts'
 
 export interface Column {
   readonly title: string
@@ -38,11 +39,15 @@ const BELOW_WIDTH_MIN = 40
 /** A cell that is cut to less says nothing. */
 const CUT_WIDTH_MIN = 12
 
+/** Control characters are replaced before a cell is measured, because their replacements take room. */
+const showCell = (text: string): string => showControlCharacters(text.replaceAll(/\r?\n|\t/g, ' '))
+const measureCell = (text: string): number => stringWidth(showCell(text))
+
 /** The width of each column. 0 for columns without text. */
 const widthsOf = (columns: readonly Column[], rows: readonly Row[]): readonly number[] =>
   columns.map(({ title }, at) => {
-    const longest = Math.max(0, ...rows.map(({ cells }) => cells[at]?.text.length ?? 0))
-    return longest === 0 ? 0 : Math.max(longest, title.length)
+    const longest = rows.reduce((most, { cells }) => Math.max(most, measureCell(cells[at]?.text ?? '')), 0)
+    return longest === 0 ? 0 : Math.max(longest, measureCell(title))
   })
 
 const totalWidth = (widths: readonly number[]): number =>
@@ -86,7 +91,7 @@ export function textTable(
   { style, indentAt = 0 }: TableOptions,
 ): string[] {
   const widths = fittedWidths(columns, rows, style)
-  const isCut = ({ text }: Cell, at: number): boolean => widths[at] !== 0 && text.length > (widths[at] ?? 0)
+  const isCut = ({ text }: Cell, at: number): boolean => widths[at] !== 0 && measureCell(text) > (widths[at] ?? 0)
   const line = (cells: readonly Cell[]): string => {
     const last = cells.findLastIndex(({ text }, at) => text !== '' && (widths[at] ?? 0) > 0)
     return cells
@@ -94,8 +99,8 @@ export function textTable(
       .flatMap(({ text: whole, paint }, at) => {
         const width = widths[at] ?? 0
         if (width === 0) return []
-        const text = truncate(whole, width)
-        const space = ' '.repeat(width - text.length)
+        const text = cutToWidth(showCell(whole), width)
+        const space = ' '.repeat(Math.max(0, width - stringWidth(text)))
         const painted = text === '' || paint === undefined ? text : paint(text)
         if (columns[at]?.align === 'right') return [space + painted]
         return [at === last ? painted : painted + space]
@@ -111,14 +116,39 @@ export function textTable(
     ...rows.flatMap(({ cells, below = [] }) => [
       line(cells),
       ...[...cells.filter(isCut), ...below].flatMap(({ text, paint }) =>
-        wrapText(text, belowWidth)
-          .flatMap((part) => splitWord(part, belowWidth))
+        wrapText(showCell(text), belowWidth)
+          .flatMap((part) => [...splitAtWidth(part, belowWidth)])
           .map((part) => indent + (paint === undefined ? part : paint(part))),
       ),
     ]),
   ]
 }
 
-/** Paths and JSON have no spaces to wrap at. */
-const splitWord = (word: string, width: number): readonly string[] =>
-  Array.from({ length: Math.ceil(word.length / width) }, (_, at) => word.slice(at * width, (at + 1) * width))
+function cutToWidth(text: string, width: number): string {
+  if (stringWidth(text) <= width) return text
+  const [start = ''] = splitAtWidth(text, width - 1)
+  return `${start}…`
+}
+
+/** Paths and JSON have no spaces to wrap at, so they are split between any two characters. */
+function* splitAtWidth(text: string, width: number): Generator<string> {
+  let part = ''
+  let used = 0
+  for (const character of splitCharacters(text)) {
+    const needed = stringWidth(character)
+    if (used + needed > width) {
+      yield part
+      part = ''
+      used = 0
+    }
+    part += character
+    used += needed
+  }
+  if (part !== '') yield part
+}
+
+/** The segmenter keeps accents and emoji whole. It is slow, and ASCII does not need it. */
+function* splitCharacters(text: string): Generator<string> {
+  if (/^[ -~]*$/.test(text)) yield* text
+  else for (const { segment } of new Intl.Segmenter().segment(text)) yield segment
+}

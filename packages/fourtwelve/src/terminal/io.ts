@@ -7,6 +7,8 @@ import type { ReadText } from '@fourtwelve/scenario'
 
 export interface Output {
   write(text: string): void
+  /** What must begin a control sequence for `write` to let it through. Default: ESC and `[`. */
+  readonly controlPrefix?: string
   readonly isTerminal: boolean
   /** The variable COLUMNS, or the width of the terminal, or 80. */
   readonly columns: number

@@ -1,14 +1,43 @@
 /** Colors and progress on a terminal. */
 
-import type { TextStyle } from '@fourtwelve/report/text'
-import picocolors from 'picocolors'
+import { PLAIN, showControlCharacters, type Paint, type TextStyle } from '@fourtwelve/report/text'
 import type { Io, Output } from './io.ts'
 
+const CSI = '\u001B['
+
+/** No file or response can know this number, so only our own colors and progress lines begin with it. */
+const OWN_PREFIX = `${CSI}${Math.random().toString().slice(2)};`
+
+/** All output of commands passes through here, where control characters in users' text are made visible. */
+export const guardOutput = (output: Output): Output => ({
+  ...output,
+  controlPrefix: OWN_PREFIX,
+  write: (text) =>
+    output.write(
+      text
+        .split(clearLine(OWN_PREFIX))
+        .map((line) => line.split(OWN_PREFIX).map(showControlCharacters).join(CSI))
+        .join(clearLine(CSI)),
+    ),
+})
+
 /** NO_COLOR disables colors, FORCE_COLOR enables them. Otherwise only terminals get them, and not in CI. */
-export function textStyle({ isTerminal, columns }: Output, env: Io['env']): TextStyle {
+export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, env: Io['env']): TextStyle {
   const isSet = (name: string): boolean => (env[name] ?? '') !== ''
   const hasColors = isSet('FORCE_COLOR') || (isTerminal && env['TERM'] !== 'dumb' && !isSet('CI'))
-  return { ...picocolors.createColors(hasColors && !isSet('NO_COLOR')), columns }
+  if (!hasColors || isSet('NO_COLOR')) return { ...PLAIN, columns }
+  const paint = (on: number, off: number): Paint => {
+    const [start, end] = [`${controlPrefix}${on}m`, `${controlPrefix}${off}m`]
+    return (text) => start + text.replaceAll(end, end + start) + end
+  }
+  return {
+    columns,
+    bold: paint(1, 22),
+    dim: paint(2, 22),
+    red: paint(31, 39),
+    green: paint(32, 39),
+    yellow: paint(33, 39),
+  }
 }
 
 export interface ProgressLine {
@@ -19,7 +48,7 @@ export interface ProgressLine {
 }
 
 const UPDATE_INTERVAL_MS = 200
-const CLEAR_LINE = '\r\u001B[K'
+const clearLine = (prefix: string = CSI): string => `\r${prefix}K`
 
 /**
  * A line on standard error that shows the progress of a long command. Only on a terminal, and not in CI: there,
@@ -37,10 +66,10 @@ export function startProgressLine(
       if (!isVisible || (updated !== null && now() - updated < UPDATE_INTERVAL_MS)) return
       updated = now()
       // A line that wraps could not be cleared.
-      stderr.write(`${CLEAR_LINE}${text().slice(0, stderr.columns - 1)}`)
+      stderr.write(`${clearLine(stderr.controlPrefix)}${text().slice(0, stderr.columns - 1)}`)
     },
     end() {
-      if (updated !== null) stderr.write(CLEAR_LINE)
+      if (updated !== null) stderr.write(clearLine(stderr.controlPrefix))
       updated = null
     },
   }
