@@ -59,12 +59,18 @@ export type IndexPolicy =
   | {
       readonly kind: 'remember'
       readonly merge: MergeRule
-      /** `all`: one memory for all sessions of a client, as in a Vault Proxy that they share. */
-      readonly sharedBy: 'session' | 'all'
+      /**
+       * `all`: one memory for all sessions of a client, as in a Vault Proxy that they share.
+       * `session-in-cluster`: a session has a separate memory for each cluster that it calls.
+       */
+      readonly sharedBy: 'session' | 'session-in-cluster' | 'all'
     }
 
-/** How a new state is merged into the memory: as in the Go client, which can lose a requirement, or without loss. */
-export type MergeRule = 'go' | 'lossless'
+/**
+ * How a new state is merged into the memory: as in the Go client, which can lose a requirement; without loss; or by
+ * keeping the one state with the highest local index.
+ */
+export type MergeRule = 'go' | 'lossless' | 'highest-local'
 
 /**
  * Which header asks a standby to forward. Both need `allow_forwarding_via_header` on the server, which otherwise

@@ -19,6 +19,7 @@ export type ClientPreset =
   | 'read-your-writes-retry-5'
   | 'hvac-retry'
   | 'hvac-retry-5'
+  | 'hvac-read-your-writes'
   | 'vault-ruby-retry'
   | 'fast-retry'
   | 'fast-read-your-writes'
@@ -66,6 +67,8 @@ const LIBRARY: ClientPolicy = { ...GO, retry: { kind: 'none' }, followRedirects:
 
 const wait = (min: number, max: number = min): Wait => ({ min: milliseconds(min), max: milliseconds(max) })
 
+const LATER_FAST_WAITS: readonly Wait[] = Array.from({ length: 39 }, (_, at) => wait(Math.min(100 * 2 ** at, 1000)))
+
 /**
  * A 412 is decided before the request is executed, so every method can be retried at once. Most standbys catch up
  * within a fraction of a second. These are the waits of DefaultBackoff in go-retryablehttp from 50 ms to 1 s, for 36 s.
@@ -73,8 +76,8 @@ const wait = (min: number, max: number = min): Wait => ({ min: milliseconds(min)
 const FAST_RETRY: RetryPolicy = {
   kind: 'listed',
   statuses: [412],
-  retryServerErrors: true,
-  waits: [wait(50), wait(100), wait(200), wait(400), wait(800), ...Array.from({ length: 35 }, () => wait(1000))],
+  retryServerErrors: false,
+  waits: [wait(50), ...LATER_FAST_WAITS],
 }
 
 /**
@@ -166,6 +169,15 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     },
   },
 
+  // A hook keeps the highest index, and urllib3 repeats the prepared request, the first time without a wait
+  // (412.md#read-your-writes). An hvac client has one address, so a job has one client for each cluster.
+  'hvac-read-your-writes': {
+    help: 'hvac that sends X-Vault-Index, and retries on 412 early and often, for 36 s.',
+    ...LIBRARY,
+    retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(0), ...LATER_FAST_WAITS] },
+    index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
+  },
+
   // with_retries(Vault::MissingRequiredStateError) of vault-ruby (BEHAVIOR.md#other-clients).
   'vault-ruby-retry': {
     help: 'vault-ruby within with_retries: two retries within 0.15 s.',
@@ -173,7 +185,8 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(50), wait(50, 100)] },
   },
 
-  // The Go client with MaxRetries 40, MinRetryWait 50 ms, MaxRetryWait 1 s and retryablehttp.DefaultBackoff.
+  // The Go client with MaxRetries 40, MinRetryWait 50 ms, MaxRetryWait 1 s, retryablehttp.DefaultBackoff, and a
+  // CheckRetry that accepts only 412.
   'fast-retry': {
     help: 'Retries on 412 after 50 ms, then after doubled waits of up to 1 s, for 36 s.',
     ...GO,

@@ -19,6 +19,7 @@ export const EMPTY_MEMORY: IndexMemory = []
 const MERGES: Readonly<Record<MergeRule, (memory: IndexMemory, header: string) => IndexMemory>> = {
   go: mergeReplicationStates,
   lossless: mergeStates,
+  'highest-local': keepHighestLocal,
 }
 
 /**
@@ -61,6 +62,14 @@ export function mergeStates(memory: IndexMemory, header: string): IndexMemory {
   same.push(received)
   const kept = highest(same)
   return [...newest(others, MEMORY_STATES_MAX - kept.length), ...kept].map((state) => state.header)
+}
+
+/** Python's requests sends one value for each header, so the lines for hvac keep one state. A tie goes to the new one. */
+function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
+  const received = decode(header)
+  if (received === null) return memory
+  const stored = memory[0] === undefined ? null : decode(memory[0])
+  return stored !== null && stored.state.localIndex > received.state.localIndex ? memory : [header]
 }
 
 function decode(header: string): ReceivedState | null {

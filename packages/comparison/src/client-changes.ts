@@ -2,6 +2,7 @@
 
 import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
 import type { Scenario } from '@fourtwelve/scenario'
+import { LINES } from './lines/index.ts'
 import type { Change, Snippet } from './mitigation.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
 
@@ -145,6 +146,16 @@ export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
     code: [{ where: 'Python', text: HVAC_RETRY_CODE }],
     limits: 'The retries end after 15 s.',
     apply: withPreset('hvac-retry-5'),
+  },
+
+  'hvac-read-your-writes': {
+    phrase: 'send X-Vault-Index with hvac, retry early and often',
+    part: 'jobs',
+    decides: 'retries',
+    line: 'X-Vault-Index, Retry(total=40)',
+    code: [LINES.hvacReadYourWrites],
+    limits: 'The retries end after 36 s. Each client knows only its own writes, in its own cluster.',
+    apply: withPreset('hvac-read-your-writes'),
   },
 
   'fast-retry': {

@@ -1,0 +1,24 @@
+/**
+ * The one source of the lines that `compare`, the pages and the documents print for pasting.
+ * The tests in test/lines execute each of them with the real tool, and fail if one is left out.
+ */
+
+import { CONFIGURATION_LINES } from './configuration.ts'
+import { GO_LINES } from './go.ts'
+import { SCRIPT_LINES } from './scripts.ts'
+import { CHILD_BATCH_POLICY } from './batch-tokens.ts'
+
+export type { Snippet } from './snippet.ts'
+export { writeBatchRoleLines, writeChildBatchLines, type LoginRole } from './batch-tokens.ts'
+export { writeSidecarLines, writeWalWaitLines } from './configuration.ts'
+
+type Lines = typeof GO_LINES &
+  typeof SCRIPT_LINES &
+  typeof CONFIGURATION_LINES & { readonly childBatchPolicy: typeof CHILD_BATCH_POLICY }
+
+export const LINES: Lines = {
+  ...GO_LINES,
+  ...SCRIPT_LINES,
+  ...CONFIGURATION_LINES,
+  childBatchPolicy: CHILD_BATCH_POLICY,
+}
