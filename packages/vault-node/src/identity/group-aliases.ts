@@ -72,6 +72,8 @@ function write(context: RequestContext): Outcome {
   if (named?.type === 'internal') return errorOutcome(400, "alias can't be set on an internal group")
   const mount = mountWithAccessor(context.turn.node, mount_accessor)
   if (mount === undefined) return errorOutcome(400, `invalid mount accessor "${mount_accessor}"`)
+  if (mount.namespace !== context.mount.namespace)
+    return errorOutcome(403, 'matching mount is in a different namespace than request')
   const taken = groupAliased(context, mount_accessor, name)
   if (taken !== undefined && taken !== owner)
     return errorOutcome(400, 'combination of mount and group alias name is already in use')

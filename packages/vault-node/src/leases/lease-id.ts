@@ -1,7 +1,7 @@
 /** How clients name a lease: by its path within its namespace, and by the namespace's id at the end. */
 
 import { pathWithin } from '../mounts/mount.ts'
-import { idSuffix, namespacePathOf } from '../namespaces/namespace.ts'
+import { idSuffix, namespaceOver, namespacePathOf } from '../namespaces/namespace.ts'
 import type { NodeState } from '../node-state.ts'
 import { LEASE_PREFIX } from '../storage/keys.ts'
 import type { Lease } from './lease.ts'
@@ -11,6 +11,7 @@ export const leaseIdOf = (node: NodeState, namespace: string, key: string): stri
   pathWithin(namespace, key.slice(LEASE_PREFIX.length)) + idSuffix(node, namespace)
 
 export interface FoundLease {
+  readonly namespace: string
   readonly key: string
   readonly lease: Lease
 }
@@ -21,7 +22,10 @@ export function findLease(node: NodeState, id: string): FoundLease | undefined {
   const isSuffixed = dot > id.lastIndexOf('/')
   const namespace = namespacePathOf(node, isSuffixed ? id.slice(dot + 1) : '')
   if (namespace === undefined) return undefined
-  const key = LEASE_PREFIX + namespace + (isSuffixed ? id.slice(0, dot) : id)
+  const path = namespace + (isSuffixed ? id.slice(0, dot) : id)
+  // An id that begins with the name of a namespace must not reach into it.
+  if (namespaceOver(node, path) !== namespace) return undefined
+  const key = LEASE_PREFIX + path
   const lease = node.store.get<Lease>(key)
-  return lease === undefined ? undefined : { key, lease }
+  return lease === undefined ? undefined : { namespace, key, lease }
 }

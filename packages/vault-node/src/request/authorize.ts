@@ -15,6 +15,7 @@ import { validateFields } from './fields.ts'
 import { rejectAfterLookup, type Decision } from './outcome.ts'
 import type { RoutedRequest } from './resolve.ts'
 import { requestedPath } from './resolved-request.ts'
+import { findSubjectNamespace } from './subject.ts'
 
 /** `sudo`: whether the token has it on the path. */
 export type Permission = { readonly kind: 'granted'; readonly sudo: boolean } | Decision
@@ -31,7 +32,14 @@ export function authorize(turn: Turn, request: RoutedRequest, token: PresentedTo
   const acl = aclOf(turn.node, token.entry)
   const capability = capabilityFor(turn, request, token)
   if (capability === null && !acl.isRoot) return DENIED
-  const { allowed, sudo } = decide(acl, capability ?? 'read', authorizedPath(request, token), given, wrapTtlOf(http))
+  let { allowed, sudo } = decide(acl, capability ?? 'read', authorizedPath(request, token), given, wrapTtlOf(http))
+  const namespace = findSubjectNamespace(turn, request)
+  if (route !== null && namespace !== undefined && namespace !== route.mount.namespace) {
+    const path = namespace + pathWithin(route.mount.namespace, requestedPath(request))
+    const there = decide(acl, capability ?? 'read', path, given, wrapTtlOf(http))
+    allowed &&= there.allowed
+    sudo &&= there.sudo
+  }
   return allowed && (sudo || route?.spec?.sudo !== true) ? { kind: 'granted', sudo } : DENIED
 }
 

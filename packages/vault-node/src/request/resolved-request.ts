@@ -98,6 +98,8 @@ export interface PathTraits {
   readonly inject?: true
   /** A body field with another token, which gets the same index check (BEHAVIOR.md#tokens-in-bodies). */
   readonly bodyToken?: string
+  /** What a request names that may belong to another namespace, where it needs permission, too. */
+  readonly subject?: 'token' | 'accessor' | 'lease' | 'lease-prefix'
   /**
    * It is about a wrapping token: the one in its body, or its own. Without a valid one it is a 400, before permissions
    * are checked (BEHAVIOR.md#unwrap).

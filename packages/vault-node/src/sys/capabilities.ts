@@ -7,7 +7,7 @@ import type { PathSpec } from '../mounts/path-spec.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { capabilities } from '../policy/acl.ts'
 import { tokenOf, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readString, readStringList, type FieldTable } from '../request/fields.ts'
+import { fieldsOf, readString, readStringList } from '../request/fields.ts'
 import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
 import { findByAccessor, findToken, type TokenLookup } from '../tokens/find-token.ts'
 import { REVOCATION_PENDING } from '../tokens/token-entry.ts'
@@ -17,31 +17,29 @@ const TOKEN_FIELDS = { token: readString, ...PATHS_FIELDS } as const
 const FIELDS_WITH_ACCESSOR = { accessor: readString, ...PATHS_FIELDS } as const
 
 const capabilitiesPath = (
-  path: string,
-  fields: FieldTable,
+  traits: Pick<PathSpec, 'path' | 'fields' | 'subject'>,
   handle: (context: RequestContext) => Outcome,
 ): PathSpec => ({
-  path,
+  ...traits,
   inject: true,
-  fields,
   operations: { write: { on: 'any', handle } },
 })
 
 export const CAPABILITIES_PATHS: readonly PathSpec[] = [
-  capabilitiesPath('capabilities', TOKEN_FIELDS, (context) => {
+  capabilitiesPath({ path: 'capabilities', fields: TOKEN_FIELDS, subject: 'token' }, (context) => {
     const { node, crypto, now } = context.turn
     const { token = '' } = fieldsOf(context.data, TOKEN_FIELDS)
     if (token === '') return wrappedErrorOutcome(500, 'no token found')
     return capabilitiesOf(context, findToken(node, crypto, now, token))
   }),
-  capabilitiesPath('capabilities-accessor', FIELDS_WITH_ACCESSOR, (context) => {
+  capabilitiesPath({ path: 'capabilities-accessor', fields: FIELDS_WITH_ACCESSOR, subject: 'accessor' }, (context) => {
     const { node, now } = context.turn
     const { accessor = '' } = fieldsOf(context.data, FIELDS_WITH_ACCESSOR)
     if (accessor === '') return errorOutcome(400, 'missing accessor')
     const found = findByAccessor(node, now, accessor)
     return found === null ? wrappedErrorOutcome(400, 'invalid accessor') : capabilitiesOf(context, found)
   }),
-  capabilitiesPath('capabilities-self', TOKEN_FIELDS, (context) => {
+  capabilitiesPath({ path: 'capabilities-self', fields: TOKEN_FIELDS }, (context) => {
     const token = tokenOf(context)
     // This request was its last use, and Vault looks it up again.
     const isPending = token.entry.numUses === REVOCATION_PENDING

@@ -33,15 +33,22 @@ const TYPE_FIELDS = { type: readString, include_child_namespaces: readBool, limi
 const withId = (spec: PathSpec): readonly PathSpec[] => [spec, { ...spec, path: `${spec.path}/:url_lease_id*` }]
 
 const RENEW_AND_REVOKE: readonly PathSpec[] = [
-  ...withId({ path: 'renew', fields: RENEW_FIELDS, operations: { write: { on: 'active', handle: renew } } }),
+  ...withId({
+    path: 'renew',
+    subject: 'lease',
+    fields: RENEW_FIELDS,
+    operations: { write: { on: 'active', handle: renew } },
+  }),
   ...withId({
     path: 'revoke',
+    subject: 'lease',
     fields: REVOKE_FIELDS,
     revokes: true,
     operations: { write: { on: 'active', handle: revoke } },
   }),
   ...['revoke-prefix', 'revoke-force'].map((name): PathSpec => ({
     path: `${name}/:prefix*`,
+    subject: 'lease-prefix',
     fields: PREFIX_FIELDS,
     sudo: true,
     revokes: true,
@@ -54,6 +61,7 @@ export const LEASES_PATHS: readonly PathSpec[] = [
   ...RENEW_AND_REVOKE.map((spec) => ({ ...spec, path: `leases/${spec.path}` })),
   {
     path: 'leases/lookup',
+    subject: 'lease',
     fields: { lease_id: readString },
     operations: { write: { on: 'any', handle: lookUp }, list: { on: 'any', handle: list } },
   },

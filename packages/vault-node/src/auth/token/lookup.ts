@@ -31,6 +31,7 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
     path: 'lookup',
     fields: { token: readString },
     bodyToken: 'token',
+    subject: 'token',
     operations: { read: { on: 'any', handle: lookUp }, write: { on: 'any', handle: lookUp } },
   },
   {
@@ -40,6 +41,7 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'lookup-accessor',
+    subject: 'accessor',
     fields: ACCESSOR_FIELDS,
     operations: {
       write: {

@@ -30,6 +30,7 @@ export const RENEW_PATHS: readonly PathSpec[] = [
     path: 'renew',
     fields: RENEW_FIELDS,
     bodyToken: 'token',
+    subject: 'token',
     operations: { write: { on: 'active', handle: renewNamed } },
   },
   {
@@ -39,6 +40,7 @@ export const RENEW_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'renew-accessor',
+    subject: 'accessor',
     fields: { ...ACCESSOR_FIELDS, increment: readSeconds },
     operations: { write: { on: 'active', handle: renewByAccessor } },
   },

@@ -20,6 +20,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
     path: 'revoke',
     fields: TOKEN_FIELDS,
     bodyToken: 'token',
+    subject: 'token',
     revokes: true,
     operations: { write: { on: 'active', handle: revokeNamed } },
   },
@@ -31,6 +32,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'revoke-accessor',
+    subject: 'accessor',
     fields: ACCESSOR_FIELDS,
     revokes: true,
     operations: { write: { on: 'active', handle: revokeByAccessor } },
@@ -39,6 +41,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
     path: 'revoke-orphan',
     fields: TOKEN_FIELDS,
     bodyToken: 'token',
+    subject: 'token',
     revokes: true,
     operations: { write: { on: 'active', handle: revokeAlone } },
   },
