@@ -350,6 +350,8 @@ describe('bodies', () => {
     ['[{"a":1}]', { kind: 'bad' }],
     ['"a"', { kind: 'bad' }],
     ['12', { kind: 'bad' }],
+    ['{"data":{"a":1e999}}', { kind: 'bad' }],
+    ['{"a":[-1e999]}', { kind: 'bad' }],
     ['{"a":1', { kind: 'bad' }],
     ['{a:1}', { kind: 'bad' }],
     ['\ufeff{}', { kind: 'bad' }],

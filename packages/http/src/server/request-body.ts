@@ -25,7 +25,7 @@ export function readJson(text: string): RequestBody {
     return { kind: 'bad' }
   }
   if (value === null) return NO_BODY
-  if (!isJsonObject(value) || isTooDeep(value, text.length)) return { kind: 'bad' }
+  if (!isJsonObject(value) || exceedsLimits(JSON_DEPTH_MAX, value)) return { kind: 'bad' }
   return { kind: 'json', value }
 }
 
@@ -47,11 +47,9 @@ function readForm(text: string): RequestBody | 'bad-form' {
   return { kind: 'json', value: Object.fromEntries([...values].map(([name, given]) => [name, given.join(',')])) }
 }
 
-/** A level takes at least two characters, so most bodies are short enough to skip the check. */
-const isTooDeep = (value: JsonValue, length: number): boolean =>
-  length > 2 * JSON_DEPTH_MAX && isDeeperThan(JSON_DEPTH_MAX, value)
-
-function isDeeperThan(depth: number, value: JsonValue): boolean {
+/** A number such as 1e999 is parsed as infinite, and would be read back as null. */
+function exceedsLimits(depth: number, value: JsonValue): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value)
   if (typeof value !== 'object' || value === null) return false
-  return depth === 0 || Object.values(value).some((inner) => isDeeperThan(depth - 1, inner))
+  return depth === 0 || Object.values(value).some((inner) => exceedsLimits(depth - 1, inner))
 }
