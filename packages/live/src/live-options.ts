@@ -16,6 +16,8 @@ export interface LiveOptions {
   readonly storage: StorageMode
   /** The data directory; null keeps nothing. */
   readonly folder: string | null
+  /** If it is given, audit logs are written only below this directory. */
+  readonly auditDirectory?: string | undefined
   /** Entries between checkpoints. Default: see `checkpoints.ts`. */
   readonly checkpointEvery?: number
   /** Null for a random root token. */

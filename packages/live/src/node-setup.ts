@@ -31,6 +31,8 @@ export interface NodeSetup {
   readonly seed: number
   /** When the cluster was started. */
   readonly startedAt: Micros
+  /** If it is given, audit logs are written only below this directory. */
+  readonly auditDirectory?: string | undefined
   /** Entries between checkpoints; null for the default. */
   readonly checkpointEvery: number | null
   /** The first entries of a new cluster, for an empty disk; null if the disk must have a state. */

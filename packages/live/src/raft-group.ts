@@ -63,6 +63,7 @@ export function groupSetup(
     storage: options.storage,
     lag: options.lag,
     seed: options.seed,
+    auditDirectory: options.auditDirectory,
     checkpointEvery: options.checkpointEvery ?? null,
     bootstrapRow: created?.row ?? null,
     recording: options.recording,

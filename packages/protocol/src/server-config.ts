@@ -47,6 +47,8 @@ export interface ServerConfig {
   readonly max_writes_per_second: number | null
   /** A new cluster waits for `sys/init`, as `vault server` does without `-dev` (BEHAVIOR.md#uninitialized-start). */
   readonly starts_uninitialized: boolean
+  /** Whether an audit device may put a `prefix` before each entry. By default, it may not. */
+  readonly allow_audit_log_prefixing?: boolean
   /** The version in sys/health and similar responses. */
   readonly version: string
 }

@@ -30,16 +30,22 @@ import { nextDeadline } from './request/pending.ts'
 import { timeOutWaits } from './request/respond.ts'
 import { receiveRequest } from './request/serve.ts'
 import { canRevokeExpired, continueRevocations, revokeExpired } from './tokens/revoke-tree.ts'
-import type { Effect, Turn } from './turn.ts'
+import type { Effect, PrepareAuditFile, Turn } from './turn.ts'
 import { VAULT_STATE_MACHINE } from './vault-state-machine.ts'
 
-export function step(node: NodeState, event: NodeEvent, now: Micros, crypto: CryptoPort): readonly Effect[] {
+export function step(
+  node: NodeState,
+  event: NodeEvent,
+  now: Micros,
+  crypto: CryptoPort,
+  prepareAuditFile?: PrepareAuditFile,
+): readonly Effect[] {
   if (event.kind === 'clock') {
     node.clockSkew = event.skew
     // The timer was set by the old clock.
     node.wakeAt = null
   }
-  const turn = beginTurn(node, now, crypto)
+  const turn = beginTurn(node, now, crypto, prepareAuditFile)
   checkQuorum(turn)
   handle(turn, event)
   if (node.stepsDown) {
@@ -99,7 +105,12 @@ const STEP_DOWN_PERIOD: Micros = seconds(10)
 
 const stepDown = (turn: Turn): void => transferLeadership(turn, STEP_DOWN_PERIOD)
 
-export const beginTurn = (node: NodeState, now: Micros, crypto: CryptoPort): Turn => ({
+export const beginTurn = (
+  node: NodeState,
+  now: Micros,
+  crypto: CryptoPort,
+  prepareAuditFile?: PrepareAuditFile,
+): Turn => ({
   node,
   raft: node.raft,
   machine: VAULT_STATE_MACHINE,
@@ -111,6 +122,7 @@ export const beginTurn = (node: NodeState, now: Micros, crypto: CryptoPort): Tur
   emitted: 0,
   emittedThrough: 0,
   requestStart: 0,
+  prepareAuditFile,
 })
 
 /** Puts the entries written in this turn before everything else, and sets the timer. */

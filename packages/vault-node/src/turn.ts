@@ -43,11 +43,16 @@ export type Effect =
   /** Send the event `continue` after all others that are due. */
   | { readonly kind: 'continue' }
 
+/** Creates the file of an audit device if it is missing. Returns null, or why nothing can be logged there. */
+export type PrepareAuditFile = (target: { readonly file: string; readonly mode: number }) => string | null
+
 export interface Turn extends RaftTurn {
   readonly node: NodeState
   /** The node's clock. It may be set, unlike `monotonicNow`. */
   readonly now: Micros
   readonly crypto: CryptoPort
+  /** A runtime that writes no audit logs has none. */
+  readonly prepareAuditFile: PrepareAuditFile | undefined
   readonly effects: Effect[]
   /** Where in `written` the entries of the request begin that is handled now. */
   requestStart: number

@@ -20,6 +20,7 @@ export const startScenarioCluster = (
     rootToken: null,
     storage: 'nosync',
     data: null,
+    auditDirectory: process.cwd(),
     hasDebugHeaders: true,
     keepsHistory: false,
     onRecords,

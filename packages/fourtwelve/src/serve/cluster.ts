@@ -36,6 +36,8 @@ export interface ServeOptions extends Listening {
   readonly storage: StorageMode
   /** The data directory. Null: a temporary one, or none with the storage `memory`. */
   readonly data: string | null
+  /** If it is given, audit logs are written only below this directory. */
+  readonly auditDirectory?: string | undefined
   /** Entries between two checkpoints of a node. */
   readonly checkpointEvery?: number
   readonly hasDebugHeaders: boolean
@@ -231,6 +233,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     seed: options.seed ?? 1,
     storage,
     folder,
+    auditDirectory: options.auditDirectory,
     ...(options.checkpointEvery === undefined ? {} : { checkpointEvery: options.checkpointEvery }),
     rootToken,
     given,

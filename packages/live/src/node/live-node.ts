@@ -68,7 +68,7 @@ export interface LiveNode {
 
 export interface LiveNodeDeps extends Pick<
   NodeSetup,
-  'lag' | 'seed' | 'startedAt' | 'firstRequest' | 'checkpointEvery' | 'awaitsStart'
+  'lag' | 'seed' | 'startedAt' | 'firstRequest' | 'checkpointEvery' | 'awaitsStart' | 'auditDirectory'
 > {
   readonly state: NodeState
   readonly crypto: CryptoPort
@@ -101,7 +101,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     due: (through) => handle({ kind: 'release-primary', through }),
   })
   const log = createLogWriter(state, storage, deps.checkpointEvery, (through) => handle({ kind: 'persisted', through }))
-  const auditLog = createAuditWriter()
+  const auditLog = createAuditWriter(deps.auditDirectory)
   const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
   let isTurnEnding = false
@@ -115,7 +115,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   function handle(event: NodeEvent): void {
     if (stopReason !== null) return
     if (paused !== null) return enqueue(paused, event)
-    for (const effect of step(state, event, nodeClock(), crypto)) perform(effect)
+    for (const effect of step(state, event, nodeClock(), crypto, auditLog.prepare)) perform(effect)
   }
 
   /** Limits requests and messages. There are few other events. */

@@ -102,6 +102,7 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     .nullable()
     .optional()
     .describe('Write overload protection: more writes of clients get a 503. Default: no limit.'),
+  allow_audit_log_prefixing: z.boolean().optional().describe('Audit devices may have a prefix. Default false.'),
   version: z.string().min(1).optional().describe('What sys/health reports, in quotes.'),
 }
 

@@ -1,4 +1,4 @@
-import { vaultRequest, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIG, vaultRequest, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { step } from '@fourtwelve/vault-node'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { NodeGroup } from '../node-group.ts'
@@ -74,6 +74,8 @@ describe('the audit log', () => {
   })
 
   it('can be in plain text, with a prefix', () => {
+    node = oneNode({ ...DEFAULT_SERVER_CONFIG, allow_audit_log_prefixing: true })
+    expect(enable({ prefix: 'a\n' }).status).toBe(400)
     enable({ log_raw: 'true', prefix: '@cee:' })
     node.ask('GET', 'secret/data/a')
     expect(node.auditLines.at(-1)).toMatch(/^@cee:\{"time".*\}\n$/)
@@ -154,4 +156,14 @@ describe('sys/audit', () => {
     expect(hash({ input: 'x' })).toMatchObject({ status: 400, body: { errors: ['unknown audit backend "file/"'] } })
     expect(hash({})).toMatchObject({ status: 400, body: { errors: ['the "input" parameter is empty'] } })
   })
+})
+
+it.each([
+  ['prefix', 'a', 'allow_audit_log_prefixing'],
+  ['mode', '0755', 'executable'],
+  ['mode', '0601', 'executable'],
+  ['file_path', '', 'file_path is required'],
+])('a device with the %s %j is refused', (name, value, why) => {
+  expect(enable({ [name]: value })).toMatchObject({ status: 400, body: { errors: [expect.stringContaining(why)] } })
+  expect(node.auditLines).toEqual([])
 })

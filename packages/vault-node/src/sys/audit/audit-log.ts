@@ -43,11 +43,16 @@ export function auditResponse(turn: Turn, request: ResolvedRequest, reply: Vault
 
 const errorField = (error: string): JsonObject => (error === '' ? {} : { error })
 
-/** A line of JSON. */
-export function writeEntry({ effects, now }: Turn, { options }: AuditDevice, entry: JsonObject): void {
-  const { prefix = '', mode = '', file_path: file = options['path'] ?? '' } = options
+/** Writes a line of JSON. A device from a snapshot or an earlier release may have a prefix that is not allowed. */
+export function writeEntry({ node, effects, now }: Turn, { options }: AuditDevice, entry: JsonObject): void {
+  const prefix = node.config.allow_audit_log_prefixing === true ? (options['prefix'] ?? '') : ''
   const line = `${prefix}${JSON.stringify({ time: rfc3339Nano(now), ...entry })}\n`
-  effects.push({ kind: 'audit', file, mode: Number.parseInt(mode, 8) || DEFAULT_MODE, line })
+  effects.push({ kind: 'audit', ...readTarget(options), line })
+}
+
+export function readTarget(options: AuditDevice['options']): { readonly file: string; readonly mode: number } {
+  const { mode = '', file_path: file = options['path'] ?? '' } = options
+  return { file, mode: Number.parseInt(mode, 8) || DEFAULT_MODE }
 }
 
 const DEFAULT_MODE = 0o600

@@ -1,6 +1,6 @@
 /** Audit devices: `sys/audit`, and `sys/audit-hash` to find a value in a log (BEHAVIOR.md#audit). */
 
-import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
+import { randomUuid, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
 import { sanitizePath } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'
@@ -8,7 +8,7 @@ import { fieldsOf, readBool, readPairs, readString } from '../../request/fields.
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
 import { auditKey } from '../../storage/keys.ts'
 import { settingsOf } from '../settings.ts'
-import { writeEntry } from './audit-log.ts'
+import { readTarget, writeEntry } from './audit-log.ts'
 import type { AuditDevice } from './device.ts'
 import { auditHash, FALSE, TRUE } from './hash.ts'
 
@@ -60,7 +60,12 @@ function enableDevice(context: RequestContext): Outcome {
     (one) => one.path.startsWith(path) || path.startsWith(one.path),
   )
   if (isTaken) return errorOutcome(400, 'path already in use')
-  const error = typeError(type) ?? optionError(options)
+  const error =
+    typeError(type) ??
+    optionError(options) ??
+    checkPrefix(options['prefix'] ?? '', turn.node.config) ??
+    turn.prepareAuditFile?.(readTarget(options)) ??
+    null
   if (error !== null) return errorOutcome(400, error)
   const device: AuditDevice = { path, type: 'file', description, options, local, salt: randomUuid(turn.crypto) }
   if (options['skip_test'] !== 'true') writeEntry(turn, device, testEntry(randomUuid(turn.crypto)))
@@ -83,14 +88,27 @@ function typeError(type: string): string | null {
 
 function optionError(options: Readonly<Record<string, string>>): string | null {
   const { file_path = options['path'], format = 'json', mode = '600' } = options
-  if (file_path === undefined) return 'file_path is required'
+  if (file_path === undefined || file_path.trim() === '') return 'file_path is required'
   if (format === 'jsonx') return 'the format jsonx is not simulated: use json'
   if (format !== 'json') return `unknown format type "${format}"`
   for (const name of ['hmac_accessor', 'log_raw', 'elide_list_responses']) {
     const value = options[name] ?? 'true'
     if (!TRUE.has(value) && !FALSE.has(value)) return `strconv.ParseBool: parsing "${value}": invalid syntax`
   }
-  return /^[0-7]+$/.test(mode) ? null : `strconv.ParseUint: parsing "${mode}": invalid syntax`
+  if (!/^[0-7]{1,10}$/.test(mode)) return `strconv.ParseUint: parsing "${mode}": invalid syntax`
+  return (Number.parseInt(mode, 8) & 0o111) === 0 ? null : `file mode ${mode} is executable: use one such as 0600`
+}
+
+/** A log is recognized by the start of its first line, which must have room for an entry after the prefix. */
+const PREFIX_LENGTH_MAX = 256
+
+function checkPrefix(prefix: string, config: ServerConfig): string | null {
+  if (prefix === '') return null
+  if (config.allow_audit_log_prefixing !== true)
+    return "audit log prefixing is not allowed: set allow_audit_log_prefixing in the server's configuration"
+  return prefix.length > PREFIX_LENGTH_MAX || /[\r\n]/.test(prefix)
+    ? `prefix must be one line of at most ${PREFIX_LENGTH_MAX} characters`
+    : null
 }
 
 function disableDevice(context: RequestContext): Outcome {

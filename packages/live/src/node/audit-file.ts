@@ -1,0 +1,65 @@
+/** Appends to the file of an audit device. A request chooses its path, so no other kind of file may be changed. */
+
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  statSync,
+} from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+
+/** The flag O_NONBLOCK keeps the node running even if a named pipe replaces the file after it was checked. */
+const FLAGS = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
+const START_BYTES = 4_096
+/** An entry may follow a prefix. It begins with its time, or with `auth` if a recent Vault has written it. */
+const FIRST_ENTRY = /^[^\n]*\{"(?:time":"[^"\n]+","type":"(?:request|response)"|auth":\{[^\n]*"token_type":)/
+
+/** Throws if the file is not for an audit log. It is checked every time, because logs are rotated and replaced. */
+export function appendToAuditFile(file: string, mode: number, text: string): void {
+  const found = statSync(file, { throwIfNoEntry: false })
+  if (found === undefined) createDirectories(dirname(file))
+  else if (!found.isFile()) throw new Error('it is a directory, a pipe or a device: name a file, or stdout')
+  else if ((found.mode & 0o111) !== 0) throw new Error('it is executable: name a new file')
+  const descriptor = openSync(file, FLAGS, (mode & 0o666) | 0o600)
+  try {
+    const bytes = Buffer.alloc(START_BYTES)
+    const start = bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, START_BYTES, 0))
+    if (start !== '' && !FIRST_ENTRY.test(start))
+      throw new Error('it is neither empty nor an audit log: name a new file')
+    appendFileSync(descriptor, text)
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+/** Creates one level at a time, because `mkdirSync` with `recursive` never returns in /proc. */
+function createDirectories(directory: string): void {
+  if (existsSync(directory) || dirname(directory) === directory) return
+  createDirectories(dirname(directory))
+  try {
+    mkdirSync(directory)
+  } catch (error) {
+    // Another node may have created it.
+    if (!existsSync(directory)) throw error
+  }
+}
+
+/**
+ * Returns the full path of a `.log` file below the directory, or null for any other path. The name matters because
+ * the directory may be the user's home, where a shell would run a new `.profile`.
+ */
+export function resolveLogBelow(directory: string, file: string): string | null {
+  const below = relative(directory, resolve(directory, file))
+  if (isAbsolute(below) || !below.endsWith('.log')) return null
+  let path = directory
+  for (const name of below.split(sep)) {
+    path = join(path, name)
+    if (name.startsWith('.') || lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) return null
+  }
+  return path
+}
