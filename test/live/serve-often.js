@@ -7,10 +7,9 @@ import { toReady } from '../../packages/fourtwelve/dist/serve/ready-file.js'
 import { serveCluster } from '../../packages/fourtwelve/dist/serve/cluster.js'
 
 const [, , data, storage] = process.argv
-const noFile = () => ({ error: 'there are no files' })
 // The canary would write while the nodes stop, so that their disks could differ by one entry.
 const quiet = 'replication: { replication_canary_write_interval_seconds: 0 }'
-const read = parseServeConfig(`{ standbys: 2, lag: 20ms, ${quiet} }`, { file: 'serve-often', readText: noFile })
+const read = parseServeConfig(`{ standbys: 2, lag: 20ms, ${quiet} }`, { file: 'serve-often' })
 if ('problems' in read) throw new Error(JSON.stringify(read.problems))
 
 const unlock = lockDataDir(data)

@@ -76,7 +76,6 @@ export {
 export { lagOfLink, type LagPlan } from './lag/lag-plan.ts'
 export { medianLag, withMedianLag } from './lag/median-lag.ts'
 export type { Spikes } from './lag/spikes.ts'
-export { parseTrace, type Trace } from './lag/trace-csv.ts'
 export {
   nodesOfCluster,
   nodesOfTopology,

@@ -49,16 +49,24 @@ export function wrapText(text: string, width: number): string[] {
   return [...lines, line]
 }
 
+/** With less room, the second column of a table moves below the first. */
+const COLUMN_WIDTH_MIN = 18
+const BELOW_INDENT = ' '.repeat(6)
+
 /**
  * Wraps each line that is too long, and keeps its indentation. Items of a list (`- a`) and of a table (`a b`) continue
- * below their text. Commands (`$ a`) stay whole.
+ * below their text. Commands (`$ a`) and indented YAML stay whole, because people copy them.
  */
 export const wrapLines = (text: string, width: number): string =>
   text
     .split('\n')
     .flatMap((line) => {
-      if (line.length <= width || /^\s*\$ /.test(line)) return [line]
-      const start = /^\s*(?:- |\S+\s{2,})?/.exec(line)?.[0] ?? ''
+      if (line.length <= width || /^\s*\$ |^ {2,8}(?:# |- \{|[a-z_]+: )/.test(line)) return [line]
+      const start = /^\s*(?:- |\S+(?: \S+)*\s{2,})?/.exec(line)?.[0] ?? ''
+      if (width - start.length < COLUMN_WIDTH_MIN) {
+        const below = wrapText(line.slice(start.length), width - BELOW_INDENT.length).map((part) => BELOW_INDENT + part)
+        return start.trim() === '' ? below : [start.trimEnd(), ...below]
+      }
       const indent = ' '.repeat(start.length)
       return wrapText(line.slice(start.length), width - start.length).map(
         (part, at) => (at === 0 ? start : indent) + part,

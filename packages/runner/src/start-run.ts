@@ -21,6 +21,8 @@ export interface Listeners {
   readonly onExchange?: OnExchange | undefined
   /** Gets Vault's warnings about the `given` data. */
   readonly warn?: (warning: string) => void
+  /** Gets the time of the run now and then, even while nothing is recorded. */
+  readonly onProgress?: (time: Micros) => void
   /** For scenarios with `crypto: real`. Null: not available. */
   readonly realCrypto: ((random: RandomStream) => CryptoPort) | null
 }
@@ -31,8 +33,13 @@ export interface StartedRun {
   runToEnd(max: Micros): ScenarioRun | null
 }
 
+const PROGRESS_EVENTS = 4_096
+
 /** Throws GivenError if the cluster rejects the `given` data. */
-export function startRun(scenario: Scenario, { observe, onJob, onExchange, warn, realCrypto }: Listeners): StartedRun {
+export function startRun(
+  scenario: Scenario,
+  { observe, onJob, onExchange, warn, onProgress, realCrypto }: Listeners,
+): StartedRun {
   const prepared = prepareRun(scenario, onJob, onExchange)
   const simulation = createSimulation(
     optionsOf(scenario, realCrypto, (record) => {
@@ -48,7 +55,10 @@ export function startRun(scenario: Scenario, { observe, onJob, onExchange, warn,
   return {
     simulation,
     runToEnd(max) {
-      simulation.run(max, () => ended !== null)
+      simulation.run(max, () => {
+        if (onProgress !== undefined && simulation.events() % PROGRESS_EVENTS === 0) onProgress(simulation.now())
+        return ended !== null
+      })
       return ended
     },
   }

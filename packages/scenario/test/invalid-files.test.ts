@@ -33,8 +33,8 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'lag: true',
     'f.yaml:6:6: lag: must be a duration such as 250ms, a range such as 300ms..3s, the word raft, or a mapping with `dist`',
   ],
-  ['lag: 300..3s', 'f.yaml:6:6: lag.min: must be a duration such as 250ms or 1m30s, not "300"'],
-  ['lag: 3s..1s', 'f.yaml:6:6: lag: invalid: min (3s) must not be above max (1s)'],
+  ['lag: 300..3s', 'f.yaml:6:6: lag: missing unit: give each end one, as in 300ms..3s'],
+  ['lag: 3s..1s', 'f.yaml:6:6: lag: the shorter time comes first: write 1s..3s'],
   ['lag: 1000000h', 'f.yaml:6:6: lag: invalid: value must be from 0s to 8760h, not 1000000h'],
   ['lag: { dist: lognorml, median: 5ms }', 'f.yaml:6:6: lag: unknown `dist` "lognorml" (did you mean "lognormal"?)'],
   ['lag: { median: 5ms, sigma: 1 }', `f.yaml:6:6: lag: missing \`dist\`: use one of ${DISTRIBUTION_NAMES}`],
@@ -350,11 +350,9 @@ expect: { invariants: { except: [monotonic-read] } }
 test('a trace that cannot be read says which file and why', () => {
   const added = 'lag: { dist: trace, file: a.csv, column: w_ms, changes_every: 1s }\n'
   const missing = problemLines(`${LEAST}${added}`, {
-    readText: () => ({ error: 'no such file' }),
+    traces: () => ({ error: 'no such file' }),
   })
   expect(missing).toEqual(['f.yaml:6:6: lag: a.csv: no such file'])
-  const other = problemLines(`${LEAST}${added}`, { readText: () => ({ text: 'x_ms\n1\n' }) })
-  expect(other).toEqual(['f.yaml:6:6: lag: a.csv: line 1: no column "w_ms": use x_ms'])
 })
 
 test('at most 50 problems are reported', () => {

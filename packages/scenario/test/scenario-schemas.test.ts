@@ -1,5 +1,6 @@
 /** A cached schema must not keep anything of the previous file. */
 
+import { micros } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseScenario, type ParseOptions, type Scenario } from '@fourtwelve/scenario'
 
@@ -33,7 +34,7 @@ describe('files that are parsed one after the other', () => {
   it('have their own functions to read traces, or none', () => {
     const reading = (time: string): ParseOptions => ({
       file: 'traced.yaml',
-      readText: () => ({ text: `lag_ms\n${time}\n${time}\n` }),
+      traces: () => ({ values: [micros(Number(time))] }),
     })
     const [fast, slow] = [parsed(traced, reading('5')), parsed(traced, reading('900'))]
     expect(fast.lag).not.toEqual(slow.lag)

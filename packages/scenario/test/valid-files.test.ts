@@ -138,9 +138,9 @@ describe('lag', () => {
     const scenario = goodScenario(
       `${LEAST}lag: { dist: trace, file: traces/a.csv, column: w_ms, changes_every: 15s }\n`,
       {
-        readText: (path) => {
+        traces: (path) => {
           paths.push(path)
-          return { text: 'w_ms\n1\n2.5\n' }
+          return { values: [micros(1000), micros(2500)] }
         },
       },
     )

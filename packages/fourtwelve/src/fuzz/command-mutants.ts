@@ -65,7 +65,7 @@ export function addMutantsCommand(program: Command, { io, finish }: CommandConte
     )
     .option('--seed <n>', 'first seed', readSeed, 1)
     .addOption(jobsOption())
-    .option('--only <names>', 'test only these mutants, separated by commas', readNames)
+    .option('--only <names>', 'test only these mutants, separated by commas (repeatable)', readNames)
     .option('--no-shrink', 'do not shrink the scenarios')
     .option('--out <dir>', 'write the scenario that catches each mutant to this directory')
     .option('--list', 'list all mutants')
@@ -120,9 +120,9 @@ async function mutants(options: MutantsOptions, io: Io): Promise<ExitCode> {
 const formatProgress = ({ mutants: done, of, baselineSeeds }: MutationTestProgress, ofSeeds: number): string =>
   `${done} of ${of} mutants, ${baselineSeeds.toLocaleString('en-US')} of ${ofSeeds.toLocaleString('en-US')} seeds of the baseline`
 
-function readNames(text: string): readonly string[] {
+function readNames(text: string, before: readonly string[] = []): readonly string[] {
   const names = text.split(',').map((name) => name.trim())
-  if (!names.includes('')) return names
+  if (!names.includes('')) return [...new Set([...before, ...names])]
   throw new InvalidArgumentError('Use names separated by single commas, such as off-by-one,dirty-read.')
 }
 

@@ -1,6 +1,6 @@
 /** `fourtwelve fuzz` */
 
-import { parseDuration, type Micros } from '@fourtwelve/protocol'
+import { parseTypedDuration, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import type { CommandContext } from '../command.ts'
@@ -77,7 +77,7 @@ async function fuzz(options: FuzzOptions, io: Io): Promise<ExitCode> {
 }
 
 function readTime(text: string): Micros {
-  const time = parseDuration(text)
+  const time = parseTypedDuration(text)
   if (time === 0) throw new InvalidArgumentError('Use a duration above 0s, such as 30s or 1h.')
   if (time !== null && time > 0) return time
   throw new InvalidArgumentError('Use a duration, such as 30s or 1h.')

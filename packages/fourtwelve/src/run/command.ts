@@ -13,6 +13,8 @@ import { runFile, type FileResult } from './run-file.ts'
 import { expandShipped } from './shipped-scenarios.ts'
 import { checkRunOptions, readSeed, readSetting, type RunOptions } from './run-options.ts'
 
+const NAME_WIDTH = Math.max(...Object.keys(CLIENT_PRESETS).map((name) => name.length))
+
 const EXAMPLES = `
 Examples:
   $ fourtwelve run scenario.yaml
@@ -22,7 +24,7 @@ Examples:
 
 Mitigations of a client:
 ${Object.entries(CLIENT_PRESETS)
-  .map(([name, { help }]) => `  ${name.padEnd(23)}${help}`)
+  .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
   .join('\n')}
 
 Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed, 4 invalid input, \

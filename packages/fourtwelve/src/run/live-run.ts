@@ -7,20 +7,28 @@ import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { forwardingAllowed, HISTORY_VERSION, micros, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
 import type { Listeners } from '@fourtwelve/runner'
-import { evaluateRun, prepareRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import { UserError } from '../exit-codes.ts'
 import { adaptLiveCluster } from '../serve/live-adapter.ts'
 import { clusterFields } from '../serve/live-history.ts'
 import { startScenarioCluster } from './scenario-cluster.ts'
 
 /** At least 100 bytes each. */
 const RECORDS_MAX = 5_000_000
+/** A timer of Node that is set for longer fires at once. */
+const LIVE_DAYS_MAX = 24
+const PROGRESS_MS = 500
 /** When a run ends, the last records of the worker threads have not arrived yet. */
 const LAST_RECORDS_MS = 100
 
 export async function runLive(
   scenario: Scenario,
-  { observe, onJob, onExchange, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
+  { observe, onJob, onExchange, onProgress, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
 ): Promise<RunReport> {
+  if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
+    throw new UserError(
+      `a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: shorten it, or remove --live`,
+    )
   const records: HistoryRecord[] = []
   const addRecords = (added: readonly HistoryRecord[]): void => {
     for (const record of added) records.push(record)
@@ -32,8 +40,9 @@ export async function runLive(
     seed: scenario.seed,
     onWarning: warn,
   })
+  const began = serving.cluster.clock()
+  const progress = setInterval(() => onProgress?.(micros(serving.cluster.clock() - began)), PROGRESS_MS)
   try {
-    const began = serving.cluster.clock()
     // Read now, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
     const prepared = prepareRun(scenario, onJob, onExchange)
@@ -72,6 +81,7 @@ export async function runLive(
       evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
     }
   } finally {
+    clearInterval(progress)
     await serving.stop()
   }
 }

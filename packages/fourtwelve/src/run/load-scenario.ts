@@ -1,8 +1,9 @@
 /** Loads a scenario file with the overrides of the command line. */
 
 import { formatProblem, parseScenario, type ReadText, type Scenario, type Setting } from '@fourtwelve/scenario'
-import { dirname, resolve } from 'node:path'
+import { dirname } from 'node:path'
 import { readScenario } from './shipped-scenarios.ts'
+import { createTraceSource } from './trace-files.ts'
 
 export interface LoadOptions {
   /** Values of `--set`, in order. */
@@ -19,8 +20,7 @@ export function loadScenario(
 ): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
   const read = readScenario(file, readText)
   if ('error' in read) return { problems: [`${file}: ${read.error}`] }
-  const readRelative: ReadText = (path) => readText(resolve(dirname(file), path))
-  const parsed = parseScenario(read.text, { file, readText: readRelative, set })
+  const parsed = parseScenario(read.text, { file, traces: createTraceSource(dirname(file), readText), set })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   const { scenario } = parsed
   return { scenario: seed === null ? scenario : { ...scenario, seed } }

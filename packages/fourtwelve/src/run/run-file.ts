@@ -24,6 +24,7 @@ import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.
 import type { HistoryWriter } from '../history/writer.ts'
 import type { Io } from '../terminal/io.ts'
 import type { RunOptions } from './run-options.ts'
+import { showRunProgress } from './run-progress.ts'
 import { realCryptoFor } from './scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/runner'
 import { simulateScenario, ViolationError } from './simulate-scenario.ts'
@@ -57,7 +58,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
   try {
     const first = await runOnce(scenario, deps)
     const { report } = first
-    const difference = options.twice === true ? compareRuns(first, await runAgain(scenario)) : null
+    const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
     print(report, { repro, compare: compareCommand({ file, set: options.set }) }, difference === null, deps)
     if (difference !== null) {
       io.stderr.write(`${file} is not deterministic: ${difference}\n${repro} --twice\n`)
@@ -113,10 +114,13 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
     for (const listener of listeners) listener.observe(record)
   }
   const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
-  const report =
-    options.live === true
-      ? await (await import('./live-run.ts')).runLive(scenario, { observe, onJob, onExchange, warn })
-      : simulateScenario(scenario, { observe, onJob, onExchange, warn, realCrypto: await realCryptoFor(scenario) })
+  const report = await showRunProgress(scenario, io, async (onProgress) => {
+    // The lines of --trace would run into the progress line.
+    const all = { observe, onJob, onExchange, warn, ...(options.trace === true ? {} : { onProgress }) }
+    return options.live === true
+      ? (await import('./live-run.ts')).runLive(scenario, all)
+      : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
+  })
   for (const listener of listeners) listener.end(report.fingerprint)
   if (options.trace === true && options.json !== true) io.stdout.write('\n')
   return {
@@ -127,9 +131,12 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
   }
 }
 
-async function runAgain(scenario: Scenario): Promise<RecordedRun> {
+async function runAgain(scenario: Scenario, io: Io): Promise<RecordedRun> {
   const { lines, observe } = startLineDigests()
-  return { report: simulateScenario(scenario, { observe, realCrypto: await realCryptoFor(scenario) }), lines }
+  const report = await showRunProgress(scenario, io, async (onProgress) =>
+    simulateScenario(scenario, { observe, onProgress, realCrypto: await realCryptoFor(scenario) }),
+  )
+  return { report, lines }
 }
 
 /** Only writes the golden file of a run that passed. */

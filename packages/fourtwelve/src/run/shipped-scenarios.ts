@@ -3,6 +3,7 @@
 import type { ReadText } from '@fourtwelve/scenario'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
+import { INPUT_BYTES_MAX } from '../terminal/io.ts'
 
 const FOLDER = new URL('../../../../scenarios/', import.meta.url)
 /** How they are named, also in other directories. */
@@ -20,7 +21,7 @@ export function expandShipped(file: string): readonly string[] {
 
 /** Reads a scenario of the user, or else the one of this package with this name. */
 export function readScenario(file: string, readText: ReadText): ReturnType<ReadText> {
-  const read = readText(file)
+  const read = readText(file, INPUT_BYTES_MAX)
   if ('text' in read || !SHIPPED.test(file)) return read
   const shipped = new URL(basename(file), FOLDER)
   return existsSync(shipped) ? { text: readFileSync(shipped, 'utf8') } : read

@@ -35,7 +35,7 @@ Configuration file (all keys are optional):
   replication:
     allow_forwarding_via_token: new_token
     best_effort_wal_wait_duration: 2s
-  election_timeout: 5s             # how long standbys wait before an election; at least 500ms
+  election_timeout: 5s             # the wait before an election; at least 500ms
   switches: { token_create: rpc }  # differences between versions of Vault
   given:                           # initial data
     policies: { app: 'path "secret/data/app" { capabilities = ["read"] }' }
@@ -43,8 +43,10 @@ Configuration file (all keys are optional):
     secrets: { secret/data/app: { color: blue } }
     requests:                      # any other writes, in this order
       - { put: sys/auth/approle, body: { type: approle } }
-      - { put: auth/approle/role/app, body: { role_id: app, token_policies: [app] } }
-      - { put: auth/approle/role/app/custom-secret-id, body: { secret_id: s3cret } }
+      - put: auth/approle/role/app
+        body: { role_id: app, token_policies: [app] }
+      - put: auth/approle/role/app/custom-secret-id
+        body: { secret_id: s3cret }
 
 The ready file is JSON with addresses, root token and process id.
 It is written when the cluster is ready, and again after each reset.

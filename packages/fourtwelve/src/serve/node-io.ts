@@ -1,11 +1,12 @@
 /** Files, streams and signals of this machine. */
 
 import type { ReadText } from '@fourtwelve/scenario'
-import { closeSync, fstatSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
+import { isUtf8 } from 'node:buffer'
+import { closeSync, fstatSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { EXIT, UserError } from '../exit-codes.ts'
 import { dirError, createDir } from '../terminal/files.ts'
-import type { Output, Io, TextSink } from '../terminal/io.ts'
+import { INPUT_BYTES_MAX, type Output, type Io, type TextSink } from '../terminal/io.ts'
 import { systemError } from '../terminal/errors.ts'
 
 export function nodeIo(): Io {
@@ -23,8 +24,13 @@ export function nodeIo(): Io {
     readChunks,
     async readInput() {
       const chunks: Buffer[] = []
-      for await (const chunk of process.stdin) chunks.push(Buffer.from(chunk))
-      return Buffer.concat(chunks).toString('utf8')
+      let length = 0
+      for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+        length += chunk.length
+        if (length > INPUT_BYTES_MAX) throw new UserError(`standard input ${describeExcess(INPUT_BYTES_MAX)}`)
+        chunks.push(chunk)
+      }
+      return decodeText(Buffer.concat(chunks))
     },
     untilSignal,
     env: process.env,
@@ -61,12 +67,33 @@ function untilSignal(): Promise<NodeJS.Signals> {
   })
 }
 
-export const readTextFile: ReadText = (path) => {
+/** Node has no strings of 512 MiB. */
+const TEXT_BYTES_MAX = 511 * 2 ** 20
+
+const describeExcess = (bytesMax: number): string => `is larger than the limit of ${bytesMax / 2 ** 20} MiB`
+
+/** Reads in chunks, because a pipe or a device does not tell its size. */
+export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
+  const chunks: Buffer[] = []
+  let length = 0
   try {
-    return { text: readFileSync(path, 'utf8') }
+    for (const chunk of readChunks(path)) {
+      length += chunk.length
+      if (length > bytesMax) return { error: describeExcess(bytesMax) }
+      chunks.push(Buffer.from(chunk))
+    }
+    return { text: decodeText(Buffer.concat(chunks)) }
   } catch (error) {
-    return { error: systemError(error) }
+    return { error: systemError(error instanceof UserError ? error.cause : error) }
   }
+}
+
+/** PowerShell and Excel save UTF-16 with a byte order mark, and older programs of Windows their code page. */
+function decodeText(bytes: Buffer): string {
+  const mark = bytes.toString('hex', 0, 2)
+  const encoding =
+    mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : isUtf8(bytes) ? 'utf-8' : 'windows-1252'
+  return new TextDecoder(encoding).decode(bytes)
 }
 
 const outputOf = (stream: NodeJS.WriteStream): Output => ({
@@ -93,7 +120,7 @@ function* readChunks(path: string): Iterable<Uint8Array> {
   try {
     file = openSync(path, 'r')
   } catch (error) {
-    throw new UserError(`${path} cannot be read: ${systemError(error)}`)
+    throw new UserError(`${path} cannot be read: ${systemError(error)}`, { cause: error })
   }
   try {
     for (;;) {
@@ -102,7 +129,7 @@ function* readChunks(path: string): Iterable<Uint8Array> {
       try {
         length = readSync(file, chunk, 0, CHUNK_BYTES, null)
       } catch (error) {
-        throw new UserError(`${path} cannot be read: ${systemError(error)}`)
+        throw new UserError(`${path} cannot be read: ${systemError(error)}`, { cause: error })
       }
       if (length === 0) return
       yield chunk.subarray(0, length)

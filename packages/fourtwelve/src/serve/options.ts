@@ -16,9 +16,10 @@ import {
   type Setting,
 } from '@fourtwelve/scenario'
 import { InvalidArgumentError } from 'commander'
-import { dirname, resolve } from 'node:path'
+import { dirname } from 'node:path'
 import { UserError } from '../exit-codes.ts'
-import type { Io } from '../terminal/io.ts'
+import { createTraceSource } from '../run/trace-files.ts'
+import { INPUT_BYTES_MAX, type Io } from '../terminal/io.ts'
 import { validateChoices, PORT_MAX, type BalancerCheck } from './validation.ts'
 import type { TlsChoice } from './tls-files.ts'
 
@@ -53,13 +54,12 @@ export function readServeConfig(
   { config: path, set = [], defaults = [], clusters, standbys, lag, uninitialized }: ServeFlags,
   readText: Io['readText'],
 ): ServeConfig {
-  const text = path === undefined ? { text: '{}' } : readText(path)
+  const text = path === undefined ? { text: '{}' } : readText(path, INPUT_BYTES_MAX)
   if ('error' in text) throw new UserError(`--config ${path}: cannot be read: ${text.error}`)
-  const readRelative: Io['readText'] = (other) => readText(resolve(dirname(path ?? '.'), other))
   const file = path ?? 'the configuration'
   const read = parseServeConfig(text.text, {
     file,
-    readText: readRelative,
+    traces: createTraceSource(dirname(path ?? '.'), readText),
     set,
     defaults,
     standbys: standbys ?? null,
@@ -73,7 +73,7 @@ export function readServeConfig(
   const config = { ...read.cluster.config, starts_uninitialized: uninitialized === true }
   const served = { ...read.cluster, config }
   if (lag === undefined) return served
-  const plan = parseLagText(lag, read.cluster.topology, readText)
+  const plan = parseLagText(lag, read.cluster.topology, createTraceSource('.', readText))
   if ('error' in plan) throw new UserError(`--lag ${lag}: ${plan.error}`)
   return { ...served, lag: plan.plan }
 }

@@ -99,8 +99,22 @@ function metricClients(scenario: Scenario): Finding[] {
   ]
 }
 
+/** A simulation gives up after as many days. */
+const PLANNED_DAYS_MAX = 3_650
+
+/** Returns the microseconds that a run takes at least. */
+export const sumPlannedTime = ({ duration, steps }: Scenario): number =>
+  Math.max(
+    duration ?? 0,
+    steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.for : 0), 0),
+  )
+
 function runLength(scenario: Scenario): Finding[] {
   const { duration, clients } = scenario
+  if (sumPlannedTime(scenario) > PLANNED_DAYS_MAX * 86_400e6) {
+    const key = duration === sumPlannedTime(scenario) ? 'duration' : 'steps'
+    return [problem([key], `the run takes longer than the limit of ${PLANNED_DAYS_MAX} days: shorten it`)]
+  }
   if (duration === null) {
     return clients.length === 0 ? [] : [problem(['duration'], 'missing: clients need a duration, such as 60s')]
   }

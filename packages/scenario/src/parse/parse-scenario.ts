@@ -3,7 +3,7 @@
 import type { JsonValue } from '@fourtwelve/protocol'
 import { checkReferences } from './check-references.ts'
 import { validateText } from './validate-text.ts'
-import { nodesIn, traceSource, type SchemaContext, type ReadText } from '../schema/context.ts'
+import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
 import type { PlaceOf, Problem } from './problem.ts'
 import type { Scenario } from '../scenario.ts'
 import { schemaFor } from '../schema/scenario-schemas.ts'
@@ -15,7 +15,7 @@ export interface ParseOptions {
   /** Starts every message, and is the default name of the scenario. */
   readonly file: string
   /** Reads CSV files of traces, relative to the scenario file. Without it, traces are rejected. */
-  readonly readText?: ReadText
+  readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
 }
@@ -41,7 +41,7 @@ function contextOf(value: JsonValue, options: ParseOptions, placeOf: PlaceOf): S
     ...nodesIn(topologyIn(isMapping(value) ? value['topology'] : undefined)),
     standbysKey: 'topology.standbys',
     placeOf,
-    traces: traceSource(options.readText),
+    traces: options.traces ?? refuseTraces,
   }
 }
 

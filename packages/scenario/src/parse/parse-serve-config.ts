@@ -12,7 +12,7 @@ import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from './explain-issues.ts'
 import { validateText } from './validate-text.ts'
-import { nodesIn, traceSource, type SchemaContext, type ReadText } from '../schema/context.ts'
+import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
 import type { Problem } from './problem.ts'
 
 import { parameterShape, parametersIn } from '../schema/fault-parameters.ts'
@@ -33,7 +33,7 @@ export interface ServeConfigOptions {
   /** Starts every message. */
   readonly file: string
   /** Reads CSV files of traces, relative to the file. Without it, traces are rejected. */
-  readonly readText?: ReadText
+  readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
   /** Values for keys at the top level that the file lacks. */
@@ -46,7 +46,7 @@ export interface ServeConfigOptions {
 /** `{}` is valid: all keys are optional. */
 export function parseServeConfig(
   text: string,
-  { file, readText, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
+  { file, traces, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
@@ -56,7 +56,7 @@ export function parseServeConfig(
       ...Object.entries({ standbys, clusters }).flatMap(given),
     ],
     shortNames: SERVER_SHORT_NAMES,
-    schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), readText), placeOf }),
+    schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), traces), placeOf }),
     check: () => [],
   })
   return 'problems' in read ? read : { cluster: read.value }
@@ -71,16 +71,16 @@ const given = ([key, value]: readonly [string, number | null]): readonly Setting
   value === null ? [] : [[key, String(value)]]
 
 /** Parses `400ms`, `raft`, or a distribution in YAML. */
-export function parseLagText(text: string, topology: Topology, readText?: ReadText): ParsedLag {
+export function parseLagText(text: string, topology: Topology, traces?: TraceSource): ParsedLag {
   const source = readYaml(text)
   if ('problems' in source) return { error: `invalid YAML: ${source.problems[0]?.message ?? ''}` }
-  return readLag(source.value, topology, readText)
+  return readLag(source.value, topology, traces)
 }
 
 export type ParsedLag = { readonly plan: LagPlan } | { readonly error: string }
 
-function readLag(value: JsonValue, topology: Topology, readText?: ReadText): ParsedLag {
-  const parsed = lagPlan(contextFor(topology, readText)).safeParse(value, PARSE_OPTIONS)
+function readLag(value: JsonValue, topology: Topology, traces?: TraceSource): ParsedLag {
+  const parsed = lagPlan(contextFor(topology, traces)).safeParse(value, PARSE_OPTIONS)
   return parsed.success ? { plan: parsed.data } : { error: firstIssue(parsed.error) }
 }
 
@@ -113,10 +113,10 @@ function topologyIn(value: JsonValue): Topology {
   return serveTopology(isValid ? clusters : SERVE_CLUSTERS_MAX, standbysIn(value, DEFAULT_SERVE_STANDBYS))
 }
 
-const contextFor = (topology: Topology, readText: ReadText | undefined): SchemaContext => ({
+const contextFor = (topology: Topology, traces: TraceSource | undefined): SchemaContext => ({
   name: 'cluster',
   ...nodesIn(topology),
   standbysKey: 'standbys',
   placeOf: () => '',
-  traces: traceSource(readText),
+  traces: traces ?? refuseTraces,
 })

@@ -6,6 +6,7 @@
 
 import type { JsonValue } from '@fourtwelve/protocol'
 import { Composer, isAlias, isMap, isPair, isScalar, isSeq, Parser, type CST, type Document, type YAMLMap } from 'yaml'
+import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-yaml.ts'
 import type { Finding, Path } from './problem.ts'
 import { caretExcerpt, explainYamlError } from './yaml-errors.ts'
 
@@ -41,7 +42,17 @@ export interface SyntaxProblem {
   readonly excerpt?: string
 }
 
-export function readYaml(text: string): Source | { readonly problems: readonly SyntaxProblem[] } {
+type ReadYaml = Source | { readonly problems: readonly SyntaxProblem[] }
+
+/** Valid YAML is never repaired. */
+export function readYaml(text: string): ReadYaml {
+  const read = readExactly(text)
+  if ('value' in read || text.length > TEXT_LENGTH_MAX) return read
+  const repaired = repairPastedYaml(text)
+  return repaired === text ? read : readExactly(repaired)
+}
+
+function readExactly(text: string): ReadYaml {
   if (text.length > TEXT_LENGTH_MAX) {
     return {
       problems: [
@@ -59,7 +70,11 @@ export function readYaml(text: string): Source | { readonly problems: readonly S
     const offset = withinText(text, error.pos[0])
     const place = placeAt(lines, offset)
     const line = text.slice(lines[place.line - 1] ?? 0, lines[place.line] ?? text.length)
-    return { ...place, message: explainYamlError(error), excerpt: caretExcerpt(line, place.column) }
+    return {
+      ...place,
+      message: explainPastedLine(line) ?? explainYamlError(error),
+      excerpt: caretExcerpt(line, place.column),
+    }
   })
   if (errors.length > 0) return { problems: firstPerLine(errors).slice(0, SYNTAX_ERRORS_MAX) }
   if (second !== undefined)
@@ -149,6 +164,7 @@ class PlainReader {
       const text = keyText(key)
       if (text !== null) pairs.set(text, pair)
       if (text === null) this.fail(key, 'a key must be text')
+      else if (hasStraySpace(key, text)) this.fail(key, 'no-break space at a key: replace it with an ordinary one')
       else if (rows.has(text)) this.fail(key, `duplicate key "${text}"`)
       else if (text === '__proto__') this.fail(key, 'the key "__proto__" is not allowed')
       else rows.set(text, this.read(value, depth + 1))
@@ -168,6 +184,10 @@ class PlainReader {
     return null
   }
 }
+
+/** YAML reads a no-break space before a key, or after its colon, as a part of the key. */
+const hasStraySpace = (key: unknown, text: string): boolean =>
+  isScalar(key) && key.type === 'PLAIN' && text.split(/:|^-/).some((part) => NO_BREAK_SPACE.test(part.charAt(0)))
 
 function keyText(key: unknown): string | null {
   const value = isScalar(key) ? key.value : undefined

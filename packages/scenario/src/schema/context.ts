@@ -1,7 +1,7 @@
 /** What the schemas need to know about the file that they validate. */
 
-import { nodesOfTopology, parseTrace, type Topology, type Trace } from '@fourtwelve/cluster'
-import type { NodeId } from '@fourtwelve/protocol'
+import { nodesOfTopology, type Topology } from '@fourtwelve/cluster'
+import type { Micros, NodeId } from '@fourtwelve/protocol'
 import type { PlaceOf } from '../parse/problem.ts'
 
 export interface SchemaContext {
@@ -21,16 +21,13 @@ export const nodesIn = (topology: Topology): Pick<SchemaContext, 'topology' | 'n
   nodes: nodesOfTopology(topology),
 })
 
-/** Reads a text file. The path is relative to the scenario file. */
-export type ReadText = (path: string) => { readonly text: string } | { readonly error: string }
+/** Reads a text file. One with more than `bytesMax` bytes is an error. */
+export type ReadText = (path: string, bytesMax?: number) => { readonly text: string } | { readonly error: string }
+
+/** The values of a column in their order, or an error with the number of its line. */
+export type Trace = { readonly values: readonly Micros[] } | { readonly error: string }
 
 /** Reads measured times from a column of a CSV file. */
 export type TraceSource = (file: string, column: string) => Trace
 
-export function traceSource(readText: ReadText | undefined): TraceSource {
-  return (file, column) => {
-    if (readText === undefined) return { error: 'files cannot be read here' }
-    const read = readText(file)
-    return 'error' in read ? read : parseTrace(read.text, column)
-  }
-}
+export const refuseTraces: TraceSource = () => ({ error: 'files cannot be read here' })

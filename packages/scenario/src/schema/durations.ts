@@ -3,24 +3,31 @@
  * A number without a unit is an error, except 0.
  */
 
-import { micros, MICROS_PER_SECOND, parseDuration, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { union, type UnionError } from './union.ts'
 import { addIssue } from './strict-object.ts'
 
-/** The texts that `parseDuration` accepts, without a minus sign. For the JSON Schema. */
+/** The JSON Schema leads editors to Go's notation, without a minus sign. */
 const DURATION_PATTERN = '^\\+?(0|((\\d+(\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h|d))+)$'
 
 const durationText: z.ZodType<Micros> = z
   .string()
   .meta({ pattern: DURATION_PATTERN })
   .transform((text, context) => {
-    const time = parseDuration(text)
-    if (time === null)
-      return addIssue(context, text, `must be a duration such as 250ms or 1m30s, not ${JSON.stringify(text)}`)
+    const time = parseTypedDuration(text)
+    if (time === null) return addIssue(context, text, explainDuration(text))
     if (time < 0) return addIssue(context, text, `must not be negative: ${text}`)
     return time
   })
+
+/** Says how to correct a text that is not a duration. A comma is never guessed, since `1,500ms` has two readings. */
+export function explainDuration(text: string): string {
+  const [decimal, whole] = [text.replace(',', '.'), text.replace(',', '')]
+  if (parseTypedDuration(decimal) === null)
+    return `must be a duration such as 250ms or 1m30s, not ${JSON.stringify(text)}`
+  return `a duration has no comma: write ${/,\d{3}(?!\d)/.test(text) ? `${whole} or ${decimal}` : decimal}`
+}
 
 const zero: z.ZodType<Micros> = z.literal(0).transform(() => micros(0))
 
@@ -47,7 +54,7 @@ function signedText(): z.ZodType<Micros> {
     .string()
     .meta({ pattern: DURATION_PATTERN.replace('\\+?', '[+-]?') })
     .transform((text, context) => {
-      const time = parseDuration(text)
+      const time = parseTypedDuration(text)
       return time ?? addIssue(context, text, `must be a duration such as 5s or -5s, not ${JSON.stringify(text)}`)
     })
 }

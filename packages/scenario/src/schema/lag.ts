@@ -15,14 +15,14 @@ import {
   type LagModel,
   type Spikes,
   type Topology,
-  type Trace,
   type LagPlan,
 } from '@fourtwelve/cluster'
 import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { duration, positiveDuration } from './durations.ts'
+import { explainRange, RANGE } from './lag-range.ts'
 import { clusterLinks, linkName } from './names.ts'
-import type { SchemaContext } from './context.ts'
+import type { SchemaContext, Trace } from './context.ts'
 
 import { parseWith, union, unionByTag } from './union.ts'
 import { isMapping, addIssue, strictObject } from './strict-object.ts'
@@ -86,6 +86,8 @@ export function lagModel(context: SchemaContext): z.ZodType<LagModel> {
   return union([constant, raft, range, sampled], (value) => {
     if (isMapping(value)) return sampled
     if (value === 'raft') return raft
+    const error = typeof value === 'string' ? explainRange(value) : null
+    if (error !== null) return { error }
     if (typeof value === 'string' && value.includes(RANGE)) return range
     if (typeof value === 'string' || typeof value === 'number') return constant
     return {
@@ -93,9 +95,6 @@ export function lagModel(context: SchemaContext): z.ZodType<LagModel> {
     }
   })
 }
-
-/** `300ms..3s`: any time between the two. */
-const RANGE = '..'
 
 /** A delay of the network or a disk: a duration or a distribution. */
 export function delay(context: SchemaContext): z.ZodType<Distribution> {

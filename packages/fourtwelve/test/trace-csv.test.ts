@@ -1,7 +1,7 @@
-import { MAX_LAG, parseTrace } from '@fourtwelve/cluster'
+import { MAX_LAG } from '@fourtwelve/cluster'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { MAX_TRACE_VALUES } from '../dist/lag/trace-csv.js'
+import { MAX_TRACE_VALUES, parseTrace } from '../dist/run/trace-csv.js'
 
 describe('parseTrace', () => {
   test('reads times in the unit at the end of the name of the column', () => {
@@ -13,6 +13,14 @@ describe('parseTrace', () => {
   test('accepts a byte order mark, CRLF, empty lines, spaces and quotes', () => {
     const text = '\uFEFF"who, where", "w_ms" ,note\r\n\r\n"a ""b""",  1 ,x\r\n"c,d","2",\r\n'
     expect(parseTrace(text, 'w_ms')).toEqual({ values: [1000, 2000] })
+  })
+  test.each([
+    'time;w_ms\n1;300,5\n2;1500\n',
+    'sep=;\ntime;w_ms\n1;300,5\n;\n2;1.500\n',
+    'Lag of "n1"\n\ntime\tW_MS\n\t300.5\n2\t1,500\n',
+    'w_ms\r300,5\r1 500\r',
+  ])('reads the export %j', (text) => {
+    expect(parseTrace(text, 'w_ms')).toEqual({ values: [300_500, 1_500_000] })
   })
   test('needs no newline at the end', () => {
     expect(parseTrace('w_ms\n1\n2', 'w_ms')).toEqual({ values: [1000, 2000] })
@@ -41,6 +49,8 @@ describe('an invalid trace', () => {
       ['a,b_ms\n1,2', 'w_ms', /^line 1: no column "w_ms": use a, b_ms$/],
       ['\n\nw_ms\n\n', 'w_ms', /^line 3: no values below the header$/],
       ['w_ms\n1\n\n-2', 'w_ms', /^line 4: invalid time "-2": use a decimal number, 0 or greater$/],
+      ['w_ms\n1,500', 'w_ms', /^line 2: time "1,500" may have thousands or decimals/],
+      ['a;w_ms\n1;1.500', 'w_ms', /thousands or decimals/],
       ['w_ms\nsoon', 'w_ms', /^line 2: invalid time "soon"/],
       ['w_ms,x\n,1', 'w_ms', /^line 2: invalid time ""/],
       ['w_ms\n0x10', 'w_ms', /^line 2: invalid time "0x10"/],

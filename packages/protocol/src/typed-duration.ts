@@ -1,0 +1,23 @@
+/** Reads durations as people type them in flags and files. Vault's API keeps the strict notation of Go. */
+
+import { parseDuration, type Micros } from './micros.ts'
+
+const UNIT_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:μs|usecs?|microseconds?)$/, 'us'],
+  [/^(?:msecs?|millis|milliseconds?)$/, 'ms'],
+  [/^(?:secs?|seconds?)$/, 's'],
+  [/^(?:mins?|minutes?)$/, 'm'],
+  [/^(?:hrs?|hours?)$/, 'h'],
+  [/^days?$/, 'd'],
+]
+
+const shortenUnit = (word: string): string => UNIT_WORDS.find(([words]) => words.test(word))?.[1] ?? word
+
+/** Parses `300ms`, and also `300MS`, `300 ms`, `2sec` and `1 min 30 s`. Returns null for anything else. */
+export const parseTypedDuration = (text: string): Micros | null =>
+  parseDuration(
+    text
+      .trim()
+      .toLowerCase()
+      .replaceAll(/(?<=[\d.])\s*(\p{L}+)(?:\s+(?=\d))?/gu, (_, word: string) => shortenUnit(word)),
+  )
