@@ -2,4 +2,22 @@
 /** The npm package: a live cluster for tests. */
 
 export { startCluster, type StartOptions, type TestCluster } from './fixture/start-cluster.ts'
-export type { TestControl } from './fixture/test-control.ts'
+export type { TestControl } from './fixture/legacy-fixture.ts'
+export {
+  BadGiven,
+  EXIT,
+  expectedFile,
+  givenRequests,
+  KNOWN_WORDS,
+  loadScenario,
+  main,
+  realCryptoFor,
+  registerLines,
+  simulateScenario,
+  type ExitCode,
+  type Listeners,
+  type LoadOptions,
+  type Output,
+  type Ports,
+  type TextSink,
+} from './legacy-exports.ts'

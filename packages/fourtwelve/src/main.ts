@@ -16,6 +16,7 @@ import { nodeIo } from './serve/node-io.ts'
 import type { Io, Output } from './terminal/io.ts'
 import { guardOutput } from './terminal/output.ts'
 import { VERSION } from './version.ts'
+import { addLegacyFlags, upgradeVerbs } from './legacy-flags.ts'
 
 /** Runs one command; `argv` begins after the program's name. */
 export async function main(argv: readonly string[], machine: Io = nodeIo()): Promise<number> {
@@ -32,8 +33,9 @@ export async function main(argv: readonly string[], machine: Io = nodeIo()): Pro
     if (mutant !== null) (await import('./fuzz/mutant-option.ts')).loadRequestedMutant(mutant)
     const program = createProgram(context)
     for (const add of await commandsFor(argv)) add(program, context)
+    addLegacyFlags(program)
     pointToHelp(program, program.name())
-    await program.parseAsync([...argv], { from: 'user' })
+    await program.parseAsync(upgradeVerbs(argv), { from: 'user' })
     return code
   } catch (error) {
     // Commander has already printed it.

@@ -284,8 +284,6 @@ describe('a file that is not a history', () => {
     ['an empty list', '[]', 'it is a JSON list: use one line for each record'],
     ['a list on lines', ' \n[\n{"kind":"run"}\n]', 'it is a JSON list'],
     ['text', 'question: q\nseed: 7\n', 'use a file from `fourtwelve run --history`'],
-    ['a byte order mark', '\xef\xbb\xbf{}', 'it has a byte order mark'],
-    ['UTF-16', '\xff\xfe{\0', 'it is UTF-16'],
     ['an image', '\x89PNG\r\n\x1a\n\0\0\0\rIHDR', 'use a file from `fourtwelve run --history`'],
     ['a video', '\0\0\0\x18ftypmp42\0\0\0\0', 'use a file from `fourtwelve run --history`'],
   ])('with %s is reported with its format', async (_, bytes, words) => {

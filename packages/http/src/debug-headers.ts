@@ -9,6 +9,7 @@ import {
   type NodeId,
   type ServeInfo,
 } from '@fourtwelve/protocol'
+import { addLegacyHeaders } from './legacy-api.ts'
 
 /** The node that received the request. On every response, also on those that the HTTP server sends itself. */
 export const NODE_HEADER = 'X-Fourtwelve-Node'
@@ -36,6 +37,7 @@ export function debugHeaders(served: ServeInfo): readonly string[] {
   if (served.forwarded !== null) headers.push('X-Fourtwelve-Forwarded', served.forwarded)
   if (served.unsupported !== undefined) headers.push('X-Fourtwelve-Unsupported', served.unsupported)
   if (served.waitTimedOut) headers.push('X-Fourtwelve-Wait-Timed-Out', 'true')
+  addLegacyHeaders(headers, served)
   return headers
 }
 

@@ -13,11 +13,12 @@ import { findTarget } from './find-target.ts'
 import type { MutantHookData } from './hooks.ts'
 import { loadedMutant } from './mutant-text.ts'
 import type { Mutant } from './mutant.ts'
+import { upgradeMutantName } from './legacy-names.ts'
 
 export type { Mutant } from './mutant.ts'
 
 export function findMutant(name: string): Mutant | { readonly error: string } {
-  const mutant = mutantNamed(name)
+  const mutant = mutantNamed(upgradeMutantName(name))
   if (mutant !== undefined) return mutant
   const meant = closestMatch(
     name,

@@ -4,6 +4,7 @@ import type { FuzzFinding } from '@fourtwelve/fuzzer'
 import { textTable, textWidth, wrapText, type Column, type TextStyle, type Row } from '@fourtwelve/report'
 import type { Mutant } from './mutant.ts'
 import type { MutantRun, MutationTestResult } from './mutation-testing.ts'
+import { describeLegacyMutant, describeLegacyResult } from './legacy-json.ts'
 
 const left = (title: string): Column => ({ title, align: 'left' })
 
@@ -17,7 +18,12 @@ export function mutantsListText(mutants: readonly Mutant[], style: TextStyle): s
 }
 
 export const mutantsListJson = (mutants: readonly Mutant[]): object => ({
-  mutants: mutants.map(({ name, bug, caughtBy }) => ({ name, bug, caught_by: caughtBy })),
+  mutants: mutants.map((mutant) => ({
+    name: mutant.name,
+    bug: mutant.bug,
+    caught_by: mutant.caughtBy,
+    ...describeLegacyMutant(mutant),
+  })),
 })
 
 /** Where the scenario of a finding was written, or null. */
@@ -95,6 +101,7 @@ export function mutantsJson(result: MutationTestResult, fileOf: FileOf): object 
       caught_by: run.mutant?.caughtBy,
       ...runJson(run, fileOf(run)),
     })),
+    ...describeLegacyResult(result, fileOf),
   }
 }
 

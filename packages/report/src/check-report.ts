@@ -3,10 +3,11 @@
  */
 
 import type { InvariantResult, OutcomeCounts } from '@fourtwelve/checker'
-import { MICROS_PER_MS, type Micros, type RunRecord } from '@fourtwelve/protocol'
+import { addLegacyFields, MICROS_PER_MS, type Micros, type RunRecord } from '@fourtwelve/protocol'
 import { exactJson, invariantJson, type InvariantJson } from './run-json.ts'
 import { count, textWidth, wrapText, type TextStyle } from './text.ts'
 import { invariantLines, LABEL_WIDTH, labelled } from './verdict-text.ts'
+import { LEGACY_CHECK_JSON } from './legacy-json.ts'
 
 /** One run of a history. */
 export interface CheckReport {
@@ -53,7 +54,7 @@ export function checkJsonLine(report: CheckReport): string {
     outcomes,
     invariants: invariants.map(invariantJson),
   }
-  return exactJson(json)
+  return exactJson(addLegacyFields(json, LEGACY_CHECK_JSON))
 }
 
 const REASONS: Readonly<Record<CheckVerdict, string>> = {

@@ -41,3 +41,4 @@ export { startTranscript, TRANSCRIPT_LINES_MAX, type Transcript } from './transc
 export { count, textWidth, truncate, wrapText } from './text.ts'
 export { verdictReason } from './verdict-text.ts'
 export { textTable, type Column, type Row } from './text-table.ts'
+export { LEGACY_CHECK_JSON } from './legacy-json.ts'

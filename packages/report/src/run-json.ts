@@ -6,7 +6,7 @@
 
 import type { InvariantResult } from '@fourtwelve/checker'
 import { formatLag, statedLag } from '@fourtwelve/cluster'
-import { MICROS_PER_MS, type HistoryRecord, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import { addLegacyFields, MICROS_PER_MS, type HistoryRecord, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import {
   METRIC_NAMES,
   METRICS,
@@ -20,6 +20,7 @@ import {
 import { lagsOf, LAG_PERCENTILES, type NodeLag } from './lag-table.ts'
 import { conditionValue } from './verdict-text.ts'
 import type { RunReport } from './run-report.ts'
+import { LEGACY_RUN_JSON } from './legacy-json.ts'
 
 export interface RunJson {
   readonly scenario: string
@@ -129,7 +130,8 @@ export function runJson(report: RunReport, repro: string): RunJson {
 }
 
 /** One line, without its newline. */
-export const runJsonLine = (report: RunReport, repro: string): string => exactJson(runJson(report, repro))
+export const runJsonLine = (report: RunReport, repro: string): string =>
+  exactJson(addLegacyFields(runJson(report, repro), LEGACY_RUN_JSON))
 
 const inMs = (time: Micros | number): number => time / MICROS_PER_MS
 

@@ -72,7 +72,6 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'lag: { dist: trace, file: a.csv, column: w_ms, changes_every: 1s }',
     'f.yaml:6:6: lag: a.csv: files cannot be read here',
   ],
-  ['lag: { dist: trace, file: a.csv, column: w_ms }', 'f.yaml:6:6: lag.changes_every: missing'],
   [
     'network: { forwarding: { dist: constant, value: 1ms, changes_every: 1s } }',
     'f.yaml:6:69: network.forwarding.changes_every: only valid for a lag that changes: remove it',

@@ -1,7 +1,7 @@
 /** `fourtwelve fuzz --for TIME`: how far it gets depends on the machine. */
 
 import { addTotals, NO_TOTALS, type FuzzFinding } from '@fourtwelve/fuzzer'
-import type { Micros } from '@fourtwelve/protocol'
+import { addLegacyFields, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { EXIT, type ExitCode } from '../exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
@@ -9,6 +9,7 @@ import { startProgressLine, textStyle } from '../terminal/output.ts'
 import { writeFinding } from './finding-file.ts'
 import { formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from './text.ts'
 import { startFuzzThread } from './threads.ts'
+import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
 
 interface TimedFuzzOptions {
   readonly time: Micros
@@ -61,7 +62,9 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
   const finding = isInterrupted || ended === null ? null : { ...ended, ...writeFinding(ended, mutant, out, io) }
   const result = { totals, seeds: seedsOf(threads, step), shard, jobs, mutant, finding, isInterrupted }
   io.stdout.write(
-    json === true ? `${JSON.stringify(fuzzJson(result))}\n` : fuzzText(result, textStyle(io.stdout, io.env)),
+    json === true
+      ? `${JSON.stringify(addLegacyFields(fuzzJson(result), LEGACY_FUZZ_JSON))}\n`
+      : fuzzText(result, textStyle(io.stdout, io.env)),
   )
   if (isInterrupted) return EXIT.interrupted
   return finding === null ? EXIT.pass : EXIT.fail

@@ -2,11 +2,12 @@
 
 import { createHistoryChecker, INVARIANTS, type HistoryChecker } from '@fourtwelve/checker'
 import type { RunData } from '@fourtwelve/page'
-import type { HistoryRecord, Micros, RunRecord } from '@fourtwelve/protocol'
+import { addLegacyFields, type HistoryRecord, type Micros, type RunRecord } from '@fourtwelve/protocol'
 import {
   checkJsonLine,
   checkText,
   checkVerdict,
+  LEGACY_CHECK_JSON,
   shellQuote,
   textWidth,
   wrapText,
@@ -75,7 +76,8 @@ function listInvariants({ json }: CheckOptions, { stdout, env }: Io): ExitCode {
     style.bold(name),
     ...wrapText(statement, textWidth(style, 2)).map((line) => `  ${line}`),
   ])
-  stdout.write(json === true ? `${JSON.stringify({ invariants: list })}\n` : `${lines.join('\n')}\n`)
+  const listed = addLegacyFields({ invariants: list }, LEGACY_CHECK_JSON)
+  stdout.write(json === true ? `${JSON.stringify(listed)}\n` : `${lines.join('\n')}\n`)
   return EXIT.pass
 }
 

@@ -18,9 +18,6 @@ const OTHER_FORMATS: readonly { readonly bytes: readonly number[]; readonly erro
   { bytes: [0xfd, 0x37, 0x7a, 0x58, 0x5a], error: 'it is compressed with xz: decompress it with unxz' },
   { bytes: [0x42, 0x5a, 0x68], error: 'it is compressed with bzip2: decompress it with bunzip2' },
   { bytes: [0x50, 0x4b, 0x03, 0x04], error: 'it is a zip archive: extract it with unzip' },
-  { bytes: [0xef, 0xbb, 0xbf], error: 'it has a byte order mark: save it as UTF-8 without one' },
-  { bytes: [0xff, 0xfe], error: 'it is UTF-16: save it as UTF-8' },
-  { bytes: [0xfe, 0xff], error: 'it is UTF-16: save it as UTF-8' },
 ]
 
 const JSON_LIST = 'it is a JSON list: use one line for each record, without brackets and commas'
@@ -29,11 +26,13 @@ const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or
 /** `start`: at least the first byte of the file. `error`: why it is not a history. */
 export function historyFormat(start: Uint8Array): HistoryFormat | { readonly error: string } {
   const first = start.find((byte) => !WHITESPACE.has(byte))
-  if (first === OPENING_BRACE) return 'ndjson'
+  if (first === OPENING_BRACE || first === undefined) return 'ndjson'
   if (first === OPENING_BRACKET) return { error: JSON_LIST }
   if (start[0] === 0 && startsMap(start[FRAME_HEADER_BYTES])) return 'msgpack'
   return OTHER_FORMATS.find(({ bytes }) => bytes.every((byte, at) => start[at] === byte)) ?? { error: UNKNOWN }
 }
+
+export const isBlank = (line: Uint8Array): boolean => line.every((byte) => WHITESPACE.has(byte))
 
 /** The type bytes of maps in MessagePack. Undefined: the file is cut off. */
 const startsMap = (byte: number | undefined): boolean =>

@@ -3,14 +3,15 @@
  * Memory is bounded by one chunk of the file and one record.
  */
 
-import { DEFAULT_SERVER_CONFIG, type HistoryRecord, type RunRecord } from '@fourtwelve/protocol'
+import { createHistoryUpgrader, DEFAULT_SERVER_CONFIG, type HistoryRecord, type RunRecord } from '@fourtwelve/protocol'
 import { Unpackr } from 'msgpackr'
 import { UserError } from '../exit-codes.ts'
-import { historyFormat } from './format.ts'
+import { historyFormat, isBlank } from './format.ts'
 import { CALLS_TRACKED, HistoryOrder } from './order.ts'
 import { FRAME_HEADER_BYTES } from './writer.ts'
 import { validateRecord } from './validate-record.ts'
 import { isObject } from './record-checks.ts'
+import { convertToUtf8 } from './encoding.ts'
 
 /** The bootstrap entries of a log can be large. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
@@ -38,6 +39,8 @@ export function* readHistory(
   let rest: Buffer = Buffer.alloc(0)
   let isJson = true
   let number = 0
+  let isFirstRecord = true
+  const upgrade = createHistoryUpgrader()
   let order = new HistoryOrder()
   const unmatched = { replies: 0, hasDropped: false }
   const invalid = (error: string): UserError =>
@@ -62,9 +65,11 @@ export function* readHistory(
       const chunk = next(rest.subarray(at), isEnd)
       if (chunk === null) break
       at += chunk.bytes.length + chunk.overhead
-      const decoded = decode(chunk)
+      if (isJson && isBlank(chunk.bytes)) continue
+      const decoded = upgrade(decode(chunk))
       if (isJson) restoreNumbers(decoded)
-      const recordError = validateRecord(decoded, number === 1)
+      const recordError = validateRecord(decoded, isFirstRecord)
+      isFirstRecord = false
       if (recordError !== null) throw invalid(recordError)
       const record = decoded as HistoryRecord
       if (record.kind === 'run') startRun()
@@ -78,7 +83,7 @@ export function* readHistory(
     number--
   }
   let isFirst = true
-  for (const part of parts) {
+  for (const part of convertToUtf8(parts)) {
     if (part.length === 0) continue
     if (isFirst) {
       const format = historyFormat(part)
@@ -89,8 +94,8 @@ export function* readHistory(
     rest = rest.length === 0 ? Buffer.from(part) : Buffer.concat([rest, part])
     yield* records(false)
   }
-  if (isFirst) throw new UserError(`${path} is not a history: it is empty`)
   yield* records(true)
+  if (isFirstRecord) throw new UserError(`${path} is not a history: it is empty`)
   startRun()
   if (unmatched.replies > 0) warn(`${path}: ${describeUnmatched(unmatched.replies, unmatched.hasDropped)}`)
 }

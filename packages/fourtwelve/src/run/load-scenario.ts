@@ -11,16 +11,18 @@ export interface LoadOptions {
   /** Null: the seed in the file. */
   readonly seed: number | null
   readonly readText: ReadText
+  /** Gets a line for each deprecated key that does not work as it did. */
+  readonly warn?: ((warning: string) => void) | undefined
 }
 
 /** `problems`: one message for each error in the file. */
 export function loadScenario(
   file: string,
-  { set, seed, readText }: LoadOptions,
+  { set, seed, readText, warn }: LoadOptions,
 ): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
   const read = readScenario(file, readText)
   if ('error' in read) return { problems: [`${file}: ${read.error}`] }
-  const parsed = parseScenario(read.text, { file, traces: createTraceSource(dirname(file), readText), set })
+  const parsed = parseScenario(read.text, { file, traces: createTraceSource(dirname(file), readText), set, warn })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   const { scenario } = parsed
   return { scenario: seed === null ? scenario : { ...scenario, seed } }

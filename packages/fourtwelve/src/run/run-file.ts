@@ -16,7 +16,7 @@ import {
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import { basename, dirname, extname, join } from 'node:path'
+import { basename } from 'node:path'
 import { UserError, EXIT, exitCodeOf, type ExitCode } from '../exit-codes.ts'
 import { internalError } from '../terminal/errors.ts'
 import { loadScenario } from './load-scenario.ts'
@@ -29,6 +29,7 @@ import { realCryptoFor } from './scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/runner'
 import { simulateScenario, ViolationError } from './simulate-scenario.ts'
 import { textStyle } from '../terminal/output.ts'
+import { expectedFile } from './expected-file.ts'
 
 export interface FileResult {
   readonly code: ExitCode
@@ -47,7 +48,12 @@ export interface RunDeps {
 
 export async function runFile(file: string, deps: RunDeps): Promise<FileResult> {
   const { io, options } = deps
-  const loaded = loadScenario(file, { set: options.set, seed: options.seed ?? null, readText: io.readText })
+  const loaded = loadScenario(file, {
+    set: options.set,
+    seed: options.seed ?? null,
+    readText: io.readText,
+    warn: (warning) => io.stderr.write(`${warning}\n`),
+  })
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   const { scenario } = loaded
   if (options.live === true && scenario.runtime === 'simulation') {
@@ -153,10 +159,6 @@ function updateExpected(file: string, { report, transcript }: OneRun, io: Io): v
   sink.close()
   io.stderr.write(`${path}: ${change}\n`)
 }
-
-/** The golden file of a scenario: `scenarios/expected/a.txt` for `scenarios/a.yaml`. */
-export const expectedFile = (file: string): string =>
-  join(dirname(file), 'expected', `${basename(file, extname(file))}.txt`)
 
 function print(
   report: RunReport,

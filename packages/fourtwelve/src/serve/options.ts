@@ -53,6 +53,7 @@ export const CONTROL_PORT_OFFSET = 100
 export function readServeConfig(
   { config: path, set = [], defaults = [], clusters, standbys, lag, uninitialized }: ServeFlags,
   readText: Io['readText'],
+  warn?: (warning: string) => void,
 ): ServeConfig {
   const text = path === undefined ? { text: '{}' } : readText(path, INPUT_BYTES_MAX)
   if ('error' in text) throw new UserError(`--config ${path}: cannot be read: ${text.error}`)
@@ -62,6 +63,7 @@ export function readServeConfig(
     traces: createTraceSource(dirname(path ?? '.'), readText),
     set,
     defaults,
+    warn,
     standbys: standbys ?? null,
     clusters: clusters ?? null,
   })
@@ -73,7 +75,9 @@ export function readServeConfig(
   const config = { ...read.cluster.config, starts_uninitialized: uninitialized === true }
   const served = { ...read.cluster, config }
   if (lag === undefined) return served
-  const plan = parseLagText(lag, read.cluster.topology, createTraceSource('.', readText))
+  const plan = parseLagText(lag, read.cluster.topology, createTraceSource('.', readText), (warning) =>
+    warn?.(`--lag: warning: ${warning}`),
+  )
   if ('error' in plan) throw new UserError(`--lag ${lag}: ${plan.error}`)
   return { ...served, lag: plan.plan }
 }

@@ -24,7 +24,7 @@ export interface ServePlan {
 export async function planServe(flags: ServeFlags, io: Io): Promise<ServePlan> {
   checkServeFlags(flags)
   const { host, port, dataDir, readyFile, balancer, tlsCert, tlsKey } = flags
-  const served = readServeConfig(flags, io.readText)
+  const served = readServeConfig(flags, io.readText, (warning) => io.stderr.write(`${warning}\n`))
   const ownTls = tlsCert === undefined && tlsKey === undefined ? null : await chooseTls(flags, host, io.readText)
   if (dataDir !== undefined) {
     createDataDir(dataDir)

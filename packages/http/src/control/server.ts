@@ -12,10 +12,18 @@ import {
   type ControlCommand,
   type ControlResult,
 } from '@fourtwelve/cluster'
-import { isJsonObject, type HistoryRecord, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  addLegacyRecordFields,
+  isJsonObject,
+  upgradeName,
+  type HistoryRecord,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import { parseCommands, CONTROL_VERBS, type ParseParameters } from './commands.ts'
 import { createEventStream, type EventStream } from './event-stream.ts'
 import { statusJson } from './status.ts'
+import { LEGACY_ROUTES } from '../legacy-api.ts'
 
 export interface ControlServerOptions {
   readonly control: ClusterControl
@@ -71,7 +79,8 @@ async function serve(
   const { control, drawPage } = options
   const rejection = rejectBrowser(request)
   if (rejection !== null) return send(response, 403, errors(rejection))
-  const verb = (request.url ?? '/').split('?', 1)[0]?.replace(/^\/|\/$/g, '') ?? ''
+  const path = (request.url ?? '/').split('?', 1)[0]?.replace(/^\/|\/$/g, '') ?? ''
+  const verb = upgradeName(path, LEGACY_ROUTES)
   if (verb === '' && drawPage !== null && request.headers.accept?.includes('text/html') === true)
     return sendPage(response, await drawPage(statusJson(await stateOf(control))))
   const isRead = READS.includes(verb)
@@ -79,7 +88,7 @@ async function serve(
     return send(
       response,
       404,
-      errors(`unknown path /${verb}: use /${READS.join(', /')}, /${CONTROL_VERBS.join(', /')}`),
+      errors(`unknown path /${path}: use /${READS.join(', /')}, /${CONTROL_VERBS.join(', /')}`),
     )
   }
   const method = isRead ? 'GET' : 'POST'
@@ -155,7 +164,9 @@ async function sendHistory(response: ServerResponse, { control, writeRecord }: C
   response.writeHead(200, { 'Content-Type': 'application/x-ndjson', 'Cache-Control': 'no-store' })
   const closed = new Promise<void>((resolve) => response.once('close', resolve))
   for (let at = 0; at < records.length && !response.destroyed; at += HISTORY_SLICE_LINES) {
-    const lines = records.slice(at, at + HISTORY_SLICE_LINES).map((record) => `${writeRecord(record)}\n`)
+    const lines = records
+      .slice(at, at + HISTORY_SLICE_LINES)
+      .map((record) => `${writeRecord(addLegacyRecordFields(record))}\n`)
     const hasRoom = response.write(lines.join(''))
     const next = new Promise<void>(
       (resolve) => void (hasRoom ? setImmediate(resolve) : response.once('drain', resolve)),

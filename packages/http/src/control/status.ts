@@ -17,10 +17,11 @@ import {
   type ReplicatedClusterJson,
   type ReplicatedClusterState,
 } from '@fourtwelve/cluster'
-import { clusterOf, formatDuration } from '@fourtwelve/protocol'
+import { addLegacyFields, clusterOf, formatDuration } from '@fourtwelve/protocol'
+import { LEGACY_STATUS } from '../legacy-api.ts'
 
 export function statusJson({ cluster, clusters, nodes, links, faults }: ClusterState): ClusterStatus {
-  return {
+  const status: ClusterStatus = {
     cluster_id: cluster,
     ...(clusters === undefined ? {} : { clusters: clusters.map(clusterJson) }),
     nodes: nodes.map((node) => {
@@ -30,6 +31,7 @@ export function statusJson({ cluster, clusters, nodes, links, faults }: ClusterS
     links: links.map(linkJson),
     faults: faults.map(faultJson),
   }
+  return addLegacyFields(status, LEGACY_STATUS)
 }
 
 const clusterJson = ({ name, cluster, mode, primary }: ReplicatedClusterState): ReplicatedClusterJson => ({

@@ -10,6 +10,7 @@ import { schemaFor } from '../schema/scenario-schemas.ts'
 import { isMapping } from '../schema/strict-object.ts'
 import { topologyIn } from '../schema/topology.ts'
 import { SCENARIO_SHORT_NAMES, type Setting } from './set-value.ts'
+import { LEGACY_SCENARIO } from './legacy-keys.ts'
 
 export interface ParseOptions {
   /** Starts every message, and is the default name of the scenario. */
@@ -18,6 +19,8 @@ export interface ParseOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
+  /** Gets a line for each deprecated key that does not work as it did. */
+  readonly warn?: ((warning: string) => void) | undefined
 }
 
 export function parseScenario(
@@ -28,6 +31,8 @@ export function parseScenario(
     file: options.file,
     set: options.set ?? [],
     shortNames: SCENARIO_SHORT_NAMES,
+    legacy: LEGACY_SCENARIO,
+    warn: options.warn,
     schema: (value, placeOf) => schemaFor(contextOf(value, options, placeOf)),
     check: checkReferences,
   })

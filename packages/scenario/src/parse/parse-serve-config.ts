@@ -8,7 +8,7 @@ import {
   type Topology,
   type LagPlan,
 } from '@fourtwelve/cluster'
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from './explain-issues.ts'
 import { validateText } from './validate-text.ts'
@@ -28,6 +28,7 @@ import { isMapping, jsonValue, PARSE_OPTIONS, strictObject } from '../schema/str
 import { standbysIn } from '../schema/topology.ts'
 import { SERVER_SHORT_NAMES, type Setting } from './set-value.ts'
 import { readYaml } from './yaml-source.ts'
+import { LEGACY_FAULT_BODY, LEGACY_LAG_PLAN, LEGACY_SERVE_CONFIG } from './legacy-keys.ts'
 
 export interface ServeConfigOptions {
   /** Starts every message. */
@@ -36,6 +37,8 @@ export interface ServeConfigOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
+  /** Gets a line for each deprecated key that does not work as it did. */
+  readonly warn?: ((warning: string) => void) | undefined
   /** Values for keys at the top level that the file lacks. */
   readonly defaults?: readonly Setting[]
   /** These replace the numbers in the file. */
@@ -46,7 +49,7 @@ export interface ServeConfigOptions {
 /** `{}` is valid: all keys are optional. */
 export function parseServeConfig(
   text: string,
-  { file, traces, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
+  { file, traces, warn, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
@@ -56,6 +59,8 @@ export function parseServeConfig(
       ...Object.entries({ standbys, clusters }).flatMap(given),
     ],
     shortNames: SERVER_SHORT_NAMES,
+    legacy: LEGACY_SERVE_CONFIG,
+    warn,
     schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), traces), placeOf }),
     check: () => [],
   })
@@ -71,10 +76,15 @@ const given = ([key, value]: readonly [string, number | null]): readonly Setting
   value === null ? [] : [[key, String(value)]]
 
 /** Parses `400ms`, `raft`, or a distribution in YAML. */
-export function parseLagText(text: string, topology: Topology, traces?: TraceSource): ParsedLag {
+export function parseLagText(
+  text: string,
+  topology: Topology,
+  traces?: TraceSource,
+  warn?: (warning: string) => void,
+): ParsedLag {
   const source = readYaml(text)
   if ('problems' in source) return { error: `invalid YAML: ${source.problems[0]?.message ?? ''}` }
-  return readLag(source.value, topology, traces)
+  return readLag(upgradeValue(source.value, LEGACY_LAG_PLAN, warn), topology, traces)
 }
 
 export type ParsedLag = { readonly plan: LagPlan } | { readonly error: string }
@@ -90,7 +100,10 @@ export function parseFaultParameters(name: FaultName, body: JsonObject): ParsedP
   const lag = lagPlan(contextFor(oneCluster(0), undefined)).transform((plan) => plan.default)
   const key = targetKey(name)
   const target = key === null ? {} : { [key]: jsonValue.optional() }
-  const parsed = strictObject({ ...target, ...parameterShape(name, lag) }).safeParse(body, PARSE_OPTIONS)
+  const parsed = strictObject({ ...target, ...parameterShape(name, lag) }).safeParse(
+    upgradeValue(body, LEGACY_FAULT_BODY),
+    PARSE_OPTIONS,
+  )
   return parsed.success ? { parameters: parametersIn(name, parsed.data) } : { error: firstIssue(parsed.error) }
 }
 

@@ -3,10 +3,11 @@
  * In a path, an item of a list is a number, or its `name`: `clients.storm.mitigation`.
  */
 
-import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { isJsonObject, upgradeNames, type JsonObject, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import { closestMatch } from './closest-match.ts'
 import type { Path } from './problem.ts'
 import { readYaml } from './yaml-source.ts'
+import { upgradePath } from './legacy-keys.ts'
 
 export type Setting = readonly [path: string, value: string]
 
@@ -27,13 +28,18 @@ export interface SettingsApplied {
   readonly problems: readonly SettingProblem[]
 }
 
-/** Applies the settings in order. */
-export function applySettings(value: JsonValue, settings: readonly Setting[], shortNames: ShortNames): SettingsApplied {
+/** Applies the settings in order. The file and each setting may have old names; the result has today's. */
+export function applySettings(
+  value: JsonValue,
+  settings: readonly Setting[],
+  shortNames: ShortNames,
+  legacy: Renames,
+): SettingsApplied {
   const applied: AppliedSetting[] = []
   const problems: SettingProblem[] = []
-  let current = value
+  let current = upgradeNames(value, legacy)
   for (const setting of settings) {
-    const paths = pathsOf(current, setting[0], shortNames)
+    const paths = pathsOf(current, upgradePath(current, setting[0].split('.'), legacy).join('.'), shortNames)
     const given = settingValue(setting[1])
     if ('error' in paths) {
       problems.push({ setting, message: paths.error, suggestion: paths.suggestion })
@@ -41,7 +47,7 @@ export function applySettings(value: JsonValue, settings: readonly Setting[], sh
       problems.push({ setting, message: given.error, suggestion: given.suggestion })
     } else {
       for (const path of paths.found) {
-        current = replaceAt(current, path, given.found)
+        current = upgradeNames(replaceAt(current, path, given.found), legacy)
         applied.push({ setting, path })
       }
     }

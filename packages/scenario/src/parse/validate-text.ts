@@ -1,12 +1,13 @@
 /** Parses a YAML file with the values of `--set`, and validates it with a schema. Never throws. */
 
-import type { JsonValue } from '@fourtwelve/protocol'
+import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from './explain-issues.ts'
 import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from './problem.ts'
 import { PARSE_OPTIONS } from '../schema/strict-object.ts'
 import { applySettings, type AppliedSetting, type Setting, type ShortNames } from './set-value.ts'
 import { readYaml, type Source } from './yaml-source.ts'
+import { findWrittenPath } from './legacy-keys.ts'
 
 export interface ValidateOptions<T> {
   /** Starts every message. */
@@ -14,6 +15,8 @@ export interface ValidateOptions<T> {
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
   readonly shortNames: ShortNames
+  readonly legacy: Renames
+  readonly warn: ((warning: string) => void) | undefined
   /** The schema can depend on the value, and can keep places. */
   readonly schema: (value: JsonValue, placeOf: PlaceOf) => z.ZodType<T>
   /** Checks that the schema cannot do. */
@@ -25,11 +28,11 @@ const PROBLEMS_MAX = 50
 
 export function validateText<T>(
   text: string,
-  { file, set, shortNames, schema, check }: ValidateOptions<T>,
+  { file, set, shortNames, legacy, warn, schema, check }: ValidateOptions<T>,
 ): { readonly value: T } | { readonly problems: readonly Problem[] } {
   const source = readYaml(text)
   if ('problems' in source) return { problems: source.problems.map((problem) => ({ file, path: '', ...problem })) }
-  const settings = applySettings(source.value, set, shortNames)
+  const settings = applySettings(source.value, set, shortNames, legacy)
   if (settings.problems.length > 0) {
     return {
       problems: settings.problems.map(({ setting, message, suggestion }) => ({
@@ -40,17 +43,19 @@ export function validateText<T>(
       })),
     }
   }
-  const place = (path: Path, at: Finding['at']): Place => placeIn(source, settings.applied, file, path, at)
-  const parsed = schema(settings.value, (path) => formatPlace(place(path, 'value'))).safeParse(
-    settings.value,
-    PARSE_OPTIONS,
-  )
+  const warnings = new Set<string>()
+  const value = upgradeValue(settings.value, legacy, (warning) => warnings.add(warning))
+  for (const warning of warnings) warn?.(`${file}: warning: ${warning}`)
+  const asWritten = (path: Path): Path => findWrittenPath(source.value, path, legacy)
+  const upgraded: Source = { value, locate: (path, at) => source.locate(asWritten(path), at) }
+  const place = (path: Path, at: Finding['at']): Place => placeIn(upgraded, settings.applied, file, path, at)
+  const parsed = schema(value, (path) => formatPlace(place(path, 'value'))).safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
   if (parsed.success && findings.length === 0) return { value: parsed.data }
   const problems = findings.map(({ path, at, message, suggestion }): Problem => ({
     ...place(path, at),
     // The message names the key.
-    path: (at === 'key' ? path.slice(0, -1) : path).join('.'),
+    path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
     message,
     ...(suggestion === null ? {} : { suggestion }),
   }))

@@ -1,0 +1,77 @@
+/** Histories of format 2, which release 0.1.0 wrote. They differ from format 3 in names only. */
+
+import { HISTORY_VERSION, type HistoryRecord } from './history.ts'
+import { LEGACY_SWITCHES, type LEGACY_SWITCH_NAMES } from './legacy-names.ts'
+import { addLegacyFields, downgradeNames, upgradeValue, type LegacyFields, type Renames } from './legacy-renames.ts'
+
+export const LEGACY_HISTORY_VERSION = 2
+
+const RECORD_KEYS = {
+  by: 'servedBy',
+  appliedHere: 'nodeApplied',
+  wrote: 'lastWritten',
+  why: 'reason',
+  received: 'persisted',
+  unended: 'pending',
+} as const
+const TOKEN_KEYS = { seal: 'macDigest' } as const
+const FACT_KEYS = { most: 'maxTtl', left: 'ttl' } as const
+const KINDS = {
+  rest: 'final-state',
+  'token-gone': 'token-deleted',
+  'lease-gone': 'lease-deleted',
+  'secret-gone': 'secret-deleted',
+} as const
+
+const WITHOUT_SWITCHES: Renames = {
+  keys: RECORD_KEYS,
+  inside: {
+    kind: { values: KINDS },
+    token: { keys: TOKEN_KEYS },
+    bodyToken: { keys: TOKEN_KEYS },
+    facts: { keys: FACT_KEYS, inside: { what: { values: KINDS } } },
+  },
+}
+
+/** @deprecated */
+export const LEGACY_RECORD: Renames = {
+  keys: RECORD_KEYS,
+  inside: { ...WITHOUT_SWITCHES.inside, switches: LEGACY_SWITCHES },
+  upgrade: (record) => (record['kind'] === 'run' ? { ...record, version: HISTORY_VERSION } : record),
+}
+
+type Keys = typeof RECORD_KEYS & typeof TOKEN_KEYS & typeof FACT_KEYS & typeof LEGACY_SWITCH_NAMES
+type Widened<T> = T extends string
+  ? T | keyof LegacyFields<Record<T, true>, typeof KINDS>
+  : T extends number | bigint | boolean | null | undefined
+    ? T
+    : T extends readonly (infer Item)[]
+      ? readonly Widened<Item>[]
+      : {
+          readonly [Key in keyof T]: Key extends 'kind' | 'what' | 'token' | 'bodyToken' | 'facts' | 'switches'
+            ? Widened<T[Key]>
+            : T[Key]
+        } & LegacyFields<T, Keys>
+
+/** A record that can be read by the names of either format. */
+export type LegacyRecord = Widened<HistoryRecord>
+
+/** Returns a function for the records of one history, in order. Each run in it can have another format. */
+export function createHistoryUpgrader(): (record: unknown) => unknown {
+  let isLegacy = false
+  return (record) => {
+    if (typeof record === 'object' && record !== null && 'kind' in record && record.kind === 'run')
+      isLegacy = 'version' in record && record.version === LEGACY_HISTORY_VERSION
+    return isLegacy ? upgradeValue(record, LEGACY_RECORD) : record
+  }
+}
+
+/** Returns the record in format 2, for functions that only release 0.1.0 had. */
+export function downgradeRecord(record: HistoryRecord): LegacyRecord {
+  const versioned = record.kind === 'run' ? { ...record, version: LEGACY_HISTORY_VERSION } : record
+  return downgradeNames(versioned, LEGACY_RECORD, 'keys') as LegacyRecord
+}
+
+/** The result is still format 3, whose readers ignore unknown fields but reject unknown switches. */
+export const addLegacyRecordFields = (record: HistoryRecord): HistoryRecord & LegacyRecord =>
+  addLegacyFields(record, WITHOUT_SWITCHES) as HistoryRecord & LegacyRecord
