@@ -20,7 +20,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   scenario: ['protocol', 'cluster', 'client', 'checker'],
   runner: ['protocol', 'simulation', 'scenario'],
   fuzzer: ['protocol', 'cluster', 'client', 'checker', 'scenario'],
-  comparison: ['protocol', 'cluster', 'client', 'scenario'],
+  comparison: ['protocol', 'cluster', 'client', 'scenario', 'runner'],
   page: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'runner', 'comparison'],
   report: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'fuzzer', 'comparison'],
   mutants: ['protocol', 'vault-node', 'scenario', 'fuzzer', 'report'],

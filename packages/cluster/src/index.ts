@@ -86,3 +86,4 @@ export {
   type ClusterSize,
   type Topology,
 } from './topology.ts'
+export { TAIL_END } from './lag/random-lag.ts'

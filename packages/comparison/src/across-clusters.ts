@@ -3,7 +3,8 @@
 import type { Switches } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { applyMitigation, type Mitigation } from './mitigation.ts'
-import { NO_JOBS, type JobTotals } from './results.ts'
+import { NO_JOBS } from './results.ts'
+import type { RunWorkload } from './sample.ts'
 
 /**
  * `token` takes its token to the secondary when everything has arrived there. `secret` has a token in each cluster, and
@@ -39,17 +40,19 @@ interface TwoClusterJobs {
 }
 
 /** Two workloads for each mitigation. `switches` are those of the workload that is compared. */
-export function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switches): readonly TwoClusterJobs[] {
+function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switches): readonly TwoClusterJobs[] {
   const parsed = parseScenario(JOBS, { file: 'jobs in two clusters' })
   if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))
   const scenario = { ...parsed.scenario, server: { ...parsed.scenario.server, switches } }
   return mitigations.flatMap((mitigation) => {
     const changed = applyMitigation(mitigation, scenario)
-    if (changed === null) throw new Error(`${mitigation.name} does not apply to jobs in two clusters`)
-    return changed.clients.map((client) => ({
-      mitigation: mitigation.name,
-      workload: { ...changed, clients: [client] },
-    }))
+    const staysInCluster = mitigation.changes.some(({ coversOneCluster }) => coversOneCluster)
+    return (changed?.clients ?? [])
+      .filter(({ name }) => name === 'token' || !staysInCluster)
+      .map((client) => ({
+        mitigation: mitigation.name,
+        workload: { ...scenario, ...changed, clients: [client] },
+      }))
   })
 }
 
@@ -61,8 +64,14 @@ export interface AcrossClusters {
   readonly secret: ReadonlySet<string>
 }
 
-/** `results` has the totals of each of `jobs`. */
-export function acrossClusters(jobs: readonly TwoClusterJobs[], results: readonly JobTotals[]): AcrossClusters {
+/** Plays a few more jobs under each mitigation, in two clusters. */
+export async function compareAcrossClusters(
+  mitigations: readonly Mitigation[],
+  switches: Switches,
+  run: RunWorkload,
+): Promise<AcrossClusters> {
+  const jobs = jobsInTwoClusters(mitigations, switches)
+  const results = await Promise.all(jobs.map(({ workload }) => run(workload)))
   const right = jobs.filter((_, at) => {
     const { jobs: played, failed, oldValue } = results[at] ?? NO_JOBS
     return played > 0 && failed + oldValue === 0

@@ -2,6 +2,8 @@
 
 import { CHANGES, type ChangeName } from './changes.ts'
 import type { Mitigation } from './mitigation.ts'
+import { listPrograms } from './situation.ts'
+import type { Workload } from './workload.ts'
 
 const SINGLE = Object.keys(CHANGES) as readonly ChangeName[]
 
@@ -9,6 +11,9 @@ const SINGLE = Object.keys(CHANGES) as readonly ChangeName[]
 const COMBINED: readonly string[] = [
   'batch+read-your-writes',
   'batch+fast-read-your-writes',
+  'batch+hvac-read-your-writes',
+  'batch+index-per-client',
+  'sticky+longer-wal-wait',
   'go+new-token-forwarding',
   'go+sticky',
 ]
@@ -37,3 +42,13 @@ export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATION_NAMES.map((name
   if ('error' in parsed) throw new Error(`${name}: ${parsed.error}`)
   return parsed
 })
+
+/** Lists what `compare` plays by default. Mitigations that would only repeat others for these clients are left out. */
+export function listMitigations(workload: Workload): readonly Mitigation[] {
+  const programs = listPrograms(workload)
+  return ALL_MITIGATIONS.filter(({ name }) =>
+    name.endsWith('-per-client')
+      ? programs.length > 1
+      : name !== 'batch+hvac-read-your-writes' || programs.join() === 'hvac',
+  )
+}

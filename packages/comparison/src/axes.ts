@@ -53,7 +53,7 @@ export const AXES: Readonly<Record<AxisName, AxisSpec>> = {
 const isAxisName = (text: string): text is AxisName => Object.hasOwn(AXES, text)
 
 const RANGE = '..'
-const VALUES_MAX = 100
+export const VALUES_MAX = 100
 
 /** `name=a..b` or `name=a,b,c` */
 export function parseAxis(text: string): Axis | { readonly error: string } {
@@ -67,7 +67,11 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
   const { parse, example, precision } = AXES[name]
   const words = values.includes(RANGE) ? values.split(RANGE) : values.split(',')
   const parsed = words.flatMap((word) => parse(word.trim()) ?? [])
-  if (parsed.length !== words.length || parsed.length > VALUES_MAX) return { error: `Use ${name} as in ${example}.` }
+  if (words.length > VALUES_MAX)
+    return {
+      error: `It has ${words.length} values, but the limit is ${VALUES_MAX}. Use fewer, or a range such as lag=10ms..5s.`,
+    }
+  if (parsed.length !== words.length) return { error: `Use ${name} as in ${example}.` }
   if (!values.includes(RANGE)) return { name, values: [...new Set(parsed)] }
   const [from, to] = parsed
   if (from === undefined || to === undefined || parsed.length !== 2 || from >= to)

@@ -4,19 +4,31 @@
  * To add one, add an entry to CHANGES. Table, code, `--list` and documentation derive from it.
  */
 
-import { micros, seconds, type Micros } from '@fourtwelve/protocol'
+import { PROGRAM_NAMES } from '@fourtwelve/client'
+import { formatDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { CLIENT_CHANGES, type ClientChangeName } from './client-changes.ts'
-import { batchTokens, childBatchTokens, followsLogin } from './login-changes.ts'
-import type { Change } from './mitigation.ts'
+import { LINES, writeChildBatchLines, writeWalWaitLines } from './lines/index.ts'
+import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchLines } from './login-changes.ts'
+import { EFFORT, type Change, type NotApplicable } from './mitigation.ts'
+import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
+import { hasStep } from './rehearsal.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
 
 /** People choose a round number above the lag that they know of. */
 const SLEEP: Micros = seconds(5)
+/** The wait must stay well below the timeouts of clients. That of hvac is 30 s. */
+const WAL_WAIT: Micros = seconds(10)
+
+const RESTART = 'Each node needs a restart.'
+const ALL_ON_ACTIVE = 'The active node also gets what standbys now serve to other clients.'
 
 export type ChangeName =
   | ClientChangeName
+  | keyof typeof PER_CLIENT_CHANGES
   | 'new-token-forwarding'
+  | 'disable-performance-standby'
+  | 'longer-wal-wait'
   | 'sticky'
   | 'active-only'
   | 'sleep'
@@ -25,105 +37,114 @@ export type ChangeName =
 
 export const CHANGES: Readonly<Record<ChangeName, Change>> = {
   ...CLIENT_CHANGES,
+  ...PER_CLIENT_CHANGES,
 
   'new-token-forwarding': {
     phrase: 'let standbys forward requests with new tokens',
-    part: 'servers',
+    parts: ['servers'],
+    effort: EFFORT.setting,
     decides: 'forwarding of new tokens',
     line: 'allow_forwarding_via_token',
-    code: [{ where: 'vault.hcl, on every node', text: 'replication { allow_forwarding_via_token = "new_token" }' }],
-    limits:
-      'A node reads the file when it starts. Clients that send X-Vault-Index, such as Terraform, still get a 412.',
+    code: () => [LINES.newTokenForwarding],
+    price: () => `${RESTART} Clients that send X-Vault-Index, such as Terraform, still get a 412.`,
     apply: (scenario) => withReplication(scenario, { allow_forwarding_via_token: 'new_token' }),
+  },
+
+  'disable-performance-standby': {
+    phrase: 'let standbys forward every request',
+    parts: ['servers'],
+    effort: EFFORT.restructuring,
+    decides: 'forwarding of new tokens',
+    line: 'disable_performance_standby',
+    code: () => [LINES.disablePerformanceStandby],
+    price: () => `${RESTART} ${ALL_ON_ACTIVE} Standbys then answer sys/health with 429, not 473.`,
+    apply: (scenario) => ({ ...scenario, server: { ...scenario.server, disable_performance_standby: true } }),
+  },
+
+  'longer-wal-wait': {
+    phrase: `let a standby wait up to ${formatDuration(WAL_WAIT)} for a write that it forwarded`,
+    parts: ['servers'],
+    effort: EFFORT.restructuring,
+    decides: 'the wait of standbys',
+    line: 'a longer wait for the WAL',
+    code: () => [writeWalWaitLines(formatDuration(WAL_WAIT))],
+    price: () => `${RESTART} A login or a write on a standby takes as long as the lag.`,
+    apply: (scenario) => withReplication(scenario, { best_effort_wal_wait_duration: WAL_WAIT }),
   },
 
   sticky: {
     phrase: 'keep each job on one node',
-    part: 'load balancer',
+    parts: ['balancer'],
+    effort: EFFORT.restructuring,
     decides: 'routing',
     line: 'balance source',
-    code: [
-      {
-        where: 'haproxy.cfg, in the backend',
-        text: 'balance source\nhash-type consistent\noption httpchk GET /v1/sys/health?perfstandbyok=true',
-      },
-    ],
-    limits:
-      'A login waits for its own standby for 2 s at most. Tokens that another machine created can get a 412. Jobs behind one address share a node.',
+    code: () => [LINES.sticky],
+    price: () => 'Tokens that another machine created can get a 412. Jobs behind one address share a node.',
     apply: (scenario) => withRouting(scenario, 'sticky'),
   },
 
   'active-only': {
     phrase: 'send every request to the active node',
-    part: 'load balancer',
+    parts: ['balancer'],
+    effort: EFFORT.healthCheck,
     decides: 'routing',
     line: 'httpchk GET /v1/sys/health',
-    code: [{ where: 'haproxy.cfg, in the backend', text: 'option httpchk GET /v1/sys/health' }],
-    limits: 'The standbys no longer take load off the active node.',
+    code: () => [LINES.activeOnly],
+    price: () => ALL_ON_ACTIVE,
     apply: (scenario) => withRouting(scenario, 'active-only'),
   },
 
   sleep: {
     phrase: 'wait 5 s after the login',
-    part: 'jobs',
+    parts: ['jobs'],
+    programs: ['cli', 'curl'],
+    effort: EFFORT.workaround,
     decides: 'a pause',
     line: 'sleep 5',
-    code: [{ where: 'your script, after the login', text: 'sleep 5' }],
-    limits: 'Every job takes 5 s longer, and fails when the lag is longer.',
-    apply: (scenario) =>
-      hasLogin(scenario)
-        ? eachClient(scenario, (client) => ({
-            ...client,
-            flow: client.flow.map((request, at) =>
-              followsLogin(client.flow, at) ? { ...request, pause: micros(request.pause + SLEEP) } : request,
-            ),
-          }))
-        : null,
+    code: () => [LINES.sleep],
+    price: () => 'Every job takes 5 s longer, and fails when the lag is longer.',
+    apply: (scenario) => pauseAfterLogin(scenario, SLEEP),
   },
 
   batch: {
     phrase: 'use batch tokens',
-    part: 'login role',
+    parts: ['role'],
+    // Terraform creates a child token, and the operators renew theirs, whether or not the workload says so.
+    programs: PROGRAM_NAMES.filter((program) => program !== 'terraform' && program !== 'operator'),
+    effort: EFFORT.setting,
+    losesRevocation: true,
     decides: 'the type of token',
     line: 'token_type=batch',
-    code: [
-      {
-        where: 'the role that your jobs log in with (for jwt, repeat its other parameters)',
-        text: 'vault write auth/approle/role/ci token_type=batch',
-      },
-    ],
-    limits:
-      'Batch tokens cannot be renewed or revoked, and create no other tokens: Terraform needs skip_child_token = true.',
+    code: writeBatchLines,
+    price: (scenario) =>
+      [
+        `A batch token cannot be revoked or renewed: ${chooseBatchTtl(scenario)} must cover a whole job, and revoke-self fails.`,
+        'To stop a leaked one, disable its entity.',
+        hasStep(scenario, 'lease')
+          ? "The leases of these jobs are cut to the token's TTL, and must be revoked one by one."
+          : 'Leases are cut to its TTL.',
+      ].join(' '),
     apply: batchTokens,
   },
 
   'child-batch': {
     phrase: 'create a batch token after the login',
-    part: 'jobs',
+    parts: ['role', 'jobs'],
+    programs: ['cli'],
+    effort: EFFORT.workaround,
+    losesRevocation: true,
     decides: 'the type of token',
     line: 'vault token create -type=batch',
-    code: [
-      {
-        where: 'a policy of the role that your jobs log in with',
-        text: 'path "auth/token/create" { capabilities = ["create", "update"] }',
-      },
-      {
-        where: 'your script, after the login',
-        text: 'export VAULT_TOKEN=$(vault token create -type=batch -field=token)',
-      },
-    ],
-    limits: 'A standby that does not have the parent token yet returns 403, which no client retries.',
-    apply: childBatchTokens,
+    code: (scenario) => [LINES.childBatchPolicy, writeChildBatchLines(chooseBatchTtl(scenario))],
+    price: () => 'A standby that does not have the parent token yet returns 403, which no client retries.',
+    apply: (scenario) => childBatchTokens(scenario, LINES.childBatchPolicy.text),
   },
 }
 
-const hasLogin = ({ clients }: Scenario): boolean =>
-  clients.some(({ flow }) => flow.some((_, at) => followsLogin(flow, at)))
-
-/** Null if the requests of the workload name their nodes. */
-function withRouting(scenario: Scenario, kind: 'sticky' | 'active-only'): Scenario | null {
+function withRouting(scenario: Scenario, kind: 'sticky' | 'active-only'): Scenario | NotApplicable {
   const isFixed = scenario.clients.every(
     ({ routing, flow }) => routing.kind === 'node' || flow.every(({ node }) => node !== null),
   )
-  return isFixed ? null : eachClient(scenario, (client) => ({ ...client, routing: { kind } }))
+  if (isFixed) return { reason: 'the requests name their nodes, and pass no load balancer' }
+  return eachClient(scenario, (client) => (client.routing.kind === 'node' ? client : { ...client, routing: { kind } }))
 }

@@ -1,77 +1,83 @@
 /** What clients, and an Agent or Proxy before them, can do about a 412. */
 
-import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
-import type { Scenario } from '@fourtwelve/scenario'
-import { LINES } from './lines/index.ts'
-import type { Change, Snippet } from './mitigation.ts'
+import { CLIENT_PRESETS, PROGRAM_NAMES, type ClientPreset, type ProgramName } from '@fourtwelve/client'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import { LINES, writeSidecarLines, type Snippet } from './lines/index.ts'
+import { EFFORT, type Change } from './mitigation.ts'
+import { listPrograms } from './situation.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
+import { getSituation } from './workload.ts'
 
-const withPreset =
-  (mitigation: ClientPreset) =>
-  (scenario: Scenario): Scenario =>
-    eachClient(allowForwarding(scenario, CLIENT_PRESETS[mitigation].forward !== 'never'), (client) => ({
-      ...client,
-      mitigation,
-      retry: { max: null, min: null, maxWait: null },
-    }))
-
-/** The headers that ask for forwarding need a setting of the servers, or are answered with 400. */
-const allowForwarding = (scenario: Scenario, isNeeded: boolean): Scenario =>
-  isNeeded ? withReplication(scenario, { allow_forwarding_via_header: true }) : scenario
-
-const FORWARDING_BY_HEADER: Snippet = {
-  where: 'vault.hcl, on every node',
-  text: 'replication { allow_forwarding_via_header = true }',
-}
-
-/** `config` sets fields of `cfg`, and `use` changes the client. */
-const goClient = (config: readonly string[], use: readonly string[] = []): Snippet => ({
-  where: 'Go',
-  text: ['cfg := api.DefaultConfig()', ...config, 'client, err := api.NewClient(cfg)', ...use].join('\n'),
+export const setPreset = (client: ClientLoad, mitigation: ClientPreset): ClientLoad => ({
+  ...client,
+  mitigation,
+  retry: { max: null, min: null, maxWait: null },
 })
 
-const READ_YOUR_WRITES = 'cfg.ReadYourWrites = true'
-const FAST_RETRY: readonly string[] = [
-  'cfg.MaxRetries = 40',
-  'cfg.MinRetryWait = 50 * time.Millisecond',
-  'cfg.MaxRetryWait = time.Second',
-  'cfg.Backoff = retryablehttp.DefaultBackoff',
-]
-
-/** Of 412.md#retry-on-412, where a test runs it. */
-const HVAC_RETRY_CODE = `import hvac, requests
-from requests.adapters import HTTPAdapter
-from urllib3.util import Retry
-
-retry = Retry(total=5, connect=0, read=0, backoff_factor=0.5,
-              status_forcelist=[412], allowed_methods=None, raise_on_status=False)
-session = requests.Session()
-for scheme in ("https://", "http://"):
-    session.mount(scheme, HTTPAdapter(max_retries=retry))
-client = hvac.Client(url=url, token=token, session=session)`
-
-type Enforcer = 'agent' | 'proxy'
-type WhenInconsistent = 'fail' | 'retry' | 'forward'
-
-/** Agent for each job, or one Proxy for all: `api_proxy` is the same in both. */
-function enforcer(kind: Enforcer, when: WhenInconsistent): Change {
-  const isShared = kind === 'proxy'
+/** The headers that ask for forwarding need a setting of the servers, or are answered with 400. */
+function addForwarding(preset: ClientPreset, change: Change): Change {
+  if (CLIENT_PRESETS[preset].forward === 'never') return change
   return {
-    phrase: `${isShared ? 'put one Vault Proxy before all jobs' : 'run a Vault Agent with each job'}, with when_inconsistent = "${when}"`,
-    part: 'sidecar',
-    decides: 'retries',
-    line: `when_inconsistent="${when}"`,
-    code: [
-      {
-        where: `${isShared ? 'proxy.hcl' : 'agent.hcl'}, with a listener that the jobs use as VAULT_ADDR`,
-        text: `api_proxy {\n  enforce_consistency = "always"\n  when_inconsistent   = "${when}"\n}`,
-      },
-      ...(when === 'forward' ? [FORWARDING_BY_HEADER] : []),
-    ],
-    limits: isShared ? 'The Proxy waits for the newest write of all its jobs, not only of the one that reads.' : '',
-    apply: withPreset(`${kind}-${when}`),
+    ...change,
+    parts: [...change.parts, 'servers'],
+    effort: change.effort + EFFORT.setting,
+    code: (workload) => [...change.code(workload), LINES.forwardingByHeader],
+    apply: (workload) => change.apply(withReplication(workload, { allow_forwarding_via_header: true })),
   }
 }
+
+interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' | 'coversOneCluster'> {
+  readonly price: string
+  /** The lines for each program that can follow. The first are printed where no such program is known. */
+  readonly lines: Readonly<Partial<Record<ProgramName, Snippet>>>
+}
+
+const changeJobs = (preset: ClientPreset, { lines, price, ...change }: JobChange): Change =>
+  addForwarding(preset, {
+    ...change,
+    parts: ['jobs'],
+    programs: PROGRAM_NAMES.filter((program) => program in lines),
+    decides: 'retries',
+    code(workload) {
+      const own = listPrograms(workload).flatMap((program) => lines[program] ?? [])
+      return own.length > 0 ? own : Object.values(lines).slice(0, 1)
+    },
+    price: () => price,
+    apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),
+  })
+
+/** A Proxy has a pool of connections, so a job's requests no longer share one. */
+const routeThroughProxy = (client: ClientLoad, scenario: Scenario): ClientLoad =>
+  getSituation(scenario).balancing === 'connection' && client.routing.kind === 'sticky'
+    ? { ...client, routing: { kind: 'random' } }
+    : client
+
+/** Agent for each job, or one Proxy for all: `api_proxy` is the same in both. */
+function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Change {
+  const isShared = kind === 'proxy'
+  const preset = `${kind}-${when}` as const
+  return addForwarding(preset, {
+    phrase: `${isShared ? 'put one Vault Proxy before all jobs' : 'run a Vault Agent with each job'}, with when_inconsistent = "${when}"`,
+    parts: ['sidecar'],
+    // These programs talk to Vault before the job and its sidecars start.
+    programs: PROGRAM_NAMES.filter((program) => isShared || (program !== 'gitlab' && program !== 'operator')),
+    effort: EFFORT.sidecar,
+    coversOneCluster: true,
+    decides: 'retries',
+    line: `when_inconsistent="${when}"`,
+    code: () => [writeSidecarLines(kind, when)],
+    price: () =>
+      isShared
+        ? 'The Proxy waits for the newest write of all its jobs, not only of the one that reads.'
+        : 'Each job needs one more process.',
+    apply: (workload) =>
+      eachClient(workload, (client) => setPreset(isShared ? routeThroughProxy(client, workload) : client, preset)),
+  })
+}
+
+const TWO_RETRIES = 'The retries end after 3.0 to 4.5 s.'
+const FIVE_RETRIES = 'The retries end after 15 to 22 s. They also repeat a request after a 429 or a 5xx.'
+const FAST_RETRIES = 'The retries end after 36 s, and the client no longer retries other errors.'
 
 export type ClientChangeName = Exclude<ClientPreset, 'go-no-retry'>
 
@@ -79,153 +85,113 @@ export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
   none: {
     phrase: 'change nothing',
     like: 'hvac, node-vault, Spring Vault, VaultSharp, vaultrs and most others',
-    part: 'jobs',
+    parts: [],
+    effort: EFFORT.nothing,
     decides: 'retries',
     line: 'nothing',
-    code: [],
-    limits: 'With a longer lag, jobs fail or read old values.',
-    apply: withPreset('none'),
+    code: () => [],
+    price: () => '',
+    apply: (workload) => workload,
   },
 
-  'hvac-retry': {
+  'hvac-retry': changeJobs('hvac-retry', {
     phrase: 'retry three times within 0.6 s, as in the documentation of hvac',
-    part: 'jobs',
-    decides: 'retries',
     line: 'Retry(total=3) of urllib3',
-    code: [
-      {
-        where: 'Python',
-        text: 'retry = Retry(total=3, backoff_factor=0.1, status_forcelist=[412], raise_on_status=False)',
-      },
-    ],
-    limits: 'The retries end after 0.6 s, and a POST is not retried.',
-    apply: withPreset('hvac-retry'),
-  },
+    lines: { hvac: LINES.hvacRetry },
+    effort: EFFORT.retryCode,
+    price: 'The retries end after 0.6 s, and a POST is not retried.',
+  }),
 
-  'vault-ruby-retry': {
+  'vault-ruby-retry': changeJobs('vault-ruby-retry', {
     phrase: 'retry twice within 0.15 s, as vault-ruby does',
-    part: 'jobs',
-    decides: 'retries',
     line: 'with_retries { ... }',
-    code: [
-      { where: 'Ruby', text: 'client.with_retries(Vault::MissingRequiredStateError) { client.logical.read(path) }' },
-    ],
-    limits: 'The retries end after 0.15 s.',
-    apply: withPreset('vault-ruby-retry'),
-  },
+    lines: { ruby: LINES.rubyRetry },
+    effort: EFFORT.retryCode,
+    price: 'The retries end after 0.15 s.',
+  }),
 
-  go: {
+  go: changeJobs('go', {
     phrase: 'retry twice, as the Go client does',
     like: 'the Go client, Vault Secrets Operator, the CSI provider, Concourse',
-    part: 'jobs',
-    decides: 'retries',
     line: 'VAULT_MAX_RETRIES=2',
-    code: [
-      goClient(['cfg.MaxRetries = 2']),
-      { where: 'or the environment of programs that use the Go client', text: 'VAULT_MAX_RETRIES=2' },
-    ],
-    limits: 'The retries end after 3.0 to 4.5 s.',
-    apply: withPreset('go'),
-  },
+    lines: { go: LINES.goRetry2, cli: LINES.envRetry2 },
+    effort: EFFORT.variable,
+    price: TWO_RETRIES,
+  }),
 
-  'go-retry-5': {
+  'go-retry-5': changeJobs('go-retry-5', {
     phrase: 'retry five times, as the Go client does',
-    part: 'jobs',
-    decides: 'retries',
     line: 'VAULT_MAX_RETRIES=5',
-    code: [{ where: 'the environment of programs that use the Go client', text: 'VAULT_MAX_RETRIES=5' }],
-    limits: 'The retries end after 15 to 22 s.',
-    apply: withPreset('go-retry-5'),
-  },
+    lines: { cli: LINES.envRetry5, go: LINES.goRetry5 },
+    effort: EFFORT.variable,
+    price: FIVE_RETRIES,
+  }),
 
-  'hvac-retry-5': {
-    phrase: 'retry five times with hvac, for every method',
-    part: 'jobs',
-    decides: 'retries',
+  'hvac-retry-5': changeJobs('hvac-retry-5', {
+    phrase: 'retry a 412 five times, for every method',
     line: 'Retry(total=5) of urllib3',
-    code: [{ where: 'Python', text: HVAC_RETRY_CODE }],
-    limits: 'The retries end after 15 s.',
-    apply: withPreset('hvac-retry-5'),
-  },
+    lines: { hvac: LINES.hvacRetry5, curl: LINES.curlRetry },
+    effort: EFFORT.retryCode,
+    price: 'The retries end after 15 s.',
+  }),
 
-  'hvac-read-your-writes': {
-    phrase: 'send X-Vault-Index with hvac, retry early and often',
-    part: 'jobs',
-    decides: 'retries',
-    line: 'X-Vault-Index, Retry(total=40)',
-    code: [LINES.hvacReadYourWrites],
-    limits: 'The retries end after 36 s. Each client knows only its own writes, in its own cluster.',
-    apply: withPreset('hvac-read-your-writes'),
-  },
+  'hvac-read-your-writes': changeJobs('hvac-read-your-writes', {
+    phrase: 'make hvac send X-Vault-Index and retry',
+    line: 'X-Vault-Index with hvac',
+    lines: { hvac: LINES.hvacReadYourWrites },
+    effort: EFFORT.indexCode,
+    coversOneCluster: true,
+    price: 'The retries end after 36 s.',
+  }),
 
-  'fast-retry': {
+  'fast-retry': changeJobs('fast-retry', {
     phrase: 'retry early and often',
-    part: 'jobs',
-    decides: 'retries',
     line: 'MaxRetries = 40, from 50 ms',
-    code: [goClient(FAST_RETRY)],
-    limits: '',
-    apply: withPreset('fast-retry'),
-  },
+    lines: { go: LINES.goFastRetry },
+    effort: EFFORT.retryCode,
+    price: FAST_RETRIES,
+  }),
 
-  'read-your-writes': {
+  'read-your-writes': changeJobs('read-your-writes', {
     phrase: 'send X-Vault-Index and retry',
     like: "Terraform's provider",
-    part: 'jobs',
-    decides: 'retries',
     line: 'ReadYourWrites',
-    code: [goClient([READ_YOUR_WRITES])],
-    limits: 'The retries end after 3.0 to 4.5 s.',
-    apply: withPreset('read-your-writes'),
-  },
+    lines: { go: LINES.goReadYourWrites },
+    effort: EFFORT.indexCode,
+    price: TWO_RETRIES,
+  }),
 
-  'read-your-writes-retry-5': {
+  'read-your-writes-retry-5': changeJobs('read-your-writes-retry-5', {
     phrase: 'send X-Vault-Index and retry five times',
-    part: 'jobs',
-    decides: 'retries',
     line: 'ReadYourWrites, 5 retries',
-    code: [
-      {
-        where: 'the environment of Terraform, or of a Go program that sets ReadYourWrites',
-        text: 'VAULT_MAX_RETRIES=5',
-      },
-    ],
-    limits: 'The retries end after 15 to 22 s.',
-    apply: withPreset('read-your-writes-retry-5'),
-  },
+    lines: { go: LINES.goReadYourWritesRetry5, terraform: LINES.envRetry5 },
+    effort: EFFORT.indexCode,
+    price: FIVE_RETRIES,
+  }),
 
-  'fast-read-your-writes': {
+  'fast-read-your-writes': changeJobs('fast-read-your-writes', {
     phrase: 'send X-Vault-Index, retry early and often',
-    part: 'jobs',
-    decides: 'retries',
     line: 'ReadYourWrites, MaxRetries',
-    code: [goClient([...FAST_RETRY, READ_YOUR_WRITES])],
-    limits: '',
-    apply: withPreset('fast-read-your-writes'),
-  },
+    lines: { go: LINES.goFastReadYourWrites },
+    effort: EFFORT.indexCode,
+    price: FAST_RETRIES,
+  }),
 
-  'conditional-forward': {
+  'conditional-forward': changeJobs('conditional-forward', {
     phrase: 'send X-Vault-Index, let standbys forward what they lack',
-    part: 'jobs',
-    decides: 'retries',
     line: 'ForwardInconsistent()',
-    code: [
-      goClient([READ_YOUR_WRITES], ['client = client.WithRequestCallbacks(api.ForwardInconsistent())']),
-      FORWARDING_BY_HEADER,
-    ],
-    limits: '',
-    apply: withPreset('conditional-forward'),
-  },
+    lines: { go: LINES.goConditionalForward },
+    effort: EFFORT.indexCode,
+    price: 'The longer the lag, the more requests go to the active node.',
+  }),
 
-  'unconditional-forward': {
+  'unconditional-forward': changeJobs('unconditional-forward', {
     phrase: 'have every request forwarded',
-    part: 'jobs',
-    decides: 'retries',
     line: 'ForwardAlways()',
-    code: [goClient([], ['client = client.WithRequestCallbacks(api.ForwardAlways())']), FORWARDING_BY_HEADER],
-    limits: 'The standbys no longer take load off the active node.',
-    apply: withPreset('unconditional-forward'),
-  },
+    lines: { go: LINES.goUnconditionalForward },
+    effort: EFFORT.indexCode,
+    price: 'The standbys no longer take load off the active node.',
+  }),
 
   'agent-fail': enforcer('agent', 'fail'),
   'agent-retry': enforcer('agent', 'retry'),

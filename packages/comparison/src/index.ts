@@ -1,14 +1,42 @@
 /** What each mitigation does to the jobs of a workload, and which to use. Pure: the caller runs the scenarios. */
 
 export { CHANGES, type ChangeName } from './changes.ts'
-export { applyMitigation, clientsOf, lineOf, type Change, type Mitigation, type Snippet } from './mitigation.ts'
-export { ALL_MITIGATIONS, MITIGATION_NAMES, parseMitigation } from './all-mitigations.ts'
-export { acrossClusters, jobsInTwoClusters, type AcrossClusters } from './across-clusters.ts'
+export {
+  applyMitigation,
+  clientsOf,
+  findObstacle,
+  isBaseline,
+  lineOf,
+  listParts,
+  tryMitigation,
+  writeCode,
+  type Change,
+  type Mitigation,
+} from './mitigation.ts'
+export { ALL_MITIGATIONS, listMitigations, MITIGATION_NAMES, parseMitigation } from './all-mitigations.ts'
+export { compareAcrossClusters, type AcrossClusters } from './across-clusters.ts'
 export { clientResults, isHelped, type ClientResult } from './known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.ts'
-export { isLoading, recommend, type Alternative, type Recommendation } from './recommend.ts'
+export {
+  BUSY_MAX,
+  estimateBusy,
+  isLoading,
+  judge,
+  recommend,
+  type ComparedMitigation,
+  type Recommendation,
+  type Verdict,
+} from './recommend.ts'
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
-export { isSameRun, withoutMitigations } from './same-run.ts'
+export { compareMitigations, RUNS_MAX, type Comparison } from './compare.ts'
+export { shareRuns } from './share-runs.ts'
+export { countRunsInRound, playRun, type RunWorkload } from './sample.ts'
+export { findHighLag, findWorstLag, type LagLimit } from './lag-limit.ts'
+export { fitJobs, RATE_MAX, RUN_JOBS_MAX } from './fit-jobs.ts'
+export { getSituation, getStatedLag, rateOf, type Workload } from './workload.ts'
+export { listPrograms } from './situation.ts'
+export { ASSUMED_CORES, hasServiceTimes } from './active-load.ts'
+export type { Snippet } from './lines/index.ts'
 export {
   breakPoints,
   isSampleTooSmall,
@@ -18,11 +46,15 @@ export {
   type CurvePoint,
   type Range,
 } from './curve.ts'
-export { builtInWorkload, fitJobs, rateOf, WORKLOADS, type WorkloadName } from './workloads.ts'
+export { builtInWorkload, prepareWorkload, WORKLOADS, type WorkloadName } from './workloads.ts'
 export {
   activeShare,
   addTotals,
+  failedInterval,
   failedShare,
+  findMainError,
+  oldValueInterval,
+  selectClients,
   jobTime,
   measuredLag,
   NO_JOBS,
@@ -33,3 +65,5 @@ export {
   type Interval,
   type JobTotals,
 } from './results.ts'
+export { parseStalls } from './stalls.ts'
+export { rehearse } from './rehearsal.ts'

@@ -3,6 +3,7 @@
  * them. Sources are in BEHAVIOR.md#other-clients.
  */
 
+import type { Scenario } from '@fourtwelve/scenario'
 import type { ChangeName } from './changes.ts'
 import type { MitigationResult } from './rank.ts'
 import { failedShare, oldValueShare, type JobTotals } from './results.ts'
@@ -48,12 +49,15 @@ export interface ClientResult {
   readonly withSetting: JobTotals | null
 }
 
-/** The clients whose mitigations were played. */
-export function clientResults(results: readonly MitigationResult[]): readonly ClientResult[] {
+/** The clients whose mitigations were played. The baseline stands for those without retries only if it has none. */
+export function clientResults(results: readonly MitigationResult[], { clients }: Scenario): readonly ClientResult[] {
+  const hasRetries = clients.some(
+    ({ mitigation, retry }) => (mitigation !== 'none' && mitigation !== 'go-no-retry') || retry.max !== null,
+  )
   const totalsOf = (name: string | undefined): JobTotals | null =>
     results.find(({ mitigation }) => mitigation.name === name)?.totals ?? null
   return KNOWN_CLIENTS.flatMap(({ name, asItComes, better }): ClientResult[] => {
-    const totals = totalsOf(asItComes)
+    const totals = asItComes === 'none' && hasRetries ? null : totalsOf(asItComes)
     const withSetting = totalsOf(better?.mitigation)
     return totals === null || (better !== null && withSetting === null)
       ? []

@@ -3,35 +3,72 @@
  * `batch+read-your-writes`.
  */
 
-import type { Scenario } from '@fourtwelve/scenario'
-
-/** Where the user changes something. */
-export type ChangedPart = 'jobs' | 'servers' | 'login role' | 'load balancer' | 'sidecar'
+import { PROGRAMS, type ProgramName } from '@fourtwelve/client'
+import { clusterOf } from '@fourtwelve/protocol'
+import { PARTS, type Part } from '@fourtwelve/scenario'
+import type { Snippet } from './lines/index.ts'
+import { listPrograms } from './situation.ts'
+import { getSituation, type Workload } from './workload.ts'
 
 /** What a change decides. Two that decide the same cannot be combined: the second would undo the first. */
-type Subject = 'retries' | 'forwarding of new tokens' | 'routing' | 'a pause' | 'the type of token'
+type Subject =
+  | 'retries'
+  | 'forwarding of new tokens'
+  | 'routing'
+  | 'a pause'
+  | 'the type of token'
+  | 'the wait of standbys'
+
+type Work =
+  | 'nothing'
+  | 'setting'
+  | 'healthCheck'
+  | 'restructuring'
+  | 'variable'
+  | 'retryCode'
+  | 'indexCode'
+  | 'sidecar'
+  | 'workaround'
+
+/** Ranks how much a change asks of an operator. The efforts of several changes add up. */
+export const EFFORT: Readonly<Record<Work, number>> = {
+  nothing: 0,
+  setting: 1,
+  healthCheck: 2,
+  restructuring: 3,
+  variable: 4,
+  retryCode: 5,
+  indexCode: 6,
+  sidecar: 8,
+  workaround: 20,
+}
+
+export interface NotApplicable {
+  readonly reason: string
+}
 
 export interface Change {
   /** What to do, as an imperative for a sentence. */
   readonly phrase: string
   /** The clients that behave like this by default. */
   readonly like?: string
-  readonly part: ChangedPart
+  /** Every part that has to change. */
+  readonly parts: readonly Part[]
+  /** The programs that can follow it. Absent if all can. */
+  readonly programs?: readonly ProgramName[]
+  readonly effort: number
+  readonly losesRevocation?: true
+  /** The real tool keeps the index of one cluster, whereas the simulated client carries it to others. */
+  readonly coversOneCluster?: true
   readonly decides: Subject
   /** The line to change. At most 30 characters, so that the table fits 100 columns. */
   readonly line: string
-  /** Ready to paste. */
-  readonly code: readonly Snippet[]
-  /** What the results of a run do not show, in sentences. May be empty. */
-  readonly limits: string
-  /** The same workload with this change. Null if it does not apply to it. */
-  readonly apply: (scenario: Scenario) => Scenario | null
-}
-
-export interface Snippet {
-  /** Where it belongs: a file, or a language. */
-  readonly where: string
-  readonly text: string
+  /** Returns the lines to paste, for the workload's own programs and roles. */
+  readonly code: (workload: Workload) => readonly Snippet[]
+  /** Returns what the results of a run do not show, in sentences. May be empty. */
+  readonly price: (workload: Workload) => string
+  /** Returns the same workload with this change. */
+  readonly apply: (workload: Workload) => Workload | NotApplicable
 }
 
 export interface Mitigation {
@@ -45,6 +82,45 @@ export const lineOf = ({ changes }: Mitigation): string => changes.map(({ line }
 export const clientsOf = ({ changes: [change, ...others] }: Mitigation): string | null =>
   others.length > 0 ? null : (change?.like ?? null)
 
+export const listParts = ({ changes }: Mitigation): readonly Part[] =>
+  PARTS.filter((part) => changes.some(({ parts }) => parts.includes(part)))
+
+export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
+
+/** Returns the lines to paste. Programs that need the same lines get them once. */
+export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly Snippet[] => [
+  ...new Map(changes.flatMap(({ code }) => code(workload)).map((snippet) => [snippet.text, snippet])).values(),
+]
+
+export const tryMitigation = ({ changes }: Mitigation, workload: Workload): Workload | NotApplicable =>
+  changes.reduce<Workload | NotApplicable>(
+    (changed, { apply }) => ('reason' in changed ? changed : apply(changed)),
+    workload,
+  )
+
 /** Null if one of the changes does not apply. */
-export const applyMitigation = ({ changes }: Mitigation, scenario: Scenario): Scenario | null =>
-  changes.reduce<Scenario | null>((changed, { apply }) => (changed === null ? null : apply(changed)), scenario)
+export function applyMitigation(mitigation: Mitigation, workload: Workload): Workload | null {
+  const changed = tryMitigation(mitigation, workload)
+  return 'reason' in changed ? null : changed
+}
+
+export const listFixedParts = (mitigation: Mitigation, workload: Workload): readonly Part[] =>
+  listParts(mitigation).filter((part) => !getSituation(workload).canChange.includes(part))
+
+/** Says why the user cannot follow the mitigation, although it can be played. Null if she can. */
+export function findObstacle(mitigation: Mitigation, workload: Workload): string | null {
+  const { changes } = mitigation
+  const fixed = listFixedParts(mitigation, workload)
+  if (fixed.length > 0) return `it needs a change of the ${fixed.join(' and the ')}`
+  const unable = listPrograms(workload).filter((name) =>
+    changes.some(({ programs }) => programs?.includes(name) === false),
+  )
+  if (unable.length > 0) return `it is not for ${unable.map((name) => PROGRAMS[name].title).join(' or ')}`
+  const crossesClusters = workload.clients.some(
+    ({ cluster, flow }) =>
+      new Set(flow.map((one) => (one.node === null ? (one.cluster ?? cluster) : clusterOf(one.node)))).size > 1,
+  )
+  return crossesClusters && changes.some(({ coversOneCluster }) => coversOneCluster)
+    ? 'it covers one cluster only'
+    : null
+}

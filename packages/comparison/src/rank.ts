@@ -6,7 +6,8 @@ import {
   failedShare,
   jobTime,
   oldValueShare,
-  shareInterval,
+  failedInterval,
+  oldValueInterval,
   type Interval,
   type JobTotals,
 } from './results.ts'
@@ -20,7 +21,7 @@ export interface MitigationResult {
 export const TIME_PERCENT = 95
 
 /** By failed jobs, then old values, then time, then load on the active node. */
-export const rank = (results: readonly MitigationResult[]): readonly MitigationResult[] =>
+export const rank = <Result extends MitigationResult>(results: readonly Result[]): readonly Result[] =>
   results.toSorted(
     ({ totals: a }, { totals: b }) =>
       failedShare(a) - failedShare(b) ||
@@ -31,9 +32,6 @@ export const rank = (results: readonly MitigationResult[]): readonly MitigationR
 
 /** Infinity if more than 5 of 100 jobs fail. Equal times would be NaN apart. */
 const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? Number.MAX_VALUE
-
-const failedInterval = ({ failed, jobs }: JobTotals): Interval => shareInterval(failed, jobs)
-const oldValueInterval = ({ oldValue, jobs }: JobTotals): Interval => shareInterval(oldValue, jobs)
 
 /** A smaller difference does not matter to anybody who chooses a mitigation. */
 const DIFFERENCE_MIN = 0.01

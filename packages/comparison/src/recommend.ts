@@ -1,110 +1,173 @@
 /**
- * Chooses a mitigation from the measured results.
- *
- * The rule: the fewest failed jobs, then the fewest old values. If changing nothing is as good, nothing is changed.
- * Otherwise one that leaves something to the standbys, because whether the active node can carry everything is not
- * known here; then the least time, the fewest changes and the least load. Differences that do not matter are ignored.
+ * Chooses a mitigation as an operator does. Among those that the user can follow, these decide in this order:
+ * correctness with a margin, room on the active node, tokens that stay revocable, effort, and the time of a job.
  */
 
-import type { ChangedPart } from './mitigation.ts'
+import { seconds, type Micros } from '@fourtwelve/protocol'
+import { PARTS, type Part } from '@fourtwelve/scenario'
+import { findWorstLag, type LagLimit } from './lag-limit.ts'
+import { EFFORT, findObstacle, isBaseline, listFixedParts, listParts } from './mitigation.ts'
 import { TIME_PERCENT, type MitigationResult } from './rank.ts'
-import { activeShare, failedShare, jobTime, oldValueShare, type JobTotals } from './results.ts'
+import { activeShare, failedShare, jobTime, oldValueShare } from './results.ts'
+import { getSituation, type Workload } from './workload.ts'
+
+export interface ComparedMitigation extends MitigationResult {
+  /** Up to this lag no job fails, and none reads an old value unless some did in the sample. Null if some failed. */
+  readonly limit: LagLimit | null
+}
+
+/**
+ * From best to worst. `safe`: it holds well above the worst lag. `no-margin`: it holds at that lag, but not far above.
+ * `by-luck`: no job of the sample went wrong, but an unlucky one would. `not-enough`: some went wrong.
+ */
+const VERDICTS = ['safe', 'no-margin', 'by-luck', 'not-enough'] as const
+export type Verdict = (typeof VERDICTS)[number]
 
 export interface Recommendation {
-  readonly best: MitigationResult
-  /** As good as `best` by all figures. */
-  readonly equal: readonly MitigationResult[]
-  readonly alternatives: readonly Alternative[]
+  readonly best: ComparedMitigation
+  readonly verdict: Verdict
+  /** As good as `best` by every criterion. */
+  readonly equal: readonly ComparedMitigation[]
+  /** What to take when the active node gets too busy for `best`. Null if `best` leaves work to the standbys. */
+  readonly whenBusy: ComparedMitigation | null
+  /** What would be safe if more could change. Null if `best` is safe. */
+  readonly outOfReach: ComparedMitigation | null
+  /** The best way for somebody who can change one part only. */
+  readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
+  /** All that the user can follow, in the order of this rule. */
+  readonly order: readonly ComparedMitigation[]
 }
 
-export interface Alternative {
-  /** The only part that has to be changed. `load`: the active node has to carry everything. */
-  readonly only: ChangedPart | 'load'
-  readonly result: MitigationResult
-}
-
-/** Above this share, the standbys have next to nothing to do. */
+/** Above this, queues on the active node grow quickly. */
+export const BUSY_MAX = 0.7
+const MARGIN = 2
+/** Any cluster stalls now and then. A change that does not outlast such a stall is not worth its effort. */
+const STALL: Micros = seconds(3)
+/** Above this share of the operations, the standbys have next to nothing to do. */
 const ACTIVE_SHARE_MAX = 0.9
-/** Shares of jobs that differ by less are equal, except that no job is better than a few. */
-const SHARE_TOLERANCE = 0.01
-/** Times that differ by less than this factor are equal. */
-const TIME_TOLERANCE = 1.1
-const LOAD_TOLERANCE = 0.05
+/** Batch tokens are worth their price if they take this share of the jobs' work off a busy active node. */
+const BATCH_RELIEF_MIN = 0.25
+/** Smaller differences do not matter: in how busy the node is, and as factors of shares and of times. */
+const TOLERANCE = { busy: 0.05, share: 1.1, time: 1.1 }
 
-/** `results` must not be empty. */
-export function recommend(results: readonly MitigationResult[]): Recommendation {
-  const good = bestOf(results)
-  const [best] = good
-  if (best === undefined) throw new Error('there are no results to choose from')
-  const equal = good.filter((other) => other !== best && isEqual(other, best))
-  return { best, equal, alternatives: alternativesTo(best, results) }
-}
+type Results = readonly ComparedMitigation[]
 
-/** Those that nothing beats before the number of changes, in the order of that number and of their load. */
-function bestOf(results: readonly MitigationResult[]): readonly MitigationResult[] {
-  const reliable = leastOf(leastOf(results, failedShare, isCloseShare), oldValueShare, isCloseShare)
-  const unchanged = reliable.filter(isUnchanged)
-  if (unchanged.length > 0) return unchanged
-  const sharing = reliable.filter((result) => !isLoading(result))
-  const fast = leastOf(
-    sharing.length > 0 ? sharing : reliable,
-    timeOf,
-    (value, lowest) => value <= lowest * TIME_TOLERANCE,
-  )
-  return fast.toSorted(
-    (a, b) =>
-      effortOf(a) - effortOf(b) || activeShare(a.totals) - activeShare(b.totals) || timeOf(a.totals) - timeOf(b.totals),
-  )
-}
-
-function leastOf(
-  results: readonly MitigationResult[],
-  figure: (totals: JobTotals) => number,
-  isClose: (value: number, lowest: number) => boolean,
-): readonly MitigationResult[] {
-  const lowest = Math.min(...results.map(({ totals }) => figure(totals)))
-  return results.filter(({ totals }) => isClose(figure(totals), lowest))
-}
-
-const isCloseShare = (value: number, lowest: number): boolean =>
-  value === lowest || (lowest > 0 && value - lowest < SHARE_TOLERANCE)
-
-const isUnchanged = ({ mitigation }: MitigationResult): boolean => mitigation.name === 'none'
+export const estimateBusy = ({ totals }: MitigationResult, workload: Workload): number =>
+  getSituation(workload).activeBusy + totals.activeLoad
 
 /** Whether the active node has to carry nearly everything. */
 export const isLoading = ({ totals }: MitigationResult): boolean => activeShare(totals) > ACTIVE_SHARE_MAX
 
-const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? Number.MAX_VALUE
-
-/** Places to change. */
-const effortOf = ({ mitigation }: MitigationResult): number =>
-  mitigation.changes.reduce((sum, { code }) => sum + code.length, 0)
-
-const isEqual = (a: MitigationResult, b: MitigationResult): boolean =>
-  effortOf(a) === effortOf(b) && Math.abs(activeShare(a.totals) - activeShare(b.totals)) < LOAD_TOLERANCE
-
-/** In the order in which they are mentioned: what takes one person least. */
-const PARTS: readonly ChangedPart[] = ['servers', 'login role', 'load balancer', 'jobs', 'sidecar']
-
-/** The best way for somebody who can change one part only, unless `best` is that. */
-function alternativesTo(best: MitigationResult, results: readonly MitigationResult[]): readonly Alternative[] {
-  const unchanged = results.find(isUnchanged)
-  const improves = ({ totals }: MitigationResult): boolean =>
-    unchanged === undefined || wrongShare(totals) < wrongShare(unchanged.totals) - SHARE_TOLERANCE
-  const isOnly = ({ mitigation }: MitigationResult, part: ChangedPart): boolean =>
-    mitigation.changes.every((change) => change.part === part)
-  const byPart = PARTS.flatMap((only): Alternative[] => {
-    if (isOnly(best, only)) return []
-    const [result] = bestOf(results.filter((other) => isOnly(other, only) && improves(other)))
-    return result === undefined ? [] : [{ only, result }]
-  })
-  const [fastest] = bestOf(results.filter((other) => isLoading(other) && improves(other)))
-  const isWorthIt =
-    fastest !== undefined &&
-    timeOf(fastest.totals) < timeOf(best.totals) &&
-    byPart.every(({ result }) => result !== fastest)
-  return isWorthIt ? [...byPart, { only: 'load', result: fastest }] : byPart
+export function judge({ mitigation, totals, limit }: ComparedMitigation, workload: Workload): Verdict {
+  if (limit === null || totals.failed + totals.oldValue > 0) return 'not-enough'
+  if (limit === 'any') return 'safe'
+  const worst = findWorstLag(workload)
+  if (limit > MARGIN * worst && (isBaseline(mitigation) || limit > STALL)) return 'safe'
+  return limit >= worst ? 'no-margin' : 'by-luck'
 }
 
-/** Jobs that fail or read an old value. A mitigation can turn one into the other. */
-const wrongShare = (totals: JobTotals): number => failedShare(totals) + oldValueShare(totals)
+/** Null if every result needs a part that must not change. */
+export function recommend(results: Results, workload: Workload): Recommendation | null {
+  const possible = results.filter(({ mitigation }) => findObstacle(mitigation, workload) === null)
+  // `--only` can ask for the lines of another client alone.
+  const offered =
+    possible.length > 0
+      ? possible
+      : results.filter(({ mitigation }) => listFixedParts(mitigation, workload).length === 0)
+  const [best, ...equal] = choose(offered, workload)
+  if (best === undefined) return null
+  const verdict = judge(best, workload)
+  const chooseSafe = (among: Results): ComparedMitigation | null =>
+    choose(
+      among.filter((result) => judge(result, workload) === 'safe'),
+      workload,
+    )[0] ?? null
+  const unrestricted = { ...workload, situation: { ...getSituation(workload), canChange: PARTS } }
+  const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
+  const helpful = offered.filter(
+    (result) => baseline === undefined || !keepCorrect([result, baseline], workload).includes(baseline),
+  )
+  const order: ComparedMitigation[] = []
+  while (order.length < offered.length)
+    order.push(
+      ...choose(
+        offered.filter((result) => !order.includes(result)),
+        workload,
+      ),
+    )
+  return {
+    best,
+    verdict,
+    equal,
+    whenBusy: isLoading(best) ? chooseSafe(offered.filter((result) => !isLoading(result))) : null,
+    outOfReach:
+      verdict === 'safe'
+        ? null
+        : chooseSafe(results.filter(({ mitigation }) => findObstacle(mitigation, unrestricted) === null)),
+    alternatives: PARTS.flatMap((only) => {
+      const [result] = choose(
+        helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),
+        workload,
+      )
+      return result === undefined || result === best ? [] : [{ only, result }]
+    }),
+    order,
+  }
+}
+
+/** Returns the best, and those that are as good. */
+function choose(results: Results, workload: Workload): Results {
+  const roomy = keepRoomy(keepCorrect(results, workload), workload)
+  const revocable = keepLowest(roomy, (result) => Number(losesRevocation(result)))
+  const easy = keepLowest(revocable, (result) => addEffort(result, workload))
+  const time = ({ totals }: MitigationResult): number => jobTime(totals, TIME_PERCENT) ?? Infinity
+  const reach = ({ limit }: ComparedMitigation): number => (limit === 'any' ? Number.MAX_VALUE : (limit ?? 0))
+  return keepLowest(easy, time, TOLERANCE.time).toSorted((a, b) => reach(b) - reach(a))
+}
+
+function keepCorrect(results: Results, workload: Workload): Results {
+  // A margin of lag is worth nothing on a node that cannot keep up.
+  const grade = (result: ComparedMitigation): number =>
+    Math.max(
+      VERDICTS.indexOf(judge(result, workload)),
+      estimateBusy(result, workload) > 1 && isLoading(result) ? VERDICTS.indexOf('by-luck') : 0,
+    )
+  const graded = keepLowest(results, grade)
+  const reliable = keepLowest(graded, ({ totals }) => failedShare(totals), TOLERANCE.share)
+  // Where jobs read old values whatever is done, a few more or fewer are chance. That no job fails is what counts.
+  const lasting = reliable.filter(
+    (result) => judge({ ...result, totals: { ...result.totals, oldValue: 0 } }, workload) === 'safe',
+  )
+  return keepLowest(
+    lasting.length > 0 && reliable.every(({ totals }) => totals.oldValue > 0) ? lasting : reliable,
+    ({ totals }) => oldValueShare(totals),
+    MARGIN,
+  )
+}
+
+/** Keeps what leaves the active node room. If nothing does, it keeps what burdens the node least. */
+function keepRoomy(results: Results, workload: Workload): Results {
+  const hasRoom = (result: ComparedMitigation): boolean => estimateBusy(result, workload) <= BUSY_MAX
+  const findLeast = (among: Results): number => Math.min(...among.map(({ totals }) => totals.activeLoad))
+  const revocable = results.filter((result) => !losesRevocation(result))
+  if (revocable.some(hasRoom)) return revocable.filter(hasRoom)
+  const relief = findLeast(revocable) - findLeast(results)
+  const worthy = relief >= Math.max(TOLERANCE.busy, BATCH_RELIEF_MIN * findLeast(revocable)) ? results : revocable
+  if (worthy.some(hasRoom)) return worthy.filter(hasRoom)
+  const light = worthy.filter(({ totals }) => totals.activeLoad <= findLeast(worthy) * TOLERANCE.share + TOLERANCE.busy)
+  return keepLowest(light, (result) => Number(isLoading(result) && !isBaseline(result.mitigation)))
+}
+
+function keepLowest(results: Results, figure: (result: ComparedMitigation) => number, factor: number = 1): Results {
+  const lowest = Math.min(...results.map(figure))
+  return results.filter((result) => figure(result) <= lowest * factor)
+}
+
+const losesRevocation = ({ mitigation }: MitigationResult): boolean =>
+  mitigation.changes.some((change) => change.losesRevocation)
+
+/** Code for a client that is not known may have to be translated first, which is more work than a sidecar. */
+function addEffort({ mitigation }: MitigationResult, { clients }: Workload): number {
+  const isGuess = listParts(mitigation).includes('jobs') && clients.some(({ program }) => program === undefined)
+  return mitigation.changes.reduce((sum, { effort }) => sum + effort, isGuess ? EFFORT.sidecar : 0)
+}

@@ -2,13 +2,23 @@
 
 import { nodesOfTopology } from '@fourtwelve/cluster'
 import { micros, type Micros } from '@fourtwelve/protocol'
-import type { Scenario, ScenarioRun } from '@fourtwelve/scenario'
+import type { ScenarioRun } from '@fourtwelve/scenario'
+import { estimateActiveLoad } from './active-load.ts'
+import { rateOf, type Workload } from './workload.ts'
 
 /** Plain data: it crosses threads, and partial results are files. */
 export interface JobTotals {
   readonly jobs: number
   readonly failed: number
   readonly oldValue: number
+  /** The reads that lacked their job's own write, even where the value happened to be the same. */
+  readonly missedWrites: number
+  /** The share of its time that the active node needs for these jobs, at the rate that the user stated. */
+  readonly activeLoad: number
+  /** The same counts for each client, by its name. */
+  readonly clients: Readonly<Record<string, JobCounts>>
+  /** With rare stalls, shares and times come from runs with and without stalls, each by its weight. */
+  readonly strata?: readonly Stratum[] | undefined
   /** Of the jobs that did not fail, in increasing order. */
   readonly times: readonly Micros[]
   readonly operations: number
@@ -26,10 +36,20 @@ export interface JobTotals {
   readonly fingerprint: string | null
 }
 
+type JobCounts = Pick<JobTotals, 'jobs' | 'failed' | 'oldValue'>
+
+interface Stratum {
+  readonly weight: number
+  readonly totals: JobTotals
+}
+
 export const NO_JOBS: JobTotals = {
   jobs: 0,
   failed: 0,
   oldValue: 0,
+  missedWrites: 0,
+  activeLoad: 0,
+  clients: {},
   times: [],
   operations: 0,
   onActive: 0,
@@ -45,23 +65,31 @@ const LAG_PERCENTILES: readonly number[] = Array.from({ length: 20 }, (_, at) =>
 /** A live run has no fingerprint. */
 export function totalsOf(
   { measurements, fingerprint = null }: ScenarioRun & { readonly fingerprint?: string | null },
-  { topology, clients }: Scenario,
+  workload: Workload,
 ): JobTotals {
+  const { topology, clients } = workload
+  const countJobs = (client: string): JobCounts => {
+    const count = (name: 'jobs' | 'failed_jobs' | 'old_value_jobs'): number =>
+      measurements.value({ name, client }, { kind: 'count' })
+    return { jobs: count('jobs'), failed: count('failed_jobs'), oldValue: count('old_value_jobs') }
+  }
+  const rejections: Record<string, number> = {}
+  for (const { status, reason, count } of clients.flatMap(({ name }) => measurements.rejections(name)))
+    rejections[`${status} ${reason}`] = (rejections[`${status} ${reason}`] ?? 0) + count
   const counts = measurements.counts()
   const lags = nodesOfTopology(topology).map((node) => measurements.replicationLag.of(node))
   return {
     jobs: counts.jobs,
     failed: counts.failed_jobs,
     oldValue: counts.old_value_jobs,
+    missedWrites: measurements.missedWrites(),
+    activeLoad: (estimateActiveLoad(measurements, workload) * (rateOf(workload) ?? 1)) / (rateOf({ clients }) ?? 1),
+    clients: Object.fromEntries(clients.map(({ name }) => [name, countJobs(name)])),
     times: [...measurements.jobTimes().sorted()].map(micros),
     operations: counts.operations,
     onActive: counts.on_active_node,
     writes: counts.storage_writes,
-    rejections: Object.fromEntries(
-      clients.flatMap(({ name }) =>
-        measurements.rejections(name).map(({ status, reason, count }) => [`${status} ${reason}`, count]),
-      ),
-    ),
+    rejections,
     unsupported: measurements.unsupported(),
     lags: sorted(
       lags.flatMap((lag) =>
@@ -76,9 +104,19 @@ export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
   const rejections: Record<string, number> = { ...a.rejections }
   for (const [reason, count] of Object.entries(b.rejections)) rejections[reason] = (rejections[reason] ?? 0) + count
   return {
-    jobs: a.jobs + b.jobs,
-    failed: a.failed + b.failed,
-    oldValue: a.oldValue + b.oldValue,
+    ...addCounts(a, b),
+    missedWrites: a.missedWrites + b.missedWrites,
+    activeLoad: share(a.activeLoad * a.jobs + b.activeLoad * b.jobs, a.jobs + b.jobs),
+    clients: Object.fromEntries(
+      Object.entries(b.clients).map(([name, counts]) => [
+        name,
+        a === NO_JOBS ? counts : addCounts(a.clients[name] ?? NO_JOBS, counts),
+      ]),
+    ),
+    strata: b.strata?.map(({ weight, totals }, at) => ({
+      weight,
+      totals: addTotals(a.strata?.[at]?.totals ?? NO_JOBS, totals),
+    })),
     times: sorted([...a.times, ...b.times]),
     operations: a.operations + b.operations,
     onActive: a.onActive + b.onActive,
@@ -90,18 +128,65 @@ export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
   }
 }
 
+const addCounts = (a: JobCounts, b: JobCounts): JobCounts => ({
+  jobs: a.jobs + b.jobs,
+  failed: a.failed + b.failed,
+  oldValue: a.oldValue + b.oldValue,
+})
+
+/** Joins a run with frequent stalls, which stands for the share `weight` of the time, and a run without any. */
+export const weighTotals = (stalled: JobTotals, calm: JobTotals, weight: number): JobTotals => ({
+  ...addTotals(stalled, calm),
+  // The active node must have room during a stall, too.
+  activeLoad: Math.max(stalled.activeLoad, calm.activeLoad),
+  lags: calm.lags,
+  strata: [
+    { weight, totals: stalled },
+    { weight: 1 - weight, totals: calm },
+  ],
+})
+
+/** Narrows the counts of jobs to those of some clients. */
+export const selectClients = (totals: JobTotals, names: readonly string[]): JobTotals => ({
+  ...NO_JOBS,
+  ...names.map((name) => totals.clients[name] ?? NO_JOBS).reduce(addCounts, NO_JOBS),
+  strata: totals.strata?.map((stratum) => ({ ...stratum, totals: selectClients(stratum.totals, names) })),
+})
+
+/** Says why most failed jobs failed, apart from 412s. */
+export const findMainError = ({ rejections }: JobTotals): string =>
+  Object.entries(rejections).toSorted(([, a], [, b]) => b - a)[0]?.[0] ?? 'a response that their flow does not expect'
+
 const sorted = (times: Micros[]): readonly Micros[] => times.sort((one, other) => one - other)
 
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole)
 
-export const failedShare = ({ failed, jobs }: JobTotals): number => share(failed, jobs)
-export const oldValueShare = ({ oldValue, jobs }: JobTotals): number => share(oldValue, jobs)
-export const activeShare = ({ onActive, operations }: JobTotals): number => share(onActive, operations)
-export const writesPerJob = ({ writes, jobs }: JobTotals): number => share(writes, jobs)
+type Figure = (totals: JobTotals) => number
+
+const weigh = (totals: JobTotals, figure: Figure): number =>
+  totals.strata?.reduce((sum, stratum) => sum + stratum.weight * figure(stratum.totals), 0) ?? figure(totals)
+
+export const failedShare: Figure = (totals) => weigh(totals, ({ failed, jobs }) => share(failed, jobs))
+export const oldValueShare: Figure = (totals) => weigh(totals, ({ oldValue, jobs }) => share(oldValue, jobs))
+export const activeShare: Figure = (totals) => weigh(totals, ({ onActive, operations }) => share(onActive, operations))
+export const writesPerJob: Figure = (totals) => weigh(totals, ({ writes, jobs }) => share(writes, jobs))
+
+const weighInterval = (totals: JobTotals, part: 'failed' | 'oldValue'): Interval => ({
+  low: weigh(totals, (one) => shareInterval(one[part], one.jobs).low),
+  high: weigh(totals, (one) => shareInterval(one[part], one.jobs).high),
+})
+
+export const failedInterval = (totals: JobTotals): Interval => weighInterval(totals, 'failed')
+export const oldValueInterval = (totals: JobTotals): Interval => weighInterval(totals, 'oldValue')
 
 /** The time in which this percentage of all jobs is done. Null if more than the rest fail: those are never done. */
-export function jobTime({ times, jobs }: JobTotals, percent: number): Micros | null {
-  return times[rankOf(percent, jobs)] ?? null
+export function jobTime({ times, jobs, strata }: JobTotals, percent: number): Micros | null {
+  if (strata === undefined) return times[rankOf(percent, jobs)] ?? null
+  const weighted = strata.flatMap(({ weight, totals }) =>
+    totals.times.map((time) => ({ time, weight: weight / totals.jobs })),
+  )
+  let done = 0
+  return weighted.sort((a, b) => a.time - b.time).find(({ weight }) => (done += weight) >= percent / 100)?.time ?? null
 }
 
 /** Null if no standby applied a write. */

@@ -1,8 +1,21 @@
 /** The built-in workloads of `compare` and `sweep`, as scenario files. */
 
-import { DEFAULT_CHANGES_EVERY, type LagModel } from '@fourtwelve/cluster'
-import { micros, MICROS_PER_SECOND, seconds, type Micros } from '@fourtwelve/protocol'
-import { formatProblem, parseScenario, type Scenario, type Setting } from '@fourtwelve/scenario'
+import type { Spikes } from '@fourtwelve/cluster'
+import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
+import { ASSUMED_CORES } from './active-load.ts'
+import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
+import { checkSize, fitJobs, needsFitting } from './fit-jobs.ts'
+import { SERVICE_TIMES } from './service-times.ts'
+import { applySituation } from './situation.ts'
+import { addStalls } from './stalls.ts'
+import type { Workload } from './workload.ts'
+
+/** A login by password stands for any machine's login here, so it costs what AppRole does, without bcrypt. */
+function writeServiceTimes(login: 'approle' | 'jwt'): string {
+  const format = (time: number): string => `${Math.round(time / ASSUMED_CORES)}us`
+  const { read, write } = SERVICE_TIMES
+  return `{ read: ${format(read)}, write: ${format(write)}, login: ${format(SERVICE_TIMES.login[login])} }`
+}
 
 /**
  * A CI job. Each request needs what the one before returned, so that a job ends with its first failure, as a real one
@@ -15,7 +28,7 @@ topology: { standbys: 2 }
 lag: 1500ms
 duration: 1s # see fitJobs
 network: { client: 5ms }
-server: { service_time: { read: 200us, write: 500us, login: 2ms } }
+server: { service_time: ${writeServiceTimes('approle')} }
 given:
   policies: { ci: 'path "secret/data/*" { capabilities = ["create", "read", "update"] }' }
   users: { ci: { password: pw, token_policies: [ci], token_ttl: 20m } }
@@ -41,7 +54,7 @@ question: Which mitigation lets a standby accept a token that was created a mome
 topology: { standbys: 2 }
 lag: 1500ms
 duration: 1s # see fitJobs
-server: { service_time: { read: 200us, write: 500us, login: 2ms } }
+server: { service_time: ${writeServiceTimes('approle')} }
 given:
   policies: { ci: 'path "secret/data/*" { capabilities = ["read"] }' }
   users: { ci: { password: pw, token_policies: [ci], token_ttl: 20m } }
@@ -55,7 +68,34 @@ clients:
       - { get: secret/data/db, token: tok }
 `
 
-export type WorkloadName = 'job' | 'login-and-read'
+/** What GitLab's `secrets:` and GitHub's vault-action do before a job starts. */
+const JWT_JOB = `
+question: Which mitigation keeps CI jobs with a JWT login from failing with 412?
+topology: { standbys: 2 }
+lag: 1500ms
+duration: 1s # see fitJobs
+network: { client: 5ms }
+server: { service_time: ${writeServiceTimes('jwt')} }
+given:
+  policies: { ci: 'path "secret/data/*" { capabilities = ["read"] }' }
+  secrets: { secret/data/db: { password: letmein }, secret/data/registry: { password: letmein } }
+  requests:
+    - { put: sys/auth/jwt, body: { type: jwt } }
+    - { put: auth/jwt/config, body: { jwt_validation_pubkeys: [${JSON.stringify(EXAMPLE_PUBLIC_KEY)}] } }
+    - put: auth/jwt/role/ci
+      body: { role_type: jwt, user_claim: sub, bound_audiences: [vault], token_policies: [ci], token_ttl: 20m }
+    - { put: auth/jwt/login, body: &login { role: ci, jwt: ${EXAMPLE_JWT} } }
+clients:
+  - name: job
+    arrival: { rate: 8/s, executor: poisson }
+    routing: random
+    flow:
+      - { post: auth/jwt/login, token: none, body: *login, save: { tok: auth.client_token } }
+      - { get: secret/data/db, token: tok }
+      - { get: secret/data/registry, token: tok }
+`
+
+export type WorkloadName = 'job' | 'login-and-read' | 'jwt'
 
 export const WORKLOADS: Readonly<Record<WorkloadName, { readonly text: string; readonly help: string }>> = {
   job: { text: JOB, help: 'log in through a load balancer, read a secret, write one, read it back' },
@@ -63,61 +103,24 @@ export const WORKLOADS: Readonly<Record<WorkloadName, { readonly text: string; r
     text: LOGIN_AND_READ,
     help: 'log in on the active node, read a secret on a standby at once',
   },
+  jwt: { text: JWT_JOB, help: 'log in with a JWT through a load balancer, read two secrets' },
 }
 
-/** 0.1/s is not exactly a tenth of a second in microseconds. */
-const RATE_DIGITS = 12
+type Prepared = { readonly scenario: Workload } | { readonly problems: readonly string[] }
 
 /** A built-in workload with settings as of `--set`. Without a `duration`, it has as many jobs as it needs. */
-export function builtInWorkload(
-  name: WorkloadName,
-  settings: readonly Setting[],
-): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
+export function builtInWorkload(name: WorkloadName, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const parsed = parseScenario(WORKLOADS[name].text, { file: name, set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
-  const hasDuration = settings.some(([path]) => path === 'duration')
-  return { scenario: hasDuration ? parsed.scenario : fitJobs(parsed.scenario) }
+  return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }
 
-/** Flows of all clients together, in a second. Null if none has a rate. */
-export function rateOf({ clients }: Pick<Scenario, 'clients'>): number | null {
-  const rates = clients.flatMap(({ arrival }) =>
-    'per' in arrival ? [(arrival.count / arrival.per) * MICROS_PER_SECOND] : [],
-  )
-  return rates.length === 0 ? null : Number(rates.reduce((sum, rate) => sum + rate, 0).toPrecision(RATE_DIGITS))
+/** Applies the user's situation, and sizes the runs unless `settings` fix their duration. */
+export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
+  const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
+  const situated = applySituation({ ...written, lag, crypto: 'fake' })
+  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(situated))
+  const scenario = isFitted ? fitJobs(situated) : situated
+  const problem = checkSize(scenario)
+  return problem === null ? { scenario } : { problems: [problem] }
 }
-
-/** In each run, unless the time needs more. */
-const JOBS_IN_RUN = 100
-/** In less time, a node that has more to do than it can would not fall behind visibly. */
-const RUN_TIME_MIN: Micros = seconds(5)
-/** A random lag takes ten values in this time, one from each tenth of its distribution. */
-const RANDOM_LAG_TIME: Micros = seconds(50)
-const VALUES_IN_RUN = 10
-/** Stalls of the lag. Without them, a comparison would recommend what they break. */
-const SPIKES_IN_RUN = 3
-/** Jobs arrive at random times: 100 of them hardly ever need one and a half times as long as they should. */
-const SPARE_TIME = 1.5
-
-/** Gives a built-in workload as many jobs as its rate and its lag need. */
-export function fitJobs(scenario: Scenario): Scenario {
-  const { lag, clients } = scenario
-  const models = [lag.default, ...lag.links.map((link) => link.lag)]
-  const rate = rateOf(scenario) ?? 1
-  const spikes = Math.max(0, ...models.map((model) => (model.kind === 'sampled' ? (model.spikes?.every ?? 0) : 0)))
-  const timeMin = Math.max(SPIKES_IN_RUN * spikes, models.some(changes) ? RANDOM_LAG_TIME : RUN_TIME_MIN)
-  const jobs = Math.max(JOBS_IN_RUN, Math.ceil((rate * timeMin) / MICROS_PER_SECOND))
-  const time = micros(Math.ceil((jobs / rate) * MICROS_PER_SECOND))
-  const fitLag = (model: LagModel): LagModel =>
-    model.kind === 'sampled' && changes(model) && model.changesEvery === DEFAULT_CHANGES_EVERY
-      ? { ...model, changesEvery: micros(Math.ceil(time / VALUES_IN_RUN)) }
-      : model
-  return {
-    ...scenario,
-    duration: micros(Math.ceil(SPARE_TIME * time)),
-    clients: clients.map((client) => ({ ...client, flowsMax: jobs })),
-    lag: { default: fitLag(lag.default), links: lag.links.map((row) => ({ ...row, lag: fitLag(row.lag) })) },
-  }
-}
-
-const changes = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist !== 'constant'

@@ -7,8 +7,10 @@ import {
   oldValueShare,
   type ClientResult,
   type JobTotals,
-  type MitigationResult,
+  isBaseline,
+  selectClients,
 } from '@fourtwelve/comparison'
+import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import type { TextStyle } from './text.ts'
 import { textTable, type Column } from './text-table.ts'
@@ -27,22 +29,23 @@ export const CLIENT_COLUMNS: readonly Column[] = [
 ]
 
 /** No rows if the comparison lacks the mitigations of these clients. */
-export const clientCells = (results: readonly MitigationResult[]): readonly (readonly string[])[] =>
-  clientResults(results).map((result) => [result.client, ...shares(result.asItComes), ...helpCells(result)])
+export const clientCells = ({ results, scenario }: ComparisonReport): readonly (readonly string[])[] =>
+  clientResults(results, scenario).map((result) => [result.client, ...shares(result.asItComes), ...helpCells(result)])
 
-const shares = (totals: JobTotals): readonly string[] => [percent(failedShare(totals)), percent(oldValueShare(totals))]
+const shares = (totals: JobTotals): readonly string[] =>
+  [failedShare(totals), oldValueShare(totals)].map((share) => (share === 0 ? 'none' : percent(share)))
 
 function helpCells(result: ClientResult): readonly string[] {
   const { asItComes, setting, withSetting } = result
-  if (asItComes.failed + asItComes.oldValue === 0) return ['nothing to do', '', '']
+  if (asItComes.failed + asItComes.oldValue === 0) return ['no need in this sample', '', '']
   if (setting !== null && withSetting !== null && isHelped(result)) return [setting, ...shares(withSetting)]
   // Only a job that writes can miss its own write.
-  if (asItComes.failed === 0) return ['nothing to do if it only reads', '', '']
-  return ['change servers or login role', '', '']
+  if (asItComes.failed === 0) return ['no need if it only reads', '', '']
+  return ['a change outside the jobs', '', '']
 }
 
-export function clientLines(results: readonly MitigationResult[], style: TextStyle): readonly string[] {
-  const rows = clientCells(results)
+export function clientLines(report: ComparisonReport, style: TextStyle): readonly string[] {
+  const rows = clientCells(report)
   return rows.length === 0
     ? []
     : textTable(
@@ -52,9 +55,26 @@ export function clientLines(results: readonly MitigationResult[], style: TextSty
       )
 }
 
+/** Says for each of several clients how many of its jobs go wrong today, and how many with the recommendation. */
+export function describeOwnClients({ scenario, results, recommendation }: ComparisonReport): string {
+  const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
+  const labels = scenario.clients.map(({ program, name }) => program ?? name)
+  if (new Set(labels).size < 2 || recommendation === null || baseline === undefined) return ''
+  const describe = (label: string): string => {
+    const names = scenario.clients.flatMap(({ name }, at) => (labels[at] === label ? [name] : []))
+    const [today, then] = [baseline, recommendation.best].map((result) => {
+      const totals = selectClients(result.totals, names)
+      const wrong = failedShare(totals) + oldValueShare(totals)
+      return wrong === 0 ? `none of ${totals.jobs}` : percent(wrong)
+    })
+    return `${label} ${today} today, then ${then}`
+  }
+  return `Jobs that go wrong: ${[...new Set(labels)].map(describe).join('; ')}.`
+}
+
 /** For JSON. */
-export const clientRows = (results: readonly MitigationResult[]): readonly ClientRow[] =>
-  clientResults(results).map((result) => ({
+export const clientRows = ({ results, scenario }: ComparisonReport): readonly ClientRow[] =>
+  clientResults(results, scenario).map((result) => ({
     client: result.client,
     failed_share: failedShare(result.asItComes),
     old_value_share: oldValueShare(result.asItComes),

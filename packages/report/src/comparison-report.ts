@@ -1,41 +1,35 @@
-/** The sentences of a comparison: the workload, and the recommendation. All figures are measured. */
+/** Says what a comparison has played: the jobs, the lag, and every assumption that decides the result. */
 
+import { PROGRAMS } from '@fourtwelve/client'
+import { describeLag, type LagModel } from '@fourtwelve/cluster'
 import {
-  activeShare,
-  failedShare,
-  isLoading,
-  jobTime,
+  ASSUMED_CORES,
+  countRunsInRound,
+  getSituation,
+  getStatedLag,
+  hasServiceTimes,
   measuredLag,
-  oldValueShare,
   rateOf,
-  recommend,
-  TIME_PERCENT,
-  type AcrossClusters,
   WORKLOADS,
-  type JobTotals,
+  type AcrossClusters,
+  type Comparison,
   type MitigationResult,
+  type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
-import { describeLag, type LagModel } from '@fourtwelve/cluster'
 import { formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
-import { formatJobTime, percent } from './comparison-rows.ts'
+import { PARTS, type ClientLoad } from '@fourtwelve/scenario'
+import { percent } from './comparison-rows.ts'
 import { count } from './text.ts'
 
-export interface ComparisonReport {
+export interface ComparisonReport extends Comparison {
   /** The file, or the name of a built-in workload. */
   readonly workload: string
   /** Without any mitigation. */
-  readonly scenario: Scenario
+  readonly scenario: Workload
   readonly runtime: 'simulation' | 'live'
-  /** Best first. At least one. */
-  readonly results: readonly MitigationResult[]
-  /** Names of mitigations that do not apply to the workload. */
-  readonly notApplicable: readonly string[]
   /** Null if not measured. */
   readonly acrossClusters: AcrossClusters | null
-  /** For each mitigation. */
-  readonly runs: number
   /** Repeats the comparison. */
   readonly command: string
 }
@@ -53,12 +47,29 @@ export function lagPercentilesMs(results: readonly MitigationResult[]): {
   return { p10: ms(10), p50: ms(50), p90: ms(90) }
 }
 
-function lagText(lag: LagModel): string {
-  if (lag.kind === 'sampled' && lag.distribution.dist === 'uniform' && lag.spikes === null) {
-    const { min, max } = lag.distribution
-    return `${formatDuration(min)} to ${formatDuration(max)}`
-  }
-  return lag.kind === 'raft' ? 'up to a heartbeat of Raft' : describeLag(lag)
+function describeUsualLag(lag: LagModel): string {
+  if (lag.kind === 'raft') return 'up to a heartbeat of Raft'
+  const { distribution } = lag
+  if (distribution.dist === 'uniform')
+    return `${formatDuration(distribution.min)} to ${formatDuration(distribution.max)}`
+  return describeLag({ ...lag, spikes: null })
+}
+
+/** States the whole lag: that of every link, the stalls, and the faults. */
+export function describeWholeLag(workload: Workload): string {
+  const plan = getStatedLag(workload)
+  const usual = describeUsualLag(plan.default)
+  const links = plan.links.flatMap(({ link, lag }) =>
+    describeUsualLag(lag) === usual ? [] : [`${describeUsualLag(lag)} on ${link}`],
+  )
+  const spikes = plan.default.kind === 'raft' ? null : plan.default.spikes
+  const faults = workload.faults.length + workload.steps.filter(({ kind }) => kind === 'fault').length
+  return [
+    usual,
+    links.length === 0 ? '' : ` (${links.join(', ')})`,
+    spikes === null ? '' : `, with a stall of ${formatDuration(spikes.add)} every ${formatDuration(spikes.every)}`,
+    faults === 0 ? '' : `, with the ${count(faults, 'fault')} of the file`,
+  ].join('')
 }
 
 /** What a job does: `workload` is a built-in one, or a file. */
@@ -67,28 +78,60 @@ export const jobText = (workload: string): string =>
     ? `A job: ${WORKLOADS[workload as WorkloadName].help}.`
     : `The jobs are those of ${workload}.`
 
+const formatRate = (rate: number): string =>
+  rate < 0.1 ? `${Number((rate * 3600).toPrecision(3))}/h` : `${Number(rate.toPrecision(3))}/s`
+
 /** What was compared, in a line or two. */
-export function workloadText({ workload, scenario, results, runtime }: ComparisonReport): string {
-  const rate = rateOf(scenario)
-  const { p10, p50, p90 } = lagPercentilesMs(results)
-  const measured =
-    p10 === null || p50 === null || p90 === null || formatJobTime(p10) === formatJobTime(p90)
-      ? ''
-      : ` (measured: p10 ${formatJobTime(p10)}, p50 ${formatJobTime(p50)}, p90 ${formatJobTime(p90)})`
-  const jobs = results.map(({ totals }) => totals.jobs)
-  const [fewest, most] = [Math.min(...jobs), Math.max(...jobs)]
+export function workloadText({ workload, scenario, runtime }: ComparisonReport): string {
+  const [rate, played] = [rateOf(scenario), rateOf({ clients: scenario.clients })].map((one) =>
+    one === null ? null : formatRate(one),
+  )
+  const arrivals =
+    rate === null ? 'They run' : `Jobs arrive at ${rate}${played === rate ? '' : ` (played at ${played})`},`
+  const standbys = scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
+  return `${jobText(workload)} ${arrivals} with ${count(standbys, 'standby')}${runtime === 'live' ? ' of a live cluster' : ''}.`
+}
+
+function describeClient({ program, mitigation, retry }: ClientLoad): string {
+  const behavior = retry.max !== null ? `${retry.max} retries` : mitigation === 'none' ? 'no retries' : mitigation
+  if (program === undefined) return `a client with ${behavior}`
+  const { title, preset } = PROGRAMS[program]
+  return preset === mitigation && retry.max === null ? title : `${title} with ${behavior}`
+}
+
+const ROUTING_TEXTS: Readonly<Record<ClientLoad['routing']['kind'], string>> = {
+  random: 'a random node for each request',
+  'round-robin': 'the next node for each request',
+  sticky: 'one node for each connection',
+  'active-only': 'only the active node',
+  node: 'fixed nodes',
+}
+
+/** Each assumption ends with the flag that changes it. */
+export function listAssumptions(scenario: Workload): readonly string[] {
+  const { clients, network, serviceTime, isBuiltIn } = scenario
+  const { canChange, activeBusy } = getSituation(scenario)
+  const join = (texts: readonly string[]): string => [...new Set(texts)].join(' and ')
+  const delay =
+    network.client.dist === 'constant' ? formatDuration(network.client.value) : `a ${network.client.dist} delay`
+  const speed =
+    isBuiltIn !== true && hasServiceTimes(serviceTime) ? "the file's service times" : `${ASSUMED_CORES} cores`
   return [
-    jobText(workload),
-    fewest === most
-      ? `Each mitigation gets the same ${count(most, 'job')}`
-      : `A client starts its next job after the last, so each mitigation gets another number of jobs, up to ${most}`,
+    `${join(clients.map(describeClient))} (--client)`,
+    `${canChange.length === PARTS.length ? 'anything' : `only ${canChange.join(', ')}`} may change (--can-change)`,
+    `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,
+    `an active node with ${speed} and ${activeBusy === 0 ? 'no' : percent(activeBusy)} other load (--active-busy)`,
+    `${delay} from client to node (--set network.client)`,
   ]
-    .join(' ')
-    .concat(
-      rate === null || fewest !== most ? '' : `, ${Number(rate.toPrecision(3))} a second`,
-      `, on ${count(scenario.topology[0].standbys, 'standby')} with a lag of ${lagText(scenario.lag.default)}${measured}`,
-      runtime === 'live' ? ', on a live cluster.' : '.',
-    )
+}
+
+/** Says where the sample is not simply what the user described. */
+export function describeSample({ scenario, runs }: ComparisonReport): readonly string[] {
+  const inRound = countRunsInRound(scenario)
+  return [
+    ...((scenario.stated?.weight ?? 1) < 1 ? ['Stalls were played more often, and the shares scaled back.'] : []),
+    ...(runs < inRound ? [`The runs cover only a part of the lag; --runs ${inRound} covers all.`] : []),
+  ]
 }
 
 /** For people with performance replication. Names the mitigations of the table, in its order. */
@@ -97,90 +140,4 @@ export function acrossClustersText({ results, acrossClusters: across }: Comparis
   const namesIn = (working: ReadonlySet<string>): string =>
     results.flatMap(({ mitigation: { name } }) => (working.has(name) ? [name] : [])).join(', ') || 'none of these'
   return `Across clusters: a performance secondary accepts tokens of the primary with ${namesIn(across.token)}; jobs read there what they wrote in the primary with ${namesIn(across.secret)}.`
-}
-
-/** The same for the recommended mitigation only, because most people have one cluster. */
-export function bestAcrossClustersText(report: ComparisonReport): string {
-  const { results, acrossClusters: across } = report
-  if (across === null) return acrossClustersText(report)
-  const { name } = recommend(results).best.mitigation
-  const tokens = across.token.has(name) ? 'accepts' : 'rejects'
-  const writes = across.secret.has(name) ? 'see' : 'may miss'
-  return `With ${name}, a performance secondary ${tokens} tokens of the primary. Reads there ${writes} writes to the primary.`
-}
-
-/** One paragraph: what to do, what it achieves, its price and its limits. */
-export function recommendationText({ scenario, results }: ComparisonReport): string {
-  const { best, equal } = recommend(results)
-  const others = results.find((result) => result.mitigation.name === 'none' && result !== best)
-  const lag = lagText(scenario.lag.default)
-  return [
-    `At a lag of ${lag}: ${best.mitigation.changes.map(({ phrase }) => phrase).join('; ')}.`,
-    `Then ${outcomeOf(best.totals)}.`,
-    ...remainingErrors(best.totals),
-    ...(others === undefined ? [] : [`If you change nothing, ${outcomeOf(others.totals)}.`]),
-    `The active node works on ${loadText(best.totals, others?.totals)}.`,
-    ...passedOver(best, results),
-    ...(equal.length === 0 ? [] : [`Equally good: ${equal.map(({ mitigation }) => mitigation.name).join(', ')}.`]),
-    ...best.mitigation.changes.flatMap(({ limits }) => (limits === '' ? [] : [limits])),
-    ...(activeShare(best.totals) === 1 ? [] : [NOT_COVERED]),
-  ].join(' ')
-}
-
-/** Why it is not the first of the table. */
-function passedOver(best: MitigationResult, results: readonly MitigationResult[]): readonly string[] {
-  const [first] = results
-  return first === undefined || first === best || !isLoading(first) || isLoading(best)
-    ? []
-    : [`Not ${first.mitigation.name}, because the standbys would take hardly any load.`]
-}
-
-/** True of all mitigations that leave reads to standbys. No workload of one job shows it. */
-const NOT_COVERED =
-  'Until a standby has caught up, it still misses what other jobs wrote, accepts revoked tokens and applies old policies.'
-
-function loadText(totals: JobTotals, unchanged: JobTotals | undefined): string {
-  const load = percent(activeShare(totals))
-  const before = unchanged === undefined ? load : percent(activeShare(unchanged))
-  return `${load} of the operations${before === load ? '' : `, instead of ${before}`}`
-}
-
-function outcomeOf(totals: JobTotals): string {
-  const [failed, old] = [percent(failedShare(totals)), percent(oldValueShare(totals))]
-  const time = jobTime(totals, TIME_PERCENT)
-  const done = time === null ? '' : `, and ${TIME_PERCENT} of 100 are done in ${formatJobTime(time / MICROS_PER_MS)}`
-  if (totals.failed === 0 && totals.oldValue === 0) return `no job fails or reads an old value${done}`
-  if (totals.failed === 0) return `no job fails, ${old} read an old value${done}`
-  return `${failed} of the jobs fail${totals.oldValue === 0 ? '' : `, ${old} read an old value`}${done}`
-}
-
-/** Errors that no mitigation of 412 can prevent, such as a policy that is missing in the workload. */
-function remainingErrors({ failed, rejections }: JobTotals): readonly string[] {
-  const [first] = Object.entries(rejections).toSorted(([, a], [, b]) => b - a)
-  return failed === 0 || first === undefined ? [] : [`The most frequent error is ${first[0]}.`]
-}
-
-/** The best ways for those who cannot follow the recommendation, as a list. */
-export function alternativeLines({ results }: ComparisonReport): readonly string[] {
-  const { alternatives } = recommend(results)
-  const parts = alternatives.flatMap(({ only, result }) =>
-    only === 'load' ? [] : [`- the ${only}: ${result.mitigation.name}${priceOf(result)}`],
-  )
-  const loaded = alternatives.find(({ only }) => only === 'load')
-  return [
-    ...(loaded === undefined
-      ? []
-      : ['', `If the active node can carry every request: ${loaded.result.mitigation.name}.`]),
-    ...(parts.length === 0 ? [] : ['', 'If you can change only one part:', ...parts]),
-  ]
-}
-
-function priceOf(result: MitigationResult): string {
-  const { totals } = result
-  const prices = [
-    ...(totals.failed > 0 ? [`${percent(failedShare(totals))} of the jobs fail`] : []),
-    ...(totals.oldValue > 0 ? [`${percent(oldValueShare(totals))} read an old value`] : []),
-    ...(isLoading(result) ? [`${percent(activeShare(totals))} on the active node`] : []),
-  ]
-  return prices.length === 0 ? '' : ` (${prices.join(', ')})`
 }

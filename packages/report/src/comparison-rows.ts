@@ -7,14 +7,24 @@ import {
   jobTime,
   lineOf,
   oldValueShare,
-  shareInterval,
+  estimateBusy,
+  failedInterval,
+  findObstacle,
+  judge,
+  listParts,
+  oldValueInterval,
+  writeCode,
   writesPerJob,
   type AcrossClusters,
   type MitigationResult,
+  type ComparedMitigation,
+  type Interval,
   type Snippet,
+  type Verdict,
+  type Workload,
 } from '@fourtwelve/comparison'
 import { formatDuration, micros, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
-import type { Column } from './text-table.ts'
+import type { Part } from '@fourtwelve/scenario'
 
 export interface FigureRow {
   readonly mitigation: string
@@ -38,7 +48,21 @@ export interface FigureRow {
   readonly change: string
 }
 
-export interface ComparisonRow extends FigureRow {
+/** The parts that sweeps saved in format 1 lack these figures. */
+export interface SituationFigures {
+  /** The share of its time that the active node is busy, with other traffic. Above 1, it is overloaded. */
+  readonly active_busy: number
+  /** Every part that has to change. */
+  readonly parts: readonly Part[]
+}
+
+export interface ComparisonRow extends FigureRow, SituationFigures {
+  /** The lag up to which the counts that are 0 stay so. Null if jobs fail, and if they hold at any lag. */
+  readonly holds_up_to_ms: number | null
+  readonly holds_at_any_lag: boolean
+  readonly verdict: Verdict
+  /** Why the user cannot follow it. Null if she can. */
+  readonly obstacle: string | null
   /** The clients that behave like this by default. Null if none does. */
   readonly clients: string | null
   readonly code: readonly Snippet[]
@@ -53,96 +77,62 @@ export interface ComparisonRow extends FigureRow {
   readonly fingerprint: string | null
 }
 
-export function comparisonRow(result: MitigationResult, across: AcrossClusters | null): ComparisonRow {
-  const { name, changes } = result.mitigation
+export function comparisonRow(
+  result: ComparedMitigation,
+  { scenario, acrossClusters: across }: { readonly scenario: Workload; readonly acrossClusters: AcrossClusters | null },
+): ComparisonRow {
+  const { mitigation, limit } = result
+  const { name } = mitigation
   return {
-    ...figureRow(result),
-    clients: clientsOf(result.mitigation),
-    code: changes.flatMap(({ code }) => code),
+    ...figureRow(result, scenario),
+    holds_up_to_ms: limit === 'any' ? null : toMs(limit),
+    holds_at_any_lag: limit === 'any',
+    verdict: judge(result, scenario),
+    obstacle: findObstacle(mitigation, scenario),
+    clients:
+      name === 'none' && scenario.clients.some((client) => client.mitigation !== name) ? null : clientsOf(mitigation),
+    code: writeCode(mitigation, scenario),
     rejections: result.totals.rejections,
     works_across_clusters: across === null ? null : across.token.has(name) || across.secret.has(name),
     fingerprint: result.totals.fingerprint,
   }
 }
 
-export function figureRow({ mitigation, totals }: MitigationResult): FigureRow {
+export function figureRow({ mitigation, totals }: MitigationResult, workload: Workload): FigureRow & SituationFigures {
   const { jobs, failed, oldValue } = totals
   return {
     mitigation: mitigation.name,
     jobs,
     failed,
     failed_share: rounded(failedShare(totals)),
-    failed_interval: interval(failed, jobs),
+    failed_interval: roundInterval(failedInterval(totals)),
     old_value: oldValue,
     old_value_share: rounded(oldValueShare(totals)),
-    old_value_interval: interval(oldValue, jobs),
+    old_value_interval: roundInterval(oldValueInterval(totals)),
     job_time_ms: { p50: toMs(jobTime(totals, 50)), p95: toMs(jobTime(totals, 95)) },
     active_share: rounded(activeShare(totals)),
     writes_per_job: rounded(writesPerJob(totals)),
     change: lineOf(mitigation),
+    active_busy: rounded(estimateBusy({ mitigation, totals }, workload)),
+    parts: listParts(mitigation),
   }
 }
 
 const DIGITS = 10_000
-const rounded = (share: number): number => Math.round(share * DIGITS) / DIGITS
+/** A rare failure must not be rounded to none. */
+const rounded = (share: number): number =>
+  share < 0.001 ? Number(share.toPrecision(2)) : Math.round(share * DIGITS) / DIGITS
 
-function interval(part: number, whole: number): readonly [number, number] {
-  const { low, high } = shareInterval(part, whole)
-  return [rounded(low), rounded(high)]
-}
+const roundInterval = ({ low, high }: Interval): readonly [number, number] => [rounded(low), rounded(high)]
 
 const toMs = (time: Micros | null): number | null => (time === null ? null : time / MICROS_PER_MS)
 
-interface Figure extends Column {
-  readonly help: string
-  readonly text: (row: FigureRow) => string
-}
-
-/** The columns of the table and of Markdown. */
-export const FIGURES: readonly Figure[] = [
-  { title: 'mitigation', align: 'left', help: '', text: ({ mitigation }) => mitigation },
-  {
-    title: 'failed',
-    align: 'right',
-    help: 'jobs in which a request failed for good',
-    text: (row) => percent(row.failed_share, row.failed_interval),
-  },
-  {
-    title: 'old',
-    align: 'right',
-    help: 'jobs that did not see their own write',
-    text: (row) => percent(row.old_value_share, row.old_value_interval),
-  },
-  {
-    title: 'p95',
-    importance: 3,
-    align: 'right',
-    help: 'time in which 95 of 100 jobs are done; forwarding waits for the standby',
-    text: ({ job_time_ms }) => (job_time_ms.p95 === null ? 'never' : formatJobTime(job_time_ms.p95)),
-  },
-  {
-    title: 'active',
-    importance: 2,
-    align: 'right',
-    help: 'operations that the active node worked on',
-    text: ({ active_share }) => percent(active_share),
-  },
-  {
-    title: 'writes',
-    importance: 1,
-    align: 'right',
-    help: 'storage writes for each job',
-    text: ({ writes_per_job }) => writes_per_job.toFixed(1),
-  },
-  { title: 'change', align: 'left', help: '', text: ({ change }) => change },
-]
-
-/** `28%`, and `28 ±5%` if the interval is wider than the digits that are shown. 0% and 100% are exact. */
+/** `28%`, and `28 ±5%` if the interval is wider than the digits that are shown. Small shares keep one digit. */
 export function percent(share: number, [low, high]: readonly [number, number] = [share, share]): string {
-  const whole = share === 0 ? 0 : share === 1 ? 100 : Math.min(99, Math.round(share * 100))
+  if (share < 0.01) return `${Number((share * 100).toPrecision(1))}%`
+  const whole = share >= 1 ? Math.round(share * 100) : Math.min(99, Math.round(share * 100))
   const spread = Math.round(((high - low) / 2) * 100)
-  if (share > 0 && whole === 0) return '<1%'
-  return share === 0 || share === 1 || spread < 1 ? `${whole}%` : `${whole} ±${spread}%`
+  return share === 1 || spread < 1 ? `${whole}%` : `${whole} ±${spread}%`
 }
 
 const TIME_DIGITS = 2

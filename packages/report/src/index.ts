@@ -1,14 +1,10 @@
 /** Reports of runs and histories: text, JSON, JUnit XML and transcripts. */
 
 export { checkJsonLine, checkText, checkVerdict, type CheckJson, type CheckReport } from './check-report.ts'
-export {
-  comparisonCsv,
-  comparisonJson,
-  comparisonMarkdown,
-  comparisonText,
-  type ComparisonJson,
-} from './comparison-text.ts'
-export { alternativeLines, jobText, workloadText, type ComparisonReport } from './comparison-report.ts'
+export { comparisonCsv, comparisonJson, type ComparisonJson } from './comparison-json.ts'
+export { comparisonMarkdown, comparisonText, describeSetup, listExclusions } from './comparison-text.ts'
+export { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
+export { jobText, listAssumptions, type ComparisonReport } from './comparison-report.ts'
 export type { ComparisonRow } from './comparison-rows.ts'
 export {
   AXIS_KEYS,

@@ -6,12 +6,13 @@
  */
 
 import { breakPoints, type AxisName, type BreakPointKind } from '@fourtwelve/comparison'
-import { formatLagMs, type FigureRow } from './comparison-rows.ts'
+import { formatLagMs, type FigureRow, type SituationFigures } from './comparison-rows.ts'
 import { count } from './text.ts'
 
 export interface SweepJson {
   readonly kind: 'sweep'
-  readonly version: 1
+  /** Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. */
+  readonly version: 1 | 2
   /** Repeats the sweep. The same for all shards. */
   readonly command: string
   /** Of the workload, so that results of different files are not joined. */
@@ -25,6 +26,9 @@ export interface SweepJson {
   /** In the order of the rows. */
   readonly mitigations: readonly string[]
   readonly not_applicable: readonly string[]
+  /** Why each mitigation that has no curve was left out. */
+  readonly left_out?: Readonly<Record<string, string>>
+  readonly assumptions?: readonly string[]
   /** The axis of the curves. */
   readonly axis: AxisName
   readonly points: readonly SweepPoint[]
@@ -43,7 +47,7 @@ export interface SweepPoint {
   readonly standbys: number
   /** Null if the clients have no rate. */
   readonly jobs_per_second: number | null
-  readonly rows: readonly FigureRow[]
+  readonly rows: readonly (FigureRow & Partial<SituationFigures>)[]
 }
 
 interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {

@@ -1,6 +1,7 @@
 /** The result of a sweep as text: a chart, a table, and the break points in words. */
 
-import type { AxisName } from '@fourtwelve/comparison'
+import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
+import { groupByReason } from './comparison-text.ts'
 import { formatLagMs, percent, type FigureRow } from './comparison-rows.ts'
 import { AXIS_KEYS, curvesOf, type SweepCurve, type SweepJson, type SweepPoint } from './sweep-json.ts'
 import { count, textWidth, wrapText, type TextStyle } from './text.ts'
@@ -48,9 +49,34 @@ export function sweepText(sweep: SweepJson, style: TextStyle): string {
     style.dim(`${RIGHT} all jobs right  ${OLD_VALUE} some read an old value  ${BARS} some to all jobs fail`),
     '',
     ...[...breakPointTexts(sweep)].flatMap(([curve, text]) => wrapText(`${curve}: ${text}`, textWidth(style))),
-    ...(right.length === 0 ? [] : wrapText(`${right.join(', ')}: all jobs right in this range`, textWidth(style))),
+    ...(right.length === 0
+      ? []
+      : wrapText(`${right.join(', ')}: ${describeNone(sweep, right)} went wrong in this range`, textWidth(style))),
+    ...listNotes(sweep).flatMap((note) => wrapText(note, textWidth(style)).map(style.dim)),
     ...(shard === null ? [] : ['', style.yellow(`part ${shard.place} of ${shard.of}`)]),
   ].join('\n')}\n`
+}
+
+/** Names the smallest sample, because a rarer failure can go unseen. */
+function describeNone({ points }: SweepJson, mitigations: readonly string[]): string {
+  const samples = points.flatMap(({ rows }) =>
+    rows.flatMap((row) => (mitigations.includes(row.mitigation) ? [row.jobs] : [])),
+  )
+  return `none of ${samples.reduce((a, b) => Math.min(a, b))} jobs at each point`
+}
+
+function listNotes({ points, left_out: leftOut = {}, assumptions }: SweepJson): readonly string[] {
+  const busy = new Set(
+    points.flatMap(({ rows }) => rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : []))),
+  )
+  const reasons = Object.entries(leftOut).map(([mitigation, reason]) => ({ mitigation, reason }))
+  return [
+    ...(busy.size === 0
+      ? []
+      : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
+    ...groupByReason('Left out', reasons),
+    ...(assumptions === undefined ? [] : [`Assumed: ${assumptions.join('; ')}.`]),
+  ]
 }
 
 /** One for each curve on which a job is not right: `go: jobs fail above 3.05s of lag` */
@@ -60,7 +86,8 @@ export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
   for (const point of sweep.break_points) {
     const curve = nameOf(point.mitigation, point)
     // Comes last, so it is the first of a curve on which no job fails.
-    const before = lines.get(curve) ?? (point.kind === 'old-values' ? ['no job fails'] : [])
+    const before =
+      lines.get(curve) ?? (point.kind === 'old-values' ? [`${describeNone(sweep, [point.mitigation])} fails`] : [])
     lines.set(curve, [...before, point.text])
   }
   return new Map(Array.from(lines, ([curve, texts]) => [curve, texts.join('; ')]))

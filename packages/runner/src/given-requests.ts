@@ -45,7 +45,10 @@ export function checkGivenReplies(
     const errors = textsOf(reply.body?.['errors'])
     const isMounted = !errors.some((error) => error.startsWith('no handler for route'))
     const fix = isMounted ? 'correct its data' : enableFirst(path)
-    throw new GivenError(`${place}: given: ${method} ${path} returned ${reply.status} (${joinErrors(errors)}): ${fix}`)
+    throw new GivenError(
+      `${place}: given: ${method} ${path} returned ${reply.status} (${joinErrors(errors)}): ${fix}`,
+      { cause: joinErrors(errors) },
+    )
   })
 }
 

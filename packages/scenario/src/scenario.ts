@@ -3,7 +3,7 @@
  * It is valid: its nodes, links and metrics exist, and its names are saved before they are used.
  */
 
-import type { ClientPreset } from '@fourtwelve/client'
+import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/cluster'
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
 import type { Threshold, CountCondition } from './evaluate/metric-expression.ts'
@@ -36,6 +36,22 @@ export interface Scenario {
   /** In the order of the file, not by time. */
   readonly faults: readonly FaultRow[]
   readonly expect: Expectation
+  /** Absent if the file does not describe one. Only `compare` and `sweep` read it. */
+  readonly situation?: Situation
+}
+
+/** The places in which a user can change something. */
+export const PARTS = ['servers', 'balancer', 'role', 'jobs', 'sidecar'] as const
+export type Part = (typeof PARTS)[number]
+
+export interface Situation {
+  /** The programs that run the flows which name none. Empty if they are not known. */
+  readonly programs: readonly ProgramName[]
+  readonly canChange: readonly Part[]
+  /** For what the load balancer picks a node. Null leaves the routing of each client as it is. */
+  readonly balancing: 'request' | 'connection' | null
+  /** The share of its time that the active node spends on other traffic. */
+  readonly activeBusy: number
 }
 
 export interface NetworkDelays {
@@ -97,6 +113,8 @@ export type Step =
 /** Sessions that repeat the same flow of requests. */
 export interface ClientLoad {
   readonly name: string
+  /** A copy of a client names its sessions after the original, because paths may contain `${session}`. */
+  readonly sessionName?: string
   /** Null: a new session for each flow. */
   readonly sessions: number | null
   readonly arrival: Arrival
@@ -106,6 +124,8 @@ export interface ClientLoad {
   readonly cluster: ClusterName
   /** Within a cluster. */
   readonly routing: Routing
+  /** The program that runs the flow. Absent if it is not known. */
+  readonly program?: ProgramName
   readonly mitigation: ClientPreset
   /** Overrides of the preset. */
   readonly retry: RetryOverride

@@ -33,6 +33,8 @@ export interface SampledLag {
   readonly changesEvery: Micros
   /** Regular stalls on top, or null. */
   readonly spikes: Spikes | null
+  /** How far into its development the lag is when a run starts, so that short runs can cover all of it together. */
+  readonly startsAt?: Micros
 }
 
 /** How long a link keeps a random lag, unless the model says otherwise. */
@@ -53,8 +55,10 @@ export const linkSeed = (seed: number, link: LinkId): number => mixText(mixNumbe
  * The model, the seed and the time alone decide it.
  */
 export function lagFunction(model: SampledLag, seed: number): LagFunction {
-  const lagAt = withoutSpikes(model, seed)
-  return model.spikes === null ? lagAt : addSpikes(lagAt, model.spikes, seed)
+  const { startsAt = 0 } = model
+  const calm = withoutSpikes(model, seed)
+  const lagAt = model.spikes === null ? calm : addSpikes(calm, model.spikes, seed)
+  return startsAt === 0 ? lagAt : (time) => lagAt(micros(time + startsAt))
 }
 
 function withoutSpikes({ distribution, changesEvery }: SampledLag, seed: number): LagFunction {

@@ -22,6 +22,9 @@ const TOP = SLICES * LINES
 /** The 99th percentile. Above it, the lag is lower than the distribution says if it could not fall in time. */
 const EXACT: number = 0.99 * TOP
 
+/** A distribution without an upper end is cut at this quantile. */
+export const TAIL_END = 0.9999
+
 export interface RandomLag {
   /** How long each slice lasts: longer than wanted if the lag could not fall in that time. */
   readonly sliceTime: Micros
@@ -33,6 +36,7 @@ export interface RandomLag {
 export function randomLag(quantile: (p: number) => number, wantedTime: Micros, seed: number): RandomLag {
   const levels = new Float64Array(TOP + 1)
   for (let at = 0; at <= TOP; at++) levels[at] = quantile(at / TOP)
+  if (level(levels, TOP) >= MAX_LAG) levels[TOP] = quantile(TAIL_END)
   const sliceTime = micros(Math.min(MAX_LAG, Math.max(wantedTime, Math.ceil(shortestSliceTime(levels)))))
   for (let at = EXACT + 1; at <= TOP; at++)
     levels[at] = Math.min(level(levels, at), level(levels, at - 1) + sliceTime / LINES)

@@ -11,6 +11,7 @@ const LIVE_NAMES: readonly string[] = [
   'fast-retry',
   'read-your-writes',
   'new-token-forwarding',
+  'active-only',
   'sticky',
   'batch',
   'batch+fast-read-your-writes',

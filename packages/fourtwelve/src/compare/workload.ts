@@ -1,6 +1,14 @@
 /** The workload of `compare` and `sweep`: a scenario file, or a built-in one. */
 
-import { builtInWorkload, type WorkloadName } from '@fourtwelve/comparison'
+import {
+  builtInWorkload,
+  parseStalls,
+  prepareWorkload,
+  rehearse,
+  type Workload,
+  type WorkloadName,
+} from '@fourtwelve/comparison'
+import { GivenError } from '@fourtwelve/runner'
 import type { Scenario, Setting } from '@fourtwelve/scenario'
 import { UserError } from '../exit-codes.ts'
 import { loadScenario } from '../run/load-scenario.ts'
@@ -12,50 +20,80 @@ export interface WorkloadOptions {
   readonly lag?: string
   readonly standbys?: string
   readonly rate?: string
+  readonly stalls?: string
+  readonly client?: string
+  readonly canChange?: string
+  readonly balancing?: string
+  readonly activeBusy?: string
   readonly seed?: number
   readonly set?: readonly Setting[]
 }
 
 const DEFAULT_FLOW: WorkloadName = 'job'
 
-export interface Workload {
+interface LoadedWorkload {
   readonly name: string
-  readonly scenario: Scenario
+  readonly scenario: Workload
+  /** The file with the flags, before its runs are sized. Null for a built-in workload. */
+  readonly written: Scenario | null
 }
 
+/** Lists the flags that stand for a key of the file, by that key. */
+export const listFlags = ({
+  lag,
+  standbys,
+  rate,
+  client,
+  canChange,
+  balancing,
+  activeBusy,
+}: WorkloadOptions): readonly Setting[] =>
+  Object.entries({ lag, standbys, rate, client, can_change: canChange, balancing, active_busy: activeBusy }).flatMap(
+    ([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]),
+  )
+
 /** Throws UserError. Flags override the file. */
-export function loadWorkload(file: string | undefined, options: WorkloadOptions, readText: Io['readText']): Workload {
-  const { flow, lag, standbys, rate, seed = null, set = [] } = options
-  const flags: readonly (readonly [string, string | undefined])[] = [
-    ['standbys', standbys],
-    ['lag', lag],
-    ['rate', rate],
-  ]
-  const settings = [
-    ...set,
-    ...flags.flatMap(([name, value]): readonly Setting[] => (value === undefined ? [] : [[name, value]])),
-  ]
-  if (file === undefined) return builtIn(flow ?? DEFAULT_FLOW, settings, seed)
-  if (flow !== undefined) throw new UserError('--flow selects a built-in workload: remove it, or the file')
-  const loaded = loadScenario(file, { set: settings, seed, readText })
-  if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
-  if (loaded.scenario.clients.length === 0)
+export function loadWorkload(
+  file: string | undefined,
+  options: WorkloadOptions,
+  readText: Io['readText'],
+): LoadedWorkload {
+  const { flow = DEFAULT_FLOW, seed, set = [] } = options
+  const settings = [...set, ...listFlags(options)]
+  const stalls = options.stalls === undefined ? undefined : parseStalls(options.stalls)
+  if (stalls === null)
+    throw new UserError(`--stalls ${options.stalls}: write how long a stall lasts and how often one comes, as in 5s/1h`)
+  if (file !== undefined && options.flow !== undefined)
+    throw new UserError('--flow selects a built-in workload: remove it, or the file')
+  const written =
+    file === undefined ? null : unwrap(loadScenario(file, { set: settings, seed: seed ?? null, readText }))
+  if (written?.clients.length === 0)
     throw new UserError(
       `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file for the usual job`,
     )
-  return { name: file, scenario: { ...loaded.scenario, crypto: 'fake' } }
+  const scenario = unwrap(
+    written === null ? builtInWorkload(flow, settings, stalls) : prepareWorkload(written, settings, stalls),
+  )
+  return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
+}
+
+function unwrap(read: { readonly scenario: Workload } | { readonly problems: readonly string[] }): Workload {
+  if ('problems' in read) throw new UserError(read.problems.map(nameFlag).join('\n'))
+  return read.scenario
 }
 
 /** The user wrote `--lag 5`, not `--set lag=5`. */
 const nameFlag = (problem: string): string =>
   problem.replace(
-    /^--set (lag|standbys|rate)=(.*?): (lag|topology\.standbys|clients\.\d+\.arrival\.rate): /,
-    '--$1 $2: ',
+    /^--set (lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\d+)?|topology\.standbys|clients\.\d+\.arrival\.rate): /,
+    (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
   )
 
-function builtIn(flow: WorkloadName, settings: readonly Setting[], seed: number | null): Workload {
-  const read = builtInWorkload(flow, settings)
-  if ('problems' in read) throw new UserError(read.problems.map(nameFlag).join('\n'))
-  const { scenario } = read
-  return { name: flow, scenario: seed === null ? scenario : { ...scenario, seed } }
+/** Throws UserError if Vault rejects the `given` data, before any thread has started. */
+export function checkGiven(workload: Workload): void {
+  try {
+    rehearse(workload)
+  } catch (error) {
+    throw error instanceof GivenError ? new UserError(error.message) : error
+  }
 }

@@ -11,7 +11,7 @@ import { VERSION } from '../version.ts'
 
 export interface Part {
   readonly kind: 'sweep' | 'fuzz'
-  readonly version: 1
+  readonly version: number
   /** Repeats the work. The same for all parts. */
   readonly command: string
   /** From `digestOf`. */
@@ -33,7 +33,9 @@ export interface PartFormat<P extends Part> {
 }
 
 /** For schemas. Results have the order of their schema, so that a part that was read is written as before. */
-export const PART_FIELDS: { readonly [Key in Exclude<keyof Part, 'kind'>]: z.ZodType<Part[Key]> } = {
+export const PART_FIELDS: {
+  readonly [Key in Exclude<keyof Part, 'kind'>]: z.ZodType<(Part & { readonly version: 1 })[Key]>
+} = {
   version: z.literal(1),
   command: z.string(),
   digest: z.string(),

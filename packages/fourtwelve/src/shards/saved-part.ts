@@ -24,11 +24,12 @@ export function openSavedPart<P extends Part>(
   path: string | undefined,
   head: Part,
   format: PartFormat<P>,
+  isSameInOlderFormat: (earlier: P) => boolean = () => false,
 ): SavedPart<P> {
   if (path === undefined) return { earlier: null, update: () => undefined, finish: () => undefined }
   const problem = createDir(dirname(path), 0o777)
   if (problem !== null) throw new UserError(`--save ${path}: ${dirname(path)} ${problem}`)
-  const earlier = existsSync(path) ? readEarlier(path, head, format) : null
+  const earlier = existsSync(path) ? readEarlier(path, head, format, isSameInOlderFormat) : null
   let written = Number.NEGATIVE_INFINITY
   const write = (part: P): void => {
     try {
@@ -49,11 +50,16 @@ export function openSavedPart<P extends Part>(
   }
 }
 
-function readEarlier<P extends Part>(path: string, head: Part, format: PartFormat<P>): P {
+function readEarlier<P extends Part>(
+  path: string,
+  head: Part,
+  format: PartFormat<P>,
+  isSameInOlderFormat: (earlier: P) => boolean,
+): P {
   const read = readTextFile(path)
   if ('error' in read) throw new UserError(`--save ${path} cannot be read: ${read.error}`)
   const earlier = parsePart({ path, text: read.text }, format)
-  if (isSameWork(earlier, head) && isSameShard(earlier, head)) return earlier
+  if ((isSameWork(earlier, head) || isSameInOlderFormat(earlier)) && isSameShard(earlier, head)) return earlier
   const { command, shard } = earlier
   const part = shard === null ? '' : ` --shard ${shard.place}/${shard.of}`
   throw new UserError(

@@ -2,7 +2,11 @@
 
 import {
   AXES,
-  applyMitigation,
+  findObstacle,
+  getSituation,
+  listMitigations,
+  shareRuns,
+  tryMitigation,
   combinations,
   nextValues,
   parseAxis,
@@ -10,9 +14,11 @@ import {
   type Axis,
   type Coordinates,
   type Mitigation,
+  type Workload,
 } from '@fourtwelve/comparison'
 import {
   count,
+  listAssumptions,
   sweepJson,
   sweepText,
   type Shard,
@@ -20,12 +26,12 @@ import {
   type SweepJson,
   type SweepPoint,
 } from '@fourtwelve/report'
+import { PARTS } from '@fourtwelve/scenario'
 import { InvalidArgumentError, type Command } from 'commander'
 import type { CommandContext } from '../command.ts'
-import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../compare/command.ts'
+import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../compare/workload-options.ts'
 import { createWorkloadPool } from '../compare/pool.ts'
-import { shareRuns } from '../compare/share-runs.ts'
-import { loadWorkload } from '../compare/workload.ts'
+import { checkGiven, loadWorkload } from '../compare/workload.ts'
 import { EXIT, UserError, type ExitCode } from '../exit-codes.ts'
 import { saveOption, shardOption } from '../shards/options.ts'
 import { sweepData } from '../page/comparison-data.ts'
@@ -34,6 +40,7 @@ import { digestOf } from '../shards/part.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { isSameLegacyWork } from './legacy-parts.ts'
 import { SWEEP_FORMAT, type SweepPart } from './sweep-format.ts'
 import { sweepRuns } from './sweep-runs.ts'
 import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from './sweep.ts'
@@ -118,16 +125,27 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   )
   const first = isList(axis.values) ? axis.values[0] : axis.values.from
   const origin = { ...others[0], [axis.name]: first }
-  const { name: workload, scenario } = load(origin)
+  const { name: workload, scenario, written } = load(origin)
+  checkGiven(scenario)
+  // A value that cannot be played is refused now, not after the points before it.
+  for (const { name, values } of over) load({ ...origin, [name]: isList(values) ? Math.max(...values) : values.to })
 
-  const mitigations = options.only ?? DEFAULT_MITIGATIONS.map(defaultMitigation)
-  const applicable = mitigations.filter((mitigation) => applyMitigation(mitigation, scenario) !== null)
+  const mitigations = options.only ?? chooseMitigations(scenario)
+  const leftOut = new Map(
+    mitigations.flatMap((mitigation) => {
+      const changed = tryMitigation(mitigation, scenario)
+      return 'reason' in changed ? [[mitigation.name, changed.reason] as const] : []
+    }),
+  )
+  const applicable = mitigations.filter(({ name }) => !leftOut.has(name))
   if (applicable.length === 0)
     throw new UserError(`none of these mitigations applies to ${workload}: see \`fourtwelve compare --help\``)
   const curves = others.flatMap((at) => applicable.map((mitigation): Curve => ({ mitigation, at })))
+  const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
+  checkLength(mine.length * countPoints(axis), options, io)
   const head: SweepHead = {
     kind: 'sweep',
-    version: 1,
+    version: 2,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',
@@ -139,14 +157,15 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     workload,
     seed: scenario.seed,
     mitigations: applicable.map(({ name }) => name),
-    not_applicable: mitigations.filter((one) => !applicable.includes(one)).map(({ name }) => name),
+    not_applicable: [...leftOut.keys()],
+    left_out: Object.fromEntries(leftOut),
+    assumptions: listAssumptions(scenario),
     axis: axis.name,
   }
-  const saved = openSavedPart(save, head, SWEEP_FORMAT)
+  const saved = openSavedPart(save, head, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, head.command, written))
   const page = openReport(options.report, io)
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
-  const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
   let coordinatesOf: CoordinatesOf
   try {
@@ -185,6 +204,36 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
 export function printSweep(result: SweepJson, { json }: Pick<SweepOptions, 'json'>, io: Io): ExitCode {
   io.stdout.write(json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env)))
   return EXIT.pass
+}
+
+/** A point with the usual job takes about this long on one core. */
+const POINT_SECONDS = 0.3
+/** More points than this get an estimate of their time. */
+const QUICK_POINTS_MAX = 2_000
+/** The points of one machine. Their results stay in memory. */
+export const POINTS_MAX = 50_000
+
+const countPoints = ({ values }: Axis): number => (isList(values) ? values : nextValues(values, [])).length
+
+function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: Io): void {
+  if (points <= QUICK_POINTS_MAX) return
+  const size = `this sweep has at least ${count(points, 'point')}`
+  if (points > POINTS_MAX)
+    throw new UserError(
+      `${size}, but the limit is ${POINTS_MAX}: use fewer values or --only, or split it with --shard and --save`,
+    )
+  const time = count(Math.ceil((points * POINT_SECONDS) / jobs / 60), 'minute')
+  stderr.write(
+    `${size}, and takes roughly ${time} or more\n--shard 1/4 splits it among machines${save === undefined ? ', and --save FILE lets it continue' : ''}\n`,
+  )
+}
+
+/** A user who has described her situation gets what she can follow, instead of the usual selection. */
+const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
+  const { programs, canChange } = getSituation(workload)
+  return programs.length === 0 && canChange.length === PARTS.length
+    ? DEFAULT_MITIGATIONS.map(defaultMitigation)
+    : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)
 }
 
 /** A range gets more points where a curve bends. */

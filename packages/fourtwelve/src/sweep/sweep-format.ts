@@ -1,7 +1,7 @@
 /** The result of a sweep as a part that can be saved and joined. */
 
 import { sweepJson, type SweepJson } from '@fourtwelve/report'
-import type { Scenario } from '@fourtwelve/scenario'
+import { PARTS, type Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
 import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
 import type { SweepRuns } from './sweep-runs.ts'
@@ -28,6 +28,8 @@ const row = z.object({
   active_share: share,
   writes_per_job: z.number().min(0),
   change: z.string(),
+  active_busy: z.number().min(0).exactOptional(),
+  parts: z.array(z.enum(PARTS)).exactOptional(),
 })
 
 const runs = z.object({
@@ -45,10 +47,13 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
+  version: z.literal([1, 2]),
   workload: z.string(),
   seed: z.int(),
   mitigations: z.array(z.string()),
   not_applicable: z.array(z.string()),
+  left_out: z.record(z.string(), z.string()).exactOptional(),
+  assumptions: z.array(z.string()).exactOptional(),
   axis: z.enum(['lag', 'standbys', 'rate']),
   points: z.array(z.object({ ...place, rows: z.array(row) })),
   break_points: z.array(

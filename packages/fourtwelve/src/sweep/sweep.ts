@@ -6,6 +6,8 @@ import {
   applyMitigation,
   isSampleTooSmall,
   nextValues,
+  countRunsInRound,
+  playRun,
   rateOf,
   type Axis,
   type AxisName,
@@ -44,6 +46,9 @@ interface SweepProgress {
 /** A point has the total rate; the axis sets the rate per client. */
 export type CoordinatesOf = (point: SweepPoint) => Coordinates
 
+/** Each running curve keeps the scenarios of its points in memory. */
+const RUNNING_CURVES_MAX = 32
+
 export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
   const coordinates = new Map<string, Coordinates>()
   const known = new Map(options.known.flatMap((point) => point.rows.map((row) => [keyOf(point, row.mitigation), row])))
@@ -58,7 +63,7 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
     const earlier = known.get(keyOf(place, mitigation.name))
     const changed = applyMitigation(mitigation, scenario)
     if (changed === null) throw new Error(`${mitigation.name} does not apply`)
-    const row = earlier ?? figureRow({ mitigation, totals: await runEnough(changed, options.run) })
+    const row = earlier ?? figureRow({ mitigation, totals: await runEnough(changed, options.run) }, scenario)
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
     return row
@@ -71,14 +76,18 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
     finishedCurves += 1
   }
 
-  await Promise.all(options.curves.map(runCurve))
+  const waiting = options.curves.values()
+  const runCurves = async (): Promise<void> => {
+    for (const curve of waiting) await runCurve(curve)
+  }
+  await Promise.all(Array.from({ length: RUNNING_CURVES_MAX }, runCurves))
   return (point) => coordinates.get(keyOf(point)) ?? {}
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {
-  let totals = await run(scenario)
-  for (let nth = 1; isSampleTooSmall(nth, totals.jobs); nth += 1)
-    totals = addTotals(totals, await run({ ...scenario, seed: scenario.seed + nth }))
+  let totals = await playRun(scenario, 0, run)
+  for (let nth = 1; isSampleTooSmall(nth, totals.jobs) || nth % countRunsInRound(scenario) > 0; nth += 1)
+    totals = addTotals(totals, await playRun(scenario, nth, run))
   return totals
 }
 

@@ -4,8 +4,9 @@
  * Invariant: a job either fails, or reads an old value, or is right.
  */
 
-import { clusterOf, type Micros, type VaultRequest, type WalIndex } from '@fourtwelve/protocol'
+import type { Micros, VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../run/operation.ts'
+import type { Exchange, ReadBack } from './own-writes.ts'
 
 export type JobOutcome = 'right' | 'old-value' | 'failed'
 
@@ -21,30 +22,39 @@ export interface FinishedJob {
   readonly operations: readonly number[]
 }
 
+type Judge = (write: Exchange, read: Exchange) => ReadBack
+
 /** What a running job has done so far. */
 export class JobRecord {
   readonly #client: string
   readonly #nth: number
   readonly #began: Micros
   readonly #operations: number[] = []
-  /** The log index of its last write to each path, in each cluster: their indexes cannot be compared. */
-  readonly #written = new Map<string, WalIndex>()
+  /** Its last write to each path, in any cluster. */
+  readonly #written = new Map<string, Exchange>()
+  readonly #judge: Judge
   #outcome: JobOutcome = 'right'
 
-  constructor(client: string, nth: number, began: Micros) {
+  constructor(client: string, nth: number, began: Micros, judge: Judge) {
+    this.#judge = judge
     this.#client = client
     this.#nth = nth
     this.#began = began
   }
 
   /** `isSuccess`: after all retries, the response was as expected. */
-  operation({ method, path }: Pick<VaultRequest, 'method' | 'path'>, end: OperationEnd, isSuccess: boolean): void {
+  operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean): void {
     this.#operations.push(end.operation)
     if (!isSuccess || end.last?.kind !== 'reply') return this.failed()
-    const { applied, lastWritten, servedBy } = end.last.value.served
-    const place = `${clusterOf(servedBy)} ${path}`
-    if (method !== 'GET') this.#written.set(place, lastWritten)
-    else if (applied < (this.#written.get(place) ?? 0) && this.#outcome === 'right') this.#outcome = 'old-value'
+    const { reply, served } = end.last.value
+    const exchange = { request, reply, served }
+    if (request.method !== 'GET') {
+      if (served.lastWritten > 0) this.#written.set(request.path, exchange)
+      return
+    }
+    const write = this.#written.get(request.path)
+    if (write !== undefined && this.#judge(write, exchange) === 'old' && this.#outcome === 'right')
+      this.#outcome = 'old-value'
   }
 
   failed(): void {

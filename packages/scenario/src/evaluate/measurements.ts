@@ -12,8 +12,11 @@ import {
   type Micros,
   type NodeId,
   type ServedReply,
+  type VaultRequest,
 } from '@fourtwelve/protocol'
 import { rejectionReason } from './check-reply.ts'
+import { FlowSteps } from './flow-steps.ts'
+import { OwnWrites, type Exchange, type ReadBack } from './own-writes.ts'
 import { Latencies } from './latencies.ts'
 import type { FinishedJob } from './jobs.ts'
 import type { Aggregate, MetricReference } from './metric-expression.ts'
@@ -64,6 +67,9 @@ export class Measurements {
   readonly #rejections = new Map<string, Map<string, Rejection>>()
   readonly #outages: WriteOutages
   readonly replicationLag: ReplicationLag = new ReplicationLag()
+  readonly flowSteps: FlowSteps = new FlowSteps()
+  readonly #ownWrites: OwnWrites
+  #missedWrites = 0
   readonly #unsupported = new Set<string>()
   /** Of each cluster. */
   readonly #active = new Map<ClusterName, NodeId>()
@@ -71,7 +77,8 @@ export class Measurements {
   readonly #primary: ClusterName
 
   /** The active node of each cluster at the start, that of the primary first. */
-  constructor(active: readonly NodeId[]) {
+  constructor(active: readonly NodeId[], sharesStorage: boolean = false) {
+    this.#ownWrites = new OwnWrites(sharesStorage)
     const [first = null] = active
     this.#outages = new WriteOutages(first)
     this.#primary = first === null ? ONLY_CLUSTER : clusterOf(first)
@@ -96,6 +103,23 @@ export class Measurements {
       if (served.forwarded !== null) counts.forwarded += 1
       if (textsOf(reply.body?.['warnings']).length > 0) counts.warnings += 1
     }
+  }
+
+  /** An attempt of the request at this position of a client's flow has got a reply. */
+  flowAttempt(client: string, position: number, request: VaultRequest, { reply, served }: ServedReply): void {
+    this.flowSteps.record(client, position, { request, reply, served }, this.#isActive(served.servedBy))
+  }
+
+  /** A job has read a path that it wrote. */
+  readBack(write: Exchange, read: Exchange): ReadBack {
+    const result = this.#ownWrites.judge(write, read)
+    if (result !== 'fresh') this.#missedWrites += 1
+    return result
+  }
+
+  /** Counts the reads that lacked their job's own write, even where the value happened to be the same. */
+  missedWrites(): number {
+    return this.#missedWrites
   }
 
   /** An operation has ended. */
@@ -143,6 +167,7 @@ export class Measurements {
     if (record.kind === 'lead') this.#active.set(clusterOf(record.node), record.node)
     if (record.kind === 'lead' && record.t > 0) counts.elections += 1
     if (record.kind !== 'entry') return
+    this.#ownWrites.observe(record)
     counts.wal_entries += 1
     counts.storage_writes += record.keys
   }

@@ -46,8 +46,8 @@ export function runClients(
 
   const runFlow = (nth: number, ended: () => void): void => {
     const { session, route } = sessions.forFlow(nth)
-    const saved = initialValues(scenario, session.name)
-    const job = new JobRecord(load.name, nth, cluster.now())
+    const saved = initialValues(scenario, (load.sessionName ?? load.name) + session.name.slice(load.name.length))
+    const job = new JobRecord(load.name, nth, cluster.now(), (write, read) => measurements.readBack(write, read))
     started += 1
     running += 1
     const end = (): void => {
@@ -78,7 +78,10 @@ export function runClients(
         session,
         () => node ?? route(name ?? load.cluster),
         request,
-        (result, cause) => measurements.attempt(load.name, result, cause),
+        (result, cause) => {
+          measurements.attempt(load.name, result, cause)
+          if (result.kind === 'reply') measurements.flowAttempt(load.name, at, request, result.value)
+        },
         (result) => {
           const missing = result.last?.kind === 'reply' ? saveFrom(template, result.last.value.reply, saved) : []
           const expected = expect === null ? null : expectationFor(cluster.runtime, expect)

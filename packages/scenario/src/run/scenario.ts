@@ -50,7 +50,7 @@ export function prepareRun(
   return {
     observe: (record) => measurements?.observe(record),
     start(cluster, over) {
-      measurements = new Measurements(activeNodes(cluster))
+      measurements = new Measurements(activeNodes(cluster), scenario.server.switches.storage === 'consul')
       start(
         scenario,
         onExchange === undefined ? cluster : tapRequests(cluster, onExchange),

@@ -1,6 +1,6 @@
 /** The `clients` of a scenario. */
 
-import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
+import { CLIENT_PRESETS, PROGRAM_NAMES, PROGRAMS, type ClientPreset } from '@fourtwelve/client'
 import { z } from 'zod'
 import { clusterOf, micros } from '@fourtwelve/protocol'
 import { duration, rate } from './durations.ts'
@@ -42,6 +42,10 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       .describe('No flow starts after so many. Default: as many as `duration` allows.'),
     cluster: clusterNamed(context).optional().describe('Where its requests go. Default: the first of `clusters`.'),
     routing: routing(context).optional().describe('Which node a request goes to. Default round-robin.'),
+    client: z
+      .enum(PROGRAM_NAMES)
+      .optional()
+      .describe('The program that runs the flow. It sets the default of `mitigation`.'),
     mitigation,
     retry: strictObject({
       max: z.int().min(0).max(RETRIES_MAX).optional().describe('Number of retries.'),
@@ -67,7 +71,8 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       flowsMax: raw.flows_max ?? null,
       cluster,
       routing: route,
-      mitigation: raw.mitigation ?? 'none',
+      ...(raw.client === undefined ? {} : { program: raw.client }),
+      mitigation: raw.mitigation ?? PROGRAMS[raw.client ?? 'other'].preset,
       retry: { max: raw.retry?.max ?? null, min: raw.retry?.min ?? null, maxWait: raw.retry?.max_wait ?? null },
       flow: raw.flow,
     }

@@ -16,6 +16,7 @@ import { faultFields, faultRow } from './faults.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { delay, lagPlan } from './lag.ts'
 import { DEFAULT_SERVER_SETTINGS, serverSettings } from './server.ts'
+import { readSituation, situationShape } from './situation.ts'
 import { step } from './steps.ts'
 import { strictObject } from './strict-object.ts'
 import { DEFAULT_TOPOLOGY, topology } from './topology.ts'
@@ -71,6 +72,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     clients: z.array(clientLoad(context)).optional().describe('Clients that send requests, concurrently to the steps.'),
     faults: z.array(faultRow(faultSchemas)).optional().describe('Faults by time.'),
     expect: expectation.optional().describe('Checks of the whole run.'),
+    ...situationShape,
   })
   return written.transform((raw): Scenario => {
     const settings = raw.server ?? DEFAULT_SERVER_SETTINGS
@@ -100,6 +102,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       clients: raw.clients ?? [],
       faults: raw.faults ?? [],
       expect: raw.expect ?? NO_EXPECTATION,
+      ...readSituation(raw),
     }
   })
 }

@@ -1,7 +1,8 @@
 /** Runs a workload only if an earlier one does not have the same run. Of the default comparison, that is a fifth. */
 
-import { isSameRun, NO_JOBS, withoutMitigations, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
+import { NO_JOBS, type JobTotals } from './results.ts'
+import { isSameRun, withoutMitigations } from './same-run.ts'
 
 interface Played {
   readonly scenario: Scenario

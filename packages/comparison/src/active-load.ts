@@ -1,0 +1,35 @@
+/** Estimates how busy the jobs of a run keep the active node. */
+
+import type { ClientLoad, Measurements, Scenario, ServiceTimes } from '@fourtwelve/scenario'
+import { classifyStep, type JobStep } from './job-steps.ts'
+import { SERVICE_TIMES } from './service-times.ts'
+
+/** The service times were measured on as many cores. A larger server has more room than this estimate says. */
+export const ASSUMED_CORES = 2
+
+export const hasServiceTimes = ({ read, write, login }: ServiceTimes): boolean => read + write + login > 0
+
+/** Returns the share of its time that the active node needs. With several clusters, it adds up their active nodes. */
+export function estimateActiveLoad(measurements: Measurements, scenario: Scenario): number {
+  const { clients, given, serviceTime, duration } = scenario
+  const estimate = ({ name, flow, arrival }: ClientLoad): number => {
+    const work = flow.reduce((sum, _, at) => {
+      const { example, onActive, calls } = measurements.flowSteps.find(name, at)
+      const whole = findServiceTime(classifyStep(example, given), serviceTime)
+      return sum + onActive * whole + calls * Math.min(whole, findServiceTime({ kind: 'write' }, serviceTime))
+    }, 0)
+    const jobs = measurements.value({ name: 'jobs', client: name }, { kind: 'count' })
+    const time = 'per' in arrival ? (jobs * arrival.per) / arrival.count : (duration ?? 0)
+    return time === 0 ? 0 : work / time
+  }
+  return clients.reduce((sum, client) => sum + estimate(client), 0)
+}
+
+function findServiceTime(step: JobStep, stated: ServiceTimes): number {
+  const kind = step.kind === 'read' ? 'read' : 'write'
+  if (hasServiceTimes(stated)) return stated[step.kind === 'login' ? 'login' : kind]
+  if (step.kind !== 'login') return SERVICE_TIMES[kind] / ASSUMED_CORES
+  const type = step.role?.type ?? 'approle'
+  const times = step.isBatch ? SERVICE_TIMES.batchLogin : SERVICE_TIMES.login
+  return times[type === 'userpass' || type === 'approle' ? type : 'jwt'] / ASSUMED_CORES
+}

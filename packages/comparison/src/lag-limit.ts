@@ -1,0 +1,111 @@
+/**
+ * Finds the lag up to which jobs hold. A sample of random jobs cannot show that, because it misses rare failures. So
+ * this plays the unluckiest jobs instead: those that move from the active node to a standby at the worst moment, stay
+ * there for all their retries, and wait as briefly between them as their client ever does.
+ */
+
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { constantLag, statedLag, TAIL_END, type LagModel } from '@fourtwelve/cluster'
+import { clusterOf, micros, milliseconds, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
+import { withRetry, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { playOnce, removeFaults } from './rehearsal.ts'
+import type { JobTotals } from './results.ts'
+import type { RunWorkload } from './sample.ts'
+import { changeLags, getStatedLag, listLags, type Workload } from './workload.ts'
+
+/** `any` means that the jobs hold on a standby that applies nothing at all. */
+export type LagLimit = Micros | 'any'
+
+/** A limit is the highest of these at which the jobs hold. */
+const STEPS: readonly Micros[] = [
+  1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 500, 600, 1000, 1500, 2000, 3000, 4000, 5000, 7000, 10_000, 15_000, 20_000,
+  25_000, 30_000, 35_000, 40_000, 45_000, 50_000, 55_000, 60_000, 300_000,
+].map(milliseconds)
+const STUCK: Micros = seconds(30 * 86_400)
+/** A wait that is exactly as long as the lag ends a hair too early or too late, so each step is played just below. */
+const JUST_BELOW = 0.995
+/** Jobs start apart, so that they do not disturb each other. */
+const APART: Micros = milliseconds(250)
+
+/** Tells whether the totals of the unluckiest jobs are good enough. */
+export type Holds = (totals: JobTotals) => boolean
+
+/** `jobTime` is how long a job takes without lag. */
+export async function findLagLimit(
+  scenario: Scenario,
+  jobTime: Micros,
+  holds: Holds,
+  run: RunWorkload,
+): Promise<LagLimit> {
+  const holdsAt = async (lag: number): Promise<boolean> =>
+    holds(await run(planUnluckyJobs(scenario, jobTime, micros(lag))))
+  if (await holdsAt(STUCK)) return 'any'
+  let [good, bad] = [-1, STEPS.length]
+  while (bad - good > 1) {
+    const middle = Math.floor((good + bad) / 2)
+    if (await holdsAt((STEPS[middle] ?? 0) * JUST_BELOW)) good = middle
+    else bad = middle
+  }
+  return STEPS[good] ?? micros(0)
+}
+
+/** One job of each client runs before the lag begins: standbys forward for a user whom they have never seen. */
+function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scenario {
+  const begins = micros(jobTime + APART)
+  const spikes = { every: begins, for: begins, add: lag, jitter: 0 }
+  const first = scenario.clients.map((client) => pinJob(scenario, client, client.flow.length))
+  const unlucky = scenario.clients.flatMap((client) => listMoves(client).map((at) => pinJob(scenario, client, at)))
+  const delay = (client: ClientLoad, nth: number): ClientLoad => ({
+    ...client,
+    name: `${client.name} ${nth}`,
+    sessionName: client.sessionName ?? client.name,
+    flow: client.flow.map((request, at) =>
+      at === 0 ? { ...request, pause: micros(request.pause + begins + nth * APART) } : request,
+    ),
+  })
+  return {
+    ...removeFaults(scenario),
+    duration: begins,
+    lag: changeLags({ default: constantLag(micros(0)), links: [] }, (model) => ({ ...model, spikes })),
+    clients: [...first, ...unlucky.map(delay)],
+  }
+}
+
+/** Lists the positions in the flow at which the load balancer can move a job to a standby. */
+function listMoves({ routing, flow }: ClientLoad): readonly number[] {
+  if (routing.kind === 'active-only') return [flow.length]
+  return routing.kind === 'sticky' || routing.kind === 'node' ? [0] : [...flow.keys()]
+}
+
+function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {
+  const { routing } = client
+  const pin = (request: FlowRequest, at: number): FlowRequest => {
+    const named = request.node ?? (routing.kind === 'node' ? routing.node : null)
+    const cluster = named === null ? (request.cluster ?? client.cluster) : clusterOf(named)
+    const standby = topology.some(({ name, standbys }) => name === cluster && standbys > 0) ? 1 : 0
+    const isFirstJob = movesAt === client.flow.length && routing.kind !== 'active-only'
+    return { ...request, node: (isFirstJob ? null : named) ?? nodeId(at < movesAt ? 0 : standby, cluster) }
+  }
+  const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+  const waits =
+    retry.kind === 'none' ? [] : retry.kind === 'listed' ? retry.waits.map(({ min }) => min) : [retry.minWait]
+  return {
+    ...playOnce(client),
+    retry: waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) },
+    flow: client.flow.map(pin),
+  }
+}
+
+/** Under `lag: raft`, a standby learns of a commit within two commit timeouts. */
+export const RAFT_LAG_MAX: Micros = milliseconds(100)
+
+/** Returns the lag that the model stays below for this share of the time, with a stall on top. */
+export function findHighLag(model: LagModel, share: number): Micros {
+  if (model.kind === 'raft') return RAFT_LAG_MAX
+  const isBounded = model.distribution.dist === 'uniform' || model.distribution.dist === 'trace'
+  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
+}
+
+/** Returns the longest lag that the user has stated, on any link. */
+export const findWorstLag = (workload: Workload): Micros =>
+  micros(Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END))))

@@ -1,0 +1,62 @@
+/** Changes for a user with several programs: each gets what it can do, in its own language. */
+
+import { PROGRAMS, type ProgramName } from '@fourtwelve/client'
+import type { ClientLoad } from '@fourtwelve/scenario'
+import { CLIENT_CHANGES, setPreset, type ClientChangeName } from './client-changes.ts'
+import { EFFORT, type Change } from './mitigation.ts'
+import { listPrograms } from './situation.ts'
+import { eachClient } from './workload-changes.ts'
+
+type Presets = Readonly<Partial<Record<ProgramName, ClientChangeName>>>
+
+const RETRIES: Presets = {
+  hvac: 'hvac-retry-5',
+  curl: 'hvac-retry-5',
+  cli: 'go-retry-5',
+  go: 'go-retry-5',
+  terraform: 'read-your-writes-retry-5',
+  ruby: 'vault-ruby-retry',
+}
+const INDEXES: Presets = { ...RETRIES, hvac: 'hvac-read-your-writes', go: 'read-your-writes-retry-5' }
+
+function changeEachClient(
+  presets: Presets,
+  change: Pick<Change, 'phrase' | 'line' | 'effort' | 'coversOneCluster'>,
+): Change {
+  const findPreset = ({ program = 'other' }: ClientLoad): ClientChangeName | undefined => presets[program]
+  return {
+    ...change,
+    parts: ['jobs'],
+    decides: 'retries',
+    code: (workload) =>
+      workload.clients.flatMap((client) =>
+        CLIENT_CHANGES[findPreset(client) ?? 'none'].code({ ...workload, clients: [client] }),
+      ),
+    price({ clients }) {
+      const left = clients.filter((client) => findPreset(client) === undefined)
+      const titles = new Set(left.map(({ program, name }) => (program === undefined ? name : PROGRAMS[program].title)))
+      return titles.size === 0 ? '' : `There are no such lines for ${[...titles].join(' or ')}.`
+    },
+    apply: (workload) =>
+      listPrograms(workload).some((program) => program in presets)
+        ? eachClient(workload, (client) => {
+            const preset = findPreset(client)
+            return preset === undefined ? client : setPreset(client, preset)
+          })
+        : { reason: 'none of the clients is known to have a setting for retries' },
+  }
+}
+
+export const PER_CLIENT_CHANGES: Readonly<Record<'retry-per-client' | 'index-per-client', Change>> = {
+  'retry-per-client': changeEachClient(RETRIES, {
+    phrase: 'make each client retry a 412',
+    line: 'retries in each client',
+    effort: EFFORT.retryCode,
+  }),
+  'index-per-client': changeEachClient(INDEXES, {
+    phrase: 'make each client retry, and send X-Vault-Index if it can',
+    line: 'index in each client',
+    effort: EFFORT.indexCode,
+    coversOneCluster: true,
+  }),
+}

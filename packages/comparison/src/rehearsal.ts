@@ -1,0 +1,74 @@
+/** Plays one job of each client without lag, to learn what the jobs do. */
+
+import { constantLag } from '@fourtwelve/cluster'
+import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
+import { runWorkload } from '@fourtwelve/runner'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import { classifyStep, type JobStep } from './job-steps.ts'
+import { findMainError, totalsOf } from './results.ts'
+import { eachClient } from './workload-changes.ts'
+
+interface Rehearsal {
+  /** The steps of each client, in the order of the clients. */
+  readonly jobs: readonly (readonly JobStep[])[]
+  /** How long the slowest job takes. */
+  readonly time: Micros
+  /** Why a job failed. Null if none did. */
+  readonly error: string | null
+}
+
+const INSTANT = { dist: 'constant', value: micros(0) } as const
+/** Even without lag, an entry needs a few events to reach a standby. */
+const SETTLING_TIME: Micros = milliseconds(1)
+
+/** Removes the faults. Steps up to the first wait or fault stay, because they may write what the jobs need. */
+export function removeFaults(scenario: Scenario): Scenario {
+  const end = scenario.steps.findIndex(({ kind }) => kind !== 'request')
+  return { ...scenario, faults: [], steps: scenario.steps.slice(0, end < 0 ? undefined : end), cooldown: micros(0) }
+}
+
+/** Returns the same jobs on a cluster where every node has every write at once, and none is ever too busy. */
+export function removeLag(scenario: Scenario): Scenario {
+  const ideal = {
+    ...removeFaults(scenario),
+    lag: { default: constantLag(micros(0)), links: [] },
+    network: { ...scenario.network, replication: INSTANT },
+    disk: { flush: INSTANT },
+    serviceTime: { read: micros(0), write: micros(0), login: micros(0) },
+  }
+  return eachClient(ideal, (client) => ({
+    ...client,
+    flow: client.flow.map((request) => ({ ...request, pause: micros(request.pause + SETTLING_TIME) })),
+  }))
+}
+
+/** The session keeps the name of the client's first session, because paths may contain it. */
+export const playOnce = (client: ClientLoad): ClientLoad => ({
+  ...client,
+  arrival: { kind: 'once' },
+  flowsMax: 1,
+  sessions: client.sessions === 1 ? 1 : null,
+})
+
+const REHEARSALS = new WeakMap<Scenario, Rehearsal>()
+
+/** Throws GivenError if Vault rejects the `given` data. */
+export function rehearse(scenario: Scenario): Rehearsal {
+  const known = REHEARSALS.get(scenario)
+  if (known !== undefined) return known
+  const once = { ...eachClient(removeLag(scenario), playOnce), duration: SETTLING_TIME }
+  const run = runWorkload(once)
+  const totals = totalsOf(run, once)
+  const rehearsal = {
+    jobs: scenario.clients.map(({ name, flow }) =>
+      flow.map((_, at) => classifyStep(run.measurements.flowSteps.find(name, at).example, scenario.given)),
+    ),
+    time: run.ended,
+    error: totals.failed === 0 ? null : findMainError(totals),
+  }
+  REHEARSALS.set(scenario, rehearsal)
+  return rehearsal
+}
+
+export const hasStep = (scenario: Scenario, kind: JobStep['kind']): boolean =>
+  rehearse(scenario).jobs.some((steps) => steps.some((step) => step.kind === kind))

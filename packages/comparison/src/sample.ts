@@ -1,0 +1,31 @@
+/** Plays the runs that make up the sample of a workload. */
+
+import { micros } from '@fourtwelve/protocol'
+import { measureRound } from './fit-jobs.ts'
+import { weighTotals, type JobTotals } from './results.ts'
+import { changeLags, type Workload } from './workload.ts'
+
+export type RunWorkload = (workload: Workload) => Promise<JobTotals>
+
+/** A round of a random lag has as many slices, so that one run in each meets them all. */
+const ROUND_RUNS_MAX = 40
+
+/** Counts the runs that cover a round of the lag together. A fitted workload needs one. */
+export function countRunsInRound({ stated, lag, clients, duration }: Workload): number {
+  const round = measureRound(lag)
+  if (stated !== undefined || round === 0) return 1
+  const lasts = clients.every(({ arrival, flowsMax }) => arrival.kind !== 'once' && flowsMax === null)
+  return Math.min(ROUND_RUNS_MAX, lasts ? Math.ceil(round / (duration ?? round)) : Infinity)
+}
+
+/** Plays the run with this number, from 0. Each has its own seed, and starts where the lag of the one before ended. */
+export async function playRun(workload: Workload, nth: number, run: RunWorkload): Promise<JobTotals> {
+  const runs = countRunsInRound(workload)
+  const startsAt = micros(Math.ceil(((nth % runs) / runs) * measureRound(workload.lag)))
+  const lag = startsAt === 0 ? workload.lag : changeLags(workload.lag, (model) => ({ ...model, startsAt }))
+  const played = { ...workload, lag, seed: workload.seed + nth }
+  const weight = workload.stated?.weight ?? 1
+  if (weight === 1) return run(played)
+  const calm = { ...played, lag: changeLags(lag, (model) => ({ ...model, spikes: null })) }
+  return weighTotals(...(await Promise.all([run(played), run(calm)])), weight)
+}

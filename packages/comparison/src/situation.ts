@@ -1,0 +1,62 @@
+/** Makes the clients of a workload behave as the user's programs do today, behind the user's load balancer. */
+
+import { PROGRAM_NAMES, PROGRAMS, type ClientPreset, type ProgramName } from '@fourtwelve/client'
+import type { ClientLoad, Scenario, Situation } from '@fourtwelve/scenario'
+import { getSituation } from './workload.ts'
+
+export function applySituation(scenario: Scenario): Scenario {
+  const { programs, balancing } = getSituation(scenario)
+  const named = scenario.clients.map((client) => client.program ?? guessProgram(client, programs))
+  const unused = programs.filter((program) => !named.includes(program))
+  const clients = scenario.clients.flatMap((client, at) => {
+    const program = named[at]
+    if (program === undefined) return shareFlow(client, unused.length > 0 ? unused : programs)
+    const own = programs.includes(program) && client.program === undefined
+    // A program that the user has named must be covered, even if each flow has one of its own.
+    if (!named.includes(undefined) && unused.length > 0) return shareFlow(client, [program, ...unused])
+    return own ? shareFlow(client, [program]) : [{ ...client, program }]
+  })
+  return { ...scenario, clients: clients.map((client) => balance(client, balancing)) }
+}
+
+const PROGRAM_OF_PRESET: Readonly<Partial<Record<ClientPreset, ProgramName>>> = {
+  'hvac-retry': 'hvac',
+  'hvac-retry-5': 'hvac',
+  'hvac-read-your-writes': 'hvac',
+  'vault-ruby-retry': 'ruby',
+  go: 'go',
+}
+
+/** A guess never contradicts the programs that the user has named. */
+function guessProgram({ name, mitigation }: ClientLoad, stated: readonly ProgramName[]): ProgramName | undefined {
+  const guess = PROGRAM_NAMES.find((program) => program === name) ?? PROGRAM_OF_PRESET[mitigation]
+  return guess !== undefined && (stated.length === 0 || stated.includes(guess)) ? guess : undefined
+}
+
+/** Each program runs an equal share of the jobs. A mitigation that the file states stays. */
+function shareFlow(client: ClientLoad, programs: readonly ProgramName[]): readonly ClientLoad[] {
+  if (programs.length === 0) return [client]
+  const { name, arrival, mitigation } = client
+  return programs.map((program, at) => ({
+    ...client,
+    name: at === 0 ? name : `${name}-${program}`,
+    sessionName: name,
+    program,
+    mitigation:
+      mitigation === 'none' || (client.program ?? program) !== program ? PROGRAMS[program].preset : mitigation,
+    arrival: 'per' in arrival ? { ...arrival, count: arrival.count / programs.length } : arrival,
+  }))
+}
+
+function balance(client: ClientLoad, balancing: Situation['balancing']): ClientLoad {
+  const { routing, program } = client
+  if (balancing === null || routing.kind === 'node' || routing.kind === 'active-only') return client
+  if (balancing === 'connection' && (program === undefined || PROGRAMS[program].keepsConnection))
+    return { ...client, routing: { kind: 'sticky' } }
+  return routing.kind === 'sticky' ? { ...client, routing: { kind: 'random' } } : client
+}
+
+/** Lists the programs that are known, each once. */
+export const listPrograms = ({ clients }: Scenario): readonly ProgramName[] => [
+  ...new Set(clients.flatMap(({ program }) => program ?? [])),
+]

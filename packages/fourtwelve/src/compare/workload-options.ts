@@ -1,0 +1,77 @@
+/** The options that `compare` and `sweep` share, and the command that repeats them. */
+
+import { PROGRAM_NAMES } from '@fourtwelve/client'
+import { MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
+import { shellQuote } from '@fourtwelve/report'
+import { closestMatch, PARTS } from '@fourtwelve/scenario'
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import { readSeed, readSetting } from '../run/run-options.ts'
+import { jobsOption } from '../terminal/jobs-option.ts'
+import { listFlags, type WorkloadOptions } from './workload.ts'
+
+/** A workload, and the mitigations to play. */
+export interface PlayedWorkload extends WorkloadOptions {
+  readonly only?: readonly Mitigation[]
+}
+
+const addToList = (text: string, before: string | undefined): string =>
+  before === undefined ? text : `${before},${text}`
+
+export function addWorkloadOptions(command: Command): void {
+  command
+    .option('--lag <lag>', 'replication lag: 1.5s, 300ms..3s, raft, or as in a scenario file')
+    .option('--stalls <time/interval>', 'rare stalls on top of the lag: 5s/1h is a stall of 5s every hour')
+    .option('--client <names>', `your programs: ${PROGRAM_NAMES.join(', ')}`, addToList)
+    .option(
+      '--can-change <parts>',
+      `what you may change: ${PARTS.join(', ')} (default: all; on HCP Vault: role,jobs,sidecar)`,
+      addToList,
+    )
+    .option('--balancing <unit>', 'the load balancer picks a node for each request, or for each connection')
+    .option('--active-busy <share>', 'how busy other traffic keeps the active node: 60%')
+    .option('--standbys <n>', 'number of performance standbys')
+    .option('--rate <rate>', 'jobs of each client in the workload: 20/s')
+    .addOption(new Option('--flow <name>', 'built-in workload (default: "job")').choices(Object.keys(WORKLOADS)))
+    .option('--only <names>', 'compare these mitigations only: go,batch+read-your-writes', readMitigations)
+    .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
+    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .addOption(jobsOption())
+}
+
+/** Reads `go,batch+read-your-writes`. A repeated flag adds to the list. */
+function readMitigations(text: string, before: readonly Mitigation[] = []): readonly Mitigation[] {
+  const names = new Set([...before.map(({ name }) => name), ...text.split(',').map((name) => name.trim())])
+  return [...names].map((name) => {
+    const parsed = parseMitigation(name)
+    if (!('error' in parsed)) return parsed
+    const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
+    throw new InvalidArgumentError(`${parsed.error}${match === null ? '' : ` (did you mean "${match}"?)`}`)
+  })
+}
+
+/** The command with the options of its workload. `rest` are its other words. */
+export function workloadWords(
+  command: string,
+  file: string | undefined,
+  options: PlayedWorkload,
+  rest: readonly string[],
+): string {
+  const { flow, stalls, only, set = [] } = options
+  const flags: readonly (readonly [string, string | undefined])[] = [
+    ['flow', flow],
+    ...listFlags(options),
+    ['stalls', stalls],
+    ['only', only?.map(({ name }) => name).join(',')],
+  ]
+  return [
+    'npx',
+    'fourtwelve',
+    command,
+    ...(file === undefined ? [] : [file]),
+    ...flags.flatMap(([key, value]) => (value === undefined ? [] : [`--${key.replace('_', '-')}`, value])),
+    ...set.flatMap(([path, value]) => ['--set', `${path}=${value}`]),
+    ...rest,
+  ]
+    .map(shellQuote)
+    .join(' ')
+}

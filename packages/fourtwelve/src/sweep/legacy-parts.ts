@@ -1,0 +1,12 @@
+/** Lets a sweep continue from a part of format 1, whose digest is of the file as written. */
+
+import { DIGEST_START, mixText } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
+import type { Part } from '../shards/part.ts'
+
+/** `written` is null for a built-in workload, which the command alone determines. */
+export const isSameLegacyWork = (earlier: Part, command: string, written: Scenario | null): boolean =>
+  earlier.version === 1 &&
+  earlier.command === command &&
+  (written === null ||
+    earlier.digest === mixText(DIGEST_START, `1.0.0 ${JSON.stringify({ ...written, crypto: 'fake' })}`).toString(16))

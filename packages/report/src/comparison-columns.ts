@@ -1,0 +1,73 @@
+/** The columns of a comparison's table, in the terminal and in Markdown. */
+
+import { formatJobTime, formatLagMs, percent, type ComparisonRow } from './comparison-rows.ts'
+import type { Column } from './text-table.ts'
+
+export interface Figure extends Column {
+  readonly help: string
+  readonly text: (row: ComparisonRow) => string
+}
+
+/** Zero is no share: it only says that the sample had none. */
+const formatShare = (jobs: number, share: number, interval: readonly [number, number]): string =>
+  share === 0 ? `none of ${jobs}` : percent(share, interval)
+
+export const MAIN_FIGURES: readonly Figure[] = [
+  { title: 'mitigation', align: 'left', help: '', text: ({ mitigation }) => mitigation },
+  {
+    title: 'failed',
+    align: 'right',
+    help: '',
+    text: (row) => formatShare(row.jobs, row.failed_share, row.failed_interval),
+  },
+  {
+    title: 'old',
+    align: 'right',
+    help: 'jobs that missed their own write',
+    text: (row) => formatShare(row.jobs, row.old_value_share, row.old_value_interval),
+  },
+  {
+    title: 'up to',
+    align: 'right',
+    help: 'the lag up to which "none" holds',
+    text: ({ holds_at_any_lag, holds_up_to_ms }) =>
+      holds_at_any_lag ? 'any lag' : holds_up_to_ms === null ? '' : formatLagMs(holds_up_to_ms),
+  },
+  {
+    title: 'p95',
+    importance: 5,
+    align: 'right',
+    help: 'the time of a job',
+    text: ({ job_time_ms }) => (job_time_ms.p95 === null ? 'never' : formatJobTime(job_time_ms.p95)),
+  },
+  {
+    title: 'busy',
+    importance: 6,
+    align: 'right',
+    help: 'the load of the active node',
+    text: ({ active_busy }) => percent(active_busy),
+  },
+  { title: 'needs', importance: 4, align: 'left', help: '', text: ({ parts }) => parts.join(', ') },
+]
+
+export const ALL_FIGURES: readonly Figure[] = [
+  ...MAIN_FIGURES,
+  {
+    title: 'active',
+    importance: 2,
+    align: 'right',
+    help: 'the operations that the active node worked on',
+    text: ({ active_share }) => percent(active_share),
+  },
+  {
+    title: 'writes',
+    importance: 1,
+    align: 'right',
+    help: 'storage writes for each job',
+    text: ({ writes_per_job }) => writes_per_job.toFixed(1),
+  },
+  { title: 'change', importance: 3, align: 'left', help: '', text: ({ change }) => change },
+]
+
+export const writeLegend = (figures: readonly Figure[]): string =>
+  figures.flatMap(({ title, help }) => (help === '' ? [] : [`${title}: ${help}.`])).join(' ')

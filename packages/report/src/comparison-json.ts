@@ -1,0 +1,159 @@
+/** A comparison of mitigations for programs: JSON and CSV. Both have every row. */
+
+import { formatLag } from '@fourtwelve/cluster'
+import {
+  findMainError,
+  getSituation,
+  getStatedLag,
+  isLoading,
+  listPrograms,
+  rateOf,
+  type Recommendation,
+  type Snippet,
+  type Verdict,
+} from '@fourtwelve/comparison'
+import type { JsonValue } from '@fourtwelve/protocol'
+import type { Part } from '@fourtwelve/scenario'
+import { clientRows, type ClientRow } from './client-lines.ts'
+import { writeAdvice } from './comparison-advice.ts'
+import {
+  describeSample,
+  describeWholeLag,
+  lagPercentilesMs,
+  listAssumptions,
+  type ComparisonReport,
+} from './comparison-report.ts'
+import { comparisonRow, type ComparisonRow } from './comparison-rows.ts'
+import { formatCsv } from './escape.ts'
+
+export interface ComparisonJson {
+  readonly workload: string
+  readonly runtime: 'simulation' | 'live'
+  readonly lag: JsonValue
+  readonly measured_lag_ms: { readonly p10: number | null; readonly p50: number | null; readonly p90: number | null }
+  readonly standbys: number
+  /** Flows of all clients together. Null if none has a rate. */
+  readonly jobs_per_second: number | null
+  readonly seed: number
+  readonly runs: number
+  /** Best first. */
+  readonly rows: readonly ComparisonRow[]
+  readonly not_applicable: readonly string[]
+  /** What it means for programs that people run. */
+  readonly clients: readonly ClientRow[]
+  /** The lag of all links, with stalls and faults, in words. `lag` is only the default of the links. */
+  readonly lag_text: string
+  readonly not_applicable_reasons: Readonly<Record<string, string>>
+  readonly situation: {
+    readonly client: readonly string[]
+    readonly can_change: readonly Part[]
+    readonly balancing: 'request' | 'connection' | null
+    readonly active_busy: number
+  }
+  readonly assumptions: readonly string[]
+  readonly fails_without_lag: { readonly jobs: number; readonly failed: number; readonly error: string } | null
+  /** Null if the command exits with 2. */
+  readonly recommendation: RecommendationJson | null
+  readonly command: string
+}
+
+interface RecommendationJson {
+  readonly mitigation: string
+  readonly verdict: Verdict
+  readonly text: string
+  readonly code: readonly Snippet[]
+  readonly equal: readonly string[]
+  /** What to take when the active node gets too busy for the recommendation. */
+  readonly when_busy: string | null
+  /** `only`: the one part that has to be changed, or `load` if the active node has to carry everything. */
+  readonly alternatives: readonly { readonly only: string; readonly mitigation: string }[]
+}
+
+export function comparisonJson(report: ComparisonReport): ComparisonJson {
+  const {
+    workload,
+    scenario,
+    runtime,
+    results,
+    notApplicable,
+    failsWithoutLag: failing,
+    recommendation,
+    runs,
+    command,
+  } = report
+  const { canChange, balancing, activeBusy } = getSituation(scenario)
+  const [played, stated] = [scenario.lag.default, getStatedLag(scenario).default]
+  return {
+    workload,
+    runtime,
+    lag: formatLag(played.kind === 'raft' || stated.kind === 'raft' ? played : { ...played, spikes: stated.spikes }),
+    lag_text: describeWholeLag(scenario),
+    measured_lag_ms: lagPercentilesMs(results),
+    standbys: scenario.topology[0].standbys,
+    jobs_per_second: rateOf(scenario),
+    seed: scenario.seed,
+    runs,
+    situation: { client: listPrograms(scenario), can_change: canChange, balancing, active_busy: activeBusy },
+    assumptions: [...listAssumptions(scenario), ...describeSample(report)],
+    rows: results.map((result) => comparisonRow(result, report)),
+    not_applicable: notApplicable.map(({ mitigation }) => mitigation),
+    not_applicable_reasons: Object.fromEntries(notApplicable.map(({ mitigation, reason }) => [mitigation, reason])),
+    clients: clientRows(report),
+    fails_without_lag:
+      failing === null ? null : { jobs: failing.jobs, failed: failing.failed, error: findMainError(failing) },
+    recommendation: recommendation === null ? null : formatRecommendation(report, recommendation),
+    command,
+  }
+}
+
+/** Programs know the parts of `alternatives` by these longer names. */
+const LONG_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
+
+function formatRecommendation(
+  report: ComparisonReport,
+  { best, verdict, equal, whenBusy, alternatives, order }: Recommendation,
+): RecommendationJson {
+  const { text, code, price, warnings } = writeAdvice(report)
+  const loading = order.find((result) => isLoading(result) && result.limit === 'any')
+  const isNamed = loading === best || alternatives.some(({ result }) => result === loading)
+  return {
+    mitigation: best.mitigation.name,
+    verdict,
+    text: [text, price, ...warnings].join(' '),
+    code,
+    equal: equal.map(({ mitigation }) => mitigation.name),
+    when_busy: whenBusy?.mitigation.name ?? null,
+    alternatives: [
+      ...alternatives.map(({ only, result }) => ({
+        only: LONG_NAMES[only] ?? only,
+        mitigation: result.mitigation.name,
+      })),
+      ...(loading === undefined || isNamed ? [] : [{ only: 'load', mitigation: loading.mitigation.name }]),
+    ],
+  }
+}
+
+const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boolean | null>> = {
+  mitigation: (row) => row.mitigation,
+  jobs: (row) => row.jobs,
+  failed: (row) => row.failed,
+  failed_share: (row) => row.failed_share,
+  old_value: (row) => row.old_value,
+  old_value_share: (row) => row.old_value_share,
+  job_time_p50_ms: (row) => row.job_time_ms.p50,
+  job_time_p95_ms: (row) => row.job_time_ms.p95,
+  active_share: (row) => row.active_share,
+  writes_per_job: (row) => row.writes_per_job,
+  change: (row) => row.change,
+  works_across_clusters: (row) => row.works_across_clusters,
+  active_busy: (row) => row.active_busy,
+  parts: (row) => row.parts.join(' '),
+  holds_up_to_ms: (row) => row.holds_up_to_ms,
+  holds_at_any_lag: (row) => row.holds_at_any_lag,
+}
+
+/** RFC 4180, with a header. An empty field is a time that never comes. */
+export function comparisonCsv(report: ComparisonReport): string {
+  const rows = report.results.map((result) => comparisonRow(result, report))
+  return formatCsv([Object.keys(CSV), ...rows.map((row) => Object.values(CSV).map((read) => read(row)))])
+}

@@ -1,0 +1,29 @@
+/** Records what each request of a flow did in a run, so that nobody has to guess it from the request's path. */
+
+import type { Exchange } from './own-writes.ts'
+
+export interface FlowStep {
+  /** The first successful attempt. Null if there was none. */
+  example: Exchange | null
+  /** The attempts that the active node handled from start to end. */
+  onActive: number
+  /** The attempts that a standby handled, with the active node storing only the token or the lease. */
+  calls: number
+}
+
+export class FlowSteps {
+  readonly #steps = new Map<string, FlowStep[]>()
+
+  record(client: string, position: number, exchange: Exchange, isOnActive: boolean): void {
+    const step = this.find(client, position)
+    if (exchange.reply.status < 300) step.example ??= exchange
+    if (exchange.served.forwarded === 'rpc') step.calls += 1
+    else if (isOnActive) step.onActive += 1
+  }
+
+  find(client: string, position: number): FlowStep {
+    const steps = this.#steps.get(client) ?? []
+    this.#steps.set(client, steps)
+    return (steps[position] ??= { example: null, onActive: 0, calls: 0 })
+  }
+}

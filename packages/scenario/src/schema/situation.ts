@@ -1,0 +1,56 @@
+/** The keys of a workload file that describe the user's situation to `compare` and `sweep`. */
+
+import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
+import { z } from 'zod'
+import { PARTS, type Part, type Situation } from '../scenario.ts'
+import { addIssue } from './strict-object.ts'
+import { parseWith, union } from './union.ts'
+
+/** Accepts `[a, b]`, and `a,b` as on the command line. */
+function listNames<Name extends string>(names: readonly Name[]): z.ZodType<readonly Name[]> {
+  const list = z
+    .array(z.enum(names))
+    .min(1)
+    .transform((listed) => [...new Set(listed)])
+  const text = z.string().transform((words, zod) => parseWith(list, words.toLowerCase().match(/[^\s,]+/g) ?? [], zod))
+  return union([list, text], (value) => (typeof value === 'string' ? text : list))
+}
+
+const share = z.union([z.string(), z.number()]).transform((written, zod): number => {
+  const [, number, percent] = /^(\d*\.?\d+)\s*(%)?$/.exec(String(written).trim()) ?? []
+  const value = Number(number) / (percent === undefined ? 1 : 100)
+  return value <= 1 ? value : addIssue(zod, written, 'must be a share from 0% to 100%, such as 60%')
+})
+
+interface WrittenSituation {
+  readonly client?: readonly ProgramName[] | undefined
+  readonly can_change?: readonly Part[] | undefined
+  readonly balancing?: 'request' | 'connection' | undefined
+  readonly active_busy?: number | undefined
+}
+
+export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.ZodType<WrittenSituation[Key]> } = {
+  client: listNames(PROGRAM_NAMES).optional().describe('For compare and sweep: the programs that run the jobs.'),
+  can_change: listNames(PARTS).optional().describe('For compare and sweep: the parts that may change. Default: all.'),
+  balancing: z
+    .enum(['request', 'connection'])
+    .optional()
+    .describe('For compare and sweep: for what the load balancer picks a node. Default: as `routing` says.'),
+  active_busy: share.optional().describe('For compare and sweep: other load on the active node, as in 60%.'),
+}
+
+export const USUAL_SITUATION: Situation = { programs: [], canChange: PARTS, balancing: null, activeBusy: 0 }
+
+/** A file without these keys gets no field, so that its digest in saved parts stays the same. */
+export function readSituation(written: WrittenSituation): { readonly situation?: Situation } {
+  const { client, can_change, balancing, active_busy } = written
+  if ((client ?? can_change ?? balancing ?? active_busy) === undefined) return {}
+  return {
+    situation: {
+      programs: client ?? USUAL_SITUATION.programs,
+      canChange: can_change ?? USUAL_SITUATION.canChange,
+      balancing: balancing ?? USUAL_SITUATION.balancing,
+      activeBusy: active_busy ?? USUAL_SITUATION.activeBusy,
+    },
+  }
+}
