@@ -1,5 +1,6 @@
 /** Estimates how busy the jobs of a run keep the active node. */
 
+import { micros, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Measurements, Scenario, ServiceTimes } from '@fourtwelve/scenario'
 import { classifyStep, type JobStep } from './job-steps.ts'
 import { SERVICE_TIMES } from './service-times.ts'
@@ -7,7 +8,24 @@ import { SERVICE_TIMES } from './service-times.ts'
 /** The service times were measured on as many cores. A larger server has more room than this estimate says. */
 export const ASSUMED_CORES = 2
 
-export const hasServiceTimes = ({ read, write, login }: ServiceTimes): boolean => read + write + login > 0
+/** Returns the measured times as a simulated node takes them: it has one queue, and one time for all logins. */
+export function scaleServiceTimes(login: 'approle' | 'jwt'): ServiceTimes {
+  const scale = (time: number): Micros => micros(Math.round(time / ASSUMED_CORES))
+  return {
+    read: scale(SERVICE_TIMES.read),
+    write: scale(SERVICE_TIMES.write),
+    login: scale(SERVICE_TIMES.login[login]),
+  }
+}
+
+const hasServiceTimes = ({ read, write, login }: ServiceTimes): boolean => read + write + login > 0
+
+/** Tells whether the user has replaced the measured times. */
+export const hasOwnServiceTimes = (times: ServiceTimes): boolean =>
+  hasServiceTimes(times) &&
+  [scaleServiceTimes('approle'), scaleServiceTimes('jwt')].every(
+    ({ read, write, login }) => read !== times.read || write !== times.write || login !== times.login,
+  )
 
 /** Returns the share of its time that the active node needs. With several clusters, it adds up their active nodes. */
 export function estimateActiveLoad(measurements: Measurements, scenario: Scenario): number {

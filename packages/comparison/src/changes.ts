@@ -131,6 +131,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     phrase: 'create a batch token after the login',
     parts: ['role', 'jobs'],
     programs: ['cli'],
+    isInferior: true,
     effort: EFFORT.workaround,
     losesRevocation: true,
     decides: 'the type of token',

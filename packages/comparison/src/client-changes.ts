@@ -26,7 +26,7 @@ function addForwarding(preset: ClientPreset, change: Change): Change {
   }
 }
 
-interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' | 'coversOneCluster'> {
+interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' | 'isInferior' | 'coversOneCluster'> {
   readonly price: string
   /** The lines for each program that can follow. The first are printed where no such program is known. */
   readonly lines: Readonly<Partial<Record<ProgramName, Snippet>>>
@@ -62,6 +62,7 @@ function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): 
     // These programs talk to Vault before the job and its sidecars start.
     programs: PROGRAM_NAMES.filter((program) => isShared || (program !== 'gitlab' && program !== 'operator')),
     effort: EFFORT.sidecar,
+    ...(when === 'fail' ? { isInferior: true } : {}),
     coversOneCluster: true,
     decides: 'retries',
     line: `when_inconsistent="${when}"`,
@@ -98,6 +99,7 @@ export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
     phrase: 'retry three times within 0.6 s, as in the documentation of hvac',
     line: 'Retry(total=3) of urllib3',
     lines: { hvac: LINES.hvacRetry },
+    isInferior: true,
     effort: EFFORT.retryCode,
     price: 'The retries end after 0.6 s, and a POST is not retried.',
   }),

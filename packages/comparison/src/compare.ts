@@ -5,7 +5,7 @@
 
 import { JOBS_MIN } from './fit-jobs.ts'
 import { findLagLimit, type Holds } from './lag-limit.ts'
-import { isBaseline, tryMitigation, type Mitigation } from './mitigation.ts'
+import { isBaseline, isContender, tryMitigation, type Mitigation } from './mitigation.ts'
 import { isUncertain, rank, type MitigationResult } from './rank.ts'
 import { recommend, type ComparedMitigation, type Recommendation } from './recommend.ts'
 import { rehearse, removeLag } from './rehearsal.ts'
@@ -32,6 +32,8 @@ interface CompareOptions {
   readonly run: RunWorkload
   /** Plays in simulated time, for lags that would take minutes on a live cluster. Default: `run`. */
   readonly simulate?: RunWorkload
+  /** Leaves out what cannot be the advice. The other results are the same with and without it. */
+  readonly onlyContenders?: boolean
   readonly onProgress?: (done: number, all: number) => void
 }
 
@@ -47,11 +49,13 @@ interface Played extends MitigationResult {
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
-  const { mitigations, run, simulate = run } = options
+  const { mitigations, run, simulate = run, onlyContenders = false } = options
   const { time } = rehearse(workload)
   const tried = mitigations.map((mitigation) => ({ mitigation, changed: tryMitigation(mitigation, workload) }))
   const applicable = tried.flatMap(({ mitigation, changed }) =>
-    'reason' in changed ? [] : [{ mitigation, changed, totals: NO_JOBS }],
+    'reason' in changed || (onlyContenders && !isContender(mitigation, workload))
+      ? []
+      : [{ mitigation, changed, totals: NO_JOBS }],
   )
   const { played, runs } = await playSample(workload, applicable, options)
   const addLimit = async ({ mitigation, totals, changed }: Played): Promise<ComparedMitigation> => {
@@ -86,9 +90,11 @@ async function playSample(
   let done = 0
   const needsMore = (): boolean => {
     if (wanted !== null) return runs < wanted
-    const jobs = Math.min(...played.map(({ totals }) => totals.jobs))
+    const contenders = played.filter(({ mitigation }) => isContender(mitigation, workload))
+    const deciding = contenders.length > 0 ? contenders : played
+    const jobs = Math.min(...deciding.map(({ totals }) => totals.jobs))
     if (runs % inRound > 0 || (jobs < JOBS_MIN && runs < JOBS_MIN)) return true
-    return runs < RUNS_FOR_RANKING_MAX && jobs < JOBS_MAX && isUncertain(rank(played))
+    return runs < RUNS_FOR_RANKING_MAX && jobs < JOBS_MAX && isUncertain(rank(deciding))
   }
   const playNext = async (one: Played): Promise<Played> => {
     const totals = await playRun(one.changed, runs, run)

@@ -35,7 +35,7 @@ export { findHighLag, findWorstLag, type LagLimit } from './lag-limit.ts'
 export { fitJobs, RATE_MAX, RUN_JOBS_MAX } from './fit-jobs.ts'
 export { getSituation, getStatedLag, rateOf, type Workload } from './workload.ts'
 export { listPrograms } from './situation.ts'
-export { ASSUMED_CORES, hasServiceTimes } from './active-load.ts'
+export { ASSUMED_CORES, hasOwnServiceTimes } from './active-load.ts'
 export type { Snippet } from './lines/index.ts'
 export {
   breakPoints,

@@ -16,10 +16,10 @@ import { changeLags, getStatedLag, listLags, type Workload } from './workload.ts
 /** `any` means that the jobs hold on a standby that applies nothing at all. */
 export type LagLimit = Micros | 'any'
 
-/** A limit is the highest of these at which the jobs hold. */
+/** A limit is the highest of these at which the jobs hold. Beyond the last, a long wait can end after a timeout. */
 const STEPS: readonly Micros[] = [
   1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 500, 600, 1000, 1500, 2000, 3000, 4000, 5000, 7000, 10_000, 15_000, 20_000,
-  25_000, 30_000, 35_000, 40_000, 45_000, 50_000, 55_000, 60_000, 300_000,
+  25_000, 30_000, 35_000, 40_000, 45_000,
 ].map(milliseconds)
 const STUCK: Micros = seconds(30 * 86_400)
 /** A wait that is exactly as long as the lag ends a hair too early or too late, so each step is played just below. */

@@ -9,7 +9,7 @@ import type { NotApplicable } from './mitigation.ts'
 import { hasStep, rehearse } from './rehearsal.ts'
 import type { Workload } from './workload.ts'
 
-const NO_LOGIN: NotApplicable = { reason: 'no job logs in' }
+const NO_LOGIN: NotApplicable = { reason: 'no job logs in successfully' }
 
 const listServiceLogins = (scenario: Scenario): readonly Login[] =>
   rehearse(scenario).jobs.flatMap((steps) =>

@@ -5,7 +5,7 @@
 
 import { PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import { clusterOf } from '@fourtwelve/protocol'
-import { PARTS, type Part } from '@fourtwelve/scenario'
+import { PARTS, USUAL_SITUATION, type Part } from '@fourtwelve/scenario'
 import type { Snippet } from './lines/index.ts'
 import { listPrograms } from './situation.ts'
 import { getSituation, type Workload } from './workload.ts'
@@ -57,6 +57,8 @@ export interface Change {
   /** The programs that can follow it. Absent if all can. */
   readonly programs?: readonly ProgramName[]
   readonly effort: number
+  /** People try it, so the full table shows what it does, but a similar change is always at least as good. */
+  readonly isInferior?: true
   readonly losesRevocation?: true
   /** The real tool keeps the index of one cluster, whereas the simulated client carries it to others. */
   readonly coversOneCluster?: true
@@ -124,3 +126,8 @@ export function findObstacle(mitigation: Mitigation, workload: Workload): string
     ? 'it covers one cluster only'
     : null
 }
+
+/** Tells whether the mitigation could be the advice for these programs, if every part could change. */
+export const isContender = (mitigation: Mitigation, workload: Workload): boolean =>
+  mitigation.changes.every(({ isInferior }) => isInferior !== true) &&
+  findObstacle(mitigation, { ...workload, situation: USUAL_SITUATION }) === null

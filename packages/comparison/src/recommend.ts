@@ -6,7 +6,7 @@
 import { seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
 import { findWorstLag, type LagLimit } from './lag-limit.ts'
-import { EFFORT, findObstacle, isBaseline, listFixedParts, listParts } from './mitigation.ts'
+import { EFFORT, findObstacle, isBaseline, isContender, listFixedParts, listParts } from './mitigation.ts'
 import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, failedShare, jobTime, oldValueShare } from './results.ts'
 import { getSituation, type Workload } from './workload.ts'
@@ -82,7 +82,6 @@ export function recommend(results: Results, workload: Workload): Recommendation 
       among.filter((result) => judge(result, workload) === 'safe'),
       workload,
     )[0] ?? null
-  const unrestricted = { ...workload, situation: { ...getSituation(workload), canChange: PARTS } }
   const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
   const helpful = offered.filter(
     (result) => baseline === undefined || !keepCorrect([result, baseline], workload).includes(baseline),
@@ -101,9 +100,7 @@ export function recommend(results: Results, workload: Workload): Recommendation 
     equal,
     whenBusy: isLoading(best) ? chooseSafe(offered.filter((result) => !isLoading(result))) : null,
     outOfReach:
-      verdict === 'safe'
-        ? null
-        : chooseSafe(results.filter(({ mitigation }) => findObstacle(mitigation, unrestricted) === null)),
+      verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload))),
     alternatives: PARTS.flatMap((only) => {
       const [result] = choose(
         helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),

@@ -2,19 +2,17 @@
 
 import type { Spikes } from '@fourtwelve/cluster'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
-import { ASSUMED_CORES } from './active-load.ts'
+import { scaleServiceTimes } from './active-load.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting } from './fit-jobs.ts'
-import { SERVICE_TIMES } from './service-times.ts'
 import { applySituation } from './situation.ts'
 import { addStalls } from './stalls.ts'
 import type { Workload } from './workload.ts'
 
 /** A login by password stands for any machine's login here, so it costs what AppRole does, without bcrypt. */
 function writeServiceTimes(login: 'approle' | 'jwt'): string {
-  const format = (time: number): string => `${Math.round(time / ASSUMED_CORES)}us`
-  const { read, write } = SERVICE_TIMES
-  return `{ read: ${format(read)}, write: ${format(write)}, login: ${format(SERVICE_TIMES.login[login])} }`
+  const times = scaleServiceTimes(login)
+  return `{ read: ${times.read}us, write: ${times.write}us, login: ${times.login}us }`
 }
 
 /**

@@ -7,7 +7,7 @@ import {
   countRunsInRound,
   getSituation,
   getStatedLag,
-  hasServiceTimes,
+  hasOwnServiceTimes,
   measuredLag,
   rateOf,
   WORKLOADS,
@@ -109,13 +109,12 @@ const ROUTING_TEXTS: Readonly<Record<ClientLoad['routing']['kind'], string>> = {
 
 /** Each assumption ends with the flag that changes it. */
 export function listAssumptions(scenario: Workload): readonly string[] {
-  const { clients, network, serviceTime, isBuiltIn } = scenario
+  const { clients, network, serviceTime } = scenario
   const { canChange, activeBusy } = getSituation(scenario)
   const join = (texts: readonly string[]): string => [...new Set(texts)].join(' and ')
   const delay =
     network.client.dist === 'constant' ? formatDuration(network.client.value) : `a ${network.client.dist} delay`
-  const speed =
-    isBuiltIn !== true && hasServiceTimes(serviceTime) ? "the file's service times" : `${ASSUMED_CORES} cores`
+  const speed = hasOwnServiceTimes(serviceTime) ? 'your service times' : `${ASSUMED_CORES} cores`
   return [
     `${join(clients.map(describeClient))} (--client)`,
     `${canChange.length === PARTS.length ? 'anything' : `only ${canChange.join(', ')}`} may change (--can-change)`,

@@ -65,7 +65,9 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, shows
         ...writeTable(report, shown, showsAll ? ALL_FIGURES : MAIN_FIGURES, style),
         ...listExclusions(report, shown).flatMap(wrap),
       ],
-      ...(showsAll ? [clientLines(report, style), wrap(acrossClustersText(report))] : []),
+      ...(showsAll && report.results.length > 1 && report.recommendation !== null
+        ? [clientLines(report, style), wrap(acrossClustersText(report))]
+        : []),
       [
         ...wrap(
           `${describeSetup(report)}${showsAll ? '' : ' For every row, add --all; for the lines of one, --only NAME.'}`,

@@ -90,8 +90,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const mitigations = only ?? (isLive === true ? LIVE_MITIGATIONS : listMitigations(scenario))
   // A live run takes as long as its workload.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
-  const runsText = `${count(mitigations.length * (wanted ?? 1), 'run')}${wanted === null ? ' or more' : ''}`
-  const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}: ${runsText}`)
+  const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
   const pool = createWorkloadPool(jobs)
   const simulate = shareRuns(pool.run)
   const isShort =
@@ -103,6 +102,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
         runs: wanted,
         run: isLive === true ? createLiveRunner().run : simulate,
         simulate,
+        onlyContenders: isShort,
         onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
       }),
       isLive === true || isShort ? null : compareAcrossClusters(mitigations, scenario.server.switches, simulate),

@@ -5,6 +5,7 @@ import type { PublicKey } from './public-key.ts'
 import { isAlgorithm, verifySignature, type Algorithm } from './verify-signature.ts'
 
 export interface SignedToken {
+  readonly text: string
   readonly algorithm: Algorithm
   readonly claims: JsonObject
   readonly signed: Uint8Array
@@ -20,11 +21,23 @@ export function parseToken(text: string): SignedToken | null {
   const bytes = fromBase64Url(signature)
   const algorithm = head?.['alg']
   if (claims === null || bytes === null || !isAlgorithm(algorithm)) return null
-  return { algorithm, claims, signed: utf8(`${header}.${payload}`), signature: bytes }
+  return { text, algorithm, claims, signed: utf8(`${header}.${payload}`), signature: bytes }
 }
 
-export const isSignedBy = ({ algorithm, signed, signature }: SignedToken, keys: readonly PublicKey[]): boolean =>
-  keys.some((key) => verifySignature(algorithm, key, signed, signature))
+/** The jobs of a workload all log in with one token, and verifying it takes far longer than the rest of a job. */
+const VERIFIED = new Set<string>()
+const VERIFIED_MAX = 64
+const VERIFIED_LENGTH_MAX = 16_384
+
+export const isSignedBy = ({ text, algorithm, signed, signature }: SignedToken, keys: readonly PublicKey[]): boolean =>
+  keys.some((key) => {
+    const pair = `${Object.values(key).join(' ')} ${text}`
+    if (VERIFIED.has(pair)) return true
+    if (!verifySignature(algorithm, key, signed, signature)) return false
+    if (VERIFIED.size >= VERIFIED_MAX) VERIFIED.clear()
+    if (pair.length <= VERIFIED_LENGTH_MAX) VERIFIED.add(pair)
+    return true
+  })
 
 function objectIn(part: string): JsonObject | null {
   const bytes = fromBase64Url(part)
