@@ -10,7 +10,7 @@ import { constantLag, oneCluster } from '@fourtwelve/cluster'
 import { DEFAULT_SERVER_CONFIG, micros } from '@fourtwelve/protocol'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { serveCluster, type RunningCluster } from '../../packages/fourtwelve/dist/serve/cluster.js'
-import { testControl, type TestControl } from '../../packages/fourtwelve/dist/fixture/test-control.js'
+import { testControl, type ControlMethods } from '../../packages/fourtwelve/dist/fixture/test-control.js'
 import { agree } from './agree.ts'
 import { readDisks } from './read-disks.ts'
 import { ask, missingOn, nothingAcknowledged, writeLoad } from './write-load.ts'
@@ -29,7 +29,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 interface Cluster {
   readonly serving: RunningCluster
-  readonly control: TestControl
+  readonly control: ControlMethods
   readonly data: string
   readonly addresses: readonly string[]
   /** Ends it, and reads its disks. */

@@ -1,0 +1,49 @@
+/** `npm run typecheck` is the test: each `@ts-expect-error` fails it if its line compiles. */
+
+import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import type { StartOptions, TestCluster, TestControl } from 'fourtwelve'
+
+export const misspelled: readonly StartOptions[] = [
+  // @ts-expect-error: median
+  { lag: { dist: 'lognormal', medain: '20ms', sigma: 0.8 } },
+  // @ts-expect-error: max
+  { lag: { links: { 'n0->n1': { dist: 'uniform', min: '1ms', mxa: '2ms' } } } },
+  // @ts-expect-error: secrets
+  { given: { secret: {} } },
+  // @ts-expect-error: token_policies
+  { given: { users: { ci: { password: 'pw', token_polices: ['app'] } } } },
+  // @ts-expect-error: token_create
+  { switches: { token_creat: 'rpc' } },
+  // @ts-expect-error: allow_forwarding_via_header
+  { replication: { allow_forwarding_via_headers: true } },
+  // @ts-expect-error: a boolean
+  { replication: { allow_forwarding_via_header: 'yes' } },
+  // @ts-expect-error: election_timeout
+  { config: { electionTimeout: '5s' } },
+  // @ts-expect-error: edition
+  { config: { switches: { editon: 'community' } } },
+]
+
+/** In a variable, each word has the type `string`. */
+const inVariable = {
+  lag: { default: { dist: 'normal', mean: '1s', stddev: 0 }, spikes: { every: '9s', add: '1s', for: '1s' } },
+  switches: { token_create: 'forward', invalid_token: 500, bad_index: '412' },
+  replication: { allow_forwarding_via_token: ['new_token'], best_effort_wal_wait_duration: 0 },
+  given: { users: { ci: { password: 'pw', token_ttl: 60 } }, requests: [{ put: 'a', body: { b: [1] } }, { put: 'c' }] },
+  config: { enable_unauthenticated_access: ['rekey'], max_writes_per_second: null, standbys: 1, lag: 'raft' },
+}
+
+/** These compiled when the options were any JSON. */
+export const listValid = (json: JsonValue, object: JsonObject, texts: Record<string, string>): StartOptions[] => [
+  inVariable,
+  { lag: json, given: object, switches: object, replication: object, config: object },
+  { lag: { links: texts }, switches: texts, replication: texts, config: texts, given: { policies: texts } },
+  { lag: { default: json, links: object, spikes: object }, given: { secrets: object, requests: [object] } },
+  { given: { users: { ci: object } }, config: { ...object, given: object } },
+  { given: { users: object, policies: object } },
+  { switches: { [String(texts['name'])]: 'on' } },
+]
+
+export const readAsJson = ({ lag, given, config }: StartOptions): (JsonValue | undefined)[] => [lag, given, config]
+
+export const listControls = (cluster: TestCluster): TestControl[] => [cluster, cluster.control]

@@ -1,0 +1,90 @@
+/**
+ * `node test/releases/record-release.js BUILD FOLDER` lets the built release in BUILD write its files and the list of
+ * its public surface into FOLDER, which must have a `scenario.yaml`. Run it once for a release; never edit the result.
+ */
+
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { listClusterSurface, listFields, listKeys, parseLines, runCommand } from './surface.js'
+
+const [build, folder] = process.argv.slice(2)
+const dist = resolve(build, 'packages/fourtwelve/dist')
+const library = await import(pathToFileURL(join(dist, 'index.js')).href)
+const { main } = await import(pathToFileURL(join(dist, 'main.js')).href)
+const files = { 'scenario.yaml': readFileSync(join(folder, 'scenario.yaml')) }
+
+/** Since 1.0.0, `main` needs `dirError` and a width. */
+function mainOfAnyRelease(argv, ports) {
+  for (const output of [ports.stdout, ports.stderr]) output.columns = 200
+  return main(argv, { ...ports, dirError: ports.folderDefect })
+}
+
+async function run(line) {
+  const ended = await runCommand(mainOfAnyRelease, line, files)
+  if (ended.code > 1) throw new Error(`${line}: ${ended.err}${ended.out}`)
+  return ended
+}
+
+function save(name, content) {
+  files[name] = content
+  writeFileSync(join(folder, name), content)
+}
+
+/** Returns each command with its flags. A flag that takes a value ends in `=`. */
+async function listCommands(words = []) {
+  const { out } = await run([...words, '--help'])
+  const section = (title) => out.split(`\n${title}:\n`)[1]?.split('\n\n')[0] ?? ''
+  const flags = [...section('Options').matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)( <)?/gm)]
+    .filter(([, , long]) => long !== '--help')
+    .flatMap(([, short, long, value]) => [short, long].filter(Boolean).map((flag) => (value ? `${flag}=` : flag)))
+  const found = words.length === 0 ? {} : { [words.join(' ')]: flags }
+  for (const [, name] of section('Commands').matchAll(/^ {2}([a-z][\w-]*)/gm))
+    if (name !== 'help') Object.assign(found, await listCommands([...words, name]))
+  return found
+}
+
+function listOptions() {
+  const file = readdirSync(dist, { recursive: true }).find((name) => name.endsWith('start-cluster.d.ts'))
+  const [declaration] = /interface StartOptions[^]*?\n}/.exec(readFileSync(join(dist, file), 'utf8'))
+  return [...declaration.matchAll(/readonly (\w+)\?/g)].map(([, name]) => name)
+}
+
+const commands = await listCommands()
+for (const name of ['history.ndjson', 'history.msgpack'])
+  save(name, (await run(`run scenario.yaml --history ${name}`)).files.get(name))
+save('check.ndjson', (await run('check history.ndjson --json')).out)
+save('export.ndjson', (await run('export history.ndjson')).out)
+
+const PARTS = { fuzz: 'fuzz --seeds 1..2', sweep: 'sweep --over lag=100ms,2s --only none --flow login-and-read' }
+for (const [kind, line] of 'merge' in commands ? Object.entries(PARTS) : []) {
+  for (const place of [1, 2])
+    save(`${kind}-${place}.part`, (await run(`${line} --jobs 1 --shard ${place}/2 --json`)).out)
+  save(`${kind}-merged.part`, (await run(`merge ${kind}-1.part ${kind}-2.part --json`)).out)
+}
+
+const json = {}
+for (const line of [
+  'run scenario.yaml',
+  'check history.ndjson',
+  commands.check.includes('--list') ? 'check --list' : 'check --laws',
+  'token decode hvs.ABCDEFGHIJKLMNOPQRSTUVWX',
+  `index decode ${btoa(`v1:cluster:7:0:${'ab'.repeat(32)}`)}`,
+  'mutants --list',
+  `mutants --only no-token-index-check --no-shrink --jobs 1 ${commands.mutants.find((flag) => /\w-seeds/.test(flag))}1`,
+  'fuzz --for 10m --mutant no-token-index-check --jobs 1',
+  ...('compare' in commands ? ['compare --lag 100ms --only none,go --runs 1 --jobs 1'] : []),
+])
+  json[line] = listFields(parseLines((await run(`${line} --json`)).out)[0])
+
+const { mutants } = JSON.parse((await run('mutants --list --json')).out)
+const surface = {
+  commands,
+  json,
+  mutants: mutants.map(({ name, reference, law, caught_by }) => ({ name, reference, law, caught_by })),
+  scenarioKeys: listKeys(JSON.parse((await run('schema')).out)),
+  exports: Object.keys(library),
+  options: listOptions(),
+  cluster: await listClusterSurface(library.startCluster),
+}
+save('surface.json', `${JSON.stringify(surface)}\n`)

@@ -1,0 +1,65 @@
+/** Lists what a build offers. `record-release.js` saves the lists of a release, and the tests compare today's. */
+
+import { memoryPorts } from './memory-ports.js'
+
+/** Runs a command with `main` of any release. */
+export async function runCommand(main, line, files) {
+  const ports = memoryPorts(files)
+  const code = await main(Array.isArray(line) ? line : line.split(' '), ports)
+  return { code, out: ports.stdout.text, err: ports.stderr.text, files: ports.files }
+}
+
+/** Returns the path of each field, with its type unless it is null. */
+export function listFields(value, path = '') {
+  if (Array.isArray(value))
+    return [...new Set([`${path}[]`, ...value.flatMap((item) => listFields(item, `${path}[]`))])]
+  if (value === null) return [path]
+  if (typeof value !== 'object') return [`${path}: ${typeof value}`]
+  return Object.entries(value).flatMap(([key, inner]) => listFields(inner, `${path}.${key}`))
+}
+
+export const parseLines = (text) =>
+  text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+
+/** Returns each key of a JSON Schema as `a.b`, and each word that it allows as `a.b=word`. */
+export function listKeys(root, schema = root, path = []) {
+  if (schema.$ref !== undefined) return listKeys(root, root.$defs[schema.$ref.split('/').at(-1)], path)
+  const { anyOf = [], oneOf = [], items = [], properties = {}, additionalProperties: anyKey } = schema
+  if (schema.not !== undefined) return []
+  const words = (schema.enum ?? [schema.const]).filter((word) => typeof word === 'string')
+  const below = Object.entries({ ...properties, ...(anyKey && { '*': anyKey }) })
+  const keys = [
+    path.join('.'),
+    ...words.map((word) => `${path.join('.')}=${word}`),
+    ...[anyOf, oneOf, items].flat().flatMap((each) => listKeys(root, each, path)),
+    ...below.flatMap(([key, each]) => listKeys(root, each, [...path, key])),
+  ]
+  return [...new Set(keys)].filter((key) => key !== '')
+}
+
+/** Writes to a cluster, and lists its members, its headers, and the fields of the routes that exist. */
+export async function listClusterSurface(startCluster) {
+  const cluster = await startCluster({
+    standbys: 1,
+    lag: '0s',
+    storage: 'memory',
+    rootToken: 'root',
+    balancer: 'plain',
+  })
+  try {
+    const request = { method: 'POST', headers: { 'X-Vault-Token': 'root' }, body: '{"policies": ["default"]}' }
+    const { headers } = await fetch(`${cluster.address('n1')}/v1/auth/token/create`, request)
+    const surface = [...listFields(cluster, 'cluster'), ...[...headers.keys()].filter((name) => name.startsWith('x-'))]
+    for (const route of ['GET /state', 'GET /status', 'GET /history', 'POST /reset']) {
+      const [method, path] = route.split(' ')
+      const response = await fetch(`${cluster.controlAddress}${path}`, { method })
+      if (response.ok) surface.push(...listFields(parseLines(await response.text()), `${route} `))
+    }
+    return surface
+  } finally {
+    await cluster.stop()
+  }
+}

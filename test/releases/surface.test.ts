@@ -1,0 +1,95 @@
+/** Everything that a release offered is still there, and what it wrote opens whole. */
+
+import { findRenames, upgradeName, type Renames } from '@fourtwelve/protocol'
+import { scenarioJsonSchema } from '@fourtwelve/scenario'
+import * as library from 'fourtwelve'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { LEGACY_SCENARIO } from '../../packages/scenario/dist/parse/legacy-keys.js'
+import { findMissing, readReleased, RELEASES, runOnFiles, startsThreads } from './releases.ts'
+import { listClusterSurface, listFields, listKeys, parseLines } from './surface.js'
+
+function upgradeKey(line: string) {
+  const [path = '', ...value] = line.split('=')
+  let renames: Renames = LEGACY_SCENARIO
+  const keys = path.split('.').map((written) => {
+    const key = upgradeName(written, renames.keys)
+    renames = findRenames(renames, key) ?? {}
+    return key
+  })
+  return [keys.join('.'), ...value.map((word) => upgradeName(word, renames.values))].join('=')
+}
+
+let clusterSurface: string[] = []
+beforeAll(async () => {
+  clusterSurface = await listClusterSurface(library.startCluster)
+})
+
+describe.each(RELEASES)('release %s', (release) => {
+  const surface = JSON.parse(readReleased(release, 'surface.json'))
+  const run = (line: string) => runOnFiles(release, line)
+
+  test.each(Object.entries<string[]>(surface.commands))(
+    'has the command and the flags of %s',
+    async (command, flags) => {
+      // An unknown command prints the usage of its parent, which has fewer words.
+      expect((await run(`${command} --help`)).out).toMatch(
+        new RegExp(`^Usage: fourtwelve${command.replaceAll(/ ?\S+/g, ' \\w\\S*')}`),
+      )
+      for (const flag of flags) {
+        // The last flag keeps the command from running, and the error names the first unknown one.
+        const { code, err } = await run(`${command} ${flag.replace('=', ' 1')} --no-such-flag`)
+        expect(code).toBe(4)
+        expect(err).not.toContain(`unknown option '${flag.replace('=', '')}'`)
+      }
+    },
+  )
+
+  const quick = Object.entries<string[]>(surface.json).filter(([line]) => !startsThreads(line))
+  test.each(quick)('has the JSON fields of %s', async (line, fields) => {
+    expect(findMissing(fields, listFields(JSON.parse((await run(`${line} --json`)).out)))).toEqual([])
+  })
+
+  test('has the keys and words of scenario files', () => {
+    // `sample` is accepted with a warning, and so is in no schema.
+    const keys = surface.scenarioKeys.filter((key: string) => !key.includes('.sample')).map(upgradeKey)
+    expect(findMissing(keys, listKeys(scenarioJsonSchema()))).toEqual([])
+  })
+
+  test('has the mutants, by name and number', async () => {
+    for (const { name, ...fields } of surface.mutants) {
+      const { out } = await run(`mutants --list --json --only ${name},${fields.reference?.toLowerCase() ?? name}`)
+      expect(JSON.parse(out).mutants).toMatchObject([fields])
+    }
+  })
+
+  test('has the exports and the options of startCluster', async () => {
+    expect(findMissing(surface.exports, Object.keys(library))).toEqual([])
+    const options = Object.fromEntries([...surface.options, 'noSuchOption'].map((key) => [key, undefined]))
+    await expect(library.startCluster(options)).rejects.toThrow(/^startCluster: unknown option "noSuchOption".*$/)
+  })
+
+  test('has the members, headers and routes of a cluster', () => {
+    // A history of format 3 cannot have the old names of switches (docs/upgrading.md).
+    const fields = surface.cluster.filter((field: string) => !/switches\.(bad|several)_/.test(field))
+    expect(findMissing(fields, clusterSurface)).toEqual([])
+  })
+
+  test('passes its scenario', async () => {
+    expect(await run('run scenario.yaml')).toMatchObject({ code: 0, err: '' })
+  })
+
+  test.each(['history.ndjson', 'history.msgpack'])('makes the same checks on %s, and the same export', async (file) => {
+    const { history: _, laws = [], invariants = [], ...rest } = JSON.parse(readReleased(release, 'check.ndjson'))
+    const today = JSON.parse((await run(`check ${file} --json`)).out)
+    expect(today).toMatchObject(rest)
+    expect(today.laws).toEqual(expect.arrayContaining(laws))
+    expect(today.invariants).toEqual(expect.arrayContaining(invariants))
+    expect(parseLines((await run(`export ${file}`)).out)).toEqual(parseLines(readReleased(release, 'export.ndjson')))
+  })
+})
+
+test.each(['fuzz', 'sweep'])('the saved parts of a %s of d0990ee merge to the same result', async (kind) => {
+  const { code, out, err } = await runOnFiles('d0990ee', `merge ${kind}-1.part ${kind}-2.part --json`)
+  expect({ code, err }).toEqual({ code: 0, err: '' })
+  expect(JSON.parse(out)).toMatchObject(JSON.parse(readReleased('d0990ee', `${kind}-merged.part`)))
+})
