@@ -16,6 +16,7 @@ describe('parseTrace', () => {
   })
   test.each([
     'time;w_ms\n1;300,5\n2;1500\n',
+    '```csv\nw_ms\n300.5 ms\n1.5 s\n```\n',
     'sep=;\ntime;w_ms\n1;300,5\n;\n2;1.500\n',
     'Lag of "n1"\n\ntime\tW_MS\n\t300.5\n2\t1,500\n',
     'w_ms\r300,5\r1 500\r',

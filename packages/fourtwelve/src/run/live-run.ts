@@ -30,10 +30,11 @@ export async function runLive(
       `a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: shorten it, or remove --live`,
     )
   const records: HistoryRecord[] = []
+  let abort: (error: Error) => void = () => undefined
   const addRecords = (added: readonly HistoryRecord[]): void => {
     for (const record of added) records.push(record)
     if (records.length > RECORDS_MAX)
-      throw new Error(`more than ${RECORDS_MAX} records: reduce the duration or the rates`)
+      abort(new UserError(`more than ${RECORDS_MAX} records: reduce the duration or the rates`))
   }
   const { topology, server: config, lag, given } = scenario
   const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
@@ -47,7 +48,13 @@ export async function runLive(
     const { bootstrapRecords } = serving.cluster
     const prepared = prepareRun(scenario, onJob, onExchange)
     const cluster = adaptLiveCluster(serving, scenario.seed, began, records)
-    const run = await new Promise<ScenarioRun>((resolve) => prepared.start(cluster.contract, resolve))
+    const run = await new Promise<ScenarioRun>((resolve, reject) => {
+      abort = reject
+      prepared.start(cluster.contract, resolve)
+    }).catch(async (error: unknown) => {
+      await cluster.close()
+      throw error
+    })
     await new Promise((resolve) => setTimeout(resolve, LAST_RECORDS_MS))
     await cluster.close()
     const first: HistoryRecord = {

@@ -6,17 +6,22 @@ import { micros } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
 import { startRun, type Listeners, type StartedRun } from '@fourtwelve/runner'
 import { evaluateRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import { checkHeap } from './check-heap.ts'
 
 /** Simulated time: 10 years. */
 const RUN_MAX = micros(10 * 365 * 86_400 * 1_000_000)
 /** Simulated time of `runAndCheck`: 10 minutes. */
 const CHECKED_RUN_MAX = micros(10 * 60 * 1_000_000)
 
-/** Throws GivenError, ViolationError if the run stopped after a violation, or another error for a bug. */
+/** Throws GivenError, UserError without memory, ViolationError after a violation, or another error for a bug. */
 export function simulateScenario(scenario: Scenario, listeners: Listeners): RunReport {
   const checks = createHistoryChecker(INVARIANTS)
   const { simulation, runToEnd } = startRun(scenario, {
     ...listeners,
+    onProgress(time) {
+      checkHeap()
+      listeners.onProgress?.(time)
+    },
     observe(record) {
       checks.observe(record)
       listeners.observe?.(record)

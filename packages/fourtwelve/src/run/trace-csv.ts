@@ -1,9 +1,9 @@
 /** Reads measured lags from CSV text, for the distribution `trace`. */
 
 import { MAX_LAG } from '@fourtwelve/cluster'
-import { micros, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
 import type { Trace } from '@fourtwelve/scenario'
-import { CsvError, parse } from 'csv-parse/sync'
+import { CsvError, parse, type Options } from 'csv-parse/sync'
 
 /** A day at more than ten a second. */
 export const MAX_TRACE_VALUES = 1_000_000
@@ -50,14 +50,21 @@ interface Header {
 export function parseTrace(saved: string, column: string, mayQuote: boolean = true): Trace {
   const unit = UNITS.get(/_[a-z]+$/.exec(column)?.[0] ?? '')
   if (unit === undefined) return { error: `column "${column}" has no unit: its name must end in _us, _ms or _s` }
-  const text = saved.replace(/^\uFEFF/, '')
+  const text = saved.replace(/^\uFEFF/, '').replace(/\n```\s*$/, '')
   try {
     const header = findHeader(text, column, mayQuote)
     checkLength(text, header)
-    const fields = readColumn(text, header)
-    if (fields.length === 0) throw new LineError(header.line, 'no values below the header')
-    const mark = findDecimalMark(fields) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
-    return { values: fields.map((field) => readTime(field, unit, mark, mayQuote)) }
+    const readTimes = (fields: readonly Located[]): Trace => {
+      if (fields.length === 0) throw new LineError(header.line, 'no values below the header')
+      const mark = findDecimalMark(fields) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
+      return { values: fields.map((field) => readTime(field, unit, mark, mayQuote)) }
+    }
+    try {
+      return readTimes(readRegularColumn(text, header))
+    } catch {
+      // Tracking lines is several times slower, so only a file with a flaw is read in that way.
+      return readTimes(readColumn(text, header))
+    }
   } catch (error) {
     if (error instanceof LineError) return { error: error.message }
     throw error
@@ -117,17 +124,28 @@ function splitNames(line: string, delimiters: readonly string[]): readonly strin
 
 const OPEN_QUOTE = 'unbalanced double quotes'
 
+const CSV_OPTIONS = {
+  record_delimiter: ['\r\n', '\n', '\r'],
+  from: 2,
+  trim: true,
+  skip_empty_lines: true,
+  skip_records_with_empty_values: true,
+} satisfies Options
+
+/** Throws unless all rows are as long as the header. The fields do not know their lines. */
+function readRegularColumn(text: string, { offset, delimiter, columns, at }: Header): readonly Located[] {
+  const names = Array.from({ length: columns }, (_, column) => (column === at ? 'text' : false))
+  const rows = parse<{ text: string }>(text.slice(offset), { ...CSV_OPTIONS, delimiter, columns: names })
+  return rows.map((row) => ({ line: 0, text: row.text.trim() }))
+}
+
 function readColumn(text: string, { line: first, offset, delimiter, columns, at }: Header): readonly Located[] {
   const fields: Located[] = []
   try {
     parse(text.slice(offset), {
       delimiter,
-      record_delimiter: ['\r\n', '\n', '\r'],
-      from: 2,
-      trim: true,
+      ...CSV_OPTIONS,
       relax_column_count: true,
-      skip_empty_lines: true,
-      skip_records_with_empty_values: true,
       on_record(record: string[], { lines }) {
         const line = first + lines - 1
         if (record.length < columns || record.slice(columns).some((field) => field !== ''))
@@ -153,6 +171,7 @@ const DECIMAL = /^\+?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/
 /** The first value that can be read in only one way decides for the whole column. */
 function findDecimalMark(fields: readonly Located[]): '.' | ',' | null {
   for (const { text } of fields) {
+    if (!/[.,]/.test(text)) continue
     const [withPoint, withComma] = [readNumber(text, '.'), readNumber(text, ',')]
     if ((withPoint === null) !== (withComma === null)) return withPoint === null ? ',' : '.'
   }
@@ -170,7 +189,9 @@ function readTime({ line, text }: Located, unit: number, mark: DecimalMark, mayQ
   if (AMBIGUOUS.test(text) && (mark === 'unknown' || (mark === 'probably-point' && text.includes(','))))
     throw new LineError(line, `time ${show()} may have thousands or decimals: write it like 1500 or 1.5`)
   const number = readNumber(text, mark)
-  if (number === null) throw new LineError(line, `invalid time ${show()}: use a decimal number, 0 or greater`)
-  if (Math.round(number * unit) > MAX_LAG) throw new LineError(line, `${show()} is longer than 365 days`)
-  return micros(number * unit)
+  // Dashboards export each value with a unit of its own, as in `300 ms` and `1.5 s`.
+  const time = number === null ? parseTypedDuration(text) : Math.round(number * unit)
+  if (time === null || time < 0) throw new LineError(line, `invalid time ${show()}: use a decimal number, 0 or greater`)
+  if (time > MAX_LAG) throw new LineError(line, `${show()} is longer than 365 days`)
+  return micros(time)
 }

@@ -7,7 +7,7 @@ import { showControlCharacters } from '@fourtwelve/protocol/control-characters'
 import { resolve } from 'node:path'
 import { appendToAuditFile, resolveLogBelow } from './audit-file.ts'
 
-export interface AuditLine {
+interface AuditLine {
   /** Or `stdout`, or `discard`. */
   readonly file: string
   /** Permissions of a new file. */

@@ -34,7 +34,7 @@ export interface Source {
   locate(path: Path, at: 'key' | 'value'): Place
 }
 
-export interface SyntaxProblem {
+interface SyntaxProblem {
   readonly line: number
   readonly column: number
   readonly message: string
