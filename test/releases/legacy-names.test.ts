@@ -102,3 +102,7 @@ test.each([
 ])('blank lines count as lines, but not as records: %j', async (h, error) => {
   expect(await runOnFiles('d0990ee', 'check h', { h })).toMatchObject({ code: 4, err: expect.stringContaining(error) })
 })
+
+test('a history whose lines end with CR alone is rejected with that cause', async () => {
+  expect((await runOnFiles('d0990ee', 'check h', { h: HISTORY.replaceAll('\n', '\r') })).err).toContain('CR alone')
+})

@@ -43,7 +43,9 @@ const LAG: Renames = {
 const FAULT: Renames = { keys: { oneWay: 'one_way' }, inside: { kind: { values: { 'add-lag': 'spike' } }, lag: LAG } }
 const MITIGATION: Renames = { values: LEGACY_MITIGATIONS }
 const METRIC: Renames = { inside: { name: { values: LEGACY_METRICS } } }
-const CONDITION: Renames = { inside: { text: { values: LEGACY_METRICS }, metric: METRIC } }
+const CONDITION: Renames = {
+  inside: { text: { values: LEGACY_METRICS }, reference: { values: LEGACY_METRICS }, metric: METRIC },
+}
 
 const SCENARIO: Renames = {
   keys: SCENARIO_KEYS,

@@ -54,6 +54,7 @@ export function* readHistory(
     try {
       return isJson ? JSON.parse(bytes.toString('utf8')) : UNPACKR.unpack(bytes)
     } catch {
+      if (isJson && bytes.includes('}\r{')) throw invalid('its lines end with CR alone: save it with LF or CRLF')
       throw invalid(!isJson ? 'invalid MessagePack' : overhead === 0 ? CUT_LINE : INVALID_JSON)
     }
   }
