@@ -116,6 +116,10 @@ function copyTypes(file, copied = new Set()) {
   copied.add(file)
   const target = (path) => join(TO, 'types', relative(PACKAGES, path).replace('/dist/', '/'))
   const text = readFileSync(file, 'utf8')
+    // A part of a package, such as `scenario/legacy-objects`, is copied without the rest.
+    .replaceAll(/(?<=from ')@fourtwelve\/([\w-]+)\/([\w-]+)/g, (_, name, part) =>
+      relative(dirname(file), join(PACKAGES, name, 'dist', `${part}.ts`)),
+    )
     .replace(/\n?\/\/# sourceMappingURL=.*\n?$/, '\n')
     .replaceAll(/from '(?:@fourtwelve\/(\w+)|(\.[^']+)\.ts)'/g, (_, name, path) => {
       const from = name === undefined ? resolve(dirname(file), `${path}.d.ts`) : join(PACKAGES, name, 'dist/index.d.ts')
