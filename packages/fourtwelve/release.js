@@ -7,16 +7,19 @@
 
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { rolldown } from 'rolldown'
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 const PACKAGES = join(ROOT, 'packages')
 const TO = resolve(process.argv[2] ?? join(ROOT, 'release'))
-const DEPENDENCIES = ['commander', 'libsodium-wrappers', 'lmdb', 'msgpackr']
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
+/** The root package is installed with the same bundle, so its dependencies are what the bundle leaves out. */
+const { description, dependencies } = readJson(join(ROOT, 'package.json'))
+/** Paths have backslashes on Windows. */
+const withSlashes = (path) => path.replaceAll(sep, '/')
 const compiled = (path) => join(PACKAGES, 'fourtwelve/dist', path)
 
 /**
@@ -52,7 +55,8 @@ const PAGE_FILES = readJson(join(PACKAGES, 'page/package.json')).exports
 const MUTANTS_MARK = 'globalThis["fourtwelve.mutants"]'
 const listMutants = {
   name: 'list-mutants',
-  transform(code, id) {
+  transform(code, path) {
+    const id = withSlashes(path)
     if (id.endsWith('/mutants/dist/find-target.js')) return FIND_TARGET
     const names = ALL_MUTANTS.filter(({ package: name, file }) => id.endsWith(`/packages/${name}/dist/${file}.js`)).map(
       ({ name, replaces, needs }) => `{ name: "${name}", replaces: ${replaces}, needs: { ${needs.join(', ')} } }`,
@@ -87,7 +91,7 @@ async function bundle(input, output, plugins) {
   const build = await rolldown({
     input,
     platform: 'node',
-    external: new RegExp(`^(${DEPENDENCIES.join('|')})(/|$)`),
+    external: new RegExp(`^(${Object.keys(dependencies).join('|')})(/|$)`),
     plugins,
     checks: { circularDependency: false },
   })
@@ -114,17 +118,17 @@ async function bundleAll() {
 function copyTypes(file, copied = new Set()) {
   if (copied.has(file)) return
   copied.add(file)
-  const target = (path) => join(TO, 'types', relative(PACKAGES, path).replace('/dist/', '/'))
+  const target = (path) => join(TO, 'types', withSlashes(relative(PACKAGES, path)).replace('/dist/', '/'))
   const text = readFileSync(file, 'utf8')
     // A part of a package, such as `scenario/legacy-objects`, is copied without the rest.
     .replaceAll(/(?<=from ')@fourtwelve\/([\w-]+)\/([\w-]+)/g, (_, name, part) =>
       relative(dirname(file), join(PACKAGES, name, 'dist', `${part}.ts`)),
     )
     .replace(/\n?\/\/# sourceMappingURL=.*\n?$/, '\n')
-    .replaceAll(/from '(?:@fourtwelve\/(\w+)|(\.[^']+)\.ts)'/g, (_, name, path) => {
+    .replaceAll(/from '(?:@fourtwelve\/([\w-]+)|(\.[^']+)\.ts)'/g, (_, name, path) => {
       const from = name === undefined ? resolve(dirname(file), `${path}.d.ts`) : join(PACKAGES, name, 'dist/index.d.ts')
       copyTypes(from, copied)
-      const to = relative(dirname(target(file)), target(from)).replace(/\.d\.ts$/, '.js')
+      const to = withSlashes(relative(dirname(target(file)), target(from))).replace(/\.d\.ts$/, '.js')
       return `from '${to.startsWith('.') ? to : `./${to}`}'`
     })
   mkdirSync(dirname(target(file)), { recursive: true })
@@ -132,12 +136,16 @@ function copyTypes(file, copied = new Set()) {
 }
 
 /** The same types for `require`, which TypeScript keeps apart. */
-const TYPES_FOR_REQUIRE = `import type * as module from './fourtwelve/index.js' with { 'resolution-mode': 'import' }
-export declare const startCluster: typeof module.startCluster
-export type StartOptions = module.StartOptions
-export type TestCluster = module.TestCluster
-export type TestControl = module.TestControl
-`
+async function declareForRequire() {
+  const from = `from './fourtwelve/index.js' with { 'resolution-mode': 'import' }`
+  const values = Object.keys(await import(pathToFileURL(compiled('index.js')).href))
+  return [
+    `import type * as module ${from}`,
+    `export type * ${from}`,
+    ...values.map((name) => `export declare const ${name}: typeof module.${name}`),
+    '',
+  ].join('\n')
+}
 
 /** In the page. */
 const FONTS = ['inter', 'jetbrains-mono'].map((name) =>
@@ -146,7 +154,7 @@ const FONTS = ['inter', 'jetbrains-mono'].map((name) =>
 
 /** The licenses of everything that is bundled. */
 function licensesOf(modules) {
-  const folders = modules.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(id)?.[0])
+  const folders = modules.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(withSlashes(id))?.[0])
   return [...new Set(folders)]
     .filter((folder) => folder !== undefined)
     .toSorted((a, b) => a.localeCompare(b))
@@ -160,11 +168,6 @@ function licensesOf(modules) {
 
 function manifest() {
   const { name, version, license, engines, keywords } = readJson(join(PACKAGES, 'fourtwelve/package.json'))
-  const { description } = readJson(join(ROOT, 'package.json'))
-  const versions = Object.assign(
-    {},
-    ...readdirSync(PACKAGES).map((each) => readJson(join(PACKAGES, each, 'package.json')).dependencies),
-  )
   const types = './types/fourtwelve/index.d.ts'
   return {
     name,
@@ -181,7 +184,7 @@ function manifest() {
       },
       './package.json': './package.json',
     },
-    dependencies: Object.fromEntries(DEPENDENCIES.map((each) => [each, versions[each]])),
+    dependencies,
     engines,
   }
 }
@@ -207,7 +210,7 @@ mkdirSync(dirname(LICENSES), { recursive: true })
 writeFileSync(LICENSES, '')
 const modules = await bundleAll()
 copyTypes(compiled('index.d.ts'))
-writeFileSync(join(TO, 'types/index.d.cts'), TYPES_FOR_REQUIRE)
+writeFileSync(join(TO, 'types/index.d.cts'), await declareForRequire())
 writeFileSync(LICENSES, licensesOf([...modules, ...FONTS]))
 writeJson(join(TO, 'package.json'), manifest())
 for (const file of Object.values(PAGE_FILES).filter((each) => typeof each === 'string'))
@@ -216,5 +219,5 @@ for (const file of ['README.md', 'LICENSE']) copyDocument(file)
 cpSync(join(PACKAGES, 'fourtwelve/bin'), join(TO, 'bin'), { recursive: true })
 cpSync(join(ROOT, 'scenarios'), join(TO, 'scenarios'), {
   recursive: true,
-  filter: (path) => !path.endsWith('/expected') && !path.endsWith('.txt'),
+  filter: (path) => basename(path) !== 'expected' && !path.endsWith('.txt'),
 })

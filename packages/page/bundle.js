@@ -2,7 +2,7 @@
 
 import { INVARIANTS } from '@fourtwelve/checker'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('.', import.meta.url))
@@ -73,7 +73,9 @@ const replaceUnused = {
   name: 'replace-unused',
   enforce: 'pre',
   resolveId: (source) => (REPLACED.some(({ matches }) => matches.test(source)) ? `\0${source}` : null),
-  load(id) {
+  load(file) {
+    // Paths have backslashes on Windows.
+    const id = file.replaceAll(sep, '/')
     if (EMPTIED.test(id))
       return exportsOf(readFileSync(id, 'utf8'))
         .map((name) => `export const ${name} = () => undefined`)

@@ -1,4 +1,5 @@
-"""Needs hvac and pytest. Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- pytest"""
+"""Needs hvac, pytest, and in this folder: npm install git+file:///path/to/clone
+Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- pytest"""
 
 import os
 import time

@@ -1,3 +1,4 @@
+// Install fourtwelve in this folder first: npm install git+file:///path/to/clone
 // Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- go test
 package vault_test
 

@@ -1,13 +1,13 @@
 /** Installs the packed npm package into an empty folder, as its users do. */
 
 import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll } from 'vitest'
 
-const ROOT = new URL('../../..', import.meta.url).pathname
+export const ROOT = new URL('../../..', import.meta.url).pathname
 const EXAMPLES = new URL('../examples/', import.meta.url).pathname
 
 export const folder: string = mkdtempSync(join(tmpdir(), 'fourtwelve-npm-'))
@@ -40,7 +40,8 @@ export async function run(line: string, path: readonly string[] = [], cwd: strin
   }
 }
 
-async function must(line: string, cwd?: string): Promise<string> {
+/** Returns what a command line prints, and throws if it fails. */
+export async function must(line: string, cwd?: string): Promise<string> {
   const { code, out } = await run(line, [], cwd)
   if (code !== 0) throw new Error(`${line} exited with ${code}:\n${out}`)
   return out.trim()
@@ -64,3 +65,12 @@ export async function installNode(version: string): Promise<string> {
 }
 
 export const copyExample = (name: string, to: string = name): void => cpSync(join(EXAMPLES, name), join(folder, to))
+
+/** Lists the links of the installed README that lead nowhere. */
+export function findBrokenLinks(project: string): readonly string[] {
+  const installed = join(project, 'node_modules/fourtwelve')
+  const text = readFileSync(join(installed, 'README.md'), 'utf8')
+  const links = Array.from(text.matchAll(/\]\(([^)#]+)/g), ([, link = '']) => link)
+  if (links.length === 0) throw new Error('the installed README has no links')
+  return links.filter((link) => !link.startsWith('http') && !existsSync(join(installed, link)))
+}

@@ -1,7 +1,7 @@
 /** Runs a command while a cluster is running, and passes signals on to it. */
 
 import { clusterOf } from '@fourtwelve/protocol'
-import { spawn } from 'node:child_process'
+import spawn from 'cross-spawn'
 import { constants } from 'node:os'
 import { UserError } from '../exit-codes.ts'
 import type { RunningCluster } from '../serve/cluster.ts'
@@ -52,6 +52,7 @@ const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals
 
 function runCommand([file, ...rest]: Words, env: NodeJS.ProcessEnv, signal: Promise<NodeJS.Signals>): Promise<number> {
   return new Promise((resolve, reject) => {
+    // On Windows, `npx` and `mvn` are .cmd files, which the `spawn` of Node.js cannot start.
     const child = spawn(file, rest, { env, stdio: 'inherit' })
     const end = (): void => void child.kill('SIGKILL')
     // After a second signal, this process exits at once.

@@ -2,7 +2,6 @@
 
 import { clampLag, encodeScenario, LAG_MAX } from '@fourtwelve/page'
 import type { Command } from 'commander'
-import { spawn } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -11,6 +10,7 @@ import { loadWorkload } from '../compare/workload.ts'
 import { EXIT, UserError, type ExitCode } from '../exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { lagOf } from './comparison-data.ts'
+import { openBrowser } from './open-browser.ts'
 import { pageText, readPlayground } from './write-page.ts'
 
 export function addPlaygroundCommand(program: Command, { io, finish }: CommandContext): void {
@@ -52,12 +52,4 @@ async function stateOf(file: string, { readText, stderr }: Io): Promise<string> 
       `${file}: the playground shows a lag of ${time / 1000}s as ${lag / 1000}s. For your lag, use \`compare --report\`.\n`,
     )
   return `#lag=${lag / 1000}s&scenario=${encoded}`
-}
-
-/** On a machine without a browser, the printed address has to do. */
-function openBrowser(address: string, { env }: Io): void {
-  if ((env['DISPLAY'] ?? env['WAYLAND_DISPLAY'] ?? '') === '') return
-  const opener = spawn('xdg-open', [address], { detached: true, stdio: 'ignore' })
-  opener.on('error', () => undefined)
-  opener.unref()
 }

@@ -1,0 +1,23 @@
+/** Opens an address in the user's browser. */
+
+import { spawn } from 'node:child_process'
+import type { Io } from '../terminal/io.ts'
+
+type Opener = readonly [program: string, ...words: string[]]
+
+/** Returns null if there is no screen. No opener is a shell, which would end the address at its first `&`. */
+export function chooseOpener(platform: NodeJS.Platform, env: Io['env']): Opener | null {
+  if (platform === 'darwin') return ['open']
+  if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler']
+  return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? ['xdg-open'] : null
+}
+
+/** On a machine without a browser, the printed address has to do. */
+export function openBrowser(address: string, { env }: Io): void {
+  const opener = chooseOpener(process.platform, env)
+  if (opener === null) return
+  const [program, ...words] = opener
+  const child = spawn(program, [...words, address], { detached: true, stdio: 'ignore' })
+  child.on('error', () => undefined)
+  child.unref()
+}
