@@ -1,13 +1,13 @@
 /** Every path of the API that a node supports, from the specs that it routes by. */
 
-import { tokenStore } from '../packages/vault-node/dist/auth/token/token-store.js'
 import { AUTH_METHODS, SECRETS_ENGINES } from '../packages/vault-node/dist/mounts/catalog.js'
+import { NAMESPACE_TYPE_PREFIX } from '../packages/vault-node/dist/mounts/default-mounts.js'
 import type { Mount } from '../packages/vault-node/dist/mounts/mount.js'
 import type { PathSpec } from '../packages/vault-node/dist/mounts/path-spec.js'
 import type { PathTable } from '../packages/vault-node/dist/mounts/path-table.js'
 import type { Backend } from '../packages/vault-node/dist/mounts/plugin.js'
-import { cubbyhole } from '../packages/vault-node/dist/secrets/cubbyhole.js'
-import { NODE_LOCAL_PATHS, system } from '../packages/vault-node/dist/sys/system.js'
+import { BACKENDS } from '../packages/vault-node/dist/mounts/router.js'
+import { NODE_LOCAL_PATHS } from '../packages/vault-node/dist/sys/system.js'
 
 export interface ApiPath {
   /** With its parameters: `auth/userpass/users/:username`. */
@@ -42,12 +42,15 @@ function pathsOf(mountPath: string, backend: Backend, options: Mount['options'] 
  */
 export const API_PATHS: readonly ApiPath[] = [
   ...specsOf(NODE_LOCAL_PATHS).map((spec) => ({ path: `sys/${spec.path}`, spec })),
-  ...pathsOf('sys/', system),
-  ...pathsOf('auth/token/', tokenStore),
-  ...AUTH_METHODS.flatMap((method) => pathsOf(`auth/${method.type}/`, method)),
-  ...pathsOf('cubbyhole/', cubbyhole),
-  ...SECRETS_ENGINES.flatMap((engine) => [
-    ...pathsOf(`${engine.type}/`, engine),
-    ...(engine.versions?.includes('2') === true ? pathsOf('secret/', engine, { version: '2' }) : []),
-  ]),
+  ...[...BACKENDS]
+    .filter(([type]) => !type.startsWith(NAMESPACE_TYPE_PREFIX))
+    .flatMap(([, backend]) => listPaths(backend)),
 ]
+
+function listPaths(backend: Backend): readonly ApiPath[] {
+  const { type } = backend
+  if (type === 'system') return pathsOf('sys/', backend)
+  if (type === 'token' || AUTH_METHODS.some((method) => method.type === type)) return pathsOf(`auth/${type}/`, backend)
+  const hasVersion2 = SECRETS_ENGINES.some((engine) => engine.type === type && engine.versions?.includes('2'))
+  return [...pathsOf(`${type}/`, backend), ...(hasVersion2 ? pathsOf('secret/', backend, { version: '2' }) : [])]
+}

@@ -75,6 +75,7 @@ export function checksOfPath(path: string): PathChecks {
     if (path.startsWith(TOKEN_STORE)) return LOGICAL
     return LOGIN_PATH.test(path) || path.includes('/oidc/') ? OPEN : LOGICAL
   }
+  if (path.startsWith('identity/oidc/.well-known/')) return OPEN
   if (!path.startsWith('sys/')) return LOGICAL
   return SYS_PATHS.get(path) ?? SYS_PREFIXES.find(([prefix]) => path.startsWith(prefix))?.[1] ?? LOGICAL
 }

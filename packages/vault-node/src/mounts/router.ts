@@ -12,7 +12,7 @@ import type { PathSpec } from './path-spec.ts'
 import { matchPath } from './path-table.ts'
 import type { Backend } from './plugin.ts'
 
-const BACKENDS: ReadonlyMap<string, Backend> = new Map([
+export const BACKENDS: ReadonlyMap<string, Backend> = new Map([
   ...[tokenStore, cubbyhole, identity, system, ...SECRETS_ENGINES, ...AUTH_METHODS].map(
     (one) => [one.type, one] as const,
   ),

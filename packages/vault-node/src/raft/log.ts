@@ -121,10 +121,10 @@ export const appliedPosition = ({ applied, appliedTerm, chain }: Log): LogPositi
 /** What is committed and known to be in this node's log. */
 export const knownCommitted = (log: Log): WalIndex => walIndex(Math.min(log.committed, log.matched))
 
-/** Removes the entries after `after`. Throws when one of them is applied: applied entries are committed, and final. */
+/** Removes the entries after `after`. Throws when one of them is known to be committed, because that is final. */
 export function truncate(log: Log, after: WalIndex): void {
-  if (after < log.applied || after + 1 < log.firstIndex)
-    throw new Error(`cannot truncate the log after ${after}: everything up to ${log.applied} is applied`)
+  const final = Math.max(knownCommitted(log), log.applied, log.firstIndex - 1)
+  if (after < final) throw new Error(`cannot truncate the log after ${after}: everything up to ${final} is committed`)
   log.entries.length = log.start + after + 1 - log.firstIndex
   log.lastIndex = after
   log.persisted = walIndex(Math.min(log.persisted, after))

@@ -4,7 +4,7 @@ import { term, walIndex, WAL_FORMAT, type ClusterId, type Micros, type WalEntry 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { append, createLog, entriesBetween, compact } from '../../dist/raft/log.js'
+import { append, createLog, entriesBetween, compact, truncate } from '../../dist/raft/log.js'
 
 const entryOf = (index: number): WalEntry => ({
   format: WAL_FORMAT,
@@ -60,4 +60,15 @@ test('throws on an entry that does not follow the last one', () => {
   append(log, entryOf(1))
   for (const index of [1, 3, 0]) expect(() => append(log, entryOf(index))).toThrow('does not follow 1: ')
   expect(log.lastIndex).toBe(1)
+})
+
+test('committed entries cannot be truncated, even if a lagging standby has not applied them', () => {
+  const log = createLog()
+  for (let index = 1; index <= 7; index++) append(log, entryOf(index))
+  Object.assign(log, { applied: 2, matched: 5, committed: 7 })
+  expect(() => truncate(log, walIndex(4))).toThrow('everything up to 5 is committed')
+  expect(log.lastIndex).toBe(7)
+  // The entries after `matched` may be those of a former leader.
+  truncate(log, walIndex(5))
+  expect(log.lastIndex).toBe(5)
 })
