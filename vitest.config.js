@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { configDefaults, defineConfig } from 'vitest/config'
 
 // CI reads the results from a file; a person reads them on the screen.
@@ -9,6 +10,14 @@ const TIMEOUT_MS = (process.env.CI === undefined ? 60_000 : 600_000) * Math.max(
 const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */
 const SLOW = '**/*.slow.test.ts'
+/** Slow tests that do not depend on real time run on all cores. Each of the others has the machine to itself. */
+const PARALLEL = [
+  'packages/page/test/**/*.slow.test.ts',
+  'packages/fourtwelve/test/{command-fuzz,fuzz,installation,mutants,sweep}.slow.test.ts',
+  'test/{oracle,statistics}/*.slow.test.ts',
+  'test/clients/build.slow.test.ts',
+  'test/random-faults.slow.test.ts',
+]
 /** Tests that are too long for CI: `npm run test:long`, before a release. */
 const LONG = '**/*.long.test.ts'
 /** These replace functions of built packages, so vitest has to load those. */
@@ -18,15 +27,18 @@ const MOCKS = [
   'packages/simulation/test/replay-matches-state.test.ts',
   'packages/simulation/test/replies-match-model.test.ts',
 ]
+const SLOW_MOCKS = ['packages/simulation/test/model-detects-*.slow.test.ts']
 /** Built packages are plain JavaScript, which Node.js loads several times as fast as vitest. */
 const BUILT = [/\/packages\/[^/]+\/dist\//]
 
-const project = (name, include, exclude, { isolate = true, external = [] } = {}) => ({
+const project = (name, include, exclude, { isolate = true, external = [], maxWorkers, groupOrder = 0 } = {}) => ({
   test: {
     name,
     include,
     exclude: [...configDefaults.exclude, ...exclude],
     isolate,
+    maxWorkers,
+    sequence: { groupOrder },
     // Of the tests that are marked so: they start processes that mostly wait.
     maxConcurrency: 3,
     testTimeout: TIMEOUT_MS,
@@ -44,8 +56,10 @@ export default defineConfig({
       // They share one module cache, which saves half a second of CPU a file.
       project('quick', TESTS, [SLOW, LONG, ...MOCKS], { isolate: false, external: BUILT }),
       project('mocks', MOCKS, []),
-      project('slow', [SLOW], []),
-      project('long', [LONG], []),
+      project('slow-mocks', SLOW_MOCKS, [], { maxWorkers: availableParallelism(), groupOrder: 1 }),
+      project('slow-parallel', PARALLEL, [], { external: BUILT, maxWorkers: availableParallelism(), groupOrder: 1 }),
+      project('slow', [SLOW], [...SLOW_MOCKS, ...PARALLEL], { external: BUILT, maxWorkers: 1, groupOrder: 2 }),
+      project('long', [LONG], [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
     ],
   },
 })

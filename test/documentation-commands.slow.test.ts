@@ -36,7 +36,7 @@ const stepsOf = (text: string): readonly Step[] =>
       .filter(({ command }) => !RUN_ELSEWHERE.test(command)),
   )
 
-/** Not those with a placeholder, and not `exec -- pytest`, which is in examples.slow.test.ts. */
+/** Not those with a placeholder, and not `exec -- pytest`, which is in npm-package.slow.test.ts. */
 const inlineStepsOf = (text: string): readonly Step[] =>
   [...text.matchAll(/`(npx\sfourtwelve\s[^`]+)`/g)]
     .map(([, command = '']) => ({ command: command.replaceAll('\n', ' '), printed: '' }))

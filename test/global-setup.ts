@@ -3,14 +3,14 @@
  * processes do.
  */
 
-import { execFileSync } from 'node:child_process'
+import { execSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { TestProject } from 'vitest/node'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 
 /** Takes a quarter of a second if nothing has changed. */
-const build = (): void => void execFileSync('npm', ['run', '--silent', 'build'], { cwd: ROOT, stdio: 'inherit' })
+const build = (): void => void execSync('npm run --silent build', { cwd: ROOT, stdio: 'inherit' })
 
 export function setup(project: TestProject): void {
   build()

@@ -12,7 +12,7 @@ import { explainVerdict, runScenario } from './run-scenario.ts'
 const FILE = 'scenarios/31-random-faults.yaml'
 const PATH = new URL(`../${FILE}`, import.meta.url).pathname
 
-const SEEDS = runs(200)
+const SEEDS = runs(30, 200)
 /** A seed takes 100 to 350 ms. */
 const SEED_MS_MAX = 5_000
 
@@ -21,9 +21,9 @@ async function wrongWith(seed: number): Promise<string | null> {
   const repeat = reproCommand({ file: FILE, seed, set: [], live: false })
   try {
     const [verdict = '', ...why] = explainVerdict(await runScenario(PATH, { seed }))
-    return verdict === 'pass' ? null : `seed ${seed}: ${verdict} (${why.join('; ')})\n  npx ${repeat}`
+    return verdict === 'pass' ? null : `seed ${seed}: ${verdict} (${why.join('; ')})\n  ${repeat}`
   } catch (error) {
-    return `seed ${seed}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n  npx ${repeat}`
+    return `seed ${seed}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n  ${repeat}`
   }
 }
 

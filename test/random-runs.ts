@@ -6,7 +6,8 @@
 const FACTOR = Number(process.env['FOURTWELVE_RUNS'] ?? 1)
 if (!(FACTOR > 0)) throw new Error(`FOURTWELVE_RUNS is "${process.env['FOURTWELVE_RUNS']}": expected a number above 0`)
 
-export const runs = (usual: number): number => Math.max(1, Math.round(usual * FACTOR))
-
 /** `npm run test:long` also runs the slow tests, and with this they go to their full depth. */
 export const IS_LONG: boolean = process.env['FOURTWELVE_LONG'] === '1'
+
+export const runs = (usual: number, long: number = usual): number =>
+  Math.max(1, Math.round((IS_LONG ? long : usual) * FACTOR))

@@ -22,6 +22,7 @@ interface ClusterOptions {
   readonly standbys: number
   /** The data directory of an earlier cluster. */
   readonly data?: string
+  readonly lag?: string
   readonly flags?: readonly string[]
 }
 
@@ -32,13 +33,24 @@ interface Ready {
 
 const BIN = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 const ROOT = 'root'
-const FLAGS = `--port 0 --root-token ${ROOT} --storage durable --lag 20ms --json`.split(' ')
+const FLAGS = `--port 0 --root-token ${ROOT} --storage durable --json`.split(' ')
 const FORWARDING = ['--set', 'replication.allow_forwarding_via_header=true']
 
 /** Resolves when the cluster serves requests. */
 export async function startCluster(options: ClusterOptions): Promise<ClusterProcess> {
-  const { standbys, data = newFolder(), flags = [] } = options
-  const serve = ['serve', '--standbys', String(standbys), '--data-dir', data, ...FLAGS, ...FORWARDING, ...flags]
+  const { standbys, data = newFolder(), lag = '20ms', flags = [] } = options
+  const serve = [
+    'serve',
+    '--standbys',
+    String(standbys),
+    '--lag',
+    lag,
+    '--data-dir',
+    data,
+    ...FLAGS,
+    ...FORWARDING,
+    ...flags,
+  ]
   const child = startProcess(process.execPath, [BIN, ...serve])
   const { addresses, control } = JSON.parse(await firstLine(child)) as Ready
   const server = (node: string): Server => ({ pid: child.pid ?? null, address: addresses[node] ?? '', token: ROOT })

@@ -15,8 +15,17 @@ const binary = process.env['BAO'] ?? 'bao'
 
 export const hasOpenBao = (): boolean => spawnSync(binary, ['version'], { stdio: 'ignore' }).status === 0
 
-/** Resolves when it serves requests. */
-export async function startOpenBao(): Promise<Server> {
+export interface Nodes {
+  readonly active: Server
+  readonly standby: Server
+}
+
+interface Leader extends Server {
+  readonly unsealKey: string
+}
+
+/** Starts a sealed node. With the address of a leader, it joins that cluster. */
+async function startNode(name: string, leader?: string): Promise<Server> {
   const folder = newFolder()
   const [port, clusterPort] = [await freePort(), await freePort()]
   const address = `http://127.0.0.1:${port}`
@@ -24,8 +33,16 @@ export async function startOpenBao(): Promise<Server> {
   writeFileSync(
     config,
     JSON.stringify({
-      storage: { raft: { path: folder, node_id: 'n0' } },
-      listener: { tcp: { address: `127.0.0.1:${port}`, tls_disable: true } },
+      storage: {
+        raft: {
+          path: folder,
+          node_id: name,
+          ...(leader === undefined ? {} : { retry_join: [{ leader_api_addr: leader }] }),
+        },
+      },
+      listener: {
+        tcp: { address: `127.0.0.1:${port}`, cluster_address: `127.0.0.1:${clusterPort}`, tls_disable: true },
+      },
       api_addr: address,
       cluster_addr: `http://127.0.0.1:${clusterPort}`,
       disable_mlock: true,
@@ -33,17 +50,42 @@ export async function startOpenBao(): Promise<Server> {
   )
   // It logs errors about its lock at every start and stop.
   const child = startProcess(binary, ['server', `-config=${config}`, '-log-level=error'], 'ignore')
-  const ask = async (method: string, path: string, body?: object): Promise<Record<string, unknown>> => {
-    const response = await fetch(`${address}/v1/${path}`, { method, body: JSON.stringify(body) ?? null })
-    return (await response.json()) as Record<string, unknown>
-  }
-  await until(() => ask('GET', 'sys/seal-status'))
-  const { keys, root_token } = await ask('PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 })
-  await ask('PUT', 'sys/unseal', { key: (keys as readonly string[])[0] })
+  const node = { pid: child.pid ?? null, address, token: '' }
+  await until(() => ask(node, 'GET', 'sys/seal-status'))
+  return node
+}
+
+async function ask(node: Server, method: string, path: string, body?: object): Promise<Record<string, unknown>> {
+  const headers = { 'X-Vault-Token': node.token }
+  const response = await fetch(`${node.address}/v1/${path}`, { method, headers, body: JSON.stringify(body) ?? null })
+  if (!response.ok) throw new Error(`${path} returned ${response.status}: ${await response.text()}`)
+  return (await response.json()) as Record<string, unknown>
+}
+
+/** Resolves when it serves requests. */
+export async function startOpenBao(): Promise<Leader> {
+  const node = await startNode('n0')
+  const { keys, root_token } = await ask(node, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 })
+  const [unsealKey = ''] = keys as readonly string[]
+  await ask(node, 'PUT', 'sys/unseal', { key: unsealKey })
   await until(async () => {
-    if ((await ask('GET', 'sys/leader'))['is_self'] !== true) throw new Error('no leader yet')
+    if ((await ask(node, 'GET', 'sys/leader'))['is_self'] !== true) throw new Error('no leader yet')
   })
-  return { pid: child.pid ?? null, address, token: String(root_token) }
+  return { ...node, token: String(root_token), unsealKey }
+}
+
+/** Starts an active node, and two standbys that serve reads from their own state. */
+export async function startOpenBaoCluster(): Promise<Nodes> {
+  const active = await startOpenBao()
+  const addStandby = async (name: string): Promise<Server> => {
+    const node = { ...(await startNode(name, active.address)), token: active.token }
+    await until(() => ask(node, 'PUT', 'sys/unseal', { key: active.unsealKey }))
+    await until(() => ask(node, 'GET', 'sys/policies/acl/default'))
+    return node
+  }
+  const standby = await addStandby('n1')
+  await addStandby('n2')
+  return { active, standby }
 }
 
 async function until(attempt: () => Promise<unknown>): Promise<void> {

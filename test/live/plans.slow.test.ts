@@ -11,7 +11,7 @@ import { plans } from '../../packages/simulation/test/random-plans.ts'
 import { runs } from '../random-runs.ts'
 import { playLive } from './play-live.ts'
 
-const PLANS = runs(24)
+const PLANS = runs(6, 24)
 /** For one plan, on a busy machine. */
 const PLAN_TIMEOUT_MS = 90_000
 

@@ -4,19 +4,24 @@ import { execFile } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { IS_LONG } from '../random-runs.ts'
 
 const COMMAND = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 const FOLDER = new URL('../../scenarios/', import.meta.url).pathname
 const needsExactTimes = (name: string): boolean =>
   /^runtime: simulation\b/m.test(readFileSync(join(FOLDER, name), 'utf8'))
-const files = readdirSync(FOLDER).filter((name) => name.endsWith('.yaml') && !needsExactTimes(name))
+/** One scenario for each mechanism, such as forwarding, snapshots, elections and a second cluster. */
+const IN_CI = ['01', '02', '03', '04', '08', '15', '23', '25', '27', '43']
+const files = readdirSync(FOLDER).filter(
+  (name) => name.endsWith('.yaml') && !needsExactTimes(name) && (IS_LONG || IN_CI.includes(name.slice(0, 2))),
+)
 /** The active node fails in these. How long an election takes depends on the machine, and so does what clients see. */
 const WITH_ELECTION = ['22', '23', '24', '29', '30', '31']
 const isTimed = (name: string): boolean => WITH_ELECTION.includes(name.slice(0, 2))
 /** The longest of them play for half a minute, on a machine that does other things too. */
 const RUN_MS_MAX = 240_000
 /** A machine that stands still for 300 ms misses the moment at which a standby lags. */
-const RETRIES = 4
+const ATTEMPTS_MAX = 5
 
 interface Printed {
   readonly verdict: string
@@ -36,26 +41,29 @@ function runLive(file: string): Promise<{ readonly code: number | null; readonly
   })
 }
 
-describe('run --live', () => {
-  test.concurrent.each(files.filter(isTimed))(
-    '%s violates no invariant on a live cluster',
-    { timeout: RUN_MS_MAX, retry: RETRIES },
-    async (file) => {
-      const { printed } = await runLive(file)
-      expect(printed.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
-      expect(printed.invariants.filter(({ verdict }) => verdict === 'held')).not.toEqual([])
-    },
-  )
+/** A violated invariant throws, so no later attempt can hide it. */
+async function runChecked(file: string): ReturnType<typeof runLive> {
+  const ran = await runLive(file)
+  expect(ran.printed.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
+  return ran
+}
+
+const listMissedSteps = ({ steps }: Printed): readonly string[] => steps.flatMap(({ failures }) => failures)
+
+describe('run --live', { timeout: RUN_MS_MAX * ATTEMPTS_MAX }, () => {
+  test.concurrent.each(files.filter(isTimed))('%s violates no invariant on a live cluster', async (file) => {
+    const { printed } = await runChecked(file)
+    expect(printed.invariants.filter(({ verdict }) => verdict === 'held')).not.toEqual([])
+  })
 
   // One after the other: a second process that starts holds up the first for longer than a standby lags.
-  test.each(files.filter((file) => !isTimed(file)))(
-    '%s passes on a live cluster',
-    { timeout: RUN_MS_MAX, retry: RETRIES },
-    async (file) => {
-      const { code, printed } = await runLive(file)
-      expect(printed.steps.flatMap(({ failures }) => failures)).toEqual([])
-      expect(printed.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
-      expect([code, printed.verdict, printed.runtime, printed.fingerprint]).toEqual([0, 'pass', 'live', null])
-    },
-  )
+  test.each(files.filter((file) => !isTimed(file)))('%s passes on a live cluster', async (file) => {
+    let { code, printed } = await runChecked(file)
+    for (let attempt = 1; attempt < ATTEMPTS_MAX && listMissedSteps(printed).length > 0; attempt++) {
+      console.info(`${file} is played again: ${listMissedSteps(printed).join('; ')}`)
+      ;({ code, printed } = await runChecked(file))
+    }
+    expect(listMissedSteps(printed)).toEqual([])
+    expect([code, printed.verdict, printed.runtime, printed.fingerprint]).toEqual([0, 'pass', 'live', null])
+  })
 })

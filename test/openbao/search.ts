@@ -49,9 +49,25 @@ export async function search(servers: Servers, options: SearchOptions): Promise<
   for (let seed = options.seed; ; seed += 1)
     for (const sequence of fc.sample(sequences, { seed, numRuns: BATCH })) {
       if (found.requests >= options.requests || Date.now() >= end) return found
-      const played = await play(servers, sequence)
+      const played = await playWithinSecond(servers, sequence)
       for (const name of count(found, played)) await shrinkKind(servers, found.kinds, name)
     }
+}
+
+const PLAYS_MAX = 4
+
+/**
+ * Both servers round times to seconds, so one can say `59m59s` where the other says `1h`. A sequence that differs is
+ * played again only if the clock reached a new second meanwhile. The last play counts in any case.
+ */
+async function playWithinSecond(servers: Servers, sequence: Sequence): Promise<readonly PlayedStep[]> {
+  const readSecond = (): number => Math.floor(Date.now() / 1_000)
+  for (let plays = 1; ; plays++) {
+    const began = readSecond()
+    const played = await play(servers, sequence)
+    const isSame = played.every(({ differences }) => differences.length === 0)
+    if (isSame || readSecond() === began || plays === PLAYS_MAX) return played
+  }
 }
 
 /** Returns the kinds that were not known. */

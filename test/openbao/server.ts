@@ -26,7 +26,7 @@ const ANSWER_MS_MAX = 20_000
 const POLL_MS = 50
 
 /** The binary: `BAO`, or `bao` in PATH. */
-export const binary = (): string => process.env['BAO'] ?? 'bao'
+const binary = (): string => process.env['BAO'] ?? 'bao'
 
 /** Why there is no real server to compare with; null if there is one. */
 export function whyNot(): string | null {
@@ -75,7 +75,7 @@ async function withOwnRoot(server: Server): Promise<Server> {
   return { ...server, rootToken }
 }
 
-export function connect(address: string, rootToken: string, stop: () => Promise<void>): Server {
+function connect(address: string, rootToken: string, stop: () => Promise<void>): Server {
   const agent = new Agent({ keepAlive: true })
   return {
     rootToken,
@@ -120,7 +120,7 @@ function parseBody(text: string): JsonValue {
   }
 }
 
-export const freePort = (): Promise<number> =>
+const freePort = (): Promise<number> =>
   new Promise((done, fail) => {
     const server = createServer()
     server.once('error', fail)

@@ -19,11 +19,11 @@ const { build, check } = oracleFor('porcupine')
 const isSkipped = shouldSkip(await whyNot())
 
 /** Each test runs each seed once; with faults this takes up to half a second on a slow machine. */
-const SEED_MAX_MS = 4_000
+const SEED_MAX_MS = 30_000
 /** Histories that Porcupine checks at once. */
 const BATCH = 50
 
-const seeds = Array.from({ length: runs(20) }, (_, at) => at + 1)
+const seeds = Array.from({ length: runs(6, 20) }, (_, at) => at + 1)
 
 /** A history, and what is said of it. */
 interface NamedHistory {

@@ -1,50 +1,44 @@
-/** `fourtwelve mutants`: invariants catch every mutant, and hold for the baseline. */
+/**
+ * Invariants catch every mutant, and hold for the baseline. `mutant-seeds.json` has a seed that caught each mutant, so
+ * a search is needed only if that one misses. `UPDATE=1` stores the seeds that were found.
+ */
 
-import { execFile } from 'node:child_process'
 import { INVARIANTS } from '@fourtwelve/checker'
+import type { FuzzTask } from '@fourtwelve/fuzzer'
+import { ALL_MUTANTS } from '@fourtwelve/mutants'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { runs } from '../../../test/random-runs.ts'
-import { BIN } from './start-process.ts'
+import { runFuzzThread } from '../dist/fuzz/threads.js'
 
-const BASELINE_SEEDS = runs(1_000)
+const BASELINE_SEEDS = runs(100, 1_000)
 /** Several times as many as any mutant needs. */
 const SEEDS = 400
-const TIMEOUT_MS = 900_000 + 2_000 * BASELINE_SEEDS
+const SEED_MS_MAX = 5_000
+const FILE = new URL('./mutant-seeds.json', import.meta.url)
+const stored: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
 
-interface MutantsResult {
-  readonly caught: number
-  readonly of: number
-  readonly baseline_seeds: number
-  readonly baseline: { readonly caught: boolean }
-  readonly mutants: readonly { readonly name: string; readonly caught_by: string; readonly caught: boolean }[]
-}
+const fuzz = (task: Pick<FuzzTask, 'mutant' | 'first' | 'count' | 'endsAt'>, onRun = () => {}) =>
+  runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, onRun)
 
-it(
-  'no mutant survives, every invariant catches one, and the baseline has no violations',
-  async () => {
-    const { code, out } = await mutants('--seeds', String(SEEDS), '--baseline-seeds', String(BASELINE_SEEDS))
-    const result: MutantsResult = JSON.parse(out)
-    // Compare whole results, so that a failure prints seed, explanation and scenario.
-    expect(result.baseline).toMatchObject({ caught: false })
-    expect(result.mutants.filter(({ caught }) => !caught)).toEqual([])
-    expect(result.baseline_seeds).toBe(BASELINE_SEEDS)
-    const catching = new Set(result.mutants.map(({ caught_by }) => caught_by))
-    expect(INVARIANTS.map(({ name }) => name).filter((name) => !catching.has(name))).toEqual([])
-    expect(code).toBe(0)
-  },
-  TIMEOUT_MS,
-)
+it.each(ALL_MUTANTS)('$caughtBy catches $name', { timeout: SEEDS * SEED_MS_MAX }, async ({ name, caughtBy }) => {
+  const task = { mutant: name, endsAt: { invariant: caughtBy } }
+  const finding =
+    (await fuzz({ ...task, first: stored[name] ?? 1, count: 1 })) ?? (await fuzz({ ...task, first: 1, count: SEEDS }))
+  expect(finding, `npx fourtwelve mutants --only ${name} --seeds ${SEEDS}`).not.toBeNull()
+  if (finding === null || finding.seed === stored[name]) return
+  stored[name] = finding.seed
+  if (process.env['UPDATE'] === '1') writeFileSync(FILE, `${JSON.stringify(stored, null, 2)}\n`)
+  else console.info(`${name} needed a search. To store its seed: UPDATE=1 npx vitest run test/mutants.slow`)
+})
 
-/** Asynchronous, because the test runner expects heartbeats from this thread. */
-const mutants = (...argv: readonly string[]): Promise<{ readonly code: number; readonly out: string }> =>
-  new Promise((resolve, reject) => {
-    const child = execFile(
-      process.execPath,
-      [BIN, 'mutants', '--no-shrink', '--json', ...argv],
-      { maxBuffer: 2 ** 26 },
-      (_, out, err) => {
-        if (child.exitCode === null) reject(new Error(`fourtwelve mutants exited without a code: ${err}`))
-        else resolve({ code: child.exitCode, out })
-      },
-    )
-  })
+it('every invariant catches a mutant', () => {
+  const catching = new Set<string>(ALL_MUTANTS.map(({ caughtBy }) => caughtBy))
+  expect(INVARIANTS.map(({ name }) => name).filter((name) => !catching.has(name))).toEqual([])
+})
+
+it('the baseline has no violations', { timeout: BASELINE_SEEDS * SEED_MS_MAX }, async () => {
+  let played = 0
+  expect(await fuzz({ mutant: null, first: 1, count: BASELINE_SEEDS, endsAt: 'any' }, () => void played++)).toBeNull()
+  expect(played).toBe(BASELINE_SEEDS)
+})

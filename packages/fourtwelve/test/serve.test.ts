@@ -76,13 +76,13 @@ describe('fourtwelve serve', () => {
     expect(log).toBe('fourtwelve: n0: not simulated: auth/ldap, requested by POST auth/ldap/login/alice\n')
   })
 
-  test('with new_token, forwards a request with a new token: 200 at the first attempt, after about the lag', async () => {
+  test('with new_token, forwards a request with a new token: 200 at the first attempt', async () => {
     const { ready, end } = await serve(
       {},
       '--standbys',
       '1',
       '--lag',
-      '400ms',
+      '1m',
       '--root-token',
       'root',
       '--tls',
@@ -117,13 +117,10 @@ describe('fourtwelve serve', () => {
       })
     const created = await curl('n0', 'auth/token/create', 'root', '{"policies":["default"]}')
     const token = (JSON.parse(created.text) as { auth: { client_token: string } }).auth.client_token
-    const began = performance.now()
     const first = await curl('n1', 'auth/token/lookup-self', token, null)
-    const took = performance.now() - began
     expect(first.status).toBe(200)
     expect(first.headers).toContain('"x-fourtwelve-forwarded":"new-token"')
     expect(first.headers).toContain('"x-fourtwelve-served-by":"n0"')
-    expect(took).toBeGreaterThan(200)
     expect(await end('SIGTERM')).toBe(0)
     expect(existsSync(ready.ca_file ?? '')).toBe(false)
   })

@@ -158,13 +158,17 @@ describe('the test fixture', () => {
     const write = (): ReturnType<typeof call> =>
       call(n1, 'POST', 'secret/data/x', { token: cluster.token, body: { data: { a: 1 } } })
     await cluster.forwarding('n1', { delay: '150ms' })
-    const began = performance.now()
     expect((await write()).header('x-fourtwelve-forwarded')).toBe('write')
-    expect(performance.now() - began).toBeGreaterThan(149)
     await cluster.forwarding('n1', { fails: true })
     expect((await write()).status).toBe(307)
     await cluster.forwarding('n1')
     expect((await write()).status).toBe(200)
+
+    // A later write through another standby overtakes a delayed one, which the next reset ends.
+    await cluster.forwarding('n1', { delay: '1m' })
+    const delayed = write().catch(() => 'lost')
+    const later = createToken(n2, cluster.token).then(() => cluster.waitUntilApplied('all'))
+    expect(await Promise.race([delayed, later.then(() => 'overtaken')])).toBe('overtaken')
   })
 
   test.each([

@@ -1,0 +1,72 @@
+/**
+ * Ends the log of `.ci/run`: times, skips, failures, and the counts. CI has every program that a test needs, so no skip
+ * is expected. A step that skips a test, runs none, or fails without a failing test counts as one failure.
+ */
+
+import { readFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+
+const SLOWEST_FILES = 10
+const LOG_LINES_MAX = 30
+const MESSAGE_LENGTH_MAX = 1_000
+
+const [folder = '.'] = process.argv.slice(2)
+
+/** @type {(name: string) => string[]} */
+const readLines = (name) => readFileSync(join(folder, name), 'utf8').trimEnd().split('\n')
+
+/** @type {(step: string) => import('vitest/node').JsonTestResult[]} */
+function readResults(step) {
+  try {
+    return JSON.parse(readFileSync(join(folder, `${step}.json`), 'utf8')).testResults
+  } catch {
+    // A test step without results is reported as one in which no test ran.
+    return []
+  }
+}
+
+/** @type {(seconds: number, label: string) => void} */
+const printTime = (seconds, label) => console.log(`${seconds.toFixed(0).padStart(6)} s  ${label}`)
+
+const total = { passed: 0, failed: 0, skipped: 0 }
+/** @type {string[]} */
+const problems = []
+/** @type {{ label: string, seconds: number }[]} */
+const files = []
+
+console.log('Steps:')
+for (const line of readLines('steps')) {
+  const [kind, step = '', code, seconds] = line.split(' ')
+  printTime(Number(seconds), step)
+  const count = { passed: 0, failed: 0, skipped: 0 }
+  for (const { name, message, startTime, endTime, assertionResults } of readResults(step)) {
+    const label = `${relative('.', name)} (${step})`
+    files.push({ label, seconds: (endTime - startTime) / 1_000 })
+    if (message) problems.push(`failed: ${label}: ${message.slice(0, MESSAGE_LENGTH_MAX)}`)
+    for (const { status, fullName, failureMessages } of assertionResults) {
+      const outcome = status === 'passed' || status === 'failed' ? status : 'skipped'
+      count[outcome] += 1
+      const why = (failureMessages ?? []).join('\n').slice(0, MESSAGE_LENGTH_MAX)
+      if (outcome !== 'passed') problems.push(`${outcome}: ${label}: ${fullName}\n${why}`.trimEnd())
+    }
+  }
+  const log = readLines(`${step}.log`)
+  if (count.skipped > 0)
+    problems.push(...new Set(log.filter((text) => text.startsWith('skipped: '))), `failed: ${step} skipped tests`)
+  const isBroken = code !== '0' || (kind === 'test' && count.passed === 0)
+  if (isBroken && count.failed === 0)
+    problems.push(
+      `failed: ${step} ${code === '0' ? 'ran no test' : `exited with ${code}`}`,
+      ...log.slice(-LOG_LINES_MAX),
+    )
+  total.passed += count.passed
+  total.failed += Math.max(count.failed, isBroken || count.skipped > 0 ? 1 : 0)
+  total.skipped += count.skipped
+}
+
+console.log('Slowest files:')
+for (const { seconds, label } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST_FILES))
+  printTime(seconds, label)
+for (const problem of problems) console.log(problem)
+console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`)
+process.exitCode = total.failed > 0 ? 1 : 0

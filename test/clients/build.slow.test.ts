@@ -1,0 +1,14 @@
+/** Compiles the clients beside other work, so that the tests that run one at a time find them built. */
+
+import { expect, test } from 'vitest'
+import { shouldSkip } from '../skip.ts'
+import { build, BUILD_MS_MAX, CLIENTS, whyNot } from './clients.ts'
+
+test.concurrent.for(CLIENTS.filter((client) => client.build.length > 0))(
+  '$name builds in its pinned version',
+  { timeout: BUILD_MS_MAX },
+  async (client, { skip }) => {
+    skip(shouldSkip(await whyNot(client)))
+    await expect(build(client)).resolves.toBeUndefined()
+  },
+)
