@@ -33,6 +33,14 @@ export const SYS_ROWS: readonly OwnDifference[] = [
     source: 'https://github.com/hashicorp/vault/blob/v1.14.8/vault/logical_system_paths.go',
   },
   {
+    name: 'a race: a used-up token is revoked in the background, and its accessor is still there',
+    request: /^POST auth\/token\/revoke-accessor$/,
+    at: 'answer',
+    openbao: '400 token not found',
+    ours: '200',
+    source: 'OpenBao 2.7.2 itself, which usually answers the same sequence with 200',
+  },
+  {
     name: 'a wrapping token of OpenBao may revoke itself',
     request: /^GET sys\/polic.*\/response-wrapping$/,
     at: /policy$|rules$/,
