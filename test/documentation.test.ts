@@ -14,6 +14,7 @@ import {
   type DistributionParameter,
   type FaultName,
 } from '@fourtwelve/cluster'
+import { SERVICE_TIMES } from '@fourtwelve/comparison'
 import { formatDuration, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
 import { wrapLines } from '@fourtwelve/report/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
@@ -150,6 +151,14 @@ const LISTS: Readonly<Record<string, string>> = {
 
 /** The generated tables by the name in their marker: the header first. */
 const TABLES: Readonly<Record<string, Table>> = {
+  'service times': [
+    ['Request', 'With a service token', 'With a batch token'],
+    ...(['read', 'write'] as const).map((kind) => [kind, `${SERVICE_TIMES[kind] / 1000} ms`, 'not measured']),
+    ...(['userpass', 'approle', 'jwt'] as const).map((type) => [
+      `${type} login`,
+      ...[SERVICE_TIMES.login, SERVICE_TIMES.batchLogin].map((times) => `${times[type] / 1000} ms`),
+    ]),
+  ],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
   'request keys': keyTable('properties', 'steps', 'items', 'anyOf', '0'),

@@ -21,7 +21,8 @@ export { exactJson, historyLine } from './run-json.ts'
 export { escapeMarkdown, formatCodeSpan, formatCsv } from './escape.ts'
 export { junitXml, type JunitSuite } from './junit.ts'
 export { PLAIN, type Paint, type TextStyle } from './text.ts'
-export { compareCommand, reproCommand, shellQuote, type ReproOptions } from './repro-command.ts'
+export { compareCommand, reproCommand, type ReproOptions } from './repro-command.ts'
+export { shellQuote } from '@fourtwelve/comparison'
 export {
   runJson,
   runJsonLine,

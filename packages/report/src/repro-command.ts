@@ -1,5 +1,7 @@
 /** Commands that repeat a run, or continue with its file, quoted for a POSIX shell. */
 
+import { shellQuote } from '@fourtwelve/comparison'
+
 import type { Setting } from '@fourtwelve/scenario'
 
 export interface ReproOptions {
@@ -22,8 +24,3 @@ export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>
 const named = (file: string): string => (file.startsWith('-') ? `./${file}` : file)
 const flagsOf = (set: readonly Setting[]): string[] => set.flatMap(([path, value]) => ['--set', `${path}=${value}`])
 const commandOf = (words: readonly string[]): string => ['npx', 'fourtwelve', ...words].map(shellQuote).join(' ')
-
-const PLAIN_WORD = /^[\w@%+=:,./-]+$/
-
-export const shellQuote = (word: string): string =>
-  PLAIN_WORD.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
