@@ -36,6 +36,7 @@ Configuration file (all keys are optional):
     allow_forwarding_via_token: new_token
     best_effort_wal_wait_duration: 2s
   election_timeout: 5s             # the wait before an election; at least 500ms
+  disable_performance_standby: false  # true: standbys forward every request
   switches: { token_create: rpc }  # differences between versions of Vault
   given:                           # initial data
     policies: { app: 'path "secret/data/app" { capabilities = ["read"] }' }

@@ -78,11 +78,12 @@ const switches: z.ZodType<Given<Switches>> = strictObject(
 const limit = (fallback: Micros, help: string): z.ZodType<Micros | undefined> =>
   positiveDuration.optional().describe(`${help} Default ${formatDuration(fallback)}.`)
 
-type SharedKey = Exclude<keyof ServerConfig, 'epoch' | 'disable_performance_standby' | 'starts_uninitialized'>
+type SharedKey = Exclude<keyof ServerConfig, 'epoch' | 'starts_uninitialized'>
 
 /** The keys that both files have. */
 export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConfig[K]> } = {
   replication: replication.optional().describe("Vault's replication stanza."),
+  disable_performance_standby: z.boolean().optional().describe('Standbys forward every request.'),
   switches: switches.optional().describe('Points where Vault is closed source or its versions differ.'),
   default_lease_ttl: limit(DEFAULT_SERVER_CONFIG.default_lease_ttl, 'TTL of tokens that request none.'),
   max_lease_ttl: limit(DEFAULT_SERVER_CONFIG.max_lease_ttl, 'Maximum TTL of tokens.'),
@@ -137,7 +138,6 @@ const serviceTime = duration.optional().describe('Time for one request. Default 
 export const serverSettings: z.ZodType<ServerSettings> = strictObject({
   ...serverShape,
   epoch: z.int().min(0).optional().describe('Index epoch at the start. Tokens of `given` have epoch 0.'),
-  disable_performance_standby: z.boolean().optional().describe('Standbys forward every request.'),
   service_time: strictObject({ read: serviceTime, write: serviceTime, login: serviceTime })
     .optional()
     .describe('How long a node works on a request, by kind. Ignored by a live cluster.'),
