@@ -43,7 +43,8 @@ export function generateScenario(streams: Streams, seed: number, kind: DraftKind
   const { standbys } = cluster.topology
   const choices = generateFaultChoices(diceOf(streams('faults')))
   const mixes = diceOf(streams('behaviour'))
-  const mitigations = MITIGATIONS.filter(() => mixes.happens(0.6))
+  // One more draw would change the scenario of every seed that a release has printed.
+  const mitigations = MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes' && mixes.happens(0.6))
   const known = mitigations.length === 0 ? ['none'] : mitigations
   const common = {
     question: `Does every invariant hold in the scenario of seed ${seed}?`,

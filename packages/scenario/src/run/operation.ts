@@ -13,15 +13,26 @@ import {
   type IndexMemory,
 } from '@fourtwelve/client'
 import type { SendResult, Random, Cluster } from '@fourtwelve/cluster'
-import { callRecord, replyRecord, micros, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  callRecord,
+  clusterOf,
+  replyRecord,
+  micros,
+  type ClusterName,
+  type Micros,
+  type NodeId,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import { createDeadlines, type Deadlines } from './deadlines.ts'
 
 /** The index values that a client remembers. Sessions can share one. */
 export interface SessionMemory {
   states: IndexMemory
+  /** Only a session that has a separate memory for each cluster has these. */
+  byCluster: Map<ClusterName, SessionMemory> | null
 }
 
-export const createMemory = (): SessionMemory => ({ states: EMPTY_MEMORY })
+export const createMemory = (): SessionMemory => ({ states: EMPTY_MEMORY, byCluster: null })
 
 export interface Session {
   readonly name: string
@@ -40,6 +51,14 @@ export const createSession = (
     random = cluster.random(`client ${name}`),
   }: Partial<Pick<Session, 'memory' | 'random'>> = {},
 ): Session => ({ name, policy, random, deadlines: createDeadlines(cluster, policy), memory })
+
+function findMemory({ policy: { index }, memory }: Session, node: NodeId): SessionMemory {
+  if (index.kind === 'forget' || index.sharedBy !== 'session-in-cluster') return memory
+  memory.byCluster ??= new Map()
+  const found = memory.byCluster.get(clusterOf(node)) ?? createMemory()
+  memory.byCluster.set(clusterOf(node), found)
+  return found
+}
 
 /** The last ids of attempts and operations in a run. */
 export interface RunCounters {
@@ -78,7 +97,9 @@ export function runOperation(
 ): void {
   const began = cluster.now()
   const operation = ++counters.operations
-  const request = prepare(session.policy, session.memory.states, template)
+  const firstNode = route()
+  const memory = findMemory(session, firstNode)
+  const request = prepare(session.policy, memory.states, template)
   const policy = policyFor(session.policy, request)
   /** The target of the last redirect. */
   let redirectedTo: NodeId | null = null
@@ -106,7 +127,7 @@ export function runOperation(
     const id = ++counters.attempts
     attempts += 1
     tries = cause === 'retry' ? tries + 1 : 1
-    const node = redirectedTo ?? route()
+    const node = cause === 'first' ? firstNode : (redirectedTo ?? route())
     // The memory of a Proxy can lose what one session received, when others merge their values into it.
     const remembers = policy.index.kind === 'remember' && policy.index.sharedBy === 'session'
     const call = { id, operation, attempt: attempts, session: session.name, node, request, remembers }
@@ -128,7 +149,7 @@ export function runOperation(
     const reply = result.kind === 'reply' ? result.value.reply : null
     const status = reply === null ? 'lost' : reply.status
     if (status === 412) met412 = true
-    if (reply !== null) session.memory.states = remember(policy.index, session.memory.states, reply.index)
+    if (reply !== null) memory.states = remember(policy.index, memory.states, reply.index)
     const elapsed = micros(cluster.now() - began)
     const to = reply?.redirectTo
     const redirect = to === undefined ? {} : { redirect: { to, followed: redirects } }
