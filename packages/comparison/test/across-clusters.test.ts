@@ -1,13 +1,13 @@
-import { acrossClusters, ALL_MITIGATIONS, jobsInTwoClusters, totalsOf } from '@fourtwelve/comparison'
+import { compareAcrossClusters, listMitigations } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
-import { runWorkload } from '@fourtwelve/runner'
 import { expect, it } from 'vitest'
+import { load, run } from './play.ts'
 
-it('batch tokens without a parent, and index headers with retries, work across clusters', () => {
-  const jobs = jobsInTwoClusters(ALL_MITIGATIONS, DEFAULT_SERVER_CONFIG.switches)
-  const { token, secret } = acrossClusters(
-    jobs,
-    jobs.map(({ workload }) => totalsOf(runWorkload(workload), workload)),
+it('batch tokens without a parent, and the index of the Go client, work across clusters', async () => {
+  const { token, secret } = await compareAcrossClusters(
+    listMitigations(load('job')),
+    DEFAULT_SERVER_CONFIG.switches,
+    run,
   )
   expect([...token]).toEqual(['batch', 'batch+read-your-writes', 'batch+fast-read-your-writes'])
   expect([...secret]).toEqual([
@@ -15,10 +15,6 @@ it('batch tokens without a parent, and index headers with retries, work across c
     'read-your-writes-retry-5',
     'fast-read-your-writes',
     'conditional-forward',
-    'agent-retry',
-    'agent-forward',
-    'proxy-retry',
-    'proxy-forward',
     'batch+read-your-writes',
     'batch+fast-read-your-writes',
   ])

@@ -4,6 +4,7 @@ import {
   CHANGES,
   fitJobs,
   lineOf,
+  listMitigations,
   parseMitigation,
   WORKLOADS,
   type Mitigation,
@@ -32,9 +33,9 @@ const JOB = parsed(WORKLOADS.job.text)
 
 describe('mitigations', () => {
   it('all apply to the usual job, and say what to change', () => {
-    for (const each of ALL_MITIGATIONS) {
+    for (const each of listMitigations(JOB)) {
       expect(applyMitigation(each, JOB), each.name).not.toBeNull()
-      expect(each.name === 'none' || each.changes.every(({ code }) => code.length > 0), each.name).toBe(true)
+      expect(each.name === 'none' || each.changes.every(({ code }) => code(JOB).length > 0), each.name).toBe(true)
     }
   })
 
@@ -71,15 +72,6 @@ describe('mitigations', () => {
     expect(client?.flow.map(({ pause }) => pause)).toEqual([0, seconds(5), 0, 0])
   })
 
-  it('make users and roles create batch tokens', () => {
-    const roles = parsed(`
-duration: 1s
-given: { requests: [{ put: auth/approle/role/ci, body: { token_policies: [a] } }, { put: secret/data/x, body: { data: { a: b } } }] }
-clients: [{ name: ci, arrival: { rate: 1/s }, flow: [{ post: auth/approle/login, token: none, body: { role_id: x } }] }]`)
-    expect(applied('batch', roles).given.requests.map(({ body }) => body['token_type'])).toEqual(['batch', undefined])
-    expect(applied('batch', JOB).given.users.map(({ fields }) => fields['token_type'])).toEqual(['batch'])
-  })
-
   it('create child tokens after the login, and allow it', () => {
     const { clients, given } = applied('child-batch', JOB)
     expect(clients[0]?.flow.map(({ path }) => path).slice(0, 3)).toEqual([
@@ -112,20 +104,19 @@ describe('fitJobs', () => {
     return fitJobs(read.scenario)
   }
 
-  it('gives each run 100 jobs, or as many as arrive in 5 s, or while a random lag takes ten values', () => {
+  it('gives each run 100 jobs, or as many as arrive in 5 s, or in 50 s, spread over a round of a random lag', () => {
     expect(withLag('1s', '8/s')).toMatchObject({ duration: seconds(18.75), clients: [{ flowsMax: 100 }] })
-    expect(withLag('1s', '1/min')).toMatchObject({ duration: seconds(9000), clients: [{ flowsMax: 100 }] })
+    expect(withLag('1s', '1/min')).toMatchObject({ duration: seconds(750), clients: [{ flowsMax: 100 }] })
     expect(withLag('1s', '500/s')).toMatchObject({ duration: seconds(7.5), clients: [{ flowsMax: 2500 }] })
     expect(withLag('300ms..3s', '100/s')).toMatchObject({
-      duration: seconds(75),
       clients: [{ flowsMax: 5000 }],
-      lag: { default: { changesEvery: seconds(5) } },
+      stated: { rate: 100 },
     })
   })
 
   it('lets a lag with spikes have some', () => {
     const lag = '{ default: 200ms, spikes: { every: 60s, add: 4s, for: 10s } }'
-    expect(withLag(lag, '10/s')).toMatchObject({ clients: [{ flowsMax: 1800 }] })
+    expect(withLag(lag, '10/s')).toMatchObject({ clients: [{ flowsMax: 500 }], stated: { weight: 21.309 / 60 } })
   })
 
   it('keeps the changes_every of the user', () => {

@@ -48,23 +48,68 @@ describe('compare', () => {
     expect(result.recommendation.code.map(({ text }) => text).join('\n')).toContain('token_type=batch')
   })
 
-  it('tells users of known clients of old values, and why the first row is not recommended', async () => {
-    const only =
-      'active-only,fast-read-your-writes,none,go,go-retry-5,hvac-retry-5,read-your-writes,read-your-writes-retry-5'
-    const { out } = await compare('--only', only, '--runs', '1', '--lag', '2500ms')
-    const rows = out.split('\n').map((line) => line.trim().split(/\s{2,}/))
-    const rowOf = (client: string): readonly string[] | undefined => rows.find(([first]) => first === client)
-    expect(rowOf('Terraform')).toEqual(['Terraform', '0%', '0%', 'nothing to do'])
-    const [, failed, old, ...better] = rowOf('Go programs') ?? []
-    expect([failed, ...better]).toEqual(['0%', 'ReadYourWrites, 5 retries', '0%', '0%'])
-    expect(old).not.toBe('0%')
-    expect(rowOf('Secrets Operator, CSI')?.at(-1)).toBe('nothing to do if it only reads')
-    expect(rowOf('GitLab secrets')?.at(-1)).toBe('change servers or login role')
-    expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThan(81)
-    expect(out).toContain(
-      '\nIf you can change only one part:\n- the load balancer: active-only (100% on the active node)\n',
+  it('prints the answer first, in 45 lines, with the figures of its JSON', async () => {
+    const argv = ['--client', 'hvac', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s']
+    const { out } = await compare(...argv)
+    expect(out).toMatch(
+      /^Recommended: hvac-read-your-writes\n.*\nPython.*\nPrice: .*needs repair.*\nnone \(today\).*Assumed:/s,
     )
-    expect(out.replaceAll('\n', ' ')).toContain('Not active-only, because the standbys would take hardly any load.')
+    expect(out).not.toContain('vault.hcl')
+    const lines = out.trimEnd().split('\n')
+    expect(lines.length).toBeLessThanOrEqual(45)
+    expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([])
+    const { rows, recommendation } = json(await compare(...argv, '--json'))
+    expect(recommendation).toMatchObject({ mitigation: 'hvac-read-your-writes', verdict: 'safe' })
+    expect(out).toContain(`none of ${rows[0]?.jobs}`)
+    expect(rows.find((row) => row.mitigation === 'conditional-forward')).toMatchObject({
+      parts: ['servers', 'jobs'],
+      obstacle: 'it needs a change of the servers',
+      holds_at_any_lag: true,
+    })
+  })
+
+  it('never says to change nothing while jobs fail, and states the whole lag', async () => {
+    const { out } = await compare(
+      '--only',
+      'none',
+      '--lag',
+      '{ default: 1ms, links: { n0->n2: 500ms } }',
+      '--runs',
+      '1',
+    )
+    expect(out).toMatch(/^Not safe as it is.*\nAt a lag of 1ms \(500ms on n0->n2\)/)
+    expect(out).not.toContain('change nothing')
+  })
+
+  it('recommends nothing for jobs that fail without lag', async () => {
+    const files = { 'ci.yaml': WORKLOAD.replace('["read"]', '["list"]') }
+    const { code, out } = await command(['compare', 'ci.yaml', '--jobs', '1', '--only', 'go'], { files })
+    expect(code).toBe(2)
+    expect(out).toMatch(/^No recommendation\n100 of 100 jobs fail without lag, too. Most get 403/)
+  })
+
+  it('reads the situation from a file, and adds up repeated flags', async () => {
+    const files = {
+      'ci.yaml': `${WORKLOAD}client: [go]\ncan_change: role, jobs\nactive_busy: 60%\nbalancing: request\n`,
+    }
+    const argv = 'compare ci.yaml --jobs 1 --json --runs 1 --only go --only batch,go --client cli --client curl'
+    const { rows, situation } = json(await command(argv.split(' '), { files }))
+    expect(rows.map(({ mitigation }) => mitigation)).toEqual(['batch', 'go'])
+    expect(situation).toEqual({
+      client: ['cli', 'curl'],
+      can_change: ['role', 'jobs'],
+      active_busy: 0.6,
+      balancing: 'request',
+    })
+  })
+
+  it('keeps the name of a file as text in Markdown', async () => {
+    const name = '<img src=x>`a`.yaml'
+    const { out } = await command(['compare', name, '--jobs', '1', '--only', 'go', '--markdown'], {
+      files: { [name]: WORKLOAD },
+    })
+    expect(out).toContain('those of \\<img src=x\\>\\`a\\`.yaml')
+    expect(out).toMatch(/^Repeat it: ``npx .* --seed 1``$/m)
   })
 
   it('gives the same result again, with the same jobs for each mitigation', async () => {
@@ -90,13 +135,8 @@ describe('compare', () => {
       { mitigation: 'none', failed_share: 1 },
     ])
     const { out } = await command(argv, { files })
-    expect(out).toContain('Not applicable to this workload: sticky.')
+    expect(out).toContain('Not applicable: sticky (the requests name their nodes')
     expect(out).toContain('fourtwelve compare ci.yaml --only none,batch,sticky --seed 1')
-  })
-
-  it('wraps a long command so that a shell accepts it', async () => {
-    const { out } = await compare('--only', 'child-batch', '--set', 'duration=1s', '--runs', '1')
-    expect(out).toMatch(/ vault token create \\\n +-type=batch$/m)
   })
 
   it('prints a table of at most 80 columns with the lines to change, CSV and Markdown', async () => {
@@ -105,24 +145,26 @@ describe('compare', () => {
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
       80,
     )
-    expect(out).toMatch(/ token_type=batch \+\n +ReadYourWrites, MaxRetries$/m)
-    expect(out).toContain('With batch+fast-read-your-writes, a performance secondary accepts tokens')
-    expect(out).toContain('More columns (active, writes)')
-    const wide = await command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '100' } })
-    expect(wide.out).toMatch(/^mitigation +failed +old +p95 +active +writes +change$/m)
+    expect(out).toContain('a performance secondary accepts tokens')
+    const wide = await command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '160' } })
+    expect(wide.out).toMatch(/^mitigation +failed +old +up to +p95 +busy +needs +active +writes +change$/m)
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')
     expect(csv[0]).toBe(
-      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters',
+      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag',
     )
     expect(csv[1]).toMatch(
-      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true$/,
+      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true,[\d.]+,role jobs,35000,false$/,
     )
-    expect((await compare(...argv, '--markdown')).out).toContain('| none | ')
+    expect((await compare(...argv, '--markdown')).out).toContain('| none (today) | ')
   })
 
   it.each([
     [['--lag', '5'], '--lag 5: missing unit: write 5s or 5ms'],
     [['--standbys', '99'], '--standbys 99: must be at most 15, not 99'],
+    [['--client', 'hvax'], '--client hvax: '],
+    [['--active-busy', '60'], '--active-busy 60: must be a share from 0% to 100%'],
+    [['--stalls', '5s'], 'as in 5s/1h'],
+    [['--rate', '1000000/s'], 'the limit is 10000/s'],
     [['--only', 'bathc'], 'did you mean "batch"?'],
     [['--json', '--csv'], "option '--json' cannot be used with option '--csv'"],
     [['missing.yaml'], 'missing.yaml: no such file or directory'],

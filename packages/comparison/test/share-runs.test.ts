@@ -1,8 +1,7 @@
-import { applyMitigation, builtInWorkload, parseMitigation, totalsOf } from '@fourtwelve/comparison'
+import { applyMitigation, builtInWorkload, parseMitigation, shareRuns, totalsOf } from '@fourtwelve/comparison'
 import { runWorkload } from '@fourtwelve/runner'
 import type { Scenario } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
-import { shareRuns } from '../dist/compare/share-runs.js'
 
 function workload(name: string, lag: string): Scenario {
   const built = builtInWorkload('job', [['lag', lag]])

@@ -1,0 +1,124 @@
+import { estimateBusy, failedShare, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
+import { seconds } from '@fourtwelve/protocol'
+import { describe, expect, it } from 'vitest'
+import { SERVICE_TIMES } from '../src/service-times.ts'
+import { acrossClusters, compare, jobs, load, READ, run, WRITE } from './play.ts'
+
+describe('the sample', () => {
+  it.each([
+    ['none', '{ dist: lognormal, median: 1ms, sigma: 1 }'],
+    ['sticky', '{ dist: lognormal, median: 100ms, sigma: 1.2 }'],
+  ])('has the failures of %s in the tail of %s', async (only, lag) => {
+    const { rows } = await compare('job', { only, lag, runs: 3 })
+    expect(failedShare(rows[only].totals)).toBeGreaterThan(0)
+    expect(failedShare(rows[only].totals)).toBeLessThan(0.02)
+  })
+
+  it('covers the lag with several runs where one cannot be made longer', async () => {
+    const once = jobs([READ], { duration: '1s', client: { arrival: 'once', sessions: 3 } })
+    const { runs, rows } = await compare(once, { only: 'none', lag: '0s..1s', runs: null })
+    expect(runs).toBe(40)
+    expect(measuredLag(rows.none.totals, 100)).toBeGreaterThan(seconds(0.975))
+  })
+
+  it('has 100 jobs of a file that starts one, and keeps its rate', async () => {
+    const { rows, workload } = await compare(jobs([READ]), { only: 'none', rate: '36/h' })
+    expect([rows.none.totals.jobs, rateOf(workload)]).toEqual([100, 0.01])
+  })
+
+  it('finds one failure in 1,000 with a stall of 5s in an hour', async () => {
+    const { rows, best } = await compare('job', { only: 'none,active-only', lag: '1ms', stalls: '5s/1h' })
+    expect(failedShare(rows.none.totals)).toBeGreaterThan(2.5 / 3600)
+    expect(failedShare(rows.none.totals)).toBeLessThan(6 / 3600)
+    expect(best).toBe('active-only')
+  })
+
+  it('is not trusted where it has missed a failure', async () => {
+    const { rows, best } = await compare('job', {
+      only: 'none,active-only',
+      lag: '1ms',
+      stalls: '5s/1h',
+      duration: '2s',
+    })
+    expect([rows.none.totals.failed, best]).toEqual([0, 'active-only'])
+  })
+})
+
+it('finds the lag up to which a mitigation holds: its shortest retries, the wait of a standby, or any', async () => {
+  const limits = {
+    go: seconds(3),
+    'hvac-retry-5': seconds(15),
+    sticky: seconds(2),
+    'sticky+longer-wal-wait': seconds(10),
+    sleep: seconds(5),
+    batch: 'any',
+    'active-only': 'any',
+    none: null,
+  }
+  const { results } = await compare(jobs([READ]), { only: Object.keys(limits).join(), duration: '2s' })
+  expect(Object.fromEntries(results.map(({ mitigation, limit }) => [mitigation.name, limit]))).toEqual(limits)
+})
+
+describe('old values', () => {
+  const KV1 = [
+    { put: 'sys/mounts/kv', body: { type: 'kv' } },
+    { put: 'kv/a', body: { by: 'setup' } },
+  ]
+  const writeKv1 = (by) => ({ put: 'kv/a', token: 'tok', body: { by } })
+  const readKv1 = { get: 'kv/a', token: 'tok' }
+
+  it.each([
+    ['with versions', acrossClusters(WRITE, READ)],
+    ['without versions', acrossClusters(writeKv1('${session}'), readKv1, KV1)],
+  ])('are found across clusters, %s', async (_, file) => {
+    const { rows } = await compare(file, { only: 'batch,read-your-writes', duration: '2s' })
+    expect([rows.batch, rows['read-your-writes']].map(({ totals }) => oldValueShare(totals))).toEqual([1, 0])
+  })
+
+  it.each(['job', jobs([writeKv1('${session}'), readKv1], { requests: KV1 })])(
+    'do not exist on Consul',
+    async (source) => {
+      expect(await run(load(source, { lag: '1s', 'server.switches.storage': 'consul' }))).toMatchObject({
+        jobs: 100,
+        oldValue: 0,
+      })
+    },
+  )
+
+  it('are not counted where the value stays the same, but make no mitigation look safe', async () => {
+    const { rows, verdict } = await compare(jobs([writeKv1('setup'), readKv1], { requests: KV1 }), { only: 'batch' })
+    expect([rows.batch.totals.oldValue, verdict]).toEqual([0, 'by-luck'])
+  })
+})
+
+describe('the situation', () => {
+  it('adds the measured work of the jobs to the other traffic, also for a file', async () => {
+    const { rows, workload } = await compare(jobs([READ]), { only: 'active-only', rate: '36/h', active_busy: '60%' })
+    expect(estimateBusy(rows['active-only'], workload)).toBeCloseTo(
+      0.6 + (0.01 * (SERVICE_TIMES.login.userpass + SERVICE_TIMES.read)) / 2e6,
+      8,
+    )
+  })
+
+  it('keeps a library on one node behind a TCP load balancer, but not a command', async () => {
+    const { clients } = await run(load('job', { lag: '1s', client: 'hvac,cli', balancing: 'connection' }))
+    expect(Object.values(clients).map(({ jobs: played, failed }) => [played, failed > 0])).toEqual([
+      [50, false],
+      [50, true],
+    ])
+  })
+
+  it('leaves the mitigation of a file as it is written', async () => {
+    const { rows } = await compare(jobs([WRITE, READ], { client: { mitigation: 'read-your-writes' } }), {
+      only: 'none',
+      client: 'go',
+    })
+    expect(rows.none.totals).toMatchObject({ failed: 0, oldValue: 0 })
+  })
+
+  it('recommends nothing that needs a part which must not change', async () => {
+    expect(
+      (await compare('job', { only: 'conditional-forward', can_change: 'jobs', duration: '1s' })).recommendation,
+    ).toBeNull()
+  })
+})
