@@ -1,6 +1,6 @@
 /** The axes of a sweep: `lag=10ms..5s`, `standbys=1,3,5`, `rate=8/s,20/s`. */
 
-import { formatDuration, micros, MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
+import { formatDuration, micros, MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import type { Range } from './curve.ts'
 
 export type AxisName = 'lag' | 'standbys' | 'rate'
@@ -25,7 +25,7 @@ const RATE_PERIODS: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600 
 export const AXES: Readonly<Record<AxisName, AxisSpec>> = {
   lag: {
     parse(text) {
-      const time = parseDuration(text)
+      const time = parseTypedDuration(text)
       return time === null || time < 0 ? null : time / MICROS_PER_MS
     },
     format: (value) => formatDuration(micros(Math.round(value * MICROS_PER_MS))),

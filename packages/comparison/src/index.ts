@@ -67,6 +67,12 @@ export {
 } from './results.ts'
 export { parseStalls } from './stalls.ts'
 export { rehearse } from './rehearsal.ts'
-export { LINES, writeBatchRoleLines, writeChildBatchLines, writeSidecarLines, writeWalWaitLines, } from './lines/index.ts'
+export {
+  LINES,
+  writeBatchRoleLines,
+  writeChildBatchLines,
+  writeSidecarLines,
+  writeWalWaitLines,
+} from './lines/index.ts'
 export { shellQuote } from './lines/shell-quote.ts'
 export { SERVICE_TIMES } from './service-times.ts'

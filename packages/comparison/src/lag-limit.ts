@@ -49,32 +49,52 @@ export async function findLagLimit(
   return STEPS[good] ?? micros(0)
 }
 
+/** Both are positions in a flow. */
+interface BadLuck {
+  /** The standby has applied all that the job wrote before this request, and lags from there on. */
+  readonly lagsFrom: number
+  /** The load balancer sends this request, and all after it, to the standby. */
+  readonly movesAt: number
+}
+
 /** One job of each client runs before the lag begins: standbys forward for a user whom they have never seen. */
 function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scenario {
-  const begins = micros(jobTime + APART)
-  const spikes = { every: begins, for: begins, add: lag, jitter: 0 }
-  const first = scenario.clients.map((client) => pinJob(scenario, client, client.flow.length))
-  const unlucky = scenario.clients.flatMap((client) => listMoves(client).map((at) => pinJob(scenario, client, at)))
-  const delay = (client: ClientLoad, nth: number): ClientLoad => ({
-    ...client,
-    name: `${client.name} ${nth}`,
-    sessionName: client.sessionName ?? client.name,
-    flow: client.flow.map((request, at) =>
-      at === 0 ? { ...request, pause: micros(request.pause + begins + nth * APART) } : request,
-    ),
+  const cases = scenario.clients.flatMap((client) => listBadLuck(client).map((luck) => ({ client, ...luck })))
+  const spread = (cases.length + 1) * APART
+  const begins = micros(jobTime + spread)
+  const unlucky = cases.map(({ client, lagsFrom, movesAt }, nth): ClientLoad => {
+    const pinned = pinJob(scenario, client, movesAt)
+    const before = client.flow.slice(0, lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
+    const delay = (at: number): number =>
+      (at === 0 ? Math.max(0, jobTime - before) + nth * APART : 0) + (at === lagsFrom ? spread : 0)
+    return {
+      ...pinned,
+      name: `${client.name} ${nth}`,
+      sessionName: client.sessionName ?? client.name,
+      flow: pinned.flow.map((request, at) => ({ ...request, pause: micros(request.pause + delay(at)) })),
+    }
   })
+  const spikes = { every: begins, for: begins, add: lag, jitter: 0 }
   return {
     ...removeFaults(scenario),
     duration: begins,
     lag: changeLags({ default: constantLag(micros(0)), links: [] }, (model) => ({ ...model, spikes })),
-    clients: [...first, ...unlucky.map(delay)],
+    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
   }
 }
 
-/** Lists the positions in the flow at which the load balancer can move a job to a standby. */
-function listMoves({ routing, flow }: ClientLoad): readonly number[] {
-  if (routing.kind === 'active-only') return [flow.length]
-  return routing.kind === 'sticky' || routing.kind === 'node' ? [0] : [...flow.keys()]
+/** A standby that has the token but lacks a later write can do more harm than one that lacks both, and forwards. */
+function listBadLuck({ routing, flow }: ClientLoad): readonly BadLuck[] {
+  const listMoves = (written: string, from: number): readonly number[] => {
+    if (routing.kind === 'active-only') return [flow.length]
+    if (routing.kind === 'sticky' || routing.kind === 'node') return [0]
+    return flow
+      .flatMap(({ path }, at) => (from === 0 || at === from + 1 || (at > from && path === written) ? [at] : []))
+      .slice(0, from === 0 ? undefined : 2)
+  }
+  return flow.flatMap(({ method, path }, lagsFrom) =>
+    lagsFrom > 0 && method === 'GET' ? [] : listMoves(path, lagsFrom).map((movesAt) => ({ lagsFrom, movesAt })),
+  )
 }
 
 function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {

@@ -18,10 +18,13 @@ export function countRunsInRound({ stated, lag, clients, duration }: Workload): 
   return Math.min(ROUND_RUNS_MAX, lasts ? Math.ceil(round / (duration ?? round)) : Infinity)
 }
 
-/** Plays the run with this number, from 0. Each has its own seed, and starts where the lag of the one before ended. */
+/** Plays the run with this number, from 0. Each has its own seed, and starts in another part of the lag's round. */
 export async function playRun(workload: Workload, nth: number, run: RunWorkload): Promise<JobTotals> {
   const runs = countRunsInRound(workload)
-  const startsAt = micros(Math.ceil(((nth % runs) / runs) * measureRound(workload.lag)))
+  const startsAt =
+    runs === 1
+      ? micros(0)
+      : micros(Math.ceil((nth === 0 ? 0 : ((nth % runs) + 0.5) / runs) * measureRound(workload.lag)))
   const lag = startsAt === 0 ? workload.lag : changeLags(workload.lag, (model) => ({ ...model, startsAt }))
   const played = { ...workload, lag, seed: workload.seed + nth }
   const weight = workload.stated?.weight ?? 1

@@ -30,7 +30,7 @@ it.each([
   ],
   ['Go on HCP Vault', 'fast-read-your-writes', 'job', { lag: '100ms', client: 'go', can_change: HCP }],
   ['any client on HCP Vault', 'agent-retry', 'job', { lag: '100ms', can_change: HCP }],
-  ['a read in another cluster', 'fast-read-your-writes', acrossClusters(WRITE, READ), {}],
+  ['a read in another cluster', 'read-your-writes-retry-5', acrossClusters(WRITE, READ), {}],
   [
     'Terraform near the end of its retries',
     'read-your-writes-retry-5',
@@ -42,7 +42,7 @@ it.each([
   ['logins are the load', 'batch', 'jwt', { lag: '20ms', rate: '350/s', duration: '500ms', client: 'gitlab' }],
   [
     'a busy node, but few logins',
-    'sticky+longer-wal-wait',
+    'new-token-forwarding',
     'jwt',
     { lag: '100ms', client: 'gitlab', active_busy: '69%' },
   ],

@@ -122,3 +122,8 @@ describe('the situation', () => {
     ).toBeNull()
   })
 })
+
+it('does not call forwarding safe because the lag outlasts the job: a shorter lag gives old values', async () => {
+  const { rows, verdict } = await compare('job', { only: 'new-token-forwarding', lag: '10s', duration: '2s' })
+  expect([rows['new-token-forwarding'].totals.oldValue, verdict]).toEqual([0, 'by-luck'])
+})

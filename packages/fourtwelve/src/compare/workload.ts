@@ -85,7 +85,7 @@ function unwrap(read: { readonly scenario: Workload } | { readonly problems: rea
 /** The user wrote `--lag 5`, not `--set lag=5`. */
 const nameFlag = (problem: string): string =>
   problem.replace(
-    /^--set (lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\d+)?|topology\.standbys|clients\.\d+\.arrival\.rate): /,
+    /^--set (lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
     (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
   )
 

@@ -106,6 +106,12 @@ steps:
 #      - { get: secret/data/app, token: mine }
 #      - { get: secret/data/app, token: mine, node: n2 }
 
+# Your situation, for \`fourtwelve compare\`: your programs, what you may change, the load balancer, and other traffic.
+#client: [hvac, terraform]
+#can_change: [servers, balancer, role, jobs, sidecar]
+#balancing: request
+#active_busy: 20%
+
 # Faults that are injected while the clients send. A target is a node, a link, or a role at that moment (active, standby,
 # random). All faults end after \`duration\`, so that the cluster can recover during \`cooldown\`.
 #faults:

@@ -95,21 +95,27 @@ function remove(context: RequestContext): Outcome {
  * Puts an entity into the external groups that its login named, and takes it out of the others of this mount. Only on
  * the active node.
  */
-export function refreshExternalGroups(
-  turn: Turn,
-  request: RequestId,
-  login: { readonly entityId: string; readonly mountAccessor: string; readonly groups: readonly string[] },
-): void {
-  const { entityId, mountAccessor, groups } = login
-  const { all, byMember } = groupIndex(turn.node)
+export function refreshExternalGroups(turn: Turn, request: RequestId, login: GroupLogin): void {
+  for (const group of planExternalGroups(turn, login))
+    writeKey(turn, request, groupKey(group.id), changedGroup(group, turn.now))
+}
+
+interface GroupLogin {
+  readonly entityId: string
+  readonly mountAccessor: string
+  readonly groups: readonly string[]
+}
+
+/** Returns the external groups that a login changes, with their new members. */
+export function planExternalGroups({ node }: Turn, { entityId, mountAccessor, groups }: GroupLogin): readonly Group[] {
+  const { all, byMember } = groupIndex(node)
   const joined = byMember.get(entityId) ?? []
-  for (const group of all) {
+  return all.flatMap((group) => {
     const { alias } = group
-    if (alias?.mountAccessor !== mountAccessor) continue
+    if (alias?.mountAccessor !== mountAccessor) return []
     const belongs = groups.some((name) => hasName(alias, name))
-    if (belongs === joined.includes(group)) continue
+    if (belongs === joined.includes(group)) return []
     const others = group.memberEntityIds.filter((id) => id !== entityId)
-    const memberEntityIds = belongs ? [...others, entityId] : others
-    writeKey(turn, request, groupKey(group.id), changedGroup({ ...group, memberEntityIds }, turn.now))
-  }
+    return [{ ...group, memberEntityIds: belongs ? [...others, entityId] : others }]
+  })
 }

@@ -14,6 +14,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { findEntityId } from '../identity/entity.ts'
+import { planExternalGroups } from '../identity/group-aliases.ts'
 import { lockUser } from '../auth/lockout.ts'
 import { ensureIdentity, registerLogin, sealLogin } from '../auth/login.ts'
 import { createToken } from '../auth/token/create.ts'
@@ -80,8 +81,13 @@ function finish(turn: Turn, request: ResolvedRequest, content: Content): void {
 function completeLogin(turn: Turn, request: ResolvedRequest, draft: LoginDraft): void {
   if (draft.type === 'service') return callActive(turn, request, { kind: 'register-login', draft }, { kind: 'result' })
   const { alias, groups } = draft
-  const entityId = groups === null ? findEntityId(turn.node, alias) : null
-  if (entityId !== null) return finish(turn, request, contentOf(sealLogin(turn, draft, entityId)))
+  const entityId = findEntityId(turn.node, alias)
+  const { mountAccessor } = alias
+  if (
+    entityId !== null &&
+    (groups === null || planExternalGroups(turn, { entityId, mountAccessor, groups }).length === 0)
+  )
+    return finish(turn, request, contentOf(sealLogin(turn, draft, entityId)))
   callActive(turn, request, { kind: 'ensure-entity', alias, groups }, { kind: 'seal-login', draft })
 }
 
