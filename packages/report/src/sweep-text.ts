@@ -174,7 +174,10 @@ function table(
       { text: curve.mitigation },
       ...values.map((value) => {
         const point = curve.points.find((one) => (one[key] ?? 0) === value)
-        return { text: point === undefined ? '' : percent(point.row.failed_share) }
+        return {
+          text:
+            point === undefined ? '' : point.row.failed === 0 ? `0/${point.row.jobs}` : percent(point.row.failed_share),
+        }
       }),
     ],
   }))
