@@ -120,6 +120,8 @@ function bodyText(body: RequestBody): string | null {
       return JSON.stringify(body.value)
     case 'bad':
       return '{'
+    case 'snapshot':
+      throw new Error('only a server has a snapshot as a body: send JSON')
   }
 }
 

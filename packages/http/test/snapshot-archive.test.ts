@@ -1,12 +1,14 @@
 import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { packSnapshot, readSnapshot } from '../dist/server/snapshot-archive.js'
+import { ROOT, serveNode } from './served-node.ts'
 
-test.each([0, 1, 400, 512, 5000])('a snapshot with %i characters can be read again, and by tar', (length) => {
+test.each([0, 1, 400, 512, 5000])('a snapshot with %i characters can be read again, and by tar', async (length) => {
   const state = { text: 'é'.repeat(length) }
-  const archive = packSnapshot(JSON.stringify(state))
-  expect(readSnapshot(archive)).toEqual({ kind: 'json', value: state })
+  const archive = await packSnapshot(JSON.stringify(state))
+  expect(readSnapshot(archive)).toEqual(state)
   const names = execFileSync('tar', ['-tz'], { input: archive, encoding: 'utf8' })
   expect(names.trim().split('\n')).toEqual(['meta.json', 'state.bin', 'SHA256SUMS', 'SHA256SUMS.sealed'])
 })
@@ -26,5 +28,26 @@ test.each([
   // A reader that goes back by it never ends.
   ['a negative size', gzipSync(header('-0000001000'))],
 ])('an archive with %s is rejected', (_, archive) => {
-  expect(readSnapshot(archive)).toEqual({ kind: 'bad' })
+  expect(readSnapshot(archive)).toBe('invalid')
+})
+
+test('a snapshot may be larger and deeper than other bodies, and its token is checked first', async () => {
+  const server = await serveNode({ limits: { body: 4000 } })
+  onTestFinished(() => server.close())
+  const send = (path: string, body?: string | ArrayBuffer, token = ROOT) =>
+    fetch(`http://127.0.0.1:${server.port}/v1/${path}`, {
+      headers: { 'X-Vault-Token': token },
+      ...(body === undefined ? {} : { method: 'POST', body }),
+    })
+  expect((await send('secret/data/deep', `{"data":{"a":${'['.repeat(498)}${']'.repeat(498)}}}`)).status).toBe(200)
+  for (const name of 'abc') await send(`cubbyhole/${name}`, JSON.stringify({ a: randomBytes(1900).toString('hex') }))
+  const path = 'sys/storage/raft/snapshot'
+  const archive = await (await send(path)).arrayBuffer()
+  expect(readSnapshot(new Uint8Array(archive))).toMatchObject({ format: 2 })
+  expect((await send(path, archive)).status).toBe(204)
+  expect((await send('secret/data/a', archive)).status).toBe(413)
+  expect((await send(path, 'no archive', '')).status).toBe(403)
+  expect((await send(path, 'no archive')).status).toBe(400)
+  const later = new Uint8Array(await packSnapshot('{"format":3}')).buffer
+  expect(await (await send(path, later)).text()).toContain('has format 3')
 })

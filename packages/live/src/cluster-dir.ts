@@ -4,9 +4,9 @@
  *
  * Invariants:
  * - Only the owner can read it.
- * - A directory with another format or other nodes is never changed.
- * - `cluster.json` is written atomically. Without it there is no cluster, whatever a crash has left in the directories
- *   of nodes.
+ * - A directory with an unknown format or other nodes is never changed.
+ * - `cluster.json` is written atomically.
+ * - The disks of nodes are removed only while the directory is marked as unfinished.
  */
 
 import {
@@ -15,17 +15,21 @@ import {
   fsyncSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { clusterOf, type ClusterId, type NodeId } from '@fourtwelve/protocol'
 import type { ClusterIdentity } from './node-setup.ts'
 
-/** Increase it with every change of the files. */
-const FORMAT = 3
+/** Increase it with every change of the files, and migrate the previous one: see docs/data.md. */
+export const FORMAT = 4
+/** No release has written an earlier one. */
+const FORMAT_MIN = 2
 
 type ClusterNames = Omit<ClusterIdentity, 'keys'>
 
@@ -38,18 +42,23 @@ interface ClusterFile extends ClusterNames {
   readonly others?: readonly ClusterNames[]
 }
 
+export interface StoredClusters {
+  readonly format: number
+  readonly identities: readonly ClusterIdentity[]
+}
+
 export class DataDirError extends Error {}
 
 const fileOf = (folder: string): string => join(folder, 'cluster.json')
 export const nodeDir = (folder: string, node: NodeId): string => join(folder, node)
 export const databaseFile = (folder: string, node: NodeId): string => join(nodeDir(folder, node), DISK_FILE)
 
-/** One for each cluster, or null without any. Throws DataDirError if they cannot be opened, or have other nodes. */
-export function readClusterDir(folder: string, nodes: readonly NodeId[]): readonly ClusterIdentity[] | null {
+/** Returns null without `cluster.json`. Throws DataDirError if that cannot be used, or has other nodes. */
+export function readClusterDir(folder: string, nodes: readonly NodeId[]): StoredClusters | null {
   if (!existsSync(fileOf(folder))) return null
   let read: unknown
   try {
-    read = JSON.parse(readFileSync(fileOf(folder), 'utf8'))
+    read = JSON.parse(readFileSync(fileOf(folder), 'utf8').trim())
   } catch (error) {
     throw new DataDirError(
       `${fileOf(folder)} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
@@ -57,19 +66,28 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): readon
   }
   if (!isObject(read))
     throw new DataDirError(`${fileOf(folder)} is invalid: restore a copy, or use another data directory`)
-  if (read['format'] !== FORMAT)
+  const { format, checksum } = read
+  if (typeof format !== 'number' || !Number.isInteger(format) || format < FORMAT_MIN || format > FORMAT)
     throw new DataDirError(
-      `${folder} has format ${String(read['format'])}, and this version needs ${FORMAT}: use another data directory`,
+      `${folder} has format ${String(format)}, and this version opens ${FORMAT_MIN} to ${FORMAT}: use the version that wrote it, or another data directory`,
     )
-  const file = clusterIn(read)
+  const file = clusterIn(read, format)
   if (file === null)
     throw new DataDirError(`${fileOf(folder)} is incomplete: restore a copy, or use another data directory`)
+  if ((format === FORMAT || checksum !== undefined) && checksum !== computeChecksum(file))
+    throw new DataDirError(
+      `${fileOf(folder)} is damaged (it does not match its checksum): restore a copy, or use another data directory`,
+    )
   if (file.nodes.join() !== nodes.join())
     throw new DataDirError(`${folder} has ${describeNodes(file.nodes, clustersOf(nodes))}`)
   const { cluster, clusterName, keys, others = [] } = file
   const own = { indexKey: keys.indexKey, sealKey: bytes(keys.sealKey), saltKey: bytes(keys.saltKey) }
-  return [{ cluster, clusterName }, ...others].map((names) => ({ ...names, keys: own }))
+  return { format, identities: [{ cluster, clusterName }, ...others].map((names) => ({ ...names, keys: own })) }
 }
+
+/** It covers the values and not the text, so an editor may save the file in its own way. */
+const computeChecksum = ({ format, cluster, clusterName, nodes, keys, others = [] }: ClusterFile): number =>
+  crc32(JSON.stringify([format, cluster, clusterName, nodes, keys, others]))
 
 const clustersOf = (nodes: readonly NodeId[]): number => new Set(nodes.map(clusterOf)).size
 
@@ -104,7 +122,8 @@ export function writeClusterDir(
       : { others: rest.map((each) => ({ cluster: each.cluster, clusterName: each.clusterName })) }),
   }
   const temporary = `${fileOf(folder)}.tmp`
-  writeFileSync(temporary, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
+  const text = JSON.stringify({ ...file, checksum: computeChecksum(file) }, null, 2)
+  writeFileSync(temporary, `${text}\n`, { mode: 0o600, flush: true })
   renameSync(temporary, fileOf(folder))
   flushDirectory(folder)
 }
@@ -114,8 +133,50 @@ export function removeClusterFile(folder: string): void {
   flushDirectory(folder)
 }
 
-/** Removes the files of nodes, and no others. Call it only without a cluster file. */
+const markerFile = (folder: string): string => join(folder, 'fourtwelve-unfinished')
+
+/** Gives up the clusters in the directory. After a crash from here on, the next start may clear it. */
+export function markUnfinished(folder: string): void {
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  writeFileSync(markerFile(folder), '', { mode: 0o600 })
+  flushDirectory(folder)
+  removeClusterFile(folder)
+}
+
+/** Call it when `cluster.json` is written, before any node serves a request. */
+export function markFinished(folder: string): void {
+  rmSync(markerFile(folder), { force: true })
+  flushDirectory(folder)
+}
+
+/** For a directory without `cluster.json`: throws DataDirError if it has a disk, unless it is marked as unfinished. */
+export function requireNoData(folder: string): void {
+  if (existsSync(markerFile(folder))) return
+  // The disks may be those of other nodes than are started now. Several clusters have a directory each.
+  const disk = [folder, ...listNames(folder).map((name) => join(folder, name))]
+    .filter((parent) => !existsSync(fileOf(parent)))
+    .flatMap((parent) =>
+      listNames(parent).flatMap((name) => (/^n\d+$/.test(name) ? join(parent, name, DISK_FILE) : [])),
+    )
+    .find((path) => existsSync(path))
+  if (disk !== undefined)
+    throw new DataDirError(
+      `${fileOf(folder)} is missing, and has the keys of ${disk}: restore it, or use another data directory`,
+    )
+}
+
+/** Returns none for a file, and for a directory of another user, such as `lost+found`. */
+function listNames(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder)
+  } catch {
+    return []
+  }
+}
+
+/** Removes the files of nodes, and no others. */
 export function clearClusterDir(folder: string, nodes: readonly NodeId[]): void {
+  if (!existsSync(markerFile(folder))) throw new Error(`${folder} must be marked as unfinished before it is cleared`)
   for (const node of nodes) for (const file of NODE_FILES) rmSync(join(nodeDir(folder, node), file), { force: true })
 }
 
@@ -124,7 +185,7 @@ const DISK_FILE = 'data.mdb'
 const NODE_FILES = [DISK_FILE, `${DISK_FILE}-lock`]
 
 /** Makes a rename or removal durable. Windows cannot flush directories. */
-function flushDirectory(folder: string): void {
+export function flushDirectory(folder: string): void {
   if (process.platform === 'win32') return
   const opened = openSync(folder, 'r')
   try {
@@ -137,7 +198,7 @@ function flushDirectory(folder: string): void {
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'))
 
 /** Null if a field is missing or invalid. */
-function clusterIn(file: Readonly<Record<string, unknown>>): ClusterFile | null {
+function clusterIn(file: Readonly<Record<string, unknown>>, format: number): ClusterFile | null {
   const { nodes, keys, others = [] } = file
   const first = namesIn(file)
   if (first === null || !isObject(keys) || !isTexts(nodes) || !Array.isArray(others)) return null
@@ -146,7 +207,7 @@ function clusterIn(file: Readonly<Record<string, unknown>>): ClusterFile | null 
   const rest = others.map(namesIn).filter((names) => names !== null)
   if (rest.length < others.length || clustersOf(nodes as readonly NodeId[]) !== 1 + rest.length) return null
   return {
-    format: FORMAT,
+    format,
     ...first,
     nodes: nodes as readonly NodeId[],
     keys: { indexKey, sealKey, saltKey },

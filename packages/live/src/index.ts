@@ -4,7 +4,8 @@
  */
 
 export { DataDirError } from './cluster-dir.ts'
-export { startLiveCluster, type LiveCluster } from './live-cluster.ts'
+export { startLiveCluster } from './live-cluster.ts'
+export type { LiveCluster } from './live-operations.ts'
 export type { LiveOptions } from './live-options.ts'
 export { CLUSTER_FAULTS, type ClusterFaultName, type NodeFault } from './node/node-faults.ts'
 export type { LiveStatus, NodeCommand } from './node-commands.ts'

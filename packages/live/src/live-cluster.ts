@@ -10,71 +10,20 @@
  */
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/cluster'
-import {
-  term,
-  type ClusterId,
-  type HistoryRecord,
-  type LinkId,
-  type NodeId,
-  type ReplicatedCluster,
-  epoch,
-} from '@fourtwelve/protocol'
-import { databaseFile, clearClusterDir, readClusterDir, removeClusterFile, writeClusterDir } from './cluster-dir.ts'
-import { checkDisk } from './storage/disk-check.ts'
+import { term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
+import { databaseFile, clearClusterDir, markFinished, markUnfinished, nodeDir, writeClusterDir } from './cluster-dir.ts'
+import { checkDiskForRestart } from './storage/disk-check.ts'
 import { snapshotEpoch, renumber, NOT_STORED } from './create-cluster.ts'
+import type { LiveCluster } from './live-operations.ts'
 import type { LiveOptions } from './live-options.ts'
-import type { LiveStatus, NodeCommand } from './node-commands.ts'
+import type { NodeCommand } from './node-commands.ts'
 import type { NodeSetup } from './node-setup.ts'
+import { openClusterDir } from './open-cluster-dir.ts'
 import { createGroups, groupSetup, openGroups, type RaftGroup } from './raft-group.ts'
+import { discardStagedDisks, stageDisks } from './staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
-import { clockFrom, epochOffset, type Clock } from './wall-clock.ts'
-
-export interface LiveCluster {
-  /** Of the first cluster. */
-  readonly id: ClusterId
-  /** The first is the primary when they are created. */
-  readonly clusters: readonly ReplicatedCluster[]
-  /** Of all clusters, in their order. */
-  readonly nodes: readonly NodeId[]
-  /** Null for a cluster that waits for `sys/init`, or from a data directory, which has only a hash of it. */
-  readonly rootToken: string | null
-  /** Likewise: the key in a data directory may have been replaced. */
-  readonly unsealKey: string | null
-  /** The history records of its creation. Empty for a cluster from a data directory. */
-  readonly bootstrapRecords: readonly HistoryRecord[]
-  readonly clock: Clock
-  /** What the entry of the node's thread passed to `ready`. */
-  detailsOf(node: NodeId): unknown
-  /** Null for a node that does not run, or exits before it replies. */
-  status(node: NodeId): Promise<LiveStatus | null>
-  command(node: NodeId, command: NodeCommand): Promise<LiveStatus>
-  /** The nodes send the history records that they kept until somebody asks. */
-  collectRecords(): Promise<void>
-  /** The active node of each cluster. Waits for elections, and throws if one does not succeed. */
-  leaders(): Promise<readonly NodeId[]>
-  /** Applies to running nodes. Pass the cut to `restart` for a node that does not run. */
-  cut(link: LinkId, oneWay: boolean): Promise<void>
-  heal(link: LinkId): Promise<void>
-  kill(node: NodeId): Promise<void>
-  /** The node executes `faults` before it is linked to the others. */
-  restart(node: NodeId, faults?: readonly NodeCommand[]): Promise<void>
-  /**
-   * Replaces the cluster by a new one: the `given` data, and new keys, so no earlier token is accepted. Starts the
-   * nodes that do not run; `n0` is active. A node that cannot start or be reset does not run then, and has the new
-   * cluster after a restart.
-   */
-  reset(): Promise<void>
-  /** The committed state, encoded. */
-  snapshot(): Promise<Uint8Array>
-  /**
-   * Starts a new log on all nodes, with this snapshot or the committed state. The keys stay, so earlier tokens may be
-   * accepted. Starts nodes as `reset` does.
-   */
-  renumber(backup: Uint8Array | null, reason: 'promote' | 'restore'): Promise<void>
-  /** Waits for running operations, and rejects later ones. */
-  stop(): Promise<void>
-}
+import { clockFrom, epochOffset } from './wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
   const { folder } = options
@@ -83,7 +32,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const clock = clockFrom(clockOffset)
   const startedAt = clock()
   const threads = createNodeThreads(nodes, options.onNodeExit)
-  const stored = folder === null ? null : readClusterDir(folder, nodes)
+  const stored = folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice)
   let groups = stored === null ? await createGroups(options, clock) : openGroups(options, stored)
   const primary = (): RaftGroup => {
     const [first] = groups
@@ -92,14 +41,17 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
   const { created } = primary()
   if (created !== null) options.onGivenReplies?.(created.given)
-  if (folder !== null && stored === null) clearClusterDir(folder, nodes)
+  if (folder !== null && stored === null) {
+    markUnfinished(folder)
+    clearClusterDir(folder, nodes)
+  }
   /** Whether clusters are being created: their nodes start together, when they are in `cluster.json`. */
   let isCreating = stored === null
   /** Whether the nodes have been linked. */
   let isLinked = false
 
-  const setupOf = (id: NodeId): NodeSetup => {
-    const group = groups.find((each) => each.nodes.includes(id))
+  const setupOf = (id: NodeId, among = groups): NodeSetup => {
+    const group = among.find((each) => each.nodes.includes(id))
     if (group === undefined) throw new Error(`unknown node ${id}: the nodes are ${nodes.join(', ')}`)
     return {
       ...groupSetup(id, group, options),
@@ -116,6 +68,18 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       nodes,
       groups.map(({ identity }) => identity),
     )
+    markFinished(folder)
+    discardStagedDisks(folder)
+  }
+
+  /** Nodes clear their disks for a new log. After a crash meanwhile, the next start finds the data in these copies. */
+  const stageGroup = async (group: RaftGroup): Promise<void> => {
+    if (folder === null || options.isTemporary === true) return
+    const { initDisk } = await import('./storage/node-disk.ts')
+    const identities = groups.map(({ identity }) => identity)
+    await stageDisks(folder, nodes, identities, async (staging) => {
+      for (const id of group.nodes) await initDisk({ ...setupOf(id, [group]), folder: nodeDir(staging, id) }, clock)
+    })
   }
 
   let stopped: Promise<void> | null = null
@@ -134,7 +98,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
 
   const start = async (id: NodeId): Promise<void> => {
     requireRunning()
-    if (folder !== null && !isCreating) checkDisk(databaseFile(folder, id))
     await threads.start(id, (onExit) =>
       startNodeThread(options.entry, { setup: setupOf(id), extra: options.extra(id) }, options.observe, onExit),
     )
@@ -146,6 +109,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   const restart = async (id: NodeId, faults: readonly NodeCommand[]): Promise<void> => {
+    if (folder !== null && !isCreating) await checkDiskForRestart(databaseFile(folder, id))
     await start(id)
     for (const fault of faults) await threads.of(id).send(fault)
     await threads.join([id])
@@ -163,8 +127,9 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     // Otherwise a standby could append entries of the old active node to the new log.
     await threads.broadcast(own, { kind: 'pause' })
     try {
-      if (folder !== null) removeClusterFile(folder)
+      if (folder !== null) markUnfinished(folder)
     } catch (error) {
+      if (folder !== null) discardStagedDisks(folder)
       await threads.broadcast(own, { kind: 'resume' })
       throw error
     }
@@ -287,10 +252,15 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         const previous = { ...(group.created ?? NOT_STORED), identity: group.identity }
         const newEpoch = isIncremented ? epoch(oldEpoch + 1) : null
         const fresh = await renumber(group, options, previous, firstTerm, state, newEpoch, clock)
+        const next = { ...group, created: fresh, firstTerm }
+        await stageGroup(next).catch(async (error: unknown) => {
+          await threads.broadcast(group.nodes, { kind: 'resume' })
+          throw error
+        })
         const [{ t } = { t: clock() }] = fresh.records
         const renumbered: HistoryRecord = { kind: 'renumber', t, reason, epoch: newEpoch ?? snapshotEpoch(state) }
         options.observe([renumbered, ...fresh.records], false)
-        await replaceGroups([{ ...group, created: fresh, firstTerm }])
+        await replaceGroups([next])
       }),
     stop,
   }

@@ -18,6 +18,8 @@ export interface LiveOptions {
   readonly folder: string | null
   /** If it is given, audit logs are written only below this directory. */
   readonly auditDirectory?: string | undefined
+  /** Whether no later process opens the directory, so that it need not survive a crash. */
+  readonly isTemporary?: boolean
   /** Entries between checkpoints. Default: see `checkpoints.ts`. */
   readonly checkpointEvery?: number
   /** Null for a random root token. */
@@ -33,6 +35,8 @@ export interface LiveOptions {
   readonly recording: NodeSetup['recording']
   /** Called with history records, mostly those of one node. `isCut`: its earlier ones are gone. */
   readonly observe: (records: readonly HistoryRecord[], isCut: boolean) => void
+  /** Called with a line for the user before a data directory is migrated. */
+  readonly onNotice?: (notice: string) => void
   /** A thread has ended unexpectedly. */
   readonly onNodeExit: (node: NodeId, reason: string) => void
 }

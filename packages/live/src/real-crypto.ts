@@ -8,6 +8,7 @@ import { hash, randomFillSync, randomUUID } from 'node:crypto'
 // exist.
 import sodium from 'libsodium-wrappers'
 import { SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
+import { openLegacy } from './legacy-cipher.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
 export interface ClusterKeys {
@@ -42,6 +43,7 @@ export async function createRealCrypto(
     mac: hmacSha256(Buffer.from(keys.indexKey, 'ascii')),
     seal: (plain, nonce) => seal(plain, nonce, sealKey),
     open: (sealed, nonce) => open(sealed, nonce, sealKey),
+    openLegacy: (blob) => openLegacy(blob, sealKey),
     saltedId: (id) => `h${sodium.crypto_generichash(SALTED_ID_BYTES, utf8(id), saltKey, 'hex')}`,
   }
 }

@@ -1,6 +1,6 @@
 /** Rows, checkpoints, snapshots, and what a crash leaves of them. */
 
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import fc from 'fast-check'
 import { nodeId, term, walIndex } from '@fourtwelve/protocol'
 import { afterAll, describe, expect, test } from 'vitest'
 import { runs } from '../../../test/random-runs.ts'
+import { checkDisks } from '../dist/storage/disk-check.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import type { CheckpointWriter, NodeStorage } from '../dist/storage/node-storage.js'
 import { packRow, type StoredPair } from '../dist/storage/rows.js'
@@ -268,3 +269,15 @@ function lastWritten(head: number): ReadonlyMap<string, unknown> {
   for (let index = Math.max(1, head - 699); index <= head; index++) values.set(`k${index % 700}`, { v: index })
   return values
 }
+
+test.each(['slices', 'record'])('a kill after the %s of a checkpoint loses nothing', async (moment) => {
+  const path = newFolder()
+  const program = fileURLToPath(new URL('write-until-killed.js', import.meta.url))
+  const { signal, stdout } = spawnSync(process.execPath, [program, path, 'durable', moment], { encoding: 'utf8' })
+  expect(signal).toBe('SIGKILL')
+  await checkDisks([join(path, 'data.mdb')], 4)
+  const left = await afterCrash(path)
+  expect(left?.head).toBeGreaterThanOrEqual(Number(stdout.trim().split('\n').at(-1)))
+  expect(left?.held === 0).toBe(moment === 'record')
+  expect(left?.values).toEqual(lastWritten(left?.head ?? 0))
+})

@@ -10,6 +10,8 @@ export interface CryptoPort {
   seal(plain: Uint8Array, nonce: Uint8Array): Uint8Array
   /** Reverses `seal`. Null if a bit or the key differs. */
   open(sealed: Uint8Array, nonce: Uint8Array): Uint8Array | null
+  /** Opens a nonce and what follows it with the cipher of an earlier release. Only clusters on disks need it. */
+  openLegacy?(blob: Uint8Array): Uint8Array | null
   /** A keyed one-way hash as text: the form of ids in storage (BEHAVIOR.md#stored-ids). */
   saltedId(id: string): string
 }

@@ -82,13 +82,22 @@ export {
 export { tokenKind, type TokenKind } from './token-kind.ts'
 export {
   FORWARD_CAUSES,
+  SNAPSHOT_BYTES_MAX,
+  SNAPSHOT_MIB_MAX,
   SNAPSHOT_TYPE,
   type ForwardCause,
   type ServeInfo,
   type ServedReply,
   type VaultReply,
 } from './vault-reply.ts'
-export { NO_BODY, vaultRequest, type Method, type RequestBody, type VaultRequest } from './vault-request.ts'
+export {
+  NO_BODY,
+  vaultRequest,
+  type Method,
+  type RequestBody,
+  type UnpackedSnapshot,
+  type VaultRequest,
+} from './vault-request.ts'
 export {
   clusterLink,
   clusterName,

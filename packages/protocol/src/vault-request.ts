@@ -34,6 +34,10 @@ export type RequestBody =
   | { readonly kind: 'none' }
   | { readonly kind: 'json'; readonly value: JsonObject }
   | { readonly kind: 'bad' }
+  /** Unpacking is expensive, so the node asks for it after it has checked the token. It never forwards this body. */
+  | { readonly kind: 'snapshot'; readonly unpack: () => UnpackedSnapshot }
+
+export type UnpackedSnapshot = JsonObject | 'invalid' | 'too-large'
 
 export const NO_BODY: RequestBody = { kind: 'none' }
 

@@ -27,5 +27,6 @@ export {
 export { workKind } from './request/resolve.ts'
 export { NO_REQUEST, type RequestId } from './request/resolved-request.ts'
 export { step } from './step.ts'
+export { convertLegacyState } from './storage/legacy-state.ts'
 export { epochIn, epochOf } from './tokens/consistent-token.ts'
 export type { Effect } from './turn.ts'

@@ -234,6 +234,8 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     storage,
     folder,
     auditDirectory: options.auditDirectory,
+    isTemporary: options.data === null,
+    onNotice: options.onWarning,
     ...(options.checkpointEvery === undefined ? {} : { checkpointEvery: options.checkpointEvery }),
     rootToken,
     given,

@@ -72,7 +72,7 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
     .option('--data-dir <dir>', 'keep data in this directory (default: temporary)')
     .option(
       '--storage <mode>',
-      'durable: survives power loss; nosync: survives a crash; memory: survives nothing (default: durable with --data-dir, otherwise nosync)',
+      'durable: survives power loss; nosync: survives a crash of the process; memory: survives nothing (default: durable with --data-dir, otherwise nosync)',
       oneOf(STORAGE_MODES),
     )
     .option('--tls-cert <file>', 'use this certificate (PEM)')

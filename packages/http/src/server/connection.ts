@@ -9,7 +9,7 @@
  */
 
 import type { Socket } from 'node:net'
-import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
+import { MICROS_PER_MS, SNAPSHOT_MIB_MAX, type Micros } from '@fourtwelve/protocol'
 import { errorResponse, textResponse, writeResponse, type HttpResponse } from './http-response.ts'
 import { LINGER_MS, type ServerLimits } from './options.ts'
 import { RequestReader, type HttpRequest, type ReadResult } from './request-reader.ts'
@@ -37,6 +37,10 @@ const ERRORS: Readonly<
   'headers-too-large': textResponse(431, '431 Request Header Fields Too Large'),
   // Vault's, which reads no more than this of a body.
   'body-too-large': errorResponse(413, 'error parsing JSON'),
+  'snapshot-too-large': errorResponse(
+    413,
+    `a snapshot has at most ${SNAPSHOT_MIB_MAX} MiB: restore one that fourtwelve has saved`,
+  ),
 }
 const TIMEOUT = textResponse(408, '408 Request Timeout')
 
@@ -139,6 +143,7 @@ export class Connection {
       case 'no-host':
       case 'headers-too-large':
       case 'body-too-large':
+      case 'snapshot-too-large':
         return this.#endWith(ERRORS[result.kind])
     }
   }

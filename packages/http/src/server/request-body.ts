@@ -48,7 +48,7 @@ function readForm(text: string): RequestBody | 'bad-form' {
 }
 
 /** A number such as 1e999 is parsed as infinite, and would be read back as null. */
-function exceedsLimits(depth: number, value: JsonValue): boolean {
+export function exceedsLimits(depth: number, value: JsonValue): boolean {
   if (typeof value === 'number') return !Number.isFinite(value)
   if (typeof value !== 'object' || value === null) return false
   return depth === 0 || Object.values(value).some((inner) => exceedsLimits(depth - 1, inner))

@@ -24,7 +24,7 @@ import type { HttpServerOptions } from './http-server.ts'
 import { readBody, readJson } from './request-body.ts'
 import { HANDLED_FIRST, mediaType, pathInNamespace, readVaultHeaders, type VaultHeaders } from './request-headers.ts'
 import { API_PREFIX, locationOf, readTarget, type Target } from './request-target.ts'
-import { packSnapshot, readSnapshot } from './snapshot-archive.ts'
+import { packSnapshot, readSnapshot, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 import { REDIRECT_HEADER, debugHeaders } from '../debug-headers.ts'
 import type { VaultServerOptions } from './options.ts'
 
@@ -42,8 +42,6 @@ const METHODS: ReadonlyMap<string, { readonly method: Method; readonly body: Bod
   ['PATCH', { method: 'PATCH', body: 'json' }],
 ])
 
-/** Their requests are archives, not JSON. */
-const SNAPSHOT_PATHS: ReadonlySet<string> = new Set(['sys/storage/raft/snapshot', 'sys/storage/raft/snapshot-force'])
 const MERGE_PATCH = 'application/merge-patch+json'
 const TIMED_OUT = errorResponse(500, '1 error occurred:\n\t* context deadline exceeded\n\n')
 
@@ -60,10 +58,12 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       const rejection = rejectPatchType(headers.contentType)
       if (rejection !== null) return respond(rejection)
     }
-    const body = readBodyFor(known.body, target.path, request.body, headers.contentType)
+    const path = pathInNamespace(headers.namespace, target.path)
+    // A namespace has no snapshots, and a body of that size must not be parsed as JSON.
+    const kind = path !== target.path && SNAPSHOT_PATHS.has(target.path) ? 'none' : known.body
+    const body = readBodyFor(kind, path, request.body, headers.contentType)
     if (body === 'bad-form') return respond(errorResponse(400, 'error parsing form data'))
 
-    const path = pathInNamespace(headers.namespace, target.path)
     const { token, index, inconsistent, forward, noForwarding, wrapTtl } = headers
     const vaultRequest: VaultRequest = {
       method: known.method,
@@ -84,7 +84,12 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       const { reply, served } = result.value
       const debug = options.hasDebugHeaders ? debugHeaders(served) : []
       const location = (): string => locationOf(`${API_PREFIX}${target.path}`, target.rawQuery)
-      respond(toHttp(reply, debug, location, options))
+      const response = toHttp(reply, debug, location, options)
+      if (reply.text?.type !== SNAPSHOT_TYPE) return respond(response)
+      packSnapshot(reply.text.body).then(
+        (archive) => respond({ ...response, body: archive }),
+        (error: unknown) => respond(errorResponse(500, `the snapshot cannot be packed: ${String(error)}`)),
+      )
     })
   }
 }
@@ -98,7 +103,7 @@ const withNamespace = ({ namespace }: VaultHeaders, response: HttpResponse): Htt
 
 function readBodyFor(kind: BodyKind, path: string, bytes: Buffer, contentType: string): RequestBody | 'bad-form' {
   if (kind === 'none') return NO_BODY
-  if (SNAPSHOT_PATHS.has(path)) return readSnapshot(bytes)
+  if (SNAPSHOT_PATHS.has(path)) return { kind: 'snapshot', unpack: () => readSnapshot(bytes) }
   return kind === 'json' ? readJson(bytes.toString('utf8')) : readBody(bytes, contentType)
 }
 
@@ -144,8 +149,7 @@ function toHttp(
   const headers = index.concat(reply.headers === undefined ? [] : Object.entries(reply.headers).flat(), debug)
   if (reply.text === undefined) return jsonResponse(reply.status, reply.body, headers)
   const { type, body } = reply.text
-  const packed = type === SNAPSHOT_TYPE ? packSnapshot(body) : body
-  return { status: reply.status, headers: ['Content-Type', type, ...headers], body: packed }
+  return { status: reply.status, headers: ['Content-Type', type, ...headers], body }
 }
 
 /** A server that accepts IPv6 sees an IPv4 address as `::ffff:10.0.0.1`. */

@@ -7,6 +7,8 @@
  */
 
 import { ByteQueue } from './byte-queue.ts'
+import { readTarget } from './request-target.ts'
+import { ARCHIVE_BYTES_MAX, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 
 export interface HttpRequest {
   readonly method: string
@@ -29,7 +31,7 @@ export type ReadResult =
 
 /** Nothing can be read after it. */
 interface ReadError {
-  readonly kind: 'invalid' | 'no-host' | 'headers-too-large' | 'body-too-large'
+  readonly kind: 'invalid' | 'no-host' | 'headers-too-large' | 'body-too-large' | 'snapshot-too-large'
 }
 
 export interface SizeLimits {
@@ -109,12 +111,21 @@ export class RequestReader {
     return parseHead(this.#received.take(end + HEAD_END.length).toString('latin1'))
   }
 
-  #readBody({ length }: Head): Buffer | typeof INCOMPLETE | ReadError {
+  #readBody({ length, target }: Head): Buffer | typeof INCOMPLETE | ReadError {
     if (length === 0) return NO_BYTES
-    if (length === 'chunked') return (this.#chunks ??= new ChunkReader(this.#received, this.#limits)).read()
-    if (length > this.#limits.body) return { kind: 'body-too-large' }
-    return this.length < length ? INCOMPLETE : this.#received.take(length)
+    if (length === 'chunked') return (this.#chunks ??= new ChunkReader(this.#received, this.#limits, target)).read()
+    return (
+      checkBodySize(length, target, this.#limits) ?? (this.length < length ? INCOMPLETE : this.#received.take(length))
+    )
   }
+}
+
+/** A snapshot has all data of a cluster, so the limit of other requests does not apply to it. */
+function checkBodySize(length: number, target: string, limits: SizeLimits): ReadError | null {
+  if (length <= limits.body) return null
+  const read = readTarget(target)
+  if (read.kind !== 'vault' || !SNAPSHOT_PATHS.has(read.path)) return { kind: 'body-too-large' }
+  return length <= ARCHIVE_BYTES_MAX ? null : { kind: 'snapshot-too-large' }
 }
 
 /** An empty line may precede a request. */
@@ -179,13 +190,15 @@ const hasWord = (list: string, word: string): boolean =>
 class ChunkReader {
   readonly #received: ByteQueue
   readonly #limits: SizeLimits
+  readonly #target: string
   readonly #body = new ByteQueue()
   /** Bytes that are missing of the current chunk. */
   #missing = 0
   #nextLine: 'size' | 'end of chunk' | 'trailer' = 'size'
   #trailerBytes = 0
 
-  constructor(received: ByteQueue, limits: SizeLimits) {
+  constructor(received: ByteQueue, limits: SizeLimits, target: string) {
+    this.#target = target
     this.#received = received
     this.#limits = limits
   }
@@ -205,7 +218,8 @@ class ChunkReader {
           const digits = CHUNK_SIZE.exec(line)?.[1]
           if (digits === undefined) return INVALID
           this.#missing = Number.parseInt(digits, 16)
-          if (this.#body.length + this.#missing > this.#limits.body) return { kind: 'body-too-large' }
+          const tooLarge = checkBodySize(this.#body.length + this.#missing, this.#target, this.#limits)
+          if (tooLarge !== null) return tooLarge
           this.#nextLine = this.#missing === 0 ? 'trailer' : 'end of chunk'
           break
         }

@@ -3,18 +3,31 @@
  * restore it. Of the other files, the command line only wants that they exist.
  */
 
-import { constants } from 'node:buffer'
 import { createHash } from 'node:crypto'
-import { gunzipSync, gzipSync } from 'node:zlib'
-import type { RequestBody } from '@fourtwelve/protocol'
-import { readJson } from './request-body.ts'
+import { promisify } from 'node:util'
+import { gunzipSync, gzip } from 'node:zlib'
+import { isJsonObject, SNAPSHOT_BYTES_MAX, type JsonValue, type UnpackedSnapshot } from '@fourtwelve/protocol'
+import { JSON_DEPTH_MAX } from './options.ts'
+import { exceedsLimits } from './request-body.ts'
+
+/** Their requests are archives, not JSON. */
+export const SNAPSHOT_PATHS: ReadonlySet<string> = new Set([
+  'sys/storage/raft/snapshot',
+  'sys/storage/raft/snapshot-force',
+])
+
+/** The size of an archive, packed or not. It has room for the other files, and for what gzip adds at worst. */
+export const ARCHIVE_BYTES_MAX: number = SNAPSHOT_BYTES_MAX + 512 * 1024
+/** A snapshot has some levels around the deepest body that a client may write. */
+const SNAPSHOT_DEPTH_MAX = 2 * JSON_DEPTH_MAX
 
 const STATE_FILE = 'state.bin'
 const BLOCK_BYTES = 512
 /** The size of a file, in octal digits. */
 const SIZE = /^[0-7]{11}$/
 
-export function packSnapshot(state: string): Buffer {
+/** It compresses in another thread, so that the active node keeps sending heartbeats. */
+export async function packSnapshot(state: string): Promise<Buffer> {
   const sums = `${createHash('sha256').update(state).digest('hex')}  ${STATE_FILE}\n`
   const files = { 'meta.json': '{"Version":1}\n', [STATE_FILE]: state, SHA256SUMS: sums, 'SHA256SUMS.sealed': sums }
   const packed = Object.entries(files).flatMap(([name, text]) => {
@@ -22,13 +35,19 @@ export function packSnapshot(state: string): Buffer {
     const padding = Buffer.alloc((BLOCK_BYTES - (content.length % BLOCK_BYTES)) % BLOCK_BYTES)
     return [tarHeader(name, content.length), content, padding]
   })
-  return gzipSync(Buffer.concat([...packed, Buffer.alloc(2 * BLOCK_BYTES)]))
+  return promisify(gzip)(Buffer.concat([...packed, Buffer.alloc(2 * BLOCK_BYTES)]))
 }
 
 /** The JSON of a snapshot that is to be restored. */
-export function readSnapshot(archive: Uint8Array): RequestBody {
-  const state = unpackSnapshot(archive)
-  return state === null ? { kind: 'bad' } : readJson(state)
+export function readSnapshot(archive: Uint8Array): UnpackedSnapshot {
+  try {
+    const state = findState(gunzipSync(archive, { maxOutputLength: ARCHIVE_BYTES_MAX, chunkSize: 1024 * 1024 }))
+    if (state === null) return 'invalid'
+    const value = JSON.parse(state) as JsonValue
+    return isJsonObject(value) && !exceedsLimits(SNAPSHOT_DEPTH_MAX, value) ? value : 'invalid'
+  } catch (error) {
+    return error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE' ? 'too-large' : 'invalid'
+  }
 }
 
 /** Offsets and lengths are those of POSIX ustar. */
@@ -50,13 +69,7 @@ function tarHeader(name: string, size: number): Buffer {
 }
 
 /** The state in an archive; null if there is none. */
-function unpackSnapshot(archive: Uint8Array): string | null {
-  let tar: Buffer
-  try {
-    tar = gunzipSync(archive, { maxOutputLength: constants.MAX_STRING_LENGTH })
-  } catch {
-    return null
-  }
+function findState(tar: Buffer): string | null {
   for (let at = 0; at + BLOCK_BYTES <= tar.length;) {
     const name = tar.toString('latin1', at, at + 100).replace(/\0.*$/s, '')
     const digits = tar.toString('latin1', at + 124, at + 135)

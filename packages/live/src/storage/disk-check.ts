@@ -1,12 +1,12 @@
 /**
- * Checks the database file of a node before LMDB opens it: LMDB maps it into memory, and a truncated file would crash
- * the process. It only reads, and accepts every file that may be complete.
+ * Checks the database file of a node before this process opens it: LMDB maps it into memory, and a damaged file would
+ * crash the process. It changes no file.
  */
 
-import { spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { DataDirError } from '../cluster-dir.ts'
+import { DataDirError, FORMAT } from '../cluster-dir.ts'
 
 /** Offsets in a meta page of LMDB 0.9 in lmdb-js (liblmdb/mdb.c: MDB_page, MDB_meta, MDB_db). */
 const AT = {
@@ -25,21 +25,44 @@ const VERSION = 2
 const NO_PAGE = 0xffff_ffff_ffff_ffffn
 const PAGE_SIZES = { min: 512, max: 65_536 } as const
 
-/** Throws DataDirError if the file is missing or damaged. */
-export function checkDisk(path: string): void {
+/** Reads all of these files. Throws DataDirError for one that is missing or damaged. */
+export async function checkDisks(paths: readonly string[], format: number): Promise<void> {
+  const short = paths.filter((path) => checkHeader(path) === 'short')
+  const damage = await readDisks(paths, format)
+  if (damage === null) return
+  throw createDamageError(damage.path, short.includes(damage.path) ? DAMAGES.short : damage.reason)
+}
+
+/** A restart is part of timed scenarios, so it leaves the checksums to the node, which verifies what it loads. */
+export async function checkDiskForRestart(path: string): Promise<void> {
+  if (checkHeader(path) === 'short') await checkDisks([path], FORMAT)
+}
+
+const createDamageError = (path: string, reason: string): DataDirError =>
+  new DataDirError(`${path} is damaged (${reason}): restore a copy, or use another data directory`)
+
+/** A short file may lack only unused pages. Only reading everything tells whether they are unused. */
+function checkHeader(path: string): 'short' | null {
   if (!existsSync(path))
     throw new DataDirError(
       `${path} is missing: restore it, or use another data directory. A node without its disk could vote twice.`,
     )
-  const file = openSync(path, 'r')
+  const file = openDisk(path)
   try {
     const damage = findDamage(file)
-    if (damage === null) return
-    // Unused pages at the end may be missing. Only reading everything tells whether these are unused.
-    if (damage === 'short' && canBeRead(path)) return
-    throw new DataDirError(`${path} is damaged (${DAMAGES[damage]}): restore a copy, or use another data directory`)
+    if (damage === null || damage === 'short') return damage
+    throw createDamageError(path, DAMAGES[damage])
   } finally {
     closeSync(file)
+  }
+}
+
+/** It asks for write access as LMDB does, so that a missing permission is not reported as damage. */
+function openDisk(path: string): number {
+  try {
+    return openSync(path, 'r+')
+  } catch (error) {
+    throw new DataDirError(`${path} cannot be opened: ${error instanceof Error ? error.message : String(error)}`)
   }
 }
 
@@ -84,10 +107,28 @@ function metaAt(file: number, position: number): Meta | null {
   }
 }
 
-const READ_TIMEOUT_MS = 60_000
+/** The time for each disk, in milliseconds. */
+const READ_TIMEOUT_MS = 120_000
 
-/** Reads everything in another process, because a missing page crashes it. */
-function canBeRead(path: string): boolean {
+interface Damage {
+  readonly path: string
+  readonly reason: string
+}
+
+/** Reads everything in another process, because a damaged page crashes it. */
+function readDisks(paths: readonly string[], format: number): Promise<Damage | null> {
   const reader = fileURLToPath(new URL('./read-disk.js', import.meta.url))
-  return spawnSync(process.execPath, [reader, path], { stdio: 'ignore', timeout: READ_TIMEOUT_MS }).status === 0
+  const timeout = READ_TIMEOUT_MS * paths.length
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, [reader, String(format), ...paths], { timeout }, (error, output) => {
+      if (error === null) return resolve(null)
+      const lines = output.split('started\n')[1]?.split('\n') ?? []
+      const [path, reason = ''] = [paths[lines.length - 1], lines.at(-1)]
+      // A reader that did not start, or was stopped from outside, says nothing about the files.
+      if (path === undefined) return reject(new Error(`the check of the disks failed: ${error.message}`))
+      if (error.signal === 'SIGINT' || error.signal === 'SIGTERM' || error.signal === 'SIGKILL')
+        return reject(new DataDirError(`the check of ${path} was interrupted or took too long: start again`))
+      resolve({ path, reason: reason === '' ? 'its pages cannot be read' : reason })
+    })
+  })
 }

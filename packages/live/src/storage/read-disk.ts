@@ -1,18 +1,60 @@
 /**
- * The entry of a process that reads the whole database of a node, for `disk-check.ts`. It exits with 0 if that
- * succeeds.
+ * The entry of a process that reads whole disks, for `disk-check.ts`. Its arguments are their format and their files.
+ * It prints an empty line for each sound one, and ends at the first other one: with the reason, or with a crash.
  */
 
-import { dirname } from 'node:path'
-import { openLmdbStorage } from './lmdb-storage.ts'
+import { writeSync } from 'node:fs'
+import { ABORT } from 'lmdb'
+import { DiskDamage } from './checksum.ts'
+import { LEGACY_FORMATS } from './legacy-formats.ts'
+import { DISK_FORMAT, loadState, openTables, TABLE_NAMES, type DiskFormat, type Tables } from './tables.ts'
 
-const [path] = process.argv.slice(2)
-if (path === undefined) throw new Error('usage: read-disk.js <directory of a node>/data.mdb')
-const storage = openLmdbStorage(dirname(path), 'durable', () => undefined)
-const loaded = storage.load()
-let pairs = 0
-for (const _pair of loaded?.pairs ?? []) pairs += 1
-let entries = 0
-for (const _entry of loaded?.entries ?? []) entries += 1
-await storage.close()
-process.stdout.write(`${pairs} pairs, ${entries} entries\n`)
+function verifyValues(tables: Tables, format: DiskFormat): void {
+  for (const name of TABLE_NAMES) {
+    // A damaged page may look like the end of its table.
+    let { entryCount: unread } = tables[name].getStats() as { entryCount: number }
+    for (const { key, value } of tables[name].getRange({})) {
+      format.verify(name, key, value)
+      if (--unread < 0) break
+    }
+    if (unread !== 0) throw new DiskDamage(`its table "${name}" is incomplete`)
+  }
+}
+
+function verifyState(tables: Tables, format: DiskFormat): void {
+  const loaded = loadState(tables, format)
+  if (loaded === null) throw new DiskDamage('its checkpoint is missing')
+  for (const [key] of loaded.pairs) if (typeof key !== 'string') throw new DiskDamage('its checkpoint is invalid')
+  let expected = loaded.index + 1
+  for (const { index } of loaded.entries) {
+    if (index !== expected) throw new DiskDamage(`entry ${expected} of its log is missing`)
+    expected += 1
+  }
+}
+
+/** LMDB reads its list of free pages only for a write. An aborted one does not reach the file. */
+function verifyFreePages({ root, meta }: Tables): void {
+  root.transactionSync(() => {
+    meta.putSync('probe', Uint8Array.of(0))
+    if (meta.get('probe') === undefined) throw new DiskDamage('its list of free pages cannot be read')
+    return ABORT
+  })
+}
+
+const [formatNumber, ...paths] = process.argv.slice(2)
+const diskFormat = LEGACY_FORMATS.get(Number(formatNumber)) ?? DISK_FORMAT
+writeSync(1, 'started\n')
+try {
+  for (const path of paths) {
+    const tables = openTables(path, 'existing')
+    verifyValues(tables, diskFormat)
+    verifyState(tables, diskFormat)
+    verifyFreePages(tables)
+    await tables.root.close()
+    writeSync(1, '\n')
+  }
+} catch (error) {
+  // The errors of the decoder may quote secrets.
+  if (error instanceof DiskDamage) writeSync(1, error.message)
+  process.exit(1)
+}

@@ -44,12 +44,17 @@ const pack = (value: unknown): Uint8Array => new Uint8Array(packr.pack(value))
 
 /** msgpackr renames this key in objects, but not in maps. A secret may have any key. */
 const SPECIAL_KEY = '__proto__'
-const mapUnpackr = new Unpackr({ ...options(), mapsAsObjects: false })
 
-function unpack(bytes: Uint8Array): unknown {
-  const isSpecial = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(SPECIAL_KEY)
-  return isSpecial ? withoutMaps(mapUnpackr.unpack(bytes)) : packr.unpack(bytes)
+export function createUnpack(createOptions: () => Options): (bytes: Uint8Array) => unknown {
+  const objectUnpackr = new Unpackr({ ...createOptions(), mapsAsObjects: true })
+  const mapUnpackr = new Unpackr({ ...createOptions(), mapsAsObjects: false })
+  return (bytes): unknown => {
+    const isSpecial = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(SPECIAL_KEY)
+    return isSpecial ? withoutMaps(mapUnpackr.unpack(bytes)) : objectUnpackr.unpack(bytes)
+  }
 }
+
+const unpack = createUnpack(options)
 
 function withoutMaps(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutMaps)
@@ -101,10 +106,12 @@ const packEntry = ({ term, time, request, changes, digest }: WalEntry): PackedEn
 ]
 
 /** Throws for a row in another format. */
-export function unpackRow(bytes: Uint8Array): readonly WalEntry[] {
-  const [format, cluster, first, entries] = unpack(bytes) as PackedRow
-  if (format !== ROW_FORMAT)
-    throw new Error(`a row of the log does not have format ${ROW_FORMAT} of this version: use another data directory`)
+export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(unpack(bytes), ROW_FORMAT)
+
+export function toEntries(row: unknown, rowFormat: number): readonly WalEntry[] {
+  const [format, cluster, first, entries] = row as PackedRow
+  if (format !== rowFormat)
+    throw new Error(`a row of the log does not have format ${rowFormat} of this version: use another data directory`)
   return entries.map(([term, time, request, changes, digest], at) => ({
     format: WAL_FORMAT,
     cluster,

@@ -12,6 +12,7 @@ import { keyTermOf } from '../sys/seal/keyring.ts'
 import { accessorKey, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
 import { entryOfSealed, LEGACY_BATCH_PREFIX } from './batch-entry.ts'
 import { decodeToken } from './consistent-token.ts'
+import { openLegacyBatchToken } from './legacy-batch-token.ts'
 import {
   expireTimeOf,
   isNonExpiringRoot,
@@ -89,7 +90,7 @@ function findBatchToken(node: NodeState, crypto: CryptoPort, now: Micros, presen
   const sealed = presented.startsWith(BATCH_PREFIX)
     ? presented
     : BATCH_PREFIX + presented.slice(LEGACY_BATCH_PREFIX.length)
-  const opened = openBatchToken(crypto, sealed, keyTermOf(node))
+  const opened = openBatchToken(crypto, sealed, keyTermOf(node)) ?? openLegacyBatchToken(node.store, crypto, sealed)
   const namespace = opened === null ? undefined : namespacePathOf(node, opened.namespaceId)
   if (opened === null || namespace === undefined) return ABSENT
   const isOrphan = opened.parent === ''

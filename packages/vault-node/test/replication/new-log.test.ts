@@ -89,3 +89,15 @@ describe('a write that the primary has not answered', () => {
     )
   })
 })
+
+it('a secondary restores its own data from its snapshot, and keeps that of its primary', () => {
+  const clusters = started()
+  const path = 'sys/storage/raft/snapshot'
+  const body = JSON.parse(clusters.ask('west/n0', 'GET', path).reply.text?.body ?? '') as Record<string, string>
+  expect(clusters.ask('west/n0', 'POST', 'cubbyhole/later', write('x')).reply.status).toBe(204)
+  clusters.ask('east/n0', 'POST', SECRET, write('after'))
+  clusters.wait(SECOND)
+  expect(clusters.ask('west/n0', 'POST', path, { body }).reply.status).toBe(204)
+  expect(clusters.ask('west/n0', 'GET', 'cubbyhole/later').reply.status).toBe(404)
+  expect([valueAt(clusters, 'east/n0'), valueAt(clusters, 'west/n0')]).toEqual(['after', 'after'])
+})

@@ -7,6 +7,8 @@ import {
   DIGEST_START,
   isJsonObject,
   mixText,
+  SNAPSHOT_BYTES_MAX,
+  SNAPSHOT_MIB_MAX,
   SNAPSHOT_TYPE,
   type JsonObject,
   type JsonValue,
@@ -14,9 +16,16 @@ import {
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { NodeState } from '../../node-state.ts'
 import type { KeyChange } from '../../raft/state-machine.ts'
+import { isSecondary, scopeOfChange } from '../../replication/role.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
-import { GENERATION_KEY, KEYRING_KEY, LEADER_KEY } from '../../storage/keys.ts'
+import {
+  GENERATION_KEY,
+  KEYRING_KEY,
+  LEADER_KEY,
+  PRIMARY_POSITION_KEY,
+  REPLICATION_ROLE_KEY,
+} from '../../storage/keys.ts'
 import { epochOf, type GenerationCounter } from '../../tokens/consistent-token.ts'
 import { writeBatch } from '../../turn.ts'
 import { onRaft } from '../cluster-status.ts'
@@ -44,29 +53,76 @@ export const SNAPSHOT_PATHS: readonly PathSpec[] = [
 const sealIdOf = (node: NodeState): string => `${node.cluster} ${sealOf(node).nonce}`
 
 /** Notices a snapshot that was edited: nodes rely on the shape of what they have stored. */
-const digestOf = (values: object): number => mixText(DIGEST_START, JSON.stringify(values))
+const computeDigest = (values: string): number => mixText(DIGEST_START, values)
+
+/** Increase it with every change of what is stored, and convert the previous one in `restore`: see docs/data.md. */
+const FORMAT = 2
+/** It has the same values, and does not name its format. */
+const FIRST_FORMAT = 1
 
 function save({ turn: { node } }: RequestContext): Outcome {
-  const values = Object.fromEntries(node.store.entries())
-  const snapshot = { seal: sealIdOf(node), digest: digestOf(values), values }
-  return { kind: 'text', status: 200, type: SNAPSHOT_TYPE, text: JSON.stringify(snapshot) }
+  const text = encodeSnapshot(node)
+  if (text !== null) return { kind: 'text', status: 200, type: SNAPSHOT_TYPE, text }
+  return errorOutcome(500, `${SIZE_LIMIT}: delete some data, or stop the cluster and copy its data directory`)
+}
+
+const SIZE_LIMIT = `a snapshot has at most ${SNAPSHOT_MIB_MAX} MiB`
+
+/** Returns null for one that would be too large to restore. */
+function encodeSnapshot(node: NodeState): string | null {
+  try {
+    const values = JSON.stringify(Object.fromEntries(node.store.entries()))
+    const head = JSON.stringify({ format: FORMAT, seal: sealIdOf(node), digest: computeDigest(values) })
+    // The values are encoded once, because the node sends no heartbeat meanwhile.
+    const text = `${head.slice(0, -1)},"values":${values}}`
+    return fitsInBytes(text, SNAPSHOT_BYTES_MAX) ? text : null
+  } catch (error) {
+    // V8 throws this for a string that is too long.
+    if (error instanceof RangeError) return null
+    throw error
+  }
+}
+
+/** It counts the bytes of UTF-8 without encoding the text. Each half of a surrogate pair takes two. */
+function fitsInBytes(text: string, limit: number): boolean {
+  if (3 * text.length <= limit) return true
+  let bytes = 0
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at)
+    bytes += code < 0x80 ? 1 : code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 2 : 3
+  }
+  return bytes <= limit
 }
 
 /** `force`: also one that other keys unseal. */
 function restore({ turn, request, data }: RequestContext, force: boolean): Outcome {
   const { node } = turn
-  const { seal, digest, values } = data
-  if (values === undefined || !isJsonObject(values) || !isState(values))
-    return errorOutcome(400, 'the body is not a snapshot of fourtwelve')
-  if (digest !== digestOf(values))
+  const { body } = request.http
+  const snapshot = body.kind === 'snapshot' ? body.unpack() : data
+  if (snapshot === 'too-large') return errorOutcome(413, `${SIZE_LIMIT}: restore one that fourtwelve has saved`)
+  if (snapshot === 'invalid') return errorOutcome(400, 'the body is damaged, or not a snapshot of fourtwelve')
+  const { format = FIRST_FORMAT, seal, digest, values } = snapshot
+  if (format !== FORMAT && format !== FIRST_FORMAT)
     return errorOutcome(
       400,
-      'the snapshot does not match its digest: restore one that this version has saved, unchanged',
+      `the snapshot has ${typeof format === 'number' ? `format ${format}` : 'an unknown format'}, and this version restores ${FIRST_FORMAT} to ${FORMAT}: use the version that saved it`,
     )
+  if (values === undefined || !isJsonObject(values) || !isState(values))
+    return errorOutcome(400, 'the body is not a snapshot of fourtwelve')
+  if (digest !== computeDigest(JSON.stringify(values)))
+    return errorOutcome(400, 'the snapshot does not match its digest: restore one that fourtwelve has saved, unchanged')
   if (!force && seal !== sealIdOf(node)) return errorOutcome(400, OTHER_KEYS)
-  writeBatch(turn, request.id, [...changesTo(node, values), newEpoch(node, values)])
+  const changes = changesTo(node, values).filter((change) => mayRestore(node, change))
+  writeBatch(turn, request.id, [...changes, newEpoch(node, values)])
   return { kind: 'done' }
 }
+
+/** A secondary restores only what is its own, and keeps following its primary for the rest. */
+const mayRestore = (node: NodeState, change: KeyChange): boolean =>
+  !isSecondary(node) ||
+  (scopeOfChange(node, change) === 'local' &&
+    change.key !== PRIMARY_POSITION_KEY &&
+    change.key !== REPLICATION_ROLE_KEY)
 
 /** Whatever is restored is applied by every node, so what none can read is rejected. */
 const isState = (values: JsonObject): boolean =>

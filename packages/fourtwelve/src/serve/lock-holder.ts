@@ -1,0 +1,77 @@
+/** Finds out whether the process that a lock file names still holds it. Ids are reused, above all after a reboot. */
+
+import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+
+interface LockHolder {
+  /** It is null until the holder has written it. */
+  readonly pid: number | null
+  /** Whether the operating system has confirmed that the process uses the directory. */
+  readonly isCertain: boolean
+}
+
+/** How long a process may take between creating its lock and writing its id. */
+const EMPTY_MS_MAX = 2000
+
+export function findLockHolder(lock: string): LockHolder | 'missing' | 'stale' {
+  let pid: number
+  try {
+    const text = readFileSync(lock, 'utf8')
+    if (text === '' && Math.abs(Date.now() - statSync(lock).mtimeMs) < EMPTY_MS_MAX)
+      return { pid: null, isCertain: false }
+    pid = Number(text)
+  } catch {
+    return 'missing'
+  }
+  if (!isAlive(pid)) return 'stale'
+  const files = listOpenFiles(pid)
+  if (files === null) return pid === process.pid ? 'stale' : { pid, isCertain: false }
+  // Earlier releases close their lock, but keep their disks open.
+  const directory = `${realpathSync(dirname(lock))}/`
+  const isHolder = files.some(
+    ({ link, path }) => isSameFile(link, lock) || (path.startsWith(directory) && path.endsWith('/data.mdb')),
+  )
+  return isHolder ? { pid, isCertain: true } : 'stale'
+}
+
+function isAlive(pid: number): boolean {
+  if (!Number.isSafeInteger(pid) || pid <= 0) return false
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return error instanceof Error && 'code' in error && error.code === 'EPERM'
+  }
+}
+
+/** Returns null where the operating system does not tell: outside of Linux, and for a process of another user. */
+function listOpenFiles(pid: number): readonly { readonly link: string; readonly path: string }[] | null {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).map((name) => {
+      const link = `/proc/${pid}/fd/${name}`
+      return { link, path: readOpenPath(link) }
+    })
+  } catch {
+    return null
+  }
+}
+
+/** Returns an empty text for a file that was closed meanwhile. */
+function readOpenPath(link: string): string {
+  try {
+    return readlinkSync(link)
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return ''
+    throw error
+  }
+}
+
+/** Paths would not do, because a directory may be mounted in two places. */
+function isSameFile(one: string, other: string): boolean {
+  try {
+    const [a, b] = [statSync(one), statSync(other)]
+    return a.dev === b.dev && a.ino === b.ino
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,15 @@
+/** The cipher of batch tokens from data directories of format 2: XChaCha20-Poly1305. */
+
+import sodium from 'libsodium-wrappers'
+
+const NONCE_BYTES = 24
+
+/** `blob` starts with its nonce. Returns null if it is too short, or was not sealed with this key. */
+export function openLegacy(blob: Uint8Array, key: Uint8Array): Uint8Array | null {
+  const [nonce, sealed] = [blob.subarray(0, NONCE_BYTES), blob.subarray(NONCE_BYTES)]
+  try {
+    return sodium.crypto_aead_xchacha20poly1305_ietf_decrypt(null, sealed, null, nonce, key)
+  } catch {
+    return null
+  }
+}

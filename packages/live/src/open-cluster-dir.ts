@@ -1,0 +1,57 @@
+/** Prepares a data directory for its nodes: finishes what a crash has interrupted, checks it, and migrates it. */
+
+import type { Micros, NodeId } from '@fourtwelve/protocol'
+import {
+  databaseFile,
+  DataDirError,
+  FORMAT,
+  markFinished,
+  readClusterDir,
+  requireNoData,
+  type StoredClusters,
+} from './cluster-dir.ts'
+import type { ClusterIdentity } from './node-setup.ts'
+import { adoptStagedDisks, stageDisks } from './staged-disks.ts'
+import { checkDisks } from './storage/disk-check.ts'
+
+/** Returns its clusters, or null if new ones may be created in it. Throws DataDirError if it cannot be used. */
+export async function openClusterDir(
+  folder: string,
+  nodes: readonly NodeId[],
+  now: Micros,
+  onNotice?: (notice: string) => void,
+): Promise<readonly ClusterIdentity[] | null> {
+  // While it has an earlier format, its release may have written to it since disks were staged.
+  if ((readClusterDir(folder, nodes)?.format ?? FORMAT) === FORMAT) adoptStagedDisks(folder, nodes)
+  const stored = readClusterDir(folder, nodes)
+  if (stored === null) {
+    requireNoData(folder)
+    return null
+  }
+  await checkDisks(listDisks(folder, nodes), stored.format)
+  if (stored.format !== FORMAT) {
+    onNotice?.(`migrating ${folder} from format ${stored.format} to ${FORMAT}, which earlier releases cannot open`)
+    await migrate(folder, nodes, stored, now)
+  }
+  markFinished(folder)
+  return stored.identities
+}
+
+const listDisks = (folder: string, nodes: readonly NodeId[]): readonly string[] =>
+  nodes.map((node) => databaseFile(folder, node))
+
+async function migrate(folder: string, nodes: readonly NodeId[], stored: StoredClusters, now: Micros): Promise<void> {
+  const { migrateDisks } = await import('./storage/legacy-disks.ts')
+  try {
+    await stageDisks(folder, nodes, stored.identities, async (staging) => {
+      await migrateDisks({ format: stored.format, from: folder, to: staging, nodes, now })
+      await checkDisks(listDisks(staging, nodes), FORMAT)
+    })
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error)
+    throw new DataDirError(
+      `${folder} cannot be migrated (${reason}), and is unchanged: check that its disk has room for a copy of it`,
+    )
+  }
+  adoptStagedDisks(folder, nodes)
+}

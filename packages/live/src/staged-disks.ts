@@ -1,0 +1,69 @@
+/**
+ * Replaces the disks of several nodes so that a crash leaves all old ones or all new ones. The new ones are written
+ * into a directory of their own, and count from the moment when that has a `cluster.json`.
+ */
+
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import type { NodeId } from '@fourtwelve/protocol'
+import {
+  databaseFile,
+  flushDirectory,
+  nodeDir,
+  readClusterDir,
+  removeClusterFile,
+  writeClusterDir,
+} from './cluster-dir.ts'
+import type { ClusterIdentity } from './node-setup.ts'
+
+const stagingDir = (folder: string): string => join(folder, 'fourtwelve-staged')
+
+/** `write` creates the disks of some or all nodes in the data directory that it is given. */
+export async function stageDisks(
+  folder: string,
+  nodes: readonly NodeId[],
+  identities: readonly ClusterIdentity[],
+  write: (staging: string) => Promise<void>,
+): Promise<void> {
+  const staging = stagingDir(folder)
+  discardStagedDisks(folder)
+  try {
+    await write(staging)
+    for (const node of listStaged(staging, nodes)) {
+      flushDirectory(nodeDir(staging, node))
+      flushDirectory(dirname(nodeDir(staging, node)))
+    }
+    writeClusterDir(staging, nodes, identities)
+    flushDirectory(folder)
+  } catch (error) {
+    discardStagedDisks(folder)
+    throw error
+  }
+}
+
+const listStaged = (staging: string, nodes: readonly NodeId[]): readonly NodeId[] =>
+  nodes.filter((node) => existsSync(databaseFile(staging, node)))
+
+/** Moves complete disks into place, and discards incomplete ones. After a crash, another call continues. */
+export function adoptStagedDisks(folder: string, nodes: readonly NodeId[]): void {
+  const staging = stagingDir(folder)
+  const staged = readClusterDir(staging, nodes)
+  if (staged !== null) {
+    // This comes first, so that an earlier release refuses the directory before it has a disk in a later format.
+    writeClusterDir(folder, nodes, staged.identities)
+    for (const node of listStaged(staging, nodes)) {
+      mkdirSync(nodeDir(folder, node), { recursive: true, mode: 0o700 })
+      renameSync(databaseFile(staging, node), databaseFile(folder, node))
+      flushDirectory(nodeDir(folder, node))
+    }
+  }
+  discardStagedDisks(folder)
+}
+
+export function discardStagedDisks(folder: string): void {
+  const staging = stagingDir(folder)
+  if (!existsSync(staging)) return
+  // Otherwise a crash could leave some of the disks, which would count as complete.
+  removeClusterFile(staging)
+  rmSync(staging, { recursive: true })
+}

@@ -1,0 +1,92 @@
+/** Writes the disks of an earlier release in today's format, into another directory. The old ones are only read. */
+
+import { mixNumber, term, type Micros, type NodeId, type StoredValue, type Term } from '@fourtwelve/protocol'
+import { convertLegacyState } from '@fourtwelve/vault-node'
+import { databaseFile, nodeDir } from '../cluster-dir.ts'
+import { addChecksum } from './checksum.ts'
+import { LEGACY_FORMATS } from './legacy-formats.ts'
+import { openLmdbStorage } from './lmdb-storage.ts'
+import type { LogPosition } from './node-storage.ts'
+import { loadState, openTables, TABLE_NAMES } from './tables.ts'
+
+interface Migration {
+  readonly format: number
+  readonly from: string
+  readonly to: string
+  readonly nodes: readonly NodeId[]
+  readonly now: Micros
+}
+
+export async function migrateDisks(migration: Migration): Promise<void> {
+  const { format, from, to, nodes } = migration
+  if (format === 2) return convertDisks(migration)
+  for (const node of nodes) await copyWithChecksums(databaseFile(from, node), databaseFile(to, node))
+}
+
+async function copyWithChecksums(from: string, to: string): Promise<void> {
+  const source = openTables(from, 'existing')
+  const target = openTables(to, 'durable')
+  try {
+    target.root.transactionSync(() => {
+      for (const name of TABLE_NAMES)
+        for (const { key, value } of source[name].getRange({})) target[name].putSync(key, addChecksum(name, key, value))
+    })
+  } finally {
+    await source.root.close()
+    await target.root.close()
+  }
+}
+
+/**
+ * All nodes get the state of the one that could win every election, because its log has every committed entry. The
+ * index stays, because issued tokens contain it.
+ */
+async function convertDisks({ format, from, to, nodes, now }: Migration): Promise<void> {
+  let newest: ReplayedDisk | null = null
+  let lastTerm = term(0)
+  for (const node of nodes) {
+    const disk = await replayDisk(databaseFile(from, node), format)
+    lastTerm = term(Math.max(lastTerm, disk.votedIn, disk.end.term))
+    if (newest === null || isNewer(disk.end, newest.end)) newest = disk
+  }
+  if (newest === null) throw new Error('a cluster must have a node')
+  const pairs = convertLegacyState(newest.values, now)
+  for (const node of nodes) {
+    const storage = openLmdbStorage(nodeDir(to, node), 'durable', () => undefined)
+    try {
+      storage.saveHardState({ term: lastTerm, votedFor: null })
+      await storage.install(newest.end, pairs)
+    } finally {
+      await storage.close()
+    }
+  }
+}
+
+const isNewer = (a: LogPosition, b: LogPosition): boolean => (a.term === b.term ? a.index > b.index : a.term > b.term)
+
+interface ReplayedDisk {
+  readonly values: ReadonlyMap<string, StoredValue>
+  readonly end: LogPosition
+  readonly votedIn: Term
+}
+
+async function replayDisk(path: string, format: number): Promise<ReplayedDisk> {
+  const tables = openTables(path, 'existing')
+  try {
+    const diskFormat = LEGACY_FORMATS.get(format)
+    const loaded = diskFormat === undefined ? null : loadState(tables, diskFormat)
+    if (loaded === null) throw new Error(`${path} has no state of format ${format}`)
+    const values = new Map(loaded.pairs)
+    let end: LogPosition = loaded
+    for (const entry of loaded.entries) {
+      for (const { key, value } of entry.changes) {
+        if (value === null) values.delete(key)
+        else values.set(key, value)
+      }
+      end = { index: entry.index, term: entry.term, chain: mixNumber(end.chain, entry.digest) }
+    }
+    return { values, end, votedIn: loaded.hardState?.term ?? end.term }
+  } finally {
+    await tables.root.close()
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Opens the batch tokens that were issued when a data directory had format 2. Clients hold them, so no migration can
+ * convert them. They have another cipher, contain JSON, and name their parent by its salted id.
+ */
+
+import { fromUtf8, readBatchBlob, type BatchEntry, type CryptoPort } from '@fourtwelve/protocol'
+import { tokenKey } from '../storage/keys.ts'
+import type { Store } from '../storage/store.ts'
+import type { TokenEntry } from './token-entry.ts'
+
+interface LegacyFields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
+  readonly parent?: string
+  readonly meta?: BatchEntry['meta']
+  readonly display_name: string
+  readonly creation_time: number
+  readonly entity_id?: string
+}
+
+/** Returns null for any other token, and for one whose parent is gone. */
+export function openLegacyBatchToken(store: Store, crypto: CryptoPort, token: string): BatchEntry | null {
+  const blob = readBatchBlob(token)
+  if (crypto.openLegacy === undefined || blob?.keyTerm !== 1 || blob.version !== 2) return null
+  const plain = crypto.openLegacy(Uint8Array.from([...blob.nonce, ...blob.sealed]))
+  const text = plain === null ? null : fromUtf8(plain)
+  if (text === null) return null
+  // The cipher has proved that this cluster wrote the text.
+  const fields = JSON.parse(text) as LegacyFields
+  const parent = fields.parent === undefined ? '' : store.get<TokenEntry>(tokenKey(fields.parent))?.accessor
+  if (parent === undefined) return null
+  return {
+    parent,
+    policies: fields.policies,
+    path: fields.path,
+    meta: fields.meta ?? {},
+    displayName: fields.display_name,
+    creationTime: fields.creation_time,
+    ttl: fields.ttl,
+    role: '',
+    entityId: fields.entity_id ?? '',
+    boundCidrs: [],
+    namespaceId: '',
+  }
+}

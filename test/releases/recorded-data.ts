@@ -1,0 +1,72 @@
+/** The data directories that `record-data.js` has kept, and what their releases answered. */
+
+import { createHash } from 'node:crypto'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { nodeId } from '@fourtwelve/protocol'
+import { expect, onTestFinished } from 'vitest'
+
+export const NODES = [0, 1, 2].map((number) => nodeId(number))
+
+export const readRecorded = (release: string, file: string): Buffer =>
+  readFileSync(new URL(`${release}/data/${file}`, import.meta.url))
+
+/** The directory is removed after the test. */
+export function unpackDataDir(release: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'cluster.json'), readRecorded(release, 'cluster.json'))
+  for (const node of NODES) {
+    mkdirSync(join(folder, node))
+    writeFileSync(join(folder, node, 'data.mdb'), gunzipSync(readRecorded(release, `${node}.mdb.gz`)))
+  }
+  return folder
+}
+
+/** It leaves out the lock files of LMDB, which have no data. */
+export const hashFiles = (folder: string): readonly string[] =>
+  readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((file) => file.isFile() && !file.name.endsWith('-lock'))
+    .map((file) => join(file.parentPath, file.name))
+    .map((path) => `${path} ${createHash('sha256').update(readFileSync(path)).digest('hex')}`)
+
+interface Request {
+  readonly path: string
+  readonly token?: string | undefined
+  readonly body?: object
+}
+
+interface Reply {
+  readonly status: number
+  readonly data: Record<string, unknown>
+  readonly auth?: Record<string, unknown>
+}
+
+interface Recording {
+  readonly tokens: Record<string, string>
+  readonly reads: readonly (Reply & { readonly request: Request })[]
+}
+
+export const readRecording = (release: string): Recording =>
+  JSON.parse(gunzipSync(readRecorded(release, 'reads.json.gz')).toString()) as Recording
+
+export async function send(address: string, { path, token = 'root', body }: Request): Promise<Reply> {
+  const response = await fetch(`${address}/v1/${path}`, {
+    headers: { 'X-Vault-Token': token },
+    ...(body === undefined ? {} : { method: 'POST', body: Buffer.isBuffer(body) ? body : JSON.stringify(body) }),
+  })
+  return { data: {}, ...(response.status === 204 ? {} : ((await response.json()) as object)), status: response.status }
+}
+
+export async function findActive(addresses: Readonly<Record<string, string>>): Promise<string> {
+  for (const address of Object.values(addresses))
+    if ((await send(address, { path: 'sys/health' })).status === 200) return address
+  throw new Error('no node is active')
+}
+
+export async function expectRecordedReads(release: string, address: string): Promise<void> {
+  for (const { request, ...reply } of readRecording(release).reads)
+    expect.soft(await send(address, request), request.path).toMatchObject(reply)
+}
