@@ -2,7 +2,8 @@
 question: Why does Terraform say of a new Vault resource that it "was present, but now absent"?
 answer:
   A standby that lags returned 404 for it, or, after a change, the old values. With X-Vault-Index it returns 412
-  instead, and the provider retries until it reads its own write. So use version 3.0 of the provider, or a newer one.
+  instead, and the provider retries. So use version 3.0 of the provider, or a newer one. Those have still lost new
+  identity aliases, which is not simulated. For an entity alias, raise max_retries_ccc; otherwise use the active node.
 topology: { standbys: 1 }
 lag: 1s
 given:

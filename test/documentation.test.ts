@@ -25,6 +25,7 @@ import { readResult } from '../bench/dist/result.js'
 import { cellsOf, tableText, type Section } from '../bench/dist/row.js'
 import { parse } from 'yaml'
 import { API_PATHS } from './api-paths.ts'
+import { CODE_BLOCKS } from './lines/code-blocks.ts'
 
 const ROOT = new URL('..', import.meta.url).pathname
 const REWRITE = 'npx vitest run test/documentation.test.ts -u'
@@ -142,6 +143,7 @@ const resultText = (name: string): string =>
   `${measuredOn(name)}\n\n\`\`\`\n${tableText(results(name).sections)}\`\`\`\n`
 
 const LISTS: Readonly<Record<string, string>> = {
+  ...CODE_BLOCKS,
   performance: performanceTable(),
   bench: resultText('bench'),
   soak: resultText('soak'),
@@ -193,6 +195,7 @@ test.each([
   'scenarios/README.md',
   'packages/fourtwelve/FIXTURE.md',
   'packages/scenario/SCENARIOS.md',
+  'packages/vault-node/412.md',
   'packages/vault-node/BEHAVIOR.md',
 ])('%s has up-to-date tables and lists', async (file) => {
   const path = join(ROOT, file)

@@ -64,7 +64,7 @@ export function mergeStates(memory: IndexMemory, header: string): IndexMemory {
   return [...newest(others, MEMORY_STATES_MAX - kept.length), ...kept].map((state) => state.header)
 }
 
-/** Python's requests sends one value for each header, so the lines for hvac keep one state. A tie goes to the new one. */
+/** Python's requests sends one value for each header, so the lines for hvac keep one state. */
 function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
   const received = decode(header)
   if (received === null) return memory

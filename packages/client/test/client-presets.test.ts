@@ -44,6 +44,7 @@ describe('client presets', () => {
       oneCall(CLIENT_PRESETS[name], staleUntil(seconds(1e6)), () => unit).attempts.map((at) => at / 1000)
     expect(waitsOf('hvac-retry', 0)).toEqual([0, 0, 200, 600])
     expect(waitsOf('hvac-retry-5', 0)).toEqual([0, 0, 1000, 3000, 7000, 15_000])
+    expect(waitsOf('hvac-read-your-writes', 0).at(-1)).toBe(36_500)
     expect(waitsOf('go-retry-5', ALMOST_ONE).at(-1)).toBe(22_500)
     expect(waitsOf('vault-ruby-retry', 0)).toEqual([0, 50, 100])
     expect(waitsOf('vault-ruby-retry', ALMOST_ONE)).toEqual([0, 50, 150])

@@ -24,6 +24,7 @@ describe('remember', () => {
     const by = (policy: IndexPolicy): readonly string[] =>
       THREE_AND_AN_OLD_ONE.reduce((memory, header) => remember(policy, memory, header), EMPTY_MEMORY)
     expect(by(LIKE_GO)).toEqual([headerOf('s', 1, 1)])
+    expect(by({ ...OURS, merge: 'highest-local' })).toEqual([headerOf('s', 3, 1)])
     expect(by(OURS)).toEqual([headerOf('s', 3, 1), headerOf('s', 1, 3)])
   })
 

@@ -1,7 +1,6 @@
 /** Commands that repeat a run, or continue with its file, quoted for a POSIX shell. */
 
 import { shellQuote } from '@fourtwelve/comparison'
-
 import type { Setting } from '@fourtwelve/scenario'
 
 export interface ReproOptions {

@@ -19,7 +19,7 @@ const changeClient = (...lines: readonly string[]): Snippet => ({
 const exportRetries = (retries: number): Snippet => ({
   where: 'the environment of the vault CLI or of Terraform',
   text: `export VAULT_MAX_RETRIES=${retries}`,
-  tested: 'with the vault CLI 1.19, not with Terraform',
+  tested: 'with the vault CLI 1.19 and the Terraform provider 5.9',
 })
 
 const READ_YOUR_WRITES = 'cfg.ReadYourWrites = true'

@@ -47,7 +47,7 @@ export const SCRIPT_LINES: Readonly<Record<Name, Snippet>> = {
     text: `def client.request(*)
   with_retries(Vault::MissingRequiredStateError) { super }
 end`,
-    tested: 'with vault-ruby 0.18',
+    tested: 'with vault-ruby 0.20',
   },
 
   // The flag --retry-all-errors would repeat a wrong password until Vault locks the user or the role.

@@ -1,0 +1,35 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import * as source from '../../packages/comparison/dist/lines/index.js'
+
+const { LINES, ...writers } = source
+
+const readTests = (ending: string) =>
+  readdirSync(new URL('.', import.meta.url))
+    .filter((file) => file.endsWith(ending))
+    .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/^\s*(\/\/|\/?\*).*/gm, ''))
+    .join('\n')
+
+test('every snippet is in a test that executes it, and CI runs all but that for Ruby', () => {
+  const uses = [
+    ...Object.keys(LINES).map((name) => `LINES.${name}\\b`),
+    ...Object.keys(writers).map((name) => `${name}\\(`),
+  ]
+  const slow = readTests('.slow.test.ts')
+  expect(uses.filter((use) => !new RegExp(use).test(slow))).toEqual(['LINES.rubyRetry\\b'])
+  expect(readTests('.long.test.ts')).toContain('LINES.rubyRetry')
+})
+
+test('every snippet fits 15 lines of 76 columns', () => {
+  const role = { mount: 'gitlab-jwt', role: 'deploy-to-production', namespace: 'admin/platform' }
+  for (const { text } of [
+    ...Object.values(LINES),
+    writers.writeSidecarLines('proxy', 'forward'),
+    writers.writeWalWaitLines('1m30s'),
+    writers.writeChildBatchLines('1h30m'),
+    writers.writeBatchRoleLines({ ...role, type: 'jwt' }, '1h30m'),
+    writers.writeBatchRoleLines({ ...role, type: 'approle' }, '1h30m'),
+  ]) {
+    expect(text).toMatch(/^(.{1,76}\n){0,14}.{1,76}$/)
+  }
+})

@@ -1,0 +1,143 @@
+/**
+ * What the lines for every client must do: help, do no harm, and behave as the preset that `compare` plays for them.
+ *
+ * A program with the lines in it gets pairs of a path and a body, which is empty for a read. It sends them with one
+ * client, prints each response, and ends at the first error. To sleep, it prints `wait SECONDS` to stderr and
+ * reads a line, so that the test decides what happens between two attempts.
+ */
+
+import { CLIENT_PRESETS, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
+import type { TestCluster } from 'fourtwelve'
+import { once } from 'node:events'
+import { createServer, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { createInterface } from 'node:readline'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import {
+  holdStandby,
+  listStatuses,
+  LOGIN,
+  RED,
+  releaseStandby,
+  SECRET,
+  SHORT_WAIT,
+  startLinesCluster,
+} from './cluster.ts'
+import { runShell, saveFile, start, type Environment } from './tools.ts'
+
+const READ = [SECRET, '']
+const WRITE = [SECRET, JSON.stringify(RED)]
+
+/** Gives each test of the file a cluster with a private CA, whose standby is held. */
+export function useTlsCluster() {
+  let cluster: TestCluster
+  beforeAll(async () => {
+    cluster = await startLinesCluster({ tls: true, replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
+  })
+  beforeEach(async () => {
+    await cluster.reset()
+    await holdStandby(cluster)
+  })
+  afterAll(() => cluster.stop())
+  return () => cluster
+}
+
+export const pointAtStandby = (cluster: TestCluster) => ({
+  VAULT_ADDR: cluster.address('n1'),
+  VAULT_TOKEN: cluster.token,
+  VAULT_CACERT: saveFile('ca.pem', cluster.ca ?? ''),
+})
+
+export function checkClient(
+  getCluster: () => TestCluster,
+  preset: ClientPreset,
+  writeCommand: () => readonly string[],
+) {
+  const { retry, index, forward, neverRetries } = CLIENT_PRESETS[preset]
+  const limits = listWaits(retry)
+  const release = () => releaseStandby(getCluster())
+
+  async function run(requests: readonly string[], environment: Environment, onWait = async () => {}) {
+    const { child, ended } = start([...writeCommand(), ...requests], {
+      ...pointAtStandby(getCluster()),
+      ...environment,
+    })
+    const waits = []
+    for await (const line of createInterface(child.stderr)) {
+      if (!line.startsWith('wait ')) continue
+      waits.push(Math.round(Number(line.slice('wait '.length)) * 1e6))
+      await onWait()
+      child.stdin.write('\n')
+    }
+    return { ...(await ended), waits }
+  }
+
+  async function logInOverTls() {
+    const script = `curl -s --cacert "$VAULT_CACERT" -d '{"password":"pw"}' "$VAULT_ADDR/v1/${LOGIN}"`
+    const { out } = await runShell(script, pointAtStandby(getCluster()))
+    return { VAULT_TOKEN: /hvs\.[\w-]+/.exec(out)?.[0] }
+  }
+
+  if (retry.kind !== 'none') {
+    test('reads with a token that the standby lacks at first', async () => {
+      const { out, errors } = await run(READ, await logInOverTls(), release)
+      expect(out, errors).toContain('blue')
+      expect((await listStatuses(getCluster(), SECRET)).join()).toMatch(forward === 'always' ? /^200$/ : /^(412,)+200$/)
+    })
+
+    test(neverRetries ? 'does not retry a POST' : 'writes once with such a token', async () => {
+      await run(WRITE, await logInOverTls(), release)
+      expect((await listStatuses(getCluster(), SECRET)).join()).toMatch(neverRetries ? /^412$/ : /^(412,)*200$/)
+    })
+  }
+
+  if (forward !== 'always') {
+    test(`fails after the waits of ${preset} if the standby never catches up`, async () => {
+      const { code, waits } = await run(READ, await logInOverTls())
+      expect(code).not.toBe(0)
+      expect(await listStatuses(getCluster(), SECRET)).toEqual([412, ...limits.map(() => 412)])
+      // urllib3 does not call sleep for a wait of zero.
+      expect(waits.filter((wait) => wait > 0)).toEqual(
+        limits
+          .filter(({ max }) => max > 0)
+          .map(({ min, max }): unknown => expect.toSatisfy((wait: number) => wait >= min && wait <= max)),
+      )
+    })
+  }
+
+  const isFresh = index.kind === 'remember' || forward === 'always'
+  test(`reads the ${isFresh ? 'new' : 'old'} value after its own write`, async () => {
+    const { out, errors, waits } = await run([...WRITE, ...READ], {}, release)
+    expect(out, errors).toMatch(isFresh ? /\bred\b/ : /\bblue\b/)
+    expect(waits.length > 0).toBe(isFresh && forward === 'never')
+  })
+
+  test('sends a wrong password once', async () => {
+    expect((await run([LOGIN, '{"password":"wrong"}'], {})).code).not.toBe(0)
+    expect(await listStatuses(getCluster(), LOGIN)).toEqual([400])
+  })
+
+  const attempts = retry.kind !== 'none' && retry.retryServerErrors ? limits.length + 1 : 1
+  test.each<[string, RequestListener]>([
+    ['a 429', (_, response) => response.writeHead(429, { 'Retry-After': 1 }).end('{"errors":[]}')],
+    ['a 500', (_, response) => response.writeHead(500).end('{"errors":[]}')],
+    ['no response', (request) => request.socket.destroy()],
+  ])(`makes ${attempts} attempts at a write that gets %s`, async (_, respond) => {
+    let received = 0
+    const server = createServer(respond).on('request', () => received++)
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void server.close())
+    const { code } = await run(WRITE, { VAULT_ADDR: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+    expect(code).not.toBe(0)
+    expect(received).toBe(attempts)
+  })
+}
+
+function listWaits(retry: RetryPolicy): readonly { min: number; max: number }[] {
+  if (retry.kind === 'none') return []
+  if (retry.kind === 'listed') return retry.waits
+  return Array.from({ length: retry.max }, (_, at) => ({
+    min: (at + 1) * retry.minWait,
+    max: (at + 1) * retry.maxWait,
+  }))
+}

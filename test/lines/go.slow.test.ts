@@ -1,0 +1,74 @@
+import { LINES } from '@fourtwelve/comparison'
+import { execFile } from 'node:child_process'
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { beforeAll, describe } from 'vitest'
+import { BUILD_MS_MAX } from '../clients/clients.ts'
+import { lacks } from '../skip.ts'
+import { checkClient, useTlsCluster } from './client-checks.ts'
+
+const FOLDER = new URL('../../tmp/clients/go-lines/', import.meta.url).pathname
+
+const CASES = [
+  ['go', LINES.goRetry2],
+  ['go-retry-5', LINES.goRetry5],
+  ['fast-retry', LINES.goFastRetry],
+  ['read-your-writes', LINES.goReadYourWrites],
+  ['read-your-writes-retry-5', LINES.goReadYourWritesRetry5],
+  ['fast-read-your-writes', LINES.goFastReadYourWrites],
+  ['conditional-forward', LINES.goConditionalForward],
+  ['unconditional-forward', LINES.goUnconditionalForward],
+] as const
+
+const writeCases = (place: string) =>
+  CASES.filter(([, { where }]) => where.startsWith(place))
+    .map(([preset, { text }]) => `case "${preset}":\n${text}`)
+    .join('\n')
+
+const PROGRAM = `package main
+
+import ("context"; "fmt"; "log"; "net/http"; "os"; "time")
+import "github.com/hashicorp/go-retryablehttp"
+import "github.com/hashicorp/vault/api"
+
+func main() {
+  cfg := api.DefaultConfig()
+  switch os.Args[1] {
+  ${writeCases('Go, between')}
+  }
+  backoff := cfg.Backoff
+  cfg.Backoff = func(min, max time.Duration, attempt int, r *http.Response) time.Duration {
+    fmt.Fprintln(os.Stderr, "wait", backoff(min, max, attempt, r).Seconds())
+    fmt.Scanln()
+    return 0
+  }
+  client, err := api.NewClient(cfg)
+  if err != nil { log.Fatal(err) }
+  switch os.Args[1] {
+  ${writeCases('Go, after')}
+  }
+  for words := os.Args[2:]; len(words) > 0; words = words[2:] {
+    var secret *api.Secret
+    if words[1] == "" {
+      secret, err = client.Logical().Read(words[0])
+    } else {
+      secret, err = client.Logical().WriteBytes(words[0], []byte(words[1]))
+    }
+    if err != nil { log.Fatal(err) }
+    fmt.Println(secret.Data)
+  }
+}
+`
+
+describe.skipIf(lacks('go', 'version'))('the Go client', () => {
+  beforeAll(async () => {
+    mkdirSync(FOLDER, { recursive: true })
+    for (const file of ['go.mod', 'go.sum'])
+      copyFileSync(new URL(`../clients/go/${file}`, import.meta.url), FOLDER + file)
+    writeFileSync(`${FOLDER}main.go`, PROGRAM)
+    await promisify(execFile)('go', ['build', '-C', FOLDER, '-buildvcs=false', '-o', 'client', '.'])
+  }, BUILD_MS_MAX)
+  const getCluster = useTlsCluster()
+
+  describe.each(CASES)('%s', (preset) => checkClient(getCluster, preset, () => [`${FOLDER}client`, preset]))
+})

@@ -1,0 +1,54 @@
+import { LINES } from '@fourtwelve/comparison'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
+import { shouldSkip } from '../skip.ts'
+import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
+import { start } from './tools.ts'
+
+// The lines run in a scope that has only `client`, so that a missing import fails.
+const writeProgram = (lines: string) => `
+import hvac, json, sys, time
+def wait(seconds):
+    print("wait", seconds, file=sys.stderr, flush=True)
+    input()
+time.sleep = wait
+client = hvac.Client()
+exec(${JSON.stringify(lines)}, {"client": client})
+for path, body in zip(sys.argv[1::2], sys.argv[2::2]):
+    print(client.write_data(path, data=json.loads(body)) if body else client.read(path))
+`
+
+describe.skipIf(shouldSkip(await whyNot(HVAC)))('hvac', () => {
+  beforeAll(() => build(HVAC), BUILD_MS_MAX)
+  const getCluster = useTlsCluster()
+
+  describe.each([
+    ['none', ''],
+    ['hvac-retry', LINES.hvacRetry.text],
+    ['hvac-retry-5', LINES.hvacRetry5.text],
+    ['hvac-read-your-writes', LINES.hvacReadYourWrites.text],
+  ] as const)('%s', (preset, lines) => checkClient(getCluster, preset, () => [HVAC.run[0], '-c', writeProgram(lines)]))
+
+  test('keeps the newest index when a thread is late, and gives it to no other client', async () => {
+    const program = `
+import hvac, threading
+first = client = hvac.Client()
+indexes, arrived, overtaken = [], threading.Event(), threading.Event()
+def delay_first(response, **_):
+    indexes.append(response.headers["X-Vault-Index"])
+    if len(indexes) == 1:
+        arrived.set()
+        overtaken.wait()
+client.session.hooks["response"].append(delay_first)
+${LINES.hvacReadYourWrites.text}
+second = client = hvac.Client()
+${LINES.hvacReadYourWrites.text}
+write = lambda: first.secrets.kv.v2.create_or_update_secret("app", {"a": "b"})
+late = threading.Thread(target=write)
+late.start(); arrived.wait(); write(); overtaken.set(); late.join()
+print(indexes.index(first.session.headers["X-Vault-Index"]), second.session.headers["X-Vault-Index"])
+`
+    const { out, errors } = await start([HVAC.run[0], '-c', program], pointAtStandby(getCluster())).ended
+    expect(out, errors).toBe('1 None\n')
+  })
+})

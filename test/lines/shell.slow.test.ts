@@ -1,0 +1,81 @@
+import { LINES } from '@fourtwelve/comparison'
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { lacks } from '../skip.ts'
+import { checkClient, useTlsCluster } from './client-checks.ts'
+import {
+  holdStandby,
+  listStatuses,
+  logIn,
+  LOGIN,
+  releaseAfter412s,
+  SECRET,
+  SHORT_WAIT,
+  startLinesCluster,
+} from './cluster.ts'
+import { runShell } from './tools.ts'
+
+const PROGRAM = `set -eu
+sleep() { echo "wait $1" >&2; read -r line; }
+${LINES.curlRetry.text}
+while [ $# -gt 0 ]; do
+  curl412 -sS --fail --cacert "$VAULT_CACERT" -H "X-Vault-Token: $VAULT_TOKEN" \${2:+-d "$2"} "$VAULT_ADDR/v1/$1"
+  shift 2
+done`
+
+const READ = `-s -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/${SECRET}"`
+
+describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', () => {
+  describe.each(['sh', 'bash'])('in %s', (shell) => {
+    checkClient(useTlsCluster(), 'hvac-retry-5', () => [shell, '-c', PROGRAM, shell])
+  })
+
+  test.each([
+    ['the retry prints only the last body', `${LINES.curlRetry.text}\ncurl412 ${READ}`],
+    ['a pause outlasts the lag', `curl -o /dev/null ${READ}\n${LINES.sleep.text}\ncurl ${READ}`],
+  ])('%s', async (_, script) => {
+    await using cluster = await startLinesCluster()
+    await holdStandby(cluster)
+    const read = runShell(script, { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) })
+    await releaseAfter412s(cluster, SECRET, 1)
+    expect(JSON.parse((await read).out)).toMatchObject({ data: { data: { color: 'blue' } } })
+  })
+
+  test('the examples of 412.md show that a standby lags, and read a write through it', async () => {
+    await using cluster = await startLinesCluster({ replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
+    await holdStandby(cluster)
+    const written = readFileSync(new URL('../../packages/vault-node/412.md', import.meta.url), 'utf8').replaceAll(
+      /<!-- generated[^]*?<!-- end -->/g,
+      '',
+    )
+    const [compareNodes = '', readWrite = '', ...untested] = [
+      ...written.matchAll(/^```(?!console)\w+\n([^]*?)^```/gm),
+    ].map(([, script]) => script)
+    expect(untested).toEqual([])
+    const environment = {
+      STANDBY: cluster.address('n1'),
+      VAULT_ADDR: cluster.address('n1'),
+      VAULT_TOKEN: cluster.token,
+    }
+    expect((await runShell(readWrite, environment)).out).toContain('"color":"red"')
+    const [active, standby] = (await runShell(compareNodes, environment)).out.split('\n')
+    expect(Number(standby)).toBeLessThan(Number(active))
+  })
+})
+
+describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
+  test.each([
+    ['fails at the first 412 by default', '', 1, 2],
+    ['survives two 412s with 2 retries', LINES.envRetry2.text, 2, 0],
+    ['survives three 412s with 5 retries', LINES.envRetry5.text, 3, 0],
+  ])('%s, and sends a wrong password once', async (_, lines, refusals, code) => {
+    await using cluster = await startLinesCluster()
+    await holdStandby(cluster)
+    const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
+    const read = runShell(`${lines}\nvault read ${SECRET}`, environment)
+    await releaseAfter412s(cluster, SECRET, refusals)
+    expect(await read).toMatchObject({ code })
+    await runShell(`${lines}\nvault write ${LOGIN} password=wrong`, environment)
+    expect(await listStatuses(cluster, LOGIN)).toEqual([200, 400])
+  })
+})

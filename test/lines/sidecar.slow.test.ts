@@ -1,0 +1,50 @@
+import { writeSidecarLines } from '@fourtwelve/comparison'
+import { describe, expect, test } from 'vitest'
+import { lacks } from '../skip.ts'
+import {
+  holdStandby,
+  listStatuses,
+  LOGIN,
+  RED,
+  releaseAfter412s,
+  releaseStandby,
+  SECRET,
+  SHORT_WAIT,
+  startLinesCluster,
+} from './cluster.ts'
+import { saveFile, send, startServer } from './tools.ts'
+
+describe.skipIf(lacks('vault', 'version')).each(['agent', 'proxy'] as const)('vault %s', (kind) => {
+  test.each([
+    ['fail', /^200,412$/, 'required index state not present'],
+    ['retry', /^200,(412,)+200$/, '"color":"red"'],
+    ['forward', /^200,200$/, '"color":"red"'],
+  ] as const)(
+    'with %s returns no old value, and repeats no write and no wrong password',
+    async (when, statuses, text) => {
+      await using cluster = await startLinesCluster({
+        replication: { ...SHORT_WAIT, allow_forwarding_via_header: when === 'forward' },
+      })
+      const { url } = await startServer((address) => {
+        const config = `
+vault { address = "${cluster.address('n1')}" }
+listener "tcp" {
+  address     = "${address}"
+  tls_disable = true
+}
+${writeSidecarLines(kind, when).text}`
+        return ['vault', kind, '-config', saveFile(`${kind}.hcl`, config)]
+      })
+      await holdStandby(cluster)
+      await send(url, SECRET, cluster.token, RED)
+      const read = send(url, SECRET, cluster.token)
+      if (when === 'retry') await releaseAfter412s(cluster, SECRET, 1)
+      expect((await read).text).toContain(text)
+      expect((await listStatuses(cluster, SECRET)).join()).toMatch(statuses)
+
+      await releaseStandby(cluster)
+      await send(url, LOGIN, '', { password: 'wrong' })
+      expect(await listStatuses(cluster, LOGIN)).toEqual([400])
+    },
+  )
+})
