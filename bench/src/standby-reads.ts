@@ -14,6 +14,7 @@ const ROUNDS = 50
 /** Longer than any commit timer, so that the cluster is idle again. */
 const PAUSE_MS = 200
 const WRITE_PAUSE_MS = 7
+const PROBES_MAX = 300
 const SHOWN_MS_MAX = 10_000
 
 async function write({ address, token }: Server, path: string, body: object): Promise<void> {
@@ -23,16 +24,29 @@ async function write({ address, token }: Server, path: string, body: object): Pr
   if (!response.ok) throw new Error(`POST ${address}/v1/${path} returned ${response.status}: ${text}`)
 }
 
+const read = async ({ address, token }: Server): Promise<string> =>
+  (await fetch(`${address}/v1/plain/counter`, { headers: { 'X-Vault-Token': token } })).text()
+
+/** A standby that has just joined may forward reads. A stale one shows that it answers from its own state. */
+async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
+  for (let probe = 0; probe < PROBES_MAX; probe++) {
+    await write(active, 'plain/counter', { probe })
+    if ((await read(standby)).includes(`"probe":${probe - 1}}`)) return
+    await sleep(PAUSE_MS)
+  }
+  throw new Error(
+    `${standby.address} was never stale in ${PROBES_MAX} reads: use an OpenBao whose standbys serve reads`,
+  )
+}
+
 /** Returns the milliseconds from the response to each write until the standby shows it, sorted. */
 async function measureDelays({ active, standby }: Nodes): Promise<readonly number[]> {
-  const read = async (): Promise<string> =>
-    (await fetch(`${standby.address}/v1/plain/counter`, { headers: { 'X-Vault-Token': standby.token } })).text()
   const delays: number[] = []
   for (let round = 0; round < ROUNDS; round++) {
     await sleep(PAUSE_MS)
     await write(active, 'plain/counter', { round })
     const written = performance.now()
-    while (!(await read()).includes(`"round":${round}}`))
+    while (!(await read(standby)).includes(`"round":${round}}`))
       if (performance.now() - written > SHOWN_MS_MAX)
         throw new Error(`${standby.address} does not show a write after ${SHOWN_MS_MAX} ms`)
     delays.push(performance.now() - written)
@@ -43,6 +57,7 @@ async function measureDelays({ active, standby }: Nodes): Promise<readonly numbe
 async function measure(name: string, nodes: Nodes): Promise<Record<'idle' | 'busy', readonly number[]>> {
   showProgress(`${name}, idle`)
   await write(nodes.active, 'sys/mounts/plain', { type: 'kv' })
+  await waitForStaleRead(nodes)
   const idle = await measureDelays(nodes)
   showProgress(`${name}, busy`)
   const measuring = measureDelays(nodes)
