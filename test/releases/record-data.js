@@ -20,7 +20,11 @@ const { addresses, control } = JSON.parse(String((await once(child.stdout, 'data
 
 let active = addresses.n0
 const send = (method, path, body, token = 'root') =>
-  fetch(`${active}/v1/${path}`, { method, headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) })
+  fetch(`${active}/v1/${path}`, {
+    method,
+    headers: { 'X-Vault-Token': token },
+    ...(body && { body: JSON.stringify(body) }),
+  })
 async function requireOk(response) {
   const text = await response.text()
   if (!response.ok) throw new Error(`${response.url}: ${text}`)

@@ -55,14 +55,15 @@ export const readRecording = (release: string): Recording =>
 export async function send(address: string, { path, token = 'root', body }: Request): Promise<Reply> {
   const response = await fetch(`${address}/v1/${path}`, {
     headers: { 'X-Vault-Token': token },
-    ...(body === undefined ? {} : { method: 'POST', body: Buffer.isBuffer(body) ? body : JSON.stringify(body) }),
+    ...(body === undefined
+      ? {}
+      : { method: 'POST', body: Buffer.isBuffer(body) ? new Uint8Array(body) : JSON.stringify(body) }),
   })
   return { data: {}, ...(response.status === 204 ? {} : ((await response.json()) as object)), status: response.status }
 }
 
-export async function findActive(addresses: Readonly<Record<string, string>>): Promise<string> {
-  for (const address of Object.values(addresses))
-    if ((await send(address, { path: 'sys/health' })).status === 200) return address
+export async function findActive(addresses: readonly string[]): Promise<string> {
+  for (const address of addresses) if ((await send(address, { path: 'sys/health' })).status === 200) return address
   throw new Error('no node is active')
 }
 
