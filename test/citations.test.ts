@@ -6,7 +6,7 @@ import { basename, dirname, join, normalize } from 'node:path'
 import { expect, test } from 'vitest'
 
 const ROOT = new URL('..', import.meta.url).pathname
-const RULES = 'packages/vault-node/'
+const RULES = 'docs/'
 
 /** Notes that rules were once cited from; they are not in the repository. */
 const UNPUBLISHED =

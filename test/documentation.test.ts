@@ -147,7 +147,7 @@ const LISTS: Readonly<Record<string, string>> = {
   performance: performanceTable(),
   bench: resultText('bench'),
   soak: resultText('soak'),
-  scenarios: scenarioList('', () => true),
+  scenarios: scenarioList('../scenarios/', () => true),
   'common scenarios': scenarioList('scenarios/', (file) => COMMON_SCENARIOS.includes(file.slice(0, 2))),
 }
 
@@ -191,12 +191,12 @@ test('README.md has the right number of invariants', () => {
 
 test.each([
   'README.md',
-  'bench/README.md',
-  'scenarios/README.md',
-  'packages/fourtwelve/FIXTURE.md',
-  'packages/scenario/SCENARIOS.md',
-  'packages/vault-node/412.md',
-  'packages/vault-node/BEHAVIOR.md',
+  'docs/performance.md',
+  'docs/scenarios.md',
+  'docs/testing-clients.md',
+  'docs/scenario-format.md',
+  'docs/412.md',
+  'docs/BEHAVIOR.md',
 ])('%s has up-to-date tables and lists', async (file) => {
   const path = join(ROOT, file)
   const text = readFileSync(path, 'utf8').replaceAll(

@@ -1,5 +1,5 @@
 /**
- * The table in README.md has all clients in their pinned versions. To update its measurements:
+ * The table in docs/clients.md has all clients in their pinned versions. To update its measurements:
  * `UPDATE=1 npx vitest run test/clients/table.test.ts`
  */
 
@@ -9,7 +9,7 @@ import { clusterForClients } from './cluster-for-clients.ts'
 import { BUILD_MS_MAX } from './clients.ts'
 import { measuredTable, ROWS, TABLE_END, TABLE_START } from './table.ts'
 
-const README = new URL('./README.md', import.meta.url).pathname
+const README = new URL('../../docs/clients.md', import.meta.url).pathname
 
 if (process.env.UPDATE === '1')
   test(

@@ -307,7 +307,7 @@ describe('a file that is not a history', () => {
 })
 
 describe('HISTORY.md', () => {
-  const text = readFileSync(new URL('../../protocol/HISTORY.md', import.meta.url), 'utf8')
+  const text = readFileSync(new URL('../../../docs/histories.md', import.meta.url), 'utf8')
   const example = /^```\n(\{"kind":"run"[\s\S]*?)^```$/m.exec(text)?.[1] ?? ''
 
   it('has an example that violates no invariant', async () => {

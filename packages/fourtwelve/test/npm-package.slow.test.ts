@@ -68,7 +68,7 @@ async function request(url, options) {
 }`
 
 test('the first example of FIXTURE.md passes', async () => {
-  const text = readFileSync(new URL('../FIXTURE.md', import.meta.url), 'utf8')
+  const text = readFileSync(new URL('../../../docs/testing-clients.md', import.meta.url), 'utf8')
   writeFileSync(join(folder, 'first.test.ts'), /^```ts\n([^]*?)^```/m.exec(text)?.[1] ?? '')
   writeFileSync(join(folder, 'my-client.js'), CLIENT)
   expect((await run('npx vitest run first.test.ts')).out).toMatch(/Tests +1 passed/)
