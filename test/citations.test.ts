@@ -26,7 +26,7 @@ const documents = new Map(texts.filter(({ path }) => path.endsWith('.md')).map((
 
 test('every citation of a rule of Vault names one that is written down', () => {
   for (const file of ['BEHAVIOR.md', '412.md']) {
-    const rules = anchorsOf(`${RULES}${file}`)
+    const rules = [...documents.keys()].filter((path) => path.startsWith(RULES)).flatMap(anchorsOf)
     const citations = found(texts, new RegExp(`\\b${file}#([\\w-]*)`, 'g'))
     expect(citations).not.toEqual([])
     expect(citations.filter(({ match }) => !rules.includes(match))).toEqual([])

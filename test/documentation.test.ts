@@ -196,7 +196,7 @@ test.each([
   'docs/testing-clients.md',
   'docs/scenario-format.md',
   'docs/412.md',
-  'docs/BEHAVIOR.md',
+  'docs/compatibility.md',
 ])('%s has up-to-date tables and lists', async (file) => {
   const path = join(ROOT, file)
   const text = readFileSync(path, 'utf8').replaceAll(
