@@ -10,7 +10,9 @@ const PACKAGES = join(ROOT, 'packages')
 /** Lower packages know nothing of higher ones. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   protocol: [],
-  'vault-node': ['protocol'],
+  raft: ['protocol'],
+  'vault-formats': ['protocol'],
+  'vault-node': ['protocol', 'raft', 'vault-formats'],
   cluster: ['protocol'],
   client: ['protocol'],
   checker: ['protocol'],
@@ -177,18 +179,6 @@ test('only the plugin catalog imports an auth method or a secrets engine', () =>
         .filter((plugin) => plugin !== null && plugin !== pluginOf(source.path))
         .map((plugin) => `${short(source)} imports ${plugin}`),
     )
-  expect(wrong).toEqual([])
-})
-
-test('Raft knows nothing of Vault: its folder imports the protocol and itself', () => {
-  const raft = join(PACKAGES, 'vault-node/src/raft/')
-  const neutral = [join(PACKAGES, 'vault-node/src/queue.ts')]
-  const own = sources.filter(({ path }) => path.startsWith(raft))
-  expect(own.length).toBeGreaterThan(0)
-  const wrong = own.flatMap((source) => [
-    ...localImports(source).filter((path) => !path.startsWith(raft) && !neutral.includes(path)),
-    ...importsOf(source).filter((from) => !from.startsWith('.') && from !== '@fourtwelve/protocol'),
-  ])
   expect(wrong).toEqual([])
 })
 

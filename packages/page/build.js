@@ -30,6 +30,8 @@ const newest = (directory) =>
 /** Everything that the simulator consists of. */
 const SOURCES = [
   'protocol',
+  'raft',
+  'vault-formats',
   'vault-node',
   'cluster',
   'client',

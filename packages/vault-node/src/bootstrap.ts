@@ -15,11 +15,11 @@ import type {
   VaultRequest,
   WalEntry,
 } from '@fourtwelve/protocol'
+import { bootstrap, startTimeouts } from '@fourtwelve/raft'
 import { defaultMounts } from './mounts/default-mounts.ts'
 import { firstCondition } from './node-condition.ts'
 import { NodeState, type NodeOptions } from './node-state.ts'
 import { BUILT_IN_POLICIES } from './policy/built-in-policies.ts'
-import { bootstrap, startTimeouts } from './raft/restart.ts'
 import { expectPrimary, KEYS_PER_ENTRY } from './replication/follow-primary.ts'
 import type { PrimaryPosition, ReplicationRole } from './replication/role.ts'
 import { logName, replicatedState } from './replication/ship-log.ts'

@@ -1,6 +1,16 @@
 /** One Vault node as a synchronous function. Pure. */
 
 export {
+  appliedPosition,
+  committedState,
+  knownCommitted,
+  persistedState,
+  type HardState,
+  type LogPosition,
+  type PersistedState,
+  type Snapshot,
+} from '@fourtwelve/raft'
+export {
   bootstrapCluster,
   bootstrapNode,
   bootstrapSecondary,
@@ -12,10 +22,6 @@ export {
 export type { NodeEvent } from './event.ts'
 export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './node-state.ts'
 export { laneOf, type PeerMessage } from './peers/peer-message.ts'
-export { appliedPosition, knownCommitted, type LogPosition, type Snapshot } from './raft/log.ts'
-export type { PersistedState } from './raft/restart.ts'
-export { committedState, persistedState } from './raft/snapshot.ts'
-export type { HardState } from './raft/state.ts'
 export { recoverNode } from './recover.ts'
 export {
   followedPrimary,

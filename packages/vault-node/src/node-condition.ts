@@ -7,9 +7,9 @@
  */
 
 import type { NodeId } from '@fourtwelve/protocol'
+import { UNCOMMITTED_MAX } from '@fourtwelve/raft'
 import type { NodeCondition, NodeState, Role } from './node-state.ts'
 import type { ErrorResult } from './peers/active-call.ts'
-import { UNCOMMITTED_MAX } from './raft/propose.ts'
 import { errorOutcome } from './request/outcome.ts'
 import type { PathTraits } from './request/resolved-request.ts'
 import { SEAL_KEY } from './storage/keys.ts'

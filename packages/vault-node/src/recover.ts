@@ -1,9 +1,9 @@
 /** Starts a node from its disk. It serves no reads before it has caught up with what it may have shown earlier. */
 
 import type { CryptoPort, Micros } from '@fourtwelve/protocol'
+import { restart, type PersistedState } from '@fourtwelve/raft'
 import { firstCondition } from './node-condition.ts'
 import { NodeState, type NodeOptions } from './node-state.ts'
-import { restart, type PersistedState } from './raft/restart.ts'
 import { beginTurn } from './step.ts'
 
 interface RecoverOptions extends Omit<NodeOptions, 'active'> {

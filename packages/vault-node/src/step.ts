@@ -7,17 +7,23 @@
  */
 
 import { micros, seconds, type CryptoPort, type Micros } from '@fourtwelve/protocol'
+import {
+  checkQuorum,
+  connected,
+  disconnected,
+  emitAppend,
+  isAtUncommittedLimit,
+  nextTick,
+  persisted,
+  release,
+  tick,
+  transferLeadership,
+} from '@fourtwelve/raft'
 import type { NodeEvent } from './event.ts'
 import type { NodeState } from './node-state.ts'
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue, nextEcho } from './peers/echo.ts'
 import { loseCall, receiveMessage } from './peers/receive-message.ts'
-import { release } from './raft/apply.ts'
-import { nextTick } from './raft/election-timer.ts'
-import { checkQuorum, transferLeadership } from './raft/leader.ts'
-import { isAtUncommittedLimit } from './raft/propose.ts'
-import { connected, disconnected, persisted, tick } from './raft/step.ts'
-import { emitAppend } from './raft/turn.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
   askPrimaryIfDue,

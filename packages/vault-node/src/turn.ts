@@ -12,13 +12,11 @@ import {
   type StoredValue,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { propose, type KeyChange, type RaftEffect, type RaftTurn } from '@fourtwelve/raft'
 import type { NodeState } from './node-state.ts'
 import type { CallMessage, ReplicationMessage } from './peers/peer-message.ts'
-import { propose } from './raft/propose.ts'
-import type { KeyChange } from './raft/state-machine.ts'
-import type { RaftEffect, RaftTurn } from './raft/turn.ts'
-import { NO_REQUEST, type RequestId } from './request/resolved-request.ts'
 import { isSecondary, scopeOfChange } from './replication/role.ts'
+import { NO_REQUEST, type RequestId } from './request/resolved-request.ts'
 
 /** What the runtime does for a node, in this order. The runtime decides nothing. */
 export type Effect =

@@ -1,13 +1,13 @@
 /** What a Vault node does when its Raft log moves, and when its role changes. */
 
 import { NO_INDEX, walIndex } from '@fourtwelve/protocol'
+import type { StateMachine } from '@fourtwelve/raft'
 import type { NodeState } from './node-state.ts'
 import { failCalls } from './peers/calls.ts'
 import { restartEchoes } from './peers/echo.ts'
-import type { StateMachine } from './raft/state-machine.ts'
-import { NO_REQUEST } from './request/resolved-request.ts'
 import { copyReleased, restartFeed } from './replication/follow-primary.ts'
 import { shipLog } from './replication/ship-log.ts'
+import { NO_REQUEST } from './request/resolved-request.ts'
 import { failCommitWaits, releaseApplyWaits, releaseCommitWaits } from './request/respond.ts'
 import { applyChange, rebuildDerived, replaceStore } from './storage/apply-change.ts'
 import { LEADER_KEY, TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'

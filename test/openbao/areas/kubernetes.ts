@@ -2,7 +2,7 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
-import { CERTIFICATE } from '../../../packages/vault-node/test/jose/certificate.ts'
+import { CERTIFICATE } from '../../../packages/vault-formats/test/jose/certificate.ts'
 import { DURATION, fields, FLAG, oneOf, step, type Area } from './area.ts'
 
 /** Outside of a pod, OpenBao has no certificate of its own. */

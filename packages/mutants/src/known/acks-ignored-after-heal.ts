@@ -13,8 +13,8 @@ export const ACKS_IGNORED_AFTER_HEAL: Mutant = defineMutant<Receive>({
   name: 'acks-ignored-after-heal',
   bug: 'The active node ignores acknowledgements of a standby after its link was cut and healed.',
   caughtBy: 'convergence',
-  package: 'vault-node',
-  file: 'raft/replicate',
+  package: 'raft',
+  file: 'replicate',
   replaces: 'receiveAppendResponse',
   by: (original) => (turn, from, matchIndex) => {
     const isBack = turn.raft.peers.get(from)?.connectionChangedAt !== null

@@ -10,8 +10,8 @@ export const APPLY_OUT_OF_ORDER: Mutant = defineMutant<Apply>({
   name: 'apply-out-of-order',
   bug: 'A standby applies two entries in reverse order.',
   caughtBy: 'wal-prefix',
-  package: 'vault-node',
-  file: 'raft/apply',
+  package: 'raft',
+  file: 'apply',
   replaces: 'apply',
   by: (original) => (turn, target) => {
     const { role, log } = turn.raft

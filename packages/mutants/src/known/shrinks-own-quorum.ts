@@ -17,8 +17,8 @@ export const SHRINKS_OWN_QUORUM: Mutant = defineMutant<Check>({
   name: 'shrinks-own-quorum',
   bug: 'A leader that loses its lease removes unreachable nodes from the cluster and continues.',
   caughtBy: 'committed-log-immutable',
-  package: 'vault-node',
-  file: 'raft/leader',
+  package: 'raft',
+  file: 'leader',
   replaces: 'checkQuorum',
   by: (original) => (turn) => {
     const { raft, monotonicNow } = turn

@@ -8,8 +8,8 @@ export const VOTES_FOR_ANYONE: Mutant = defineMutant<HasAll>({
   name: 'votes-for-anyone',
   bug: 'A node votes for a candidate whose log is behind its own.',
   caughtBy: 'no-lost-writes',
-  package: 'vault-node',
-  file: 'raft/election',
+  package: 'raft',
+  file: 'election',
   replaces: 'isLogUpToDate',
   by: () => () => true,
 })

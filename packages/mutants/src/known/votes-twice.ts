@@ -13,8 +13,8 @@ export const VOTES_TWICE: Mutant = defineMutant<Receive>({
   name: 'votes-twice',
   bug: 'A node forgets its vote, and votes for several candidates in a term.',
   caughtBy: 'one-leader-per-term',
-  package: 'vault-node',
-  file: 'raft/election',
+  package: 'raft',
+  file: 'election',
   replaces: 'receiveVoteRequest',
   by: (original) => (turn, from, request) => {
     const { raft } = turn

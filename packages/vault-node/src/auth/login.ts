@@ -4,8 +4,7 @@
  * Invariant: the token has no parent, belongs to an entity, and is never a root token.
  */
 
-import { isInBlocks } from '../go/addresses.ts'
-import { goQuote } from '../go/text.ts'
+import { goQuote, isInBlocks } from '@fourtwelve/vault-formats'
 import {
   createAlias,
   createEntity,

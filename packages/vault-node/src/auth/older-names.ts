@@ -5,7 +5,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import type { Result } from '../go/decode.ts'
+import type { Result } from '@fourtwelve/vault-formats'
 import { normalizePolicyNames } from '../policy/built-in-policies.ts'
 import { fieldsOf, readInt, readSeconds, readStringList, type FieldReader, type FieldTable } from '../request/fields.ts'
 import {

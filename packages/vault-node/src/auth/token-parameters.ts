@@ -4,8 +4,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { boundAddresses } from '../go/addresses.ts'
-import type { Result } from '../go/decode.ts'
+import { boundAddresses, type Result } from '@fourtwelve/vault-formats'
 import {
   fieldsOf,
   readBool,

@@ -1,7 +1,7 @@
 /** Why entities cannot be merged: both have an alias on the same mount (BEHAVIOR.md#identity). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { errorList } from '../go/text.ts'
+import { errorList } from '@fourtwelve/vault-formats'
 import type { NodeState } from '../node-state.ts'
 import type { Outcome } from '../request/outcome.ts'
 import { mountOfAlias, type Alias, type Entity } from './entity.ts'

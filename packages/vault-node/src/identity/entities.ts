@@ -1,7 +1,7 @@
 /** `identity/entity`: creates, reads, merges and deletes entities (BEHAVIOR.md#identity). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
 import { put, putAll, type Change, type RequestContext } from '../request/context.ts'

@@ -5,7 +5,7 @@
  */
 
 import { randomUuid, type CryptoPort, type JsonObject, type Micros } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { mountWithAccessor, pathWithin, type MountSource } from '../mounts/mount.ts'
 import { aliasKey, ENTITY_PREFIX, entityKey, mergedEntityKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'

@@ -1,7 +1,7 @@
 /** `identity/group`: creates, reads and deletes groups (BEHAVIOR.md#identity-groups). */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
 import { put, putAll, type Change, type RequestContext } from '../request/context.ts'

@@ -4,9 +4,9 @@
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
-import type { Result } from '../go/decode.ts'
+import type { KeyChange } from '@fourtwelve/raft'
+import type { Result } from '@fourtwelve/vault-formats'
 import type { NodeState } from '../node-state.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
 import type { Outcome } from '../request/outcome.ts'
 import type { Store } from '../storage/store.ts'
 import type { TokenEntry } from '../tokens/token-entry.ts'

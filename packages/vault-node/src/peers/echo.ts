@@ -9,9 +9,9 @@
  */
 
 import { micros, MICROS_PER_MS, seconds, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { isActiveAndNormal } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
-import { isAtUncommittedLimit } from '../raft/propose.ts'
 import { isSecondary } from '../replication/role.ts'
 import { NO_REQUEST } from '../request/resolved-request.ts'
 import { CANARY_KEY } from '../storage/keys.ts'

@@ -15,13 +15,12 @@ import type {
   VaultRequest,
   WalIndex,
 } from '@fourtwelve/protocol'
-import { laneOf as raftLaneOf, type RaftMessage } from '../raft/messages.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
+import { laneOf as raftLaneOf, type KeyChange, type RaftMessage } from '@fourtwelve/raft'
 import type { Outcome } from '../request/outcome.ts'
 import type { RequestId } from '../request/resolved-request.ts'
+import type { PresentedToken } from '../tokens/token-entry.ts'
 import type { ActiveCall, ActiveResult } from './active-call.ts'
 import type { Gauges } from './gauges.ts'
-import type { PresentedToken } from '../tokens/token-entry.ts'
 
 export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage
 

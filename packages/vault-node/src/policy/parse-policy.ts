@@ -4,12 +4,18 @@
  */
 
 import { fromBase64, fromUtf8, micros, type JsonValue, type Micros } from '@fourtwelve/protocol'
-import { parseMicros } from '../go/decode.ts'
-import { errorList, goQuote } from '../go/text.ts'
-import { goTypeOf, HclDecoder, withoutFirstKey } from './hcl/decode.ts'
-import { parseHcl } from './hcl/parse-hcl.ts'
-import { parseHclJson } from './hcl/parse-json.ts'
-import type { HclDocument, HclItem } from './hcl/syntax.ts'
+import {
+  errorList,
+  goQuote,
+  goTypeOf,
+  HclDecoder,
+  parseHcl,
+  parseHclJson,
+  parseMicros,
+  withoutFirstKey,
+  type HclDocument,
+  type HclItem,
+} from '@fourtwelve/vault-formats'
 import { isBalancedTemplate } from './identity-template.ts'
 import { withoutLeadingSlash } from './path-pattern.ts'
 import { CAPABILITIES, type Capability, type PathRule, type Policy } from './policy.ts'

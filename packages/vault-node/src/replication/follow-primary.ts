@@ -21,11 +21,10 @@ import {
   type StoredValue,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { isAtUncommittedLimit, type KeyChange } from '@fourtwelve/raft'
 import { isActiveAndNormal } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
 import type { ReplicationMessage } from '../peers/peer-message.ts'
-import { isAtUncommittedLimit } from '../raft/propose.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
 import { PRIMARY_POSITION_KEY } from '../storage/keys.ts'
 import { writeCopy, type Turn } from '../turn.ts'
 import { abandonCopies, continueCopied, failPrimaryCalls } from './after-primary.ts'

@@ -4,10 +4,10 @@
  */
 
 import type { ClusterName } from '@fourtwelve/protocol'
+import type { KeyChange } from '@fourtwelve/raft'
 import { allMounts, isTokenStore, type Mount } from '../mounts/mount.ts'
 import type { Namespace } from '../namespaces/namespace.ts'
 import type { NodeState } from '../node-state.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
 import { MOUNT_PREFIX, mountPrefix, NAMESPACE_PREFIX, namespacePrefix, pathsFilterKey } from '../storage/keys.ts'
 import { scopeOfChange } from './role.ts'
 

@@ -14,8 +14,8 @@ import {
   type StorageScope,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import type { KeyChange } from '@fourtwelve/raft'
 import type { Mount } from '../mounts/mount.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
 import { MOUNT_PREFIX, PRIMARY_POSITION_KEY, REPLICATION_ROLE_KEY, scopeOf } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 

@@ -19,11 +19,10 @@ import {
   type Term,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { committedState, entriesBetween } from '@fourtwelve/raft'
 import { isActiveAndNormal } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
 import type { ReplicationMessage } from '../peers/peer-message.ts'
-import { entriesBetween } from '../raft/log.ts'
-import { committedState } from '../raft/snapshot.ts'
 import { LOG_START_KEY } from '../storage/keys.ts'
 import type { Turn } from '../turn.ts'
 import type { Secondary } from './feeds.ts'

@@ -4,10 +4,10 @@
  * counts, so a standby forwards every request with a limited-use token.
  */
 
+import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { entityOf } from '../identity/entity.ts'
 import { UNCOMMITTED_LIMIT_REACHED } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
-import { isAtUncommittedLimit } from '../raft/propose.ts'
 import { tokenKey } from '../storage/keys.ts'
 import { findToken, LEASE_MISSING, type TokenLookup } from '../tokens/find-token.ts'
 import { isUsableFrom, REVOCATION_PENDING, type PresentedToken } from '../tokens/token-entry.ts'

@@ -3,7 +3,7 @@
  * Invariant: permission is checked before existence, so a 403 reveals nothing about a path.
  */
 
-import { errorList } from '../go/text.ts'
+import { errorList } from '@fourtwelve/vault-formats'
 import { pathWithin } from '../mounts/mount.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { decide, type AclOperation } from '../policy/acl.ts'

@@ -7,6 +7,8 @@
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import {
+  goQuote,
+  goText,
   parseSeconds,
   weakBool,
   weakFloat,
@@ -18,8 +20,7 @@ import {
   weakStringMap,
   type Result,
   type WeakDecoder,
-} from '../go/decode.ts'
-import { goQuote, goText } from '../go/text.ts'
+} from '@fourtwelve/vault-formats'
 
 /** An absent field is undefined, so an update can tell "not given" from zero. */
 export type FieldReader<T> = (data: JsonObject, field: string) => Result<T | undefined>

@@ -1,7 +1,7 @@
 /** What a check decides about a request, and what the handler of its path returns. */
 
 import type { ForwardCause, JsonObject, ServerConfig } from '@fourtwelve/protocol'
-import { errorList } from '../go/text.ts'
+import { errorList } from '@fourtwelve/vault-formats'
 import type { ActiveCall, ErrorResult, LoginDraft, SecretResult } from '../peers/active-call.ts'
 
 /** Of a handler. */

@@ -1,9 +1,9 @@
 /** Responses that wait, and calls to the active node that have no reply yet. */
 
 import type { ForwardCause, Micros, NodeId, ServeInfo, VaultReply, WalIndex } from '@fourtwelve/protocol'
+import { Queue } from '@fourtwelve/raft'
 import type { ActiveCall, LoginDraft } from '../peers/active-call.ts'
 import type { PeerReply } from '../peers/peer-message.ts'
-import { Queue } from '../queue.ts'
 import type { Content } from './outcome.ts'
 import type { RequestId, ResolvedRequest } from './resolved-request.ts'
 

@@ -17,8 +17,8 @@ import {
   walIndex,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { errorList } from '../go/text.ts'
-import { entriesBetween } from '../raft/log.ts'
+import { entriesBetween } from '@fourtwelve/raft'
+import { errorList } from '@fourtwelve/vault-formats'
 import { isSecondary, primaryIndex } from '../replication/role.ts'
 import type { Turn } from '../turn.ts'
 import type { Content } from './outcome.ts'

@@ -5,7 +5,7 @@
  */
 
 import { walIndex, type JsonObject, type Method, type VaultRequest } from '@fourtwelve/protocol'
-import { weakBool } from '../go/decode.ts'
+import { weakBool } from '@fourtwelve/vault-formats'
 import { route, type Route } from '../mounts/router.ts'
 import { explainUnsupported, unsupportedPath, unsupportedPlugin } from '../mounts/unsupported.ts'
 import type { NodeState } from '../node-state.ts'

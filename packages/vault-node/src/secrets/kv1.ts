@@ -1,7 +1,7 @@
 /** KV version 1: one value per path, stored as it is sent (BEHAVIOR.md#kv1). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { parseSeconds } from '../go/decode.ts'
+import { parseSeconds } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { bodyOf, pathBelowMount, put, withTrailingSlash, type RequestContext } from '../request/context.ts'
 import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'

@@ -1,9 +1,9 @@
 /** Changes the store, and what is derived from it: the same on every node, for every applied entry. */
 
 import type { StoredValue } from '@fourtwelve/protocol'
+import type { KeyChange } from '@fourtwelve/raft'
 import type { Lease } from '../leases/lease.ts'
 import type { NodeState } from '../node-state.ts'
-import type { KeyChange } from '../raft/state-machine.ts'
 import { GROUP_PREFIX, LEASE_PREFIX, MOUNT_PREFIX, NAMESPACE_PREFIX, SEAL_KEY, SETTINGS_PREFIX } from './keys.ts'
 import { itemOf, type Item } from './store.ts'
 

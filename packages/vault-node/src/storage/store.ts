@@ -8,7 +8,7 @@
  */
 
 import type { StoredValue } from '@fourtwelve/protocol'
-import type { KeyChange } from '../raft/state-machine.ts'
+import type { KeyChange } from '@fourtwelve/raft'
 import { TOKEN_PREFIX } from './keys.ts'
 
 /** A key in two parts, and its value. */

@@ -13,7 +13,7 @@ import {
   type NodeId,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { goDuration, rfc3339Nano } from '../go/text.ts'
+import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { addressOf, type NodeState } from '../node-state.ts'
 import { NO_GAUGES } from '../peers/gauges.ts'

@@ -6,12 +6,12 @@
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
-import type { Result } from '../go/decode.ts'
+import type { Result } from '@fourtwelve/vault-formats'
 import { AUTH_METHODS, SECRETS_ENGINES } from '../mounts/catalog.ts'
 import { newAccessor } from '../mounts/default-mounts.ts'
 import { AUTH_PREFIX, mountsIn, nameIn, type Mount, type MountTable } from '../mounts/mount.ts'
-import { namespacesBelow } from '../namespaces/namespace.ts'
 import { unsupportedPlugin, type UnsupportedMount } from '../mounts/unsupported.ts'
+import { namespacesBelow } from '../namespaces/namespace.ts'
 import type { NodeState } from '../node-state.ts'
 import { put, putAll, type RequestContext } from '../request/context.ts'
 import { fieldsOf, readBool, readMap, readPairs, readString, type FieldTable } from '../request/fields.ts'
@@ -19,8 +19,8 @@ import { errorOutcome, type Outcome } from '../request/outcome.ts'
 import { mountKey, mountPrefix, unsupportedMountKey } from '../storage/keys.ts'
 import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../tokens/revoke-job.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
-import { movedQuotas } from './quotas/quotas.ts'
 import { hasRightTypes, readNewTtls, readShownSettings, readTokenType, withoutEmpty } from './mount-settings.ts'
+import { movedQuotas } from './quotas/quotas.ts'
 
 export const PROTECTED_PATHS: readonly string[] = ['audit/', 'auth/', 'sys/', 'cubbyhole/', 'identity/']
 

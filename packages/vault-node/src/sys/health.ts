@@ -4,14 +4,13 @@
  */
 
 import { wholeSeconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { weakBool } from '../go/decode.ts'
-import { goText } from '../go/text.ts'
+import { goText, weakBool } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { effectiveRole, isSealed } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
 import { gaugesOf } from '../peers/echo.ts'
-import type { RequestContext } from '../request/context.ts'
 import { replicationRole } from '../replication/role.ts'
+import type { RequestContext } from '../request/context.ts'
 import type { Outcome } from '../request/outcome.ts'
 import { LICENSE_IN_HEALTH } from './enterprise.ts'
 

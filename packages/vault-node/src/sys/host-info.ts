@@ -1,7 +1,7 @@
 /** `sys/host-info`. A node is not a machine: everything that it would measure is 0 (BEHAVIOR.md#server-info). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import type { RequestContext } from '../request/context.ts'
 import type { Outcome } from '../request/outcome.ts'

@@ -1,7 +1,7 @@
 /** `sys/leader`: who is active, and how far this node's log is (BEHAVIOR.md#leader). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { effectiveRole, isSealed, knownActive, VAULT_IS_SEALED } from '../node-condition.ts'
 import { addressOf } from '../node-state.ts'

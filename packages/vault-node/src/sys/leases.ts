@@ -4,7 +4,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { findLease, type FoundLease } from '../leases/lease-id.ts'
 import { renewalError, renewSecret } from '../leases/renew-secret.ts'
 import type { PathSpec } from '../mounts/path-spec.ts'

@@ -5,7 +5,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
-import { goQuote, goTime } from '../go/text.ts'
+import { goQuote, goTime } from '@fourtwelve/vault-formats'
 import { allMounts, isAuthMount } from '../mounts/mount.ts'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { effectiveRole } from '../node-condition.ts'

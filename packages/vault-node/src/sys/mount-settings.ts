@@ -1,8 +1,7 @@
 /** Reads the settings of a mount from a request: `config` of a new mount, or the fields of `tune`. */
 
 import { wholeSeconds, type JsonObject, type JsonValue, type ServerConfig } from '@fourtwelve/protocol'
-import { parseSeconds, type Result } from '../go/decode.ts'
-import { goText } from '../go/text.ts'
+import { goText, parseSeconds, type Result } from '@fourtwelve/vault-formats'
 import type { Mount } from '../mounts/mount.ts'
 import { readString, readStringList, type FieldTable } from '../request/fields.ts'
 

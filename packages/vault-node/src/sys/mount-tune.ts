@@ -1,7 +1,7 @@
 /** Reads and changes the settings of a mount: `tune` below `sys/mounts` and `sys/auth` (BEHAVIOR.md#mounts). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { weakInt, type Result } from '../go/decode.ts'
+import { weakInt, type Result } from '@fourtwelve/vault-formats'
 import { SECRETS_ENGINES } from '../mounts/catalog.ts'
 import { isAuthMount, isTokenStore, mountOver, type Mount } from '../mounts/mount.ts'
 import { put, type RequestContext } from '../request/context.ts'

@@ -5,7 +5,7 @@
  */
 
 import { randomBase62, type JsonObject } from '@fourtwelve/protocol'
-import { weakStringMap } from '../go/decode.ts'
+import { weakStringMap } from '@fourtwelve/vault-formats'
 import { entitiesIn } from '../identity/entity.ts'
 import { groupIndex } from '../identity/group.ts'
 import { defaultMounts } from '../mounts/default-mounts.ts'

@@ -4,7 +4,7 @@
  */
 
 import { clusterOf, micros, type ClusterName, type JsonObject, type NodeId } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { sanitizePath } from '../mounts/mount.ts'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { addressOf, defaultAddressOf, type NodeState } from '../node-state.ts'

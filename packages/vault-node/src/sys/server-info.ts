@@ -1,7 +1,7 @@
 /** What a server tells about itself: versions, configuration, plugins, counts (BEHAVIOR.md#server-info). */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { AUTH_METHODS, SECRETS_ENGINES } from '../mounts/catalog.ts'
 import type { PathSpec } from '../mounts/path-spec.ts'
 import { addressOf, type NodeState } from '../node-state.ts'

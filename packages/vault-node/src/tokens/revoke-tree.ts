@@ -6,10 +6,10 @@
  */
 
 import type { StoredValue } from '@fourtwelve/protocol'
+import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import type { Lease, OwnedLease } from '../leases/lease.ts'
 import { isActiveAndNormal } from '../node-condition.ts'
 import type { NodeState } from '../node-state.ts'
-import { isAtUncommittedLimit } from '../raft/propose.ts'
 import { isSecondary } from '../replication/role.ts'
 import { errorOutcome } from '../request/outcome.ts'
 import { NO_REQUEST, type RequestId, type ResolvedRequest } from '../request/resolved-request.ts'

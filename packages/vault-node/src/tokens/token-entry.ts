@@ -4,7 +4,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
-import { isInBlocks } from '../go/addresses.ts'
+import { isInBlocks } from '@fourtwelve/vault-formats'
 import type { Lease } from '../leases/lease.ts'
 
 export type TokenType = 'service' | 'batch'

@@ -5,7 +5,7 @@
  */
 
 import { isJsonObject, openText, orderKeys, sealText, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { pathWithin } from '../mounts/mount.ts'
 import type { ActiveResult, Wrapping } from '../peers/active-call.ts'
 import { RESPONSE_WRAPPING_POLICY_NAME } from '../policy/built-in-policies.ts'

@@ -1,7 +1,7 @@
 /** The header X-Vault-Wrap-TTL (BEHAVIOR.md#response-wrapping). */
 
 import { micros, MICROS_PER_SECOND, type Micros, type VaultRequest } from '@fourtwelve/protocol'
-import { parseMicros, type Result } from '../go/decode.ts'
+import { parseMicros, type Result } from '@fourtwelve/vault-formats'
 
 /** Null when the header is absent. The error is the text of a 400. */
 export function readWrapTtl({ wrapTtl }: VaultRequest): Result<Micros | null> {

@@ -4,7 +4,7 @@ import { micros, seconds, walIndex, type Micros } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { COMMIT_TIMES_MAX, CommitTimes } from '../../dist/raft/commit-times.js'
+import { COMMIT_TIMES_MAX, CommitTimes } from '../../../raft/dist/commit-times.js'
 import { NodeGroup } from '../node-group.ts'
 
 const commit = (through: number, at: number, sentIndex: number = through) => ({

@@ -5,7 +5,7 @@
 
 import { milliseconds, nodeId, seconds } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
-import { UNCOMMITTED_MAX } from '../../dist/raft/propose.js'
+import { UNCOMMITTED_MAX } from '../../../raft/dist/propose.js'
 import { dataIn, NodeGroup, tokenIn } from '../node-group.ts'
 import { electionGroup, get, withElections, passUntil, put } from './election-group.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseSeconds } from '../../dist/go/decode.js'
+import { parseSeconds } from '../../../vault-formats/dist/go/decode.js'
 import {
   fieldsOf,
   readBool,

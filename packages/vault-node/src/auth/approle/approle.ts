@@ -4,8 +4,7 @@
  * a use of the secret id must be counted.
  */
 
-import { boundAddresses, isInBlocks } from '../../go/addresses.ts'
-import { goQuote } from '../../go/text.ts'
+import { boundAddresses, goQuote, isInBlocks } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import { compilePaths } from '../../mounts/path-table.ts'
 import type { AuthMethod, RenewalTerms } from '../../mounts/plugin.ts'
@@ -15,8 +14,8 @@ import { fieldsOf, readString } from '../../request/fields.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
 import type { TokenEntry } from '../../tokens/token-entry.ts'
 import { failedLogin, isLocked, isLockoutEnabled } from '../lockout.ts'
-import { renewalTermsOf } from '../renewal-terms.ts'
 import { loginOutcome, loginPath } from '../login.ts'
+import { renewalTermsOf } from '../renewal-terms.ts'
 import { SETTING_PATHS } from './role-settings.ts'
 import { nameOfRoleId, ROLE_PATHS, ROLES, type Role } from './roles.ts'
 import { outsideError, SECRET_ID_PATHS } from './secret-id-paths.ts'

@@ -1,8 +1,8 @@
 /** `role/:role_name/policies` and similar: each parameter of a role has its own path (BEHAVIOR.md#approle). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { cidrError } from '../../go/addresses.ts'
-import type { Result } from '../../go/decode.ts'
+import { cidrError, type Result } from '@fourtwelve/vault-formats'
+import { forName, type NamedHandler } from '../../mounts/named-paths.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import {
@@ -22,7 +22,6 @@ import {
   type NamedParameters,
   type OlderName,
 } from '../older-names.ts'
-import { forName, type NamedHandler } from '../../mounts/named-paths.ts'
 import { readAddresses, type TokenParameters } from '../token-parameters.ts'
 import { NAME_FIELD, periodError, ROLES, storeRole, type Role } from './roles.ts'
 

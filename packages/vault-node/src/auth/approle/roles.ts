@@ -4,9 +4,10 @@
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
-import { cidrError } from '../../go/addresses.ts'
-import { goDuration } from '../../go/text.ts'
+import { cidrError, goDuration } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
+import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
+import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'
 import {
   fieldsOf,
@@ -29,8 +30,6 @@ import {
   shownParameters,
   type NamedParameters,
 } from '../older-names.ts'
-import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
 
 export interface Role extends NamedParameters {
   /** What a client logs in with, in addition to a secret id. */

@@ -4,15 +4,13 @@
  */
 
 import { isJsonObject, randomUuid, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { areWithin, cidrError } from '../../go/addresses.ts'
-import type { Result } from '../../go/decode.ts'
-import { goQuote } from '../../go/text.ts'
+import { areWithin, cidrError, goQuote, type Result } from '@fourtwelve/vault-formats'
+import { forName, type NamedHandler } from '../../mounts/named-paths.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readInt, readSeconds, readString, readStringList } from '../../request/fields.ts'
 import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../../request/outcome.ts'
 import { limitsOf } from '../../tokens/ttl.ts'
-import { forName, type NamedHandler } from '../../mounts/named-paths.ts'
 import { NAME_FIELD, ROLES, type Role } from './roles.ts'
 import {
   accessorsOf,

@@ -7,7 +7,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, randomUuid, type JsonObject, type Micros } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import { put, type RequestContext } from '../../request/context.ts'
 import { mountPrefix } from '../../storage/keys.ts'

@@ -1,9 +1,7 @@
 /** The claims of a token, and whether they are as a role wants them (BEHAVIOR.md#jwt). */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
-import type { Result } from '../../go/decode.ts'
-import { matchesGlob } from '../../go/glob.ts'
-import { goQuote, goText } from '../../go/text.ts'
+import { goQuote, goText, matchesGlob, type Result } from '@fourtwelve/vault-formats'
 import { claimAt, listOf } from './claim-values.ts'
 import type { JwtRole } from './roles.ts'
 

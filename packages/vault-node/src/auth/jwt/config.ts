@@ -4,10 +4,8 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
+import { goQuote, isAlgorithm, parsePublicKey, type PublicKey } from '@fourtwelve/vault-formats'
 import { keysPublishedAt } from '../../identity/tokens/own-keys.ts'
-import { parsePublicKey, type PublicKey } from '../../jose/public-key.ts'
-import { isAlgorithm } from '../../jose/verify-signature.ts'
 import type { Mount } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'

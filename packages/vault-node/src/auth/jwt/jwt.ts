@@ -4,9 +4,14 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
-import { registeredClaimsError, type ExpectedClaims } from '../../jose/registered-claims.ts'
-import { isSignedBy, parseToken, type SignedToken } from '../../jose/token.ts'
+import {
+  goQuote,
+  isSignedBy,
+  parseToken,
+  registeredClaimsError,
+  type ExpectedClaims,
+  type SignedToken,
+} from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import { compilePaths } from '../../mounts/path-table.ts'
 import type { AuthMethod, RenewalTerms } from '../../mounts/plugin.ts'
@@ -15,8 +20,8 @@ import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readString } from '../../request/fields.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
 import type { TokenEntry } from '../../tokens/token-entry.ts'
-import { renewalTermsOf } from '../renewal-terms.ts'
 import { loginOutcome, loginPath, mayLogInFrom } from '../login.ts'
+import { renewalTermsOf } from '../renewal-terms.ts'
 import { claimAt } from './claim-values.ts'
 import { boundClaimsError, groupsIn, metadataOf } from './claims.ts'
 import { CONFIG_PATH, configOf, keysOf, type JwtConfig } from './config.ts'

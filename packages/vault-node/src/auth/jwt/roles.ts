@@ -4,7 +4,9 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goDuration, goQuote, goText } from '../../go/text.ts'
+import { goDuration, goQuote, goText } from '@fourtwelve/vault-formats'
+import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
+import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import {
   fieldsOf,
@@ -26,8 +28,6 @@ import {
   shownParameters,
   type NamedParameters,
 } from '../older-names.ts'
-import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
 import { listOf } from './claim-values.ts'
 
 export interface JwtRole extends NamedParameters {

@@ -4,7 +4,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { parsePublicKey } from '../../jose/public-key.ts'
+import { parsePublicKey } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'

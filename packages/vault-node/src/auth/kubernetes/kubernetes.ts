@@ -3,11 +3,16 @@
  * Invariant: the token review is not simulated, so every token that the other checks accept counts as reviewed.
  */
 
-import { matchesGlob } from '../../go/glob.ts'
-import { goQuote } from '../../go/text.ts'
-import { parsePublicKey } from '../../jose/public-key.ts'
-import { ANY_CLAIMS, registeredClaimsError } from '../../jose/registered-claims.ts'
-import { isSignedBy, parseToken, type SignedToken } from '../../jose/token.ts'
+import {
+  ANY_CLAIMS,
+  goQuote,
+  isSignedBy,
+  matchesGlob,
+  parsePublicKey,
+  parseToken,
+  registeredClaimsError,
+  type SignedToken,
+} from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import { compilePaths } from '../../mounts/path-table.ts'
 import type { AuthMethod, RenewalTerms } from '../../mounts/plugin.ts'
@@ -16,8 +21,8 @@ import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readString } from '../../request/fields.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
 import type { TokenEntry } from '../../tokens/token-entry.ts'
-import { renewalTermsOf } from '../renewal-terms.ts'
 import { loginOutcome, loginPath, mayLogInFrom } from '../login.ts'
+import { renewalTermsOf } from '../renewal-terms.ts'
 import { CONFIG_PATH, configOf, type KubernetesConfig } from './config.ts'
 import { ROLE_PATHS, ROLES, type KubernetesRole } from './roles.ts'
 import { serviceAccountOf, type ServiceAccount } from './service-account.ts'

@@ -1,7 +1,9 @@
 /** The roles of a kubernetes mount: which service accounts may log in (BEHAVIOR.md#kubernetes). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goDuration } from '../../go/text.ts'
+import { goDuration } from '@fourtwelve/vault-formats'
+import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
+import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readString, readStringList } from '../../request/fields.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
@@ -14,8 +16,6 @@ import {
   shownParameters,
   type NamedParameters,
 } from '../older-names.ts'
-import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
 
 export interface KubernetesRole extends NamedParameters {
   /** Perhaps with `*`. */

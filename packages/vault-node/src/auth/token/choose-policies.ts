@@ -1,8 +1,6 @@
 /** Vault's rules for the policies of a new token (BEHAVIOR.md#child-policies). */
 
-import type { Result } from '../../go/decode.ts'
-import { matchesGlob } from '../../go/glob.ts'
-import { goQuote } from '../../go/text.ts'
+import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
 import { NON_ASSIGNABLE_POLICIES, normalizePolicyNames } from '../../policy/built-in-policies.ts'
 import { isRoot, type TokenEntry, type TokenType } from '../../tokens/token-entry.ts'
 import type { CreateRequest } from './create-request.ts'

@@ -1,7 +1,7 @@
 /** How long a new token is valid, by its request and its role (BEHAVIOR.md#token-ttl). */
 
 import { MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
-import { parseMicros, type Result } from '../../go/decode.ts'
+import { parseMicros, type Result } from '@fourtwelve/vault-formats'
 import type { TokenEntry, TokenType } from '../../tokens/token-entry.ts'
 import { calculateTtl, type TtlLimits } from '../../tokens/ttl.ts'
 import type { CreateRequest } from './create-request.ts'

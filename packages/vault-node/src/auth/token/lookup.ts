@@ -4,7 +4,7 @@
  */
 
 import { micros, wholeSeconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { identityPolicies } from '../../identity/group.ts'
 import { pathWithin } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
@@ -21,8 +21,8 @@ import {
   type LookupOptions,
   type TokenLookup,
 } from '../../tokens/find-token.ts'
-import type { Turn } from '../../turn.ts'
 import { expireTimeOf, type PresentedToken, type TokenEntry } from '../../tokens/token-entry.ts'
+import type { Turn } from '../../turn.ts'
 
 export const ACCESSOR_FIELDS: FieldTable = { accessor: readString }
 

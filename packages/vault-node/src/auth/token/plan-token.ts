@@ -6,8 +6,7 @@
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
-import { parseMicros, type Result } from '../../go/decode.ts'
-import { matchesGlob } from '../../go/glob.ts'
+import { matchesGlob, parseMicros, type Result } from '@fourtwelve/vault-formats'
 import type { ErrorResult } from '../../peers/active-call.ts'
 import { errorOutcome } from '../../request/outcome.ts'
 import { REVOCATION_PENDING, type NewToken, type TokenEntry, type TokenType } from '../../tokens/token-entry.ts'

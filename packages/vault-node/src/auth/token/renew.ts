@@ -5,7 +5,7 @@
  */
 
 import { micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
+import { goQuote } from '@fourtwelve/vault-formats'
 import type { Lease } from '../../leases/lease.ts'
 import { AUTH_METHODS } from '../../mounts/catalog.ts'
 import { mountOver } from '../../mounts/mount.ts'
@@ -20,8 +20,8 @@ import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
 import { authBlock } from '../../tokens/mint-token.ts'
 import { REVOCATION_PENDING, type PresentedToken, type TokenEntry } from '../../tokens/token-entry.ts'
 import { calculateTtl, limitsOf } from '../../tokens/ttl.ts'
-import { findTokenRole } from './token-roles.ts'
 import { ACCESSOR_FIELDS, forNamedAccessor, withoutReason } from './lookup.ts'
+import { findTokenRole } from './token-roles.ts'
 
 const RENEW_FIELDS = { token: readString, increment: readSeconds } as const
 

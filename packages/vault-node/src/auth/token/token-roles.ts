@@ -4,9 +4,9 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { boundAddresses } from '../../go/addresses.ts'
-import type { Result } from '../../go/decode.ts'
-import { goQuote } from '../../go/text.ts'
+import { boundAddresses, goQuote, type Result } from '@fourtwelve/vault-formats'
+import { namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
+import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { NodeState } from '../../node-state.ts'
 import { normalizePolicyNames } from '../../policy/built-in-policies.ts'
 import type { RequestContext } from '../../request/context.ts'
@@ -22,8 +22,6 @@ import {
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'
 import { tokenRolePrefix } from '../../storage/keys.ts'
 import { limitsOf } from '../../tokens/ttl.ts'
-import { namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
 import { batchConflict as tokenBatchConflict } from '../token-parameters.ts'
 
 export interface TokenRole {

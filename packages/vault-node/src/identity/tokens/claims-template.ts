@@ -4,8 +4,7 @@
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { parseSeconds, type Result } from '../../go/decode.ts'
-import { goQuote } from '../../go/text.ts'
+import { goQuote, parseSeconds, type Result } from '@fourtwelve/vault-formats'
 import type { Alias, Entity } from '../entity.ts'
 import type { Group } from '../group.ts'
 

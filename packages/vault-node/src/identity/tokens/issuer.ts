@@ -1,7 +1,7 @@
 /** Who signs identity tokens: an address, which clients also find the public keys at (BEHAVIOR.md#identity-tokens). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { SIGNING_ALGORITHMS } from '../../jose/signing-key.ts'
+import { SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { addressOf, type NodeState } from '../../node-state.ts'

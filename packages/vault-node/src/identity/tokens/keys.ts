@@ -1,8 +1,7 @@
 /** `oidc/key`: the keys that sign identity tokens (BEHAVIOR.md#identity-tokens). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
-import { SIGNING_ALGORITHMS } from '../../jose/signing-key.ts'
+import { goQuote, SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'
 import { forName } from '../../mounts/named-paths.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'

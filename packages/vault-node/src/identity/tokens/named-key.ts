@@ -4,7 +4,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
-import { newSigningKey, type SigningAlgorithm, type SigningKey } from '../../jose/signing-key.ts'
+import { newSigningKey, type SigningAlgorithm, type SigningKey } from '@fourtwelve/vault-formats'
 import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
 
 export interface NamedKey {

@@ -1,8 +1,7 @@
 /** Identity tokens of this cluster, where another part of it checks them: no network is needed for its own keys. */
 
 import type { Micros } from '@fourtwelve/protocol'
-import { publicKeyOf } from '../../jose/signing-key.ts'
-import type { PublicKey } from '../../jose/public-key.ts'
+import { publicKeyOf, type PublicKey } from '@fourtwelve/vault-formats'
 import { mountAt } from '../../mounts/mount.ts'
 import { addressOf, type NodeState } from '../../node-state.ts'
 import { issuerOf } from './issuer.ts'

@@ -1,7 +1,7 @@
 /** `oidc/role`: the roles of identity tokens (BEHAVIOR.md#identity-tokens). */
 
 import { fromBase64, fromUtf8, randomBase62 } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
+import { goQuote } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readSeconds, readString } from '../../request/fields.ts'

@@ -1,7 +1,7 @@
 /** A role of identity tokens: who signs them, for whom and how long (BEHAVIOR.md#identity-tokens). */
 
 import type { Micros } from '@fourtwelve/protocol'
-import type { SigningKey } from '../../jose/signing-key.ts'
+import type { SigningKey } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
 import type { Store } from '../../storage/store.ts'

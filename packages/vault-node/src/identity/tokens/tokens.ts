@@ -4,10 +4,16 @@
  */
 
 import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
-import { ANY_CLAIMS, registeredClaimsError } from '../../jose/registered-claims.ts'
-import { jwkOf, publicKeyOf, signToken } from '../../jose/signing-key.ts'
-import { isSignedBy, parseToken } from '../../jose/token.ts'
+import {
+  ANY_CLAIMS,
+  goQuote,
+  isSignedBy,
+  jwkOf,
+  parseToken,
+  publicKeyOf,
+  registeredClaimsError,
+  signToken,
+} from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { shownNamespaceId } from '../../namespaces/namespace.ts'
 import { tokenOf, type RequestContext } from '../../request/context.ts'

@@ -4,9 +4,8 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
+import { goQuote, type Result } from '@fourtwelve/vault-formats'
 import { below, forName, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { Result } from '../../go/decode.ts'
-import { goQuote } from '../../go/text.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { bodyOf, type RequestContext } from '../../request/context.ts'
 import { fieldsOf, readBool, readString, readStringList, readStrings } from '../../request/fields.ts'

@@ -5,9 +5,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import type { Result } from '../../go/decode.ts'
-import { matchesGlob } from '../../go/glob.ts'
-import { goQuote } from '../../go/text.ts'
+import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
 import { issueSecret } from '../../leases/issue-secret.ts'
 import type { Mount } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'

@@ -4,8 +4,7 @@
  */
 
 import { hex, micros, MICROS_PER_SECOND, utf8, wholeSeconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
-import { matchesGlob } from '../../go/glob.ts'
-import { goQuote, rfc3339Nano } from '../../go/text.ts'
+import { goQuote, matchesGlob, rfc3339Nano } from '@fourtwelve/vault-formats'
 import { below, forName, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'

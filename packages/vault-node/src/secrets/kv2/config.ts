@@ -1,7 +1,7 @@
 /** `config`: the defaults of a KV version 2 mount for all its secrets (BEHAVIOR.md#kv2). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goDuration } from '../../go/text.ts'
+import { goDuration } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'

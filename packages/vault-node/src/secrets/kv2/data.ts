@@ -12,7 +12,7 @@ import {
   type JsonValue,
   type Micros,
 } from '@fourtwelve/protocol'
-import { weakInt } from '../../go/decode.ts'
+import { weakInt } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, type RequestContext } from '../../request/context.ts'
 import { fieldsOf, readInt, readMap, readString } from '../../request/fields.ts'

@@ -1,8 +1,7 @@
 /** `metadata/:path`: the versions and settings of a secret, lists of secrets, and their deletion (BEHAVIOR.md#kv2). */
 
 import { utf8, type JsonObject } from '@fourtwelve/protocol'
-import { weakString, type Result } from '../../go/decode.ts'
-import { errorList, goDuration, goQuote, rfc3339Nano } from '../../go/text.ts'
+import { errorList, goDuration, goQuote, rfc3339Nano, weakString, type Result } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { put, withTrailingSlash, type RequestContext } from '../../request/context.ts'
 import { fieldsOf, readBool, readInt, readMap, readSeconds, readString, uint32 } from '../../request/fields.ts'

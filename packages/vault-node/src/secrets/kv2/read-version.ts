@@ -1,7 +1,7 @@
 /** Reads one version of a secret: with its data, or for `subkeys/:path` with its fields alone (BEHAVIOR.md#kv2). */
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { fieldsOf, readInt, readString } from '../../request/fields.ts'

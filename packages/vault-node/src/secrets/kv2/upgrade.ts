@@ -1,9 +1,9 @@
 /** Converts the secrets of a KV version 1 mount: each becomes version 1 of the same secret (BEHAVIOR.md#kv-upgrade). */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
-import type { Result } from '../../go/decode.ts'
+import type { KeyChange } from '@fourtwelve/raft'
+import type { Result } from '@fourtwelve/vault-formats'
 import type { Mount } from '../../mounts/mount.ts'
-import type { KeyChange } from '../../raft/state-machine.ts'
 import { mountPrefix } from '../../storage/keys.ts'
 import type { Store } from '../../storage/store.ts'
 import { emptyMetadata, metadataKey, versionKey, type SecretMetadata, type SecretVersion } from './secret-metadata.ts'

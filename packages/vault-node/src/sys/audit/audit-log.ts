@@ -7,7 +7,7 @@
  */
 
 import { randomUuid, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { ResolvedRequest } from '../../request/resolved-request.ts'
 import type { PresentedToken } from '../../tokens/token-entry.ts'
 import type { Turn } from '../../turn.ts'

@@ -1,7 +1,7 @@
 /** The entries of an audit log, with Vault's keys. Empty values are omitted, as Go does. */
 
 import type { JsonObject, JsonValue, VaultReply, VaultRequest } from '@fourtwelve/protocol'
-import { rfc3339Nano } from '../../go/text.ts'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { isAuthMount, type Mount } from '../../mounts/mount.ts'
 import { namespaceIdOf } from '../../namespaces/namespace.ts'
 import { requestedPath, type ResolvedRequest } from '../../request/resolved-request.ts'

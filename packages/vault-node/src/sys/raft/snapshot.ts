@@ -13,9 +13,9 @@ import {
   type JsonObject,
   type JsonValue,
 } from '@fourtwelve/protocol'
+import type { KeyChange } from '@fourtwelve/raft'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { NodeState } from '../../node-state.ts'
-import type { KeyChange } from '../../raft/state-machine.ts'
 import { isSecondary, scopeOfChange } from '../../replication/role.ts'
 import type { RequestContext } from '../../request/context.ts'
 import { errorOutcome, type Outcome } from '../../request/outcome.ts'

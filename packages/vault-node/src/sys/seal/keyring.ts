@@ -1,7 +1,7 @@
 /** The encryption key of the barrier: `sys/key-status` and `sys/rotate` (BEHAVIOR.md#keyring). */
 
 import { NO_INDEX, type Micros, type WalIndex } from '@fourtwelve/protocol'
-import { goDuration, rfc3339Nano } from '../../go/text.ts'
+import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import type { NodeState } from '../../node-state.ts'
 import { put, type RequestContext } from '../../request/context.ts'

@@ -5,7 +5,7 @@
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
-import { errorList } from '../../go/text.ts'
+import { errorList } from '@fourtwelve/vault-formats'
 import type { PathSpec } from '../../mounts/path-spec.ts'
 import { effectiveRole, isSealed } from '../../node-condition.ts'
 import type { NodeState } from '../../node-state.ts'

@@ -2,7 +2,7 @@
 
 import { MICROS_PER_SECOND, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'
-import { createKey, signToken } from '../../jose/sign-token.ts'
+import { createKey, signToken } from '../../../../vault-formats/test/jose/sign-token.ts'
 import { errorsIn, NodeGroup, post } from '../../node-group.ts'
 import { oneNode, type OneNode } from '../../one-node.ts'
 import { objectAt, part, textAt } from '../../reply-parts.ts'

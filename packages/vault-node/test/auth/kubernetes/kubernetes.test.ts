@@ -2,7 +2,7 @@
 
 import type { JsonObject, VaultReply } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'
-import { createKey, signToken } from '../../jose/sign-token.ts'
+import { createKey, signToken } from '../../../../vault-formats/test/jose/sign-token.ts'
 import { oneNode, type OneNode } from '../../one-node.ts'
 
 const KEY = createKey('ES256')

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { goDuration } from '../../../dist/go/text.js'
+import { goDuration } from '../../../../vault-formats/dist/go/text.js'
 import { oneNode } from '../../one-node.ts'
 import { writesOf } from '../../reply-parts.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
-import { goQuote } from '../../go/text.ts'
+import { goQuote } from '../go/text.ts'
 import { NOWHERE, positionText, type HclItem, type HclLiteral, type HclNode, type Position } from './syntax.ts'
 
 export class HclDecoder {

@@ -4,7 +4,7 @@
  */
 
 import { walIndex, type StoredValue, type WalIndex } from '@fourtwelve/protocol'
-import { Queue } from '../queue.ts'
+import { Queue } from './queue.ts'
 import type { KeyChange } from './state-machine.ts'
 
 interface Step {

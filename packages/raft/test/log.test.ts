@@ -3,8 +3,8 @@
 import { term, walIndex, WAL_FORMAT, type ClusterId, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
-import { append, createLog, entriesBetween, compact, truncate } from '../../dist/raft/log.js'
+import { runs } from '../../../test/random-runs.ts'
+import { append, createLog, entriesBetween, compact, truncate } from '../dist/log.js'
 
 const entryOf = (index: number): WalEntry => ({
   format: WAL_FORMAT,

@@ -1,0 +1,36 @@
+/** The formats that Vault reads and writes: Go's values, HCL and JOSE. Pure. */
+
+export { areWithin, boundAddresses, cidrError, isInBlocks } from './go/addresses.ts'
+export {
+  parseMicros,
+  parseSeconds,
+  weakBool,
+  weakFloat,
+  weakInt,
+  weakList,
+  weakMap,
+  weakString,
+  weakStringList,
+  weakStringMap,
+  type Result,
+  type WeakDecoder,
+} from './go/decode.ts'
+export { matchesGlob } from './go/glob.ts'
+export { errorList, goDuration, goQuote, goText, goTime, rfc3339Nano } from './go/text.ts'
+export { goTypeOf, HclDecoder, withoutFirstKey } from './hcl/decode.ts'
+export { parseHcl } from './hcl/parse-hcl.ts'
+export { parseHclJson } from './hcl/parse-json.ts'
+export type { HclDocument, HclItem } from './hcl/syntax.ts'
+export { parsePublicKey, type PublicKey } from './jose/public-key.ts'
+export { ANY_CLAIMS, registeredClaimsError, type ExpectedClaims } from './jose/registered-claims.ts'
+export {
+  jwkOf,
+  newSigningKey,
+  publicKeyOf,
+  SIGNING_ALGORITHMS,
+  signToken,
+  type SigningAlgorithm,
+  type SigningKey,
+} from './jose/signing-key.ts'
+export { isSignedBy, parseToken, type SignedToken } from './jose/token.ts'
+export { isAlgorithm } from './jose/verify-signature.ts'
