@@ -23,7 +23,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   runner: ['protocol', 'simulation', 'scenario'],
   fuzzer: ['protocol', 'cluster', 'client', 'checker', 'scenario'],
   comparison: ['protocol', 'cluster', 'client', 'scenario', 'runner'],
-  page: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'runner', 'comparison'],
+  page: ['protocol', 'cluster', 'client', 'scenario', 'runner', 'comparison', 'report'],
   report: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'fuzzer', 'comparison'],
   mutants: ['protocol', 'vault-node', 'scenario', 'fuzzer', 'report'],
   fourtwelve: [

@@ -30,7 +30,7 @@ for (const [colorScheme, picture] of [
   ['light', 'playground.png'],
   ['dark', 'playground-dark.png'],
 ]) {
-  const shown = await browser.newPage({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce', colorScheme })
+  const shown = await browser.newPage({ viewport: { width: 1440, height: 960 }, reducedMotion: 'reduce', colorScheme })
   await shown.goto(pathToFileURL(page).href)
   await shown.evaluate('document.fonts.ready')
   await shown.screenshot({ path: file(picture) })

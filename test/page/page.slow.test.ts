@@ -10,8 +10,9 @@ import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-c
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
+import { formatShare, formatTime } from '../../packages/page/dist/format.js'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage, type WatchedPage } from './browser.ts'
-import { REFERENCE_FIGURES, REFERENCE_LAGS, REFERENCE_LIMITS } from './reference-figures.ts'
+import { REFERENCE_FIGURES, REFERENCE_LAGS } from './reference-figures.ts'
 
 const REPORT = 'report.html'
 const STATES = [
@@ -31,6 +32,7 @@ const STATES = [
 /** As `compare` and the page name them. */
 const ANSWERS = {
   none: 'Do nothing',
+  'active-only': 'Active node only',
   go: 'Retry on 412',
   'read-your-writes': 'Send X-Vault-Index',
   'new-token-forwarding': 'Forward new tokens',
@@ -83,7 +85,7 @@ const DRAWN_MAX = 50
 
 type Figures = Readonly<Record<string, readonly string[]>>
 
-/** What the table says: failed, old value, time, share of the active node. */
+/** What the table says: failed, old value, time, load of the active node. */
 async function shownFigures(page: Page): Promise<Figures> {
   const rows = await page.locator('.comparison tbody tr').all()
   return Object.fromEntries(
@@ -115,11 +117,15 @@ async function comparedRows(lag: string, file: readonly string[] = []): Promise<
 
 async function compare(lag: string, file: readonly string[] = []): Promise<Figures> {
   const rows = await comparedRows(lag, file)
-  const time = (ms: number | null): string => (ms === null ? 'never' : `${(ms / 1000).toFixed(1)} s`)
+  const time = (ms: number | null): string => (ms === null ? 'never' : formatTime(Math.round(ms)))
   return Object.fromEntries(
     rows.map((row) => [
       ANSWERS[row.mitigation as keyof typeof ANSWERS],
-      [`${row.failed}`, `${row.old_value}`, time(row.job_time_ms.p95), `${Math.round(row.active_share * 100)} %`],
+      [
+        ...[row.failed, row.old_value].map((jobs) => (jobs === 0 ? `none of ${row.jobs}` : `${jobs}`)),
+        time(row.job_time_ms.p95),
+        formatShare(row.active_busy),
+      ],
     ]),
   )
 }
@@ -193,6 +199,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
 
   /** Presses on the middle of an element, and moves as far. */
   async function drag(page: Page, element: Locator, pixels: number): Promise<void> {
+    await element.scrollIntoViewIfNeeded()
     const box = await element.boundingBox()
     if (box === null) throw new Error('the element is not shown')
     const [x, y] = [box.x + box.width / 2, box.y + box.height / 2]
@@ -242,16 +249,21 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const { page } = await open('playground', `#lag=${lag}`)
     const at = REFERENCE_LAGS.indexOf(lag)
     const expected = Object.fromEntries(
-      Object.entries(REFERENCE_FIGURES).map(([name, all]) => [name, all[at]?.split('/')]),
+      Object.entries(REFERENCE_FIGURES).map(([name, all]) => [
+        name,
+        all[at]?.split('/').map((cell) => (cell === '0' ? 'none of 100' : cell)),
+      ]),
     )
     expect(await shownFigures(page)).toEqual(expected)
     expect(await printedFigures(lag)).toEqual(expected)
   })
 
-  it('names the reference limits, also for a screen reader', async () => {
+  it('names the limits of compare, also for a screen reader', async () => {
     const { page } = await open('playground')
-    for (const [name, limit] of Object.entries(REFERENCE_LIMITS))
-      expect(await page.getByRole('row', { name }).ariaSnapshot()).toContain(limit)
+    for (const row of (await comparedRows('1.5s')).filter(({ failed }) => failed === 0))
+      expect(
+        await page.getByRole('row', { name: ANSWERS[row.mitigation as keyof typeof ANSWERS] }).ariaSnapshot(),
+      ).toContain(row.holds_at_any_lag ? 'at any lag' : `up to ${formatTime(row.holds_up_to_ms ?? 0)}`)
   })
 
   it('works by keyboard alone', async () => {
@@ -276,7 +288,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await focus('.comparison input')
     await page.keyboard.press('ArrowDown')
     await settled(page)
-    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and clients retry on 412')
+    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and only the active node is asked')
     expect(await page.locator('[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
 
     const drawn = page.locator('.jobs svg')
@@ -329,7 +341,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     it('shows what compare prints for the file', async () => {
       const { page, problems } = await open('playground', await addressOf(OWN_SCENARIO))
       await page.getByText(/^seed 7, fingerprint \w+$/).waitFor()
-      expect(await page.locator('h1').innerText()).toMatch(/^When standbys are 0\.5 s behind .* of 30 jobs fail/)
+      expect(await page.locator('h1').innerText()).toMatch(/^When standbys are 0\.5 s behind .* of 100 jobs fail/)
       // The other answers come one after the other.
       await page.locator('.comparison tbody').getByText('…', { exact: true }).first().waitFor({ state: 'detached' })
       expect(await shownFigures(page)).toEqual(await compare('0.5s', [OWN]))
@@ -364,11 +376,6 @@ describe.skipIf(!hasBrowser())('the page', () => {
       ['a damaged one', 'eJyNVV1v5DYM', 'The scenario in the address is damaged'],
       ['no YAML', deflateSync('a: [1').toString('base64url'), 'scenario:1:'],
       ['no clients', deflateSync('question: q\nsteps: [{ wait: 1s }]').toString('base64url'), 'no `clients`'],
-      [
-        'what a page does not simulate',
-        deflateSync(OWN_SCENARIO.replace('get: secret/data/db', 'get: sys/audit')).toString('base64url'),
-        'does not simulate sys/audit',
-      ],
       ['a text that is too long', deflateSync(Buffer.alloc(10_000_000)).toString('base64url'), 'more than 100 KB'],
     ])('says what is wrong with %s, and shows the usual job', async (_, scenario, message) => {
       const { page, problems } = await open('playground', `#scenario=${scenario}`)
@@ -390,38 +397,31 @@ describe.skipIf(!hasBrowser())('the page', () => {
   })
 
   describe('with a comparison', () => {
-    /** The names of the rows in each group. */
-    const groups = async (page: Page): Promise<readonly string[]> =>
-      (await page.locator('.group tbody').all()).reduce<Promise<readonly string[]>>(
-        async (before, group) => [
-          ...(await before),
-          [await group.locator('.heading').innerText(), ...(await group.locator('.title').allInnerTexts())].join(': '),
-        ],
-        Promise.resolve([]),
-      )
+    /** Each row has the figures that the command below the table prints. */
+    async function expectRowsAsPrinted(page: Page): Promise<void> {
+      const line = (await page.locator('main > code').innerText()).replaceAll("'", '')
+      const { out } = await command([...line.split(' ').slice(2), '--json'])
+      for (const row of (JSON.parse(out) as ComparisonJson).rows) {
+        const shown = page.locator('.group tr').filter({ has: page.getByText(row.mitigation, { exact: true }) })
+        const cells = (await shown.locator('td:not(.axis, .small-picture)').allInnerTexts()).map((text) => text.trim())
+        const shares = [row.failed_share, row.old_value_share].map((share) =>
+          share === 0 ? `none of ${row.jobs}` : formatShare(share),
+        )
+        expect(cells.toSpliced(2, 1), row.mitigation).toEqual([...shares, formatShare(row.active_busy)])
+      }
+    }
 
     it.each(['10s', 'raft', '300ms..3s'])('drags a lag of %s, and goes back to its recommendation', async (lag) => {
       await save(lag, 'compare', '--lag', lag, '--runs', '1', '--only', 'none,go', '--report', REPORT)
       const { page, problems } = await open(lag)
-      const before = await page.locator('h1').innerText()
-      expect(before).toContain('no mitigation keeps all jobs right')
+      const before = await page.locator('h2.sentence').innerText()
       await drag(page, page.locator('.knob'), 40)
-      expect(await page.locator('.explanation').innerText()).not.toContain('with a lag of')
-      const printed = (await page.locator('main > code').innerText()).replaceAll("'", '')
-      const { out } = await command([...printed.split(' ').slice(2), '--json'])
-      expect(await page.locator('.group td.axis + td').allInnerTexts()).toEqual(
-        (JSON.parse(out) as ComparisonJson).rows.map((row) => `${Math.round(row.failed_share * 100)} %`),
-      )
+      expect(await page.locator('.group .chosen').count()).toBe(0)
+      await expectRowsAsPrinted(page)
       await page.getByRole('button', { name: 'Back to the compared lag' }).click()
-      await page.getByRole('button', { name: 'What to do' }).click()
-      await page.locator('.recommendation:focus').waitFor()
-      expect(await page.locator('h1').innerText()).toBe(before)
+      await page.locator('.group .chosen').waitFor()
+      expect(await page.locator('h2.sentence').innerText()).toBe(before)
       expect(problems).toEqual([])
-    })
-
-    it('lists the alternatives to its recommendation', async () => {
-      const { page } = await open('comparison')
-      expect(await page.locator('.recommendation').innerText()).toContain('If you can change only one part:\n- the ')
     })
 
     it('marks figures that are not simulated yet', async () => {
@@ -429,47 +429,16 @@ describe.skipIf(!hasBrowser())('the page', () => {
       await page.addInitScript('delete window.Worker')
       await page.reload()
       await page.locator('.knob').press('End')
-      const row = page.getByRole('row', { name: /^proxy-retry.*limit not known yet ~0 %/ })
+      const row = page.getByRole('row', { name: /^proxy-retry.*~none of 100/ })
       await row.waitFor()
-      expect(await page.locator('h1').innerText()).toMatch(/behind, about \w+ of/)
+      expect(await page.locator('h2.sentence').innerText()).toMatch(/behind, about \w+ of/)
       expect(await page.locator('.estimate').count()).toBe(await row.locator('.estimate').count())
       expect(await badLabels(page)).toEqual([])
     })
 
-    it('sorts the mitigations again when a drag ends, and shows the figures of the command line', async () => {
-      const { page, problems } = await open('comparison')
-      const before = await groups(page)
-      expect(before[0]).toContain('sticky')
-      const box = await page.locator('.knob').boundingBox()
-      const [x, y] = [(box?.x ?? 0) + 20, (box?.y ?? 0) + 8]
-      await page.mouse.move(x, y)
-      await page.mouse.down()
-      await page.mouse.move(x + 90, y, { steps: 3 })
-      expect(await page.locator('.knob').innerText()).not.toBe('1.5 s')
-      const sticky = page.locator('.group tr').filter({ has: page.getByText('sticky', { exact: true }) })
-      await sticky.locator('td.bad').first().waitFor()
-      expect(await groups(page)).toEqual(before)
-      await page.mouse.up()
-      await settled(page)
-      const after = await groups(page)
-      expect(after.at(-1)).toMatch(/^Jobs fail: .*sticky/)
-      await page.waitForURL('**#lag=*')
-      const linked = await open('comparison', new URL(page.url()).hash)
-      expect(await groups(linked.page)).toEqual(after)
-
-      const printed = await page.locator('main > code').innerText()
-      const { out } = await command([...printed.split(' ').slice(2), '--json'])
-      const percent = (share: number): string => `${Math.round(share * 100)} %`
-      for (const row of (JSON.parse(out) as ComparisonJson).rows) {
-        const shown = page.locator('.group tr').filter({ has: page.getByText(row.mitigation, { exact: true }) })
-        const cells = await shown.locator('td:not(.axis, .small-picture)').allInnerTexts()
-        expect([row.mitigation, cells[0]?.trim(), cells[1]?.trim(), cells[3]?.trim()]).toEqual([
-          row.mitigation,
-          percent(row.failed_share),
-          percent(row.old_value_share),
-          percent(row.active_share),
-        ])
-      }
+    it('shows the figures of the command line at the lag of a link', async () => {
+      const { page, problems } = await open('comparison', '#lag=3.5s')
+      await expectRowsAsPrinted(page)
       expect(await badLabels(page)).toEqual([])
       expect(problems).toEqual([])
     })
@@ -505,9 +474,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
     it('runs it again with another lag and another mitigation, also from a link', async () => {
       const { page } = await open('sweep')
       await page.getByRole('img', { name: 'Jobs that fail with batch' }).click()
-      await page.getByText('Standbys were 2.0 s behind. No job failed').waitFor()
+      await page.getByText('Standbys were 2.0 s behind. None of 100 jobs failed').waitFor()
       await drag(page, page.locator('.lag-word'), 30)
-      expect(await page.locator('.top h1').innerText()).toContain('No job failed, but 60 of 100 read an old value.')
+      expect(await page.locator('.top h1').innerText()).toContain('None of 100 jobs failed, but 60 read an old value.')
       await page.getByRole('button', { name: 'Sticky routing' }).click()
       await page.waitForURL('**#run=batch&point=2000&lag=2.5s&with=sticky')
       const linked = await open('sweep', new URL(page.url()).hash)
@@ -542,7 +511,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
       const { files } = await command(argv, { files: { [OWN]: OWN_SCENARIO + second } })
       writeFileSync(join(folder, 'rates.html'), files.get(REPORT) ?? '')
       const { page } = await open('rates', '#run=none&point=10')
-      expect(await page.locator('.top h1').innerText()).toContain('30 jobs')
+      expect(await page.locator('.top h1').innerText()).toContain('100 jobs')
     })
 
     it('opens a row of a comparison at its lag, and continues to compare afterwards', async () => {
@@ -562,7 +531,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
   it('runs a scenario again in its report, with another lag and with each answer', async () => {
     const { page } = await open('workload')
     const result = page.locator('.what-if tr')
-    await result.nth(7).filter({ hasNotText: 'calculating' }).waitFor()
+    await result.nth(8).filter({ hasNotText: 'calculating' }).waitFor()
     expect(await result.filter({ hasText: 'Do nothing' }).innerText()).toContain('failed after')
     expect(await result.filter({ hasText: 'Retry on 412' }).innerText()).toContain('done in')
 
@@ -586,7 +555,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const { page } = await open('raft-run')
     expect(await page.locator('h1').innerText()).toContain('Standbys were up to 0.1 s behind.')
     await drag(page, page.locator('.lag-word'), 174)
-    const row = (await comparedRows('3s', [OWN])).find(({ mitigation }) => mitigation === 'none')
+    const row = (await comparedRows('3s', [OWN, '--set', 'duration=3s'])).find(
+      ({ mitigation }) => mitigation === 'none',
+    )
     expect(await page.locator('h1').innerText()).toBe(`Standbys were 3.0 s behind. ${row?.failed} of 30 jobs failed.`)
   })
 
@@ -597,7 +568,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const { page, problems } = await open('stall')
     const sentence = page.locator('h1')
     expect(await sentence.innerText()).toMatch(/^n2 stood still for 3\.0 s\. \d+ of 40 jobs failed\.$/)
-    await page.getByText('up to 2.0 s no job fails').waitFor()
+    await page.getByText("up to 2.0 s this run's jobs succeed").waitFor()
     expect(await badLabels(page)).toEqual([])
     expect(await accessibilityProblems(page)).toEqual([])
 

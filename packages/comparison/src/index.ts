@@ -31,7 +31,7 @@ export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinat
 export { compareMitigations, RUNS_MAX, type Comparison } from './compare.ts'
 export { shareRuns } from './share-runs.ts'
 export { countRunsInRound, playRun, type RunWorkload } from './sample.ts'
-export { findHighLag, findWorstLag, type LagLimit } from './lag-limit.ts'
+export { findHighLag, findLagLimit, findWorstLag, type LagLimit } from './lag-limit.ts'
 export { fitJobs, RATE_MAX, RUN_JOBS_MAX } from './fit-jobs.ts'
 export { getSituation, getStatedLag, rateOf, type Workload } from './workload.ts'
 export { listPrograms } from './situation.ts'

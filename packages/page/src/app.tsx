@@ -5,6 +5,8 @@ import type { JSX } from 'preact'
 import { keepAddress, openAddress } from './playground/address.ts'
 import { showOnFirstVisit } from './playground/first-visit.ts'
 import { listenForJobKeys } from './playground/job-keys.ts'
+import { keepAdvising } from './playground/keep-advising.ts'
+import { attachFile } from './playground/own-workload.ts'
 import { PlaygroundView } from './playground/playground.tsx'
 import { keepSimulating } from './playground/simulation.ts'
 import { createPlayground, moveCursor, SHOWN_MS, type PlaygroundData } from './playground/store.ts'
@@ -19,7 +21,7 @@ import { simulateOpenedRun } from './report/opened-run.ts'
 import type { RunData } from './report/run-data.ts'
 import { RunReportView } from './report/run-report.tsx'
 import { createRunState, type RunState } from './report/run-store.ts'
-import type { SimulatorClient } from './simulator/client.ts'
+import type { AdvisingClient } from './simulator/client.ts'
 
 export interface App {
   readonly view: JSX.Element
@@ -30,17 +32,20 @@ export interface App {
 export type OfflineData = PlaygroundData | RunData | ComparisonData
 
 /** Without a simulator, the view stays as it is. */
-export function createApp(data: OfflineData, simulator: SimulatorClient | null): App {
+export function createApp(data: OfflineData, simulator: AdvisingClient | null): App {
   switch (data.view) {
     case 'playground': {
       const state = createPlayground(data)
       return {
         view: <PlaygroundView state={state} />,
         start() {
+          if (location.hash === '' && data.hash !== undefined) history.replaceState(null, '', data.hash)
+          const client = simulator === null ? null : attachFile(simulator, data.file)
           showOnFirstVisit(state)
           openAddress(state, location.hash)
           keepAddress(state)
-          if (simulator !== null) keepSimulating(state, simulator)
+          if (client !== null) keepSimulating(state, client)
+          keepAdvising(state, client)
           listenForJobKeys(state)
           playWithSpace({
             cursor: () => state.cursor.peek(),

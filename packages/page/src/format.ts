@@ -7,5 +7,5 @@ export const formatTime = (ms: number): string =>
 /** As `compare` rounds it: 0 % and 100 % are exact. */
 export function formatShare(share: number): string {
   const whole = Math.round(share * 100)
-  return share > 0 && whole === 0 ? '<1 %' : `${share < 1 ? Math.min(99, whole) : 100} %`
+  return share < 0.01 ? `${Number((share * 100).toPrecision(1))} %` : `${share < 1 ? Math.min(99, whole) : whole} %`
 }

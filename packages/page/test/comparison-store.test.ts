@@ -1,6 +1,6 @@
 /** The report of a comparison asks the simulator what each mitigation does at other lags. */
 
-import { builtInWorkload, NO_JOBS } from '@fourtwelve/comparison'
+import { builtInWorkload } from '@fourtwelve/comparison'
 import { drawJob, simulate, ticksOf, type ComparisonData } from '@fourtwelve/page'
 import { expect, it } from 'vitest'
 import { withResult } from '../dist/lag/sweep.js'
@@ -20,7 +20,11 @@ const row = (mitigation: string, failed: number): ComparisonData['rows'][number]
   failed,
   oldValue: 0,
   time: null,
-  active: 1,
+  busy: 1,
+  jobs: 100,
+  code: [],
+  price: '',
+  limit: null,
   picture: drawJob(recording, 1, zones),
   curve: [],
 })
@@ -29,13 +33,16 @@ const DATA: ComparisonData = {
   title: '',
   seed: 1,
   workload: '',
-  recommendation: null,
+  advice: null,
+  clients: null,
+  main: [],
+  exclusions: [],
   rows: [row('none', 0.5), row('go', 0)],
   range: null,
   scenarios: [],
   command: '',
   lag: { kind: 'constant', time: 1500 },
-  again: { scenario: WORKLOAD.scenario, command: '', sweep: { answers: {}, limits: {} } },
+  again: { scenario: WORKLOAD.scenario, command: '', sweep: {} },
 }
 
 it('asks for the lag that is shown first, and ends, also if a run has fewer jobs', () => {
@@ -47,8 +54,7 @@ it('asks for the lag that is shown first, and ends, also if a run has fewer jobs
     runLater(task, done) {
       asked.push(task)
       if (asked.length > 1000) throw new Error('it never ends')
-      const sample = task.hasSample === true ? NO_JOBS : undefined
-      done({ ...RUN, sample, recording: { ...recording, jobs: recording.jobs.slice(0, 1) } })
+      done({ ...RUN, recording: { ...recording, jobs: recording.jobs.slice(0, 1) } })
     },
   })
   expect(asked.slice(0, 2).map(({ mitigation, lag }) => [mitigation, lag])).toEqual([
@@ -56,10 +62,7 @@ it('asks for the lag that is shown first, and ends, also if a run has fewer jobs
     ['go', 2500],
   ])
   // Every tenth of a second from 0 to 6 s, for both.
-  expect([
-    asked.filter(({ hasSample }) => hasSample !== true).length,
-    new Set(asked.map(({ lag }) => lag)).size,
-  ]).toEqual([122, 61])
+  expect([asked.length, new Set(asked.map(({ lag }) => lag)).size]).toEqual([122, 61])
   expect(state.isSettled.value).toBe(true)
 })
 
@@ -71,7 +74,7 @@ it('keeps the rows in place during a drag', () => {
   state.setLag(3000)
   state.sweep.value = {
     ...state.sweep.value,
-    answers: { none: state.sweep.value.lags.map(() => ({ fates: '.', time: 1, active: 1 })) },
+    answers: { none: state.sweep.value.lags.map(() => ({ fates: '.', time: 1, busy: 1 })) },
   }
   expect(names()).toEqual(['none'])
   state.drag.value = null
@@ -80,7 +83,7 @@ it('keeps the rows in place during a drag', () => {
 
 it('estimates from the figures of the command where its lag is the nearest', () => {
   const state = createComparison(DATA)
-  state.sweep.value = withResult(state.sweep.value, 'none', 0, { fates: '.', time: 1, active: 1 })
+  state.sweep.value = withResult(state.sweep.value, 'none', 0, { fates: '.', time: 1, busy: 1 })
   state.setLag(1600)
   expect(state.figuresOf(row('none', 0.5)).failed).toBe(0.5)
   state.setLag(100)
@@ -90,4 +93,19 @@ it('estimates from the figures of the command where its lag is the nearest', () 
 it('labels the axis of a sweep with round values, or with those of a short list', () => {
   expect(ticksOf([1, 2, 2.01, 3.19, 4.5, 6])).toEqual([1, 2, 3, 4, 5, 6])
   expect(ticksOf([1, 3, 15, 3])).toEqual([1, 3, 15])
+})
+
+it('simulates folded rows only after they are unfolded', () => {
+  const state = createComparison({ ...DATA, main: ['none'] })
+  const asked = new Set<string | null>()
+  keepComparing(state, {
+    run: () => undefined,
+    runLater(task, done) {
+      asked.add(task.mitigation)
+      done(RUN)
+    },
+  })
+  expect([...asked]).toEqual(['none'])
+  state.isUnfolded.value = true
+  expect([...asked]).toEqual(['none', 'go'])
 })

@@ -1,16 +1,17 @@
 /** What the playground asks of the simulator, whose results come late. */
 
-import { NO_JOBS } from '@fourtwelve/comparison'
-import type { PlaygroundData } from '@fourtwelve/page'
+import { simulate, type PlaygroundData } from '@fourtwelve/page'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { openWorkload } from '../dist/playground/own-workload.js'
 import { keepSimulating } from '../dist/playground/simulation.js'
-import { SNIPPETS } from '../dist/playground/snippets.js'
+import { findFacts } from '../dist/simulator/advise.js'
 import { createPlayground } from '../dist/playground/store.js'
 import type { SimulatorClient } from '../dist/simulator/client.js'
 
 const DATA = JSON.parse(readFileSync(new URL('../playground.json', import.meta.url), 'utf8')) as PlaygroundData
+const RUN = simulate({ scenario: null, mitigation: 'none' })
+if ('problems' in RUN) throw new Error(RUN.problems.join('\n'))
 
 it('marks figures as an estimate while a scenario has no result', () => {
   const state = createPlayground(DATA)
@@ -22,10 +23,7 @@ it('marks figures as an estimate while a scenario has no result', () => {
 it('draws a lag that was left before its result came, and chosen again', () => {
   const results: (() => void)[] = []
   const run: SimulatorClient['run'] = (_, done) => {
-    const { recording, identity } = DATA
-    const zones = { token: 'bad', write: 'old' } as const
-    const lag = { default: { kind: 'raft' }, links: [] } as const
-    results.push(() => done({ recording, totals: NO_JOBS, identity, zones, lag }))
+    results.push(() => done(RUN))
   }
   const finish = (): void => results.splice(0).forEach((result) => result())
   const state = createPlayground(DATA)
@@ -41,6 +39,9 @@ it('draws a lag that was left before its result came, and chosen again', () => {
   expect(state.isStale.value).toBe(false)
 })
 
-it('shows the lines that compare prints', () => {
-  expect(DATA.snippets, 'playground.json is stale: node packages/page/playground-data.js').toEqual(SNIPPETS)
+it('starts with the run, the lines and the limits that the simulator finds', async () => {
+  expect([DATA.identity, DATA.facts], 'playground.json is stale: node packages/page/playground-data.js').toEqual([
+    RUN.identity,
+    await findFacts(RUN.played),
+  ])
 })

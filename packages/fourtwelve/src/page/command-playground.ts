@@ -1,17 +1,24 @@
 /** `fourtwelve playground` */
 
-import { clampLag, encodeScenario, LAG_MAX } from '@fourtwelve/page'
-import type { Command } from 'commander'
+import { WORKLOADS, type WorkloadName } from '@fourtwelve/comparison'
+import { clampLag, encodeScenario, type PlaygroundData } from '@fourtwelve/page'
+import { Option, type Command } from 'commander'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { CommandContext } from '../command.ts'
-import { loadWorkload } from '../compare/workload.ts'
+import { checkGiven, loadWorkload } from '../compare/workload.ts'
 import { EXIT, UserError, type ExitCode } from '../exit-codes.ts'
+import { readScenario } from '../run/shipped-scenarios.ts'
 import type { Io } from '../terminal/io.ts'
 import { lagOf } from './comparison-data.ts'
 import { openBrowser } from './open-browser.ts'
 import { pageText, readPlayground } from './write-page.ts'
+
+interface PlaygroundOptions {
+  readonly flow?: WorkloadName
+  readonly out?: string
+}
 
 export function addPlaygroundCommand(program: Command, { io, finish }: CommandContext): void {
   program
@@ -21,35 +28,44 @@ export function addPlaygroundCommand(program: Command, { io, finish }: CommandCo
     .description(
       'Writes a page and opens it in the browser. Drag the lag, choose a mitigation, and see which jobs fail and why. It works offline.',
     )
+    .addOption(new Option('--flow <name>', 'built-in workload (default: "job")').choices(Object.keys(WORKLOADS)))
     .option('--out <file>', 'write the page to this file, and do not open it')
-    .action(async (scenario: string | undefined, options: { readonly out?: string }) =>
-      finish(await playground(scenario, options.out, io)),
+    .action(async (scenario: string | undefined, options: PlaygroundOptions) =>
+      finish(await playground(scenario, options, io)),
     )
 }
 
-async function playground(scenario: string | undefined, out: string | undefined, io: Io): Promise<ExitCode> {
-  const state = scenario === undefined ? '' : await stateOf(scenario, io)
+async function playground(scenario: string | undefined, options: PlaygroundOptions, io: Io): Promise<ExitCode> {
+  const { flow = 'job', out } = options
+  const own = scenario === undefined && flow === 'job' ? {} : await packWorkload(scenario, options, io)
   const path = out ?? join(tmpdir(), 'fourtwelve-playground.html')
   const file = io.createFile(path, 'replace')
-  file.write(pageText(readPlayground()))
+  file.write(pageText({ ...readPlayground(), ...own }))
   file.close()
-  const address = pathToFileURL(path).href + state
+  const address = pathToFileURL(path).href + (own.hash ?? '')
   io.stdout.write(`${address}\n`)
   if (out === undefined) openBrowser(address, io)
   return EXIT.pass
 }
 
-/** The part of the address that shows a scenario. Throws UserError. */
-async function stateOf(file: string, { readText, stderr }: Io): Promise<string> {
-  const { scenario } = loadWorkload(file, {}, readText)
-  const read = readText(file)
-  const encoded = await encodeScenario('text' in read ? read.text : '')
-  if (encoded === null) throw new UserError(`${file} is too long for an address: remove its comments`)
+/** The address has the text of a file, or the name of a built-in workload. Throws UserError. */
+async function packWorkload(
+  file: string | undefined,
+  options: PlaygroundOptions,
+  { readText, stderr }: Io,
+): Promise<Pick<PlaygroundData, 'hash' | 'file'>> {
+  const { name, scenario, written } = loadWorkload(file, options, readText)
+  checkGiven(scenario)
+  const read = file === undefined ? { text: name } : readScenario(file, readText)
+  if ('error' in read) throw new UserError(`${name}: ${read.error}`)
+  const { text } = read
+  const encoded = await encodeScenario(text)
+  if (encoded === null) throw new UserError(`${name} is too long for an address: remove its comments`)
   const { time } = lagOf(scenario)
   const lag = clampLag(time)
-  if (time > LAG_MAX || (time > 0 && lag === 0))
+  if (lag !== time)
     stderr.write(
-      `${file}: the playground shows a lag of ${time / 1000}s as ${lag / 1000}s. For your lag, use \`compare --report\`.\n`,
+      `${name}: the playground shows a lag of ${time / 1000}s as ${lag / 1000}s. For your lag, use \`compare --report\`.\n`,
     )
-  return `#lag=${lag / 1000}s&scenario=${encoded}`
+  return { hash: `#lag=${lag / 1000}s&scenario=${encoded}`, ...(written === null ? {} : { file: { text, written } }) }
 }

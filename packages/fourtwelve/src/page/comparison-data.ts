@@ -22,6 +22,11 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import {
   AXIS_KEYS,
   breakPointTexts,
+  CLIENT_COLUMNS,
+  clientCells,
+  describeOwnClients,
+  listExclusions,
+  listMainResults,
   describeSetup,
   writeAdvice,
   comparisonJson,
@@ -51,7 +56,18 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     title: `compare ${workload}`,
     seed,
     workload: describeSetup(report),
-    recommendation: recommendation === null ? null : { ...recommendation, alternatives: writeAdvice(report).headline },
+    advice: {
+      ...writeAdvice(report),
+      mitigation: recommendation?.mitigation ?? null,
+      isSafe: recommendation?.verdict === 'safe',
+    },
+    clients: {
+      own: describeOwnClients(report),
+      titles: CLIENT_COLUMNS.map(({ title }) => title),
+      rows: recommendation === null ? [] : clientCells(report),
+    },
+    main: listMainResults(report).map(({ mitigation }) => mitigation.name),
+    exclusions: listExclusions(report, results),
     range: null,
     scenarios: [],
     rows: rows.map((row, at): ComparedRow => ({
@@ -61,7 +77,15 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       failed: row.failed_share,
       oldValue: row.old_value_share,
       time: row.job_time_ms.p95,
-      active: row.active_share,
+      jobs: row.jobs,
+      busy: row.active_busy,
+      code: row.code,
+      price:
+        results[at]?.mitigation.changes
+          .map(({ price }) => price(scenario))
+          .join(' ')
+          .trim() ?? '',
+      limit: row.holds_at_any_lag ? 'any' : row.holds_up_to_ms,
       picture:
         recorded[at] === undefined ? null : drawJob(recorded[at].recording, job, zoneKindsOf(recorded[at].changed)),
       curve: [],
@@ -82,7 +106,7 @@ export function lagOf(scenario: Scenario): ComparedLag {
 const againOf = (scenario: Scenario, command: string): ComparedAgain => ({
   scenario,
   command,
-  sweep: isUsualJob(scenario) ? sweepOfPlayground() : { answers: {}, limits: {} },
+  sweep: isUsualJob(scenario) ? sweepOfPlayground() : {},
 })
 
 /** With any constant lag on the scale of the playground. */
@@ -96,14 +120,11 @@ function isUsualJob(scenario: Scenario): boolean {
 }
 
 function sweepOfPlayground(): ComparedAgain['sweep'] {
-  const { lags, answers, limits } = readPlayground().sweep
+  const { lags, answers } = readPlayground().sweep
   const at = lagsUpTo(LAG_MAX).map((lag) => lags.indexOf(lag))
-  return {
-    answers: Object.fromEntries(
-      ANSWERS.map(({ key, mitigation }) => [mitigation, at.map((nth) => answers[key]?.[nth] ?? null)]),
-    ),
-    limits: Object.fromEntries(ANSWERS.map(({ key, mitigation }) => [mitigation, limits[key] ?? null])),
-  }
+  return Object.fromEntries(
+    ANSWERS.map(({ key, mitigation }) => [mitigation, at.map((nth) => answers[key]?.[nth] ?? null)]),
+  )
 }
 
 interface RecordedResult {
@@ -153,11 +174,15 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     title: `sweep ${sweep.workload}`,
     seed: sweep.seed,
     workload: jobText(sweep.workload),
-    recommendation: null,
+    advice: null,
+    clients: null,
+    main: [],
+    exclusions: [],
     range: { from, to, name: axis, ticks: ticksOf(values).map((at) => ({ at, text: AXES[axis].format(at) })) },
     rows: curves.map(({ mitigation, points }): ComparedRow => {
       const rows = points.map(({ row }) => row)
       const times = rows.map((row) => row.job_time_ms.p95)
+      const loads = rows.flatMap((row) => ('active_busy' in row ? Number(row.active_busy) : []))
       const name = points[0] === undefined ? mitigation : nameOf(mitigation, points[0])
       return {
         mitigation: name,
@@ -166,7 +191,11 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         failed: Math.max(...rows.map((row) => row.failed_share)),
         oldValue: Math.max(...rows.map((row) => row.old_value_share)),
         time: times.includes(null) ? null : Math.max(...times.map((time) => time ?? 0)),
-        active: Math.max(...rows.map((row) => row.active_share)),
+        jobs: Math.min(...rows.map((row) => row.jobs)),
+        busy: loads.length < rows.length ? null : Math.max(...loads),
+        code: [],
+        price: '',
+        limit: null,
         picture: null,
         curve: points.map((point) => ({
           at: point[AXIS_KEYS[axis]] ?? 0,

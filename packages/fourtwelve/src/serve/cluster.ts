@@ -141,16 +141,17 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
       if (running !== null) options.onReset(running)
     },
   })
+  let balancerAddress: string | null = null
   const controlServer = createControlServer({
     control,
     parseParameters: parseFaultParameters,
     writeRecord: historyLine,
-    drawPage: (status) => drawConsole({ status, keepsHistory: options.keepsHistory, hasTls: tls !== null }),
+    drawPage: (status) =>
+      drawConsole({ status, keepsHistory: options.keepsHistory, hasTls: tls !== null, balancerAddress }),
   })
   const controlPort = await controlServer.listen(ports[nodes.length] ?? 0)
   undo.push(() => controlServer.close())
 
-  let balancerAddress: string | null = null
   if (balancer !== null) {
     const server = createBalancer({
       backends: nodes.map((node) => ({ node, address: addresses[node] ?? '' })),

@@ -8,7 +8,7 @@ import { useWidth } from '../use-width.ts'
 import { FaultForm, LastingFaults } from './fault-form.tsx'
 import { figuresOf, lastRequests, tellState, type NodeFigures, type Sentence } from './figures.ts'
 import { LiveLoom } from './live-loom.tsx'
-import { NodeTable } from './node-table.tsx'
+import { NodeTable, type NodeTableProps } from './node-table.tsx'
 import { GRID_REQUESTS, RequestGrid, RequestList } from './requests.tsx'
 import type { Console } from './store.ts'
 
@@ -39,6 +39,7 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
               {sentence.strong === '' ? null : <b class={sentence.isProblem ? 'bad' : ''}>{sentence.strong}</b>}
               {sentence.rest}
             </h1>
+            <VaultAddress state={state} figures={figures} />
             <Explanation state={state} hasRequests={requests.length > 0} />
           </div>
           {requests.length === 0 ? null : <RequestGrid requests={requests} />}
@@ -131,6 +132,14 @@ function runningTime(ms: number): string {
     : `${Math.floor(ms / HOUR)} h ${Math.floor((ms % HOUR) / MINUTE)} min`
 }
 
+/** The load balancer is for the first cluster. Without one, clients ask the active node. */
+function VaultAddress({ state, figures }: NodeTableProps): JSX.Element | null {
+  const active = figures.find(({ isActive }) => isActive)?.node
+  const balancer = state.cluster.value === state.clusters[0] ? state.data.balancerAddress : null
+  const address = balancer ?? state.status.value.nodes.find(({ node }) => node === active)?.address
+  return address === undefined ? null : <code class="address">export VAULT_ADDR={address}</code>
+}
+
 interface ExplanationProps {
   readonly state: Console
   readonly hasRequests: boolean
@@ -143,7 +152,11 @@ function Explanation({ state, hasRequests }: ExplanationProps): JSX.Element {
       <p class="explanation">Requests and log entries are not recorded, because of --no-history. The faults work.</p>
     )
   if (hasRequests)
-    return <p class="explanation">Point any Vault client at these ports. What it asks appears here at once.</p>
+    return (
+      <p class="explanation">
+        Point any Vault client at this address, or at a node. What it asks appears here at once.
+      </p>
+    )
   const { nodes } = state.status.value
   const address = (nodes[1] ?? nodes[0])?.address ?? ''
   return (

@@ -15,6 +15,7 @@ export interface ConsoleData {
   readonly keepsHistory: boolean
   /** For `curl`: with `--tls`, it needs the certificate. */
   readonly hasTls: boolean
+  readonly balancerAddress: string | null
 }
 
 /** What is drawn at one time. */

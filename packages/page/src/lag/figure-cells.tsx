@@ -3,15 +3,14 @@
 import type { JSX } from 'preact'
 import { formatShare, formatTime } from '../format.ts'
 import type { LagControl } from './lag-control.ts'
-import { Strip } from './strip.tsx'
-import type { SweepData } from './sweep-data.ts'
+import { Strip, type StripProps } from './strip.tsx'
 
 export const FigureHeads = (): JSX.Element => (
   <>
     <th scope="col">jobs fail</th>
     <th scope="col">read an old value</th>
     <th scope="col">95 of 100 done in</th>
-    <th scope="col">on the active node</th>
+    <th scope="col">active node busy</th>
   </>
 )
 
@@ -22,8 +21,9 @@ interface FigureCellsProps {
   readonly format: (jobs: number) => string
   /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
   readonly time: number | null
-  /** Share of the operations. */
-  readonly active: number
+  readonly jobs: number
+  /** Null if a saved sweep lacks the figure. */
+  readonly busy: number | null
   /** They are those of another lag, until the simulator has run this one. */
   readonly isEstimate: boolean
 }
@@ -31,14 +31,22 @@ interface FigureCellsProps {
 /** The longest time that its bar shows. */
 const TIME_MAX = 10_000
 
-export const FigureCells = ({ failed, oldValue, format, time, active, isEstimate }: FigureCellsProps): JSX.Element => (
+export const FigureCells = ({
+  failed,
+  oldValue,
+  format,
+  time,
+  jobs,
+  busy,
+  isEstimate,
+}: FigureCellsProps): JSX.Element => (
   <>
     <td class={failed === 0 ? 'zero' : 'bad'}>
-      <Figure text={format(failed)} isEstimate={isEstimate} />
+      <Figure text={failed === 0 ? `none of ${jobs}` : format(failed)} isEstimate={isEstimate} />
       <span class="unit"> fail</span>
     </td>
     <td class={oldValue === 0 ? 'zero' : 'old'}>
-      <Figure text={format(oldValue)} isEstimate={isEstimate} />
+      <Figure text={oldValue === 0 ? `none of ${jobs}` : format(oldValue)} isEstimate={isEstimate} />
       <span class="unit"> old value</span>
     </td>
     <td class={time === null ? 'bad never' : ''}>
@@ -47,9 +55,10 @@ export const FigureCells = ({ failed, oldValue, format, time, active, isEstimate
       <ShareBar share={time === null ? 0 : time / TIME_MAX} />
     </td>
     <td>
-      <Figure text={formatShare(active)} isEstimate={isEstimate} />
-      <span class="unit"> on the active node</span>
-      <ShareBar share={active} />
+      <span class="unit">active node </span>
+      <Figure text={busy === null ? '–' : formatShare(busy)} isEstimate={isEstimate} />
+      <span class="unit"> busy</span>
+      <ShareBar share={busy ?? 0} />
     </td>
   </>
 )
@@ -72,23 +81,19 @@ const ShareBar = ({ share }: { readonly share: number }): JSX.Element => (
   </svg>
 )
 
-interface StripCellProps {
-  readonly sweep: SweepData
-  /** Of the sweep. */
-  readonly answer: string
+interface StripCellProps extends StripProps {
   readonly control: LagControl
-  readonly width: number
 }
 
 /** The highest row. Others cut off the line of the lag. */
 const ROW_HEIGHT_MAX = 200
 
 /** The line of the lag runs through all rows. */
-export function StripCell({ sweep, answer, control, width }: StripCellProps): JSX.Element {
+export function StripCell({ control, width, ...strip }: StripCellProps): JSX.Element {
   const x = (control.lag.value / control.max) * width
   return (
     <td class="axis">
-      <Strip sweep={sweep} answer={answer} width={width} />
+      <Strip {...strip} width={width} />
       <svg class="lag-line" width={width} height={ROW_HEIGHT_MAX} aria-hidden="true">
         <path d={`M${x} 0V${ROW_HEIGHT_MAX}`} />
       </svg>

@@ -3,7 +3,14 @@
  * is built, for a scenario in the address while that is shown.
  */
 
-import { activeShare, failedShare, jobTime, type JobTotals } from '@fourtwelve/comparison'
+import {
+  failedShare,
+  getSituation,
+  jobTime,
+  oldValueShare,
+  type JobTotals,
+  type Workload,
+} from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { JobOutcome } from '@fourtwelve/scenario'
 import type { Recording } from '../recording/recording.ts'
@@ -13,9 +20,10 @@ export interface SweepData {
   readonly lags: readonly number[]
   /** For each answer, by its name, a result at each lag. Null: not yet. */
   readonly answers: Readonly<Record<string, readonly (SweepResult | null)[]>>
-  /** The largest lag up to which no job fails. Null if none fails anywhere; absent if it is not known yet. */
-  readonly limits: Readonly<Partial<Record<string, number | null>>>
 }
+
+/** The lag in milliseconds up to which the unluckiest jobs of `compare` hold. Null if there is none to name. */
+export type Limit = number | 'any' | null
 
 /** The outcomes of many jobs are a text with a character for each. */
 export const FATES: Readonly<Record<JobOutcome, string>> = { right: '.', 'old-value': 'o', failed: 'x' }
@@ -25,10 +33,10 @@ export interface SweepResult {
   readonly fates: string
   /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
   readonly time: number | null
-  /** Share of operations that the active node worked on. */
-  readonly active: number
-  /** Share of failed jobs with all seeds that `sweep` runs. Measured only where a limit depends on it. */
-  readonly failedInSample?: number
+  /** The share of its time that the active node is busy. */
+  readonly busy: number
+  /** With rare stalls, the true shares are lower than those of the run, which plays stalls more often. */
+  readonly weighed?: { readonly failed: number; readonly oldValue: number }
 }
 
 export interface Figures extends SweepResult {
@@ -40,13 +48,21 @@ export interface Figures extends SweepResult {
 /** As many as `compare --json` has, so that both round to the same percentage. */
 const SHARE_DIGITS = 10_000
 
-export function sweepResult({ jobs }: Recording, totals: JobTotals, sample?: JobTotals): SweepResult {
+interface PlayedRun {
+  readonly recording: Recording
+  readonly totals: JobTotals
+  readonly played: Workload
+}
+
+export function sweepResult({ recording: { jobs }, totals, played }: PlayedRun): SweepResult {
   const time = jobTime(totals, 95)
   return {
     fates: jobs.map(({ outcome }) => FATES[outcome]).join(''),
     time: time === null ? null : Math.round(time / MICROS_PER_MS),
-    active: Math.round(activeShare(totals) * SHARE_DIGITS) / SHARE_DIGITS,
-    ...(sample === undefined ? {} : { failedInSample: failedShare(sample) }),
+    busy: Math.round((getSituation(played).activeBusy + totals.activeLoad) * SHARE_DIGITS) / SHARE_DIGITS,
+    ...(totals.strata === undefined
+      ? {}
+      : { weighed: { failed: failedShare(totals), oldValue: oldValueShare(totals) } }),
   }
 }
 

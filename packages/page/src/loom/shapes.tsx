@@ -82,7 +82,7 @@ export function LaneHead({ lane, recording, cursor, lag, role }: LaneHeadProps):
         {isActive ? (
           `log at #${written}`
         ) : has >= written ? (
-          `has #${written}, all`
+          'up to date'
         ) : (
           <>
             has #{has}, <tspan class="behind">{written - has} behind</tspan>

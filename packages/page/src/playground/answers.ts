@@ -1,9 +1,9 @@
-/** The seven answers that the playground compares: what people choose between. `compare` has more. */
+/** The answers that the playground compares: what people choose between. `compare` has more. */
 
 import type { ChangeName } from '@fourtwelve/comparison'
 import type { ZoneKinds } from '../loom/marks.ts'
 
-export type AnswerKey = 'none' | 'retry' | 'index' | 'token' | 'proxy' | 'batch' | 'sticky'
+export type AnswerKey = 'none' | 'retry' | 'index' | 'token' | 'proxy' | 'batch' | 'sticky' | 'active'
 
 export interface Answer {
   readonly key: AnswerKey
@@ -30,6 +30,15 @@ export const ANSWERS: readonly Answer[] = [
     zones: { token: 'bad', write: 'old' },
   },
   {
+    key: 'active',
+    title: 'Active node only',
+    subtitle: 'a health check of the load balancer',
+    who: 'and only the active node is asked',
+    mitigation: 'active-only',
+    text: 'The load balancer sends every request to the active node, which has every write.',
+    zones: { token: 'bad', write: 'old' },
+  },
+  {
     key: 'retry',
     title: 'Retry on 412',
     subtitle: 'Go client as it comes: 2 retries',
@@ -41,7 +50,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'index',
     title: 'Send X-Vault-Index',
-    subtitle: 'and retry: Terraform, ReadYourWrites',
+    subtitle: 'and retry: ReadYourWrites in Go',
     who: 'and clients send X-Vault-Index',
     mitigation: 'read-your-writes',
     text: 'The client repeats the index of its last write. A standby that is not there yet answers 412 instead of an old value.',

@@ -1,11 +1,13 @@
-/** The seven answers side by side at one lag, which can be dragged. */
+/** The answers side by side at one lag, which can be dragged. */
 
 import type { JSX } from 'preact'
+import { Badge } from '../advice.tsx'
+import { formatShare } from '../format.ts'
 import { useWidth } from '../use-width.ts'
 import { ANSWERS, type Answer } from './answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
-import type { Playground } from './store.ts'
+import { findFlow, type Playground } from './store.ts'
 import { figuresAt, hasResult } from '../lag/sweep-data.ts'
 
 /** Where there is no browser to measure it. */
@@ -51,6 +53,9 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
   const sweep = state.sweep.value
   const figures = figuresAt(sweep, answer.key, state.lag.value)
   const isChosen = state.answer.value === answer.key
+  const advice = state.advice.value
+  const isBest = typeof advice !== 'string' && advice.mitigation === answer.mitigation
+  const isFileAsWritten = answer.key === 'none' && state.own.value !== null && findFlow(state) === null
   const isPossible = figures?.jobs !== 0
   const choose = (): void => {
     if (isPossible) state.answer.value = answer.key
@@ -68,16 +73,29 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
             onChange={choose}
           />
           <span class="title">{answer.title}</span>
-          <span class="subtitle">{answer.subtitle}</span>
+          {isBest ? <Badge advice={advice} /> : null}
+          <span class="subtitle">{isFileAsWritten ? 'the file as it is written' : answer.subtitle}</span>
         </label>
       </th>
-      <StripCell sweep={sweep} answer={answer.key} control={state} width={width} />
+      <StripCell
+        sweep={sweep}
+        answer={answer.key}
+        limit={state.facts.value?.[answer.key]?.limit ?? null}
+        claim="jobs succeed"
+        control={state}
+        width={width}
+      />
       {figures === null || !isPossible ? (
         <td colSpan={4} class="zero">
           {isPossible ? '…' : 'does not apply here'}
         </td>
       ) : (
-        <FigureCells {...figures} format={String} isEstimate={!hasResult(sweep, answer.key, state.lag.value)} />
+        <FigureCells
+          {...figures}
+          {...figures.weighed}
+          format={figures.weighed === undefined ? String : formatShare}
+          isEstimate={!hasResult(sweep, answer.key, state.lag.value)}
+        />
       )}
     </tr>
   )

@@ -1,13 +1,14 @@
-/** Computes the data of the playground. Every figure is that of `compare --runs 1`, every limit that of `sweep`. */
+/** Computes the data of the playground. Every figure is that of `compare --runs 1`. */
 
+import { WORKLOADS } from '@fourtwelve/comparison'
 import { LAG_MAX, lagsUpTo } from '../lag/lag-steps.ts'
 import { cutRecording, requestsOf, type Recording } from '../recording/recording.ts'
 import { simulate, type RunIdentity } from '../simulator/simulate.ts'
 import { ANSWERS, type AnswerKey } from './answers.ts'
 import type { PlaygroundData } from './store.ts'
-import { SNIPPETS } from './snippets.ts'
-import { sweepResult, type SweepData, type SweepResult } from '../lag/sweep-data.ts'
-import { runNearLimit, withResult } from '../lag/sweep.ts'
+import { findAdvice, findFacts } from '../simulator/advise.ts'
+import { readWorkload } from '../simulator/read-workload.ts'
+import { sweepResult, type SweepResult } from '../lag/sweep-data.ts'
 
 /** Where `Do nothing` starts to fail. */
 const SMALL_LAGS: readonly number[] = [10, 20, 50]
@@ -22,28 +23,21 @@ const AFTER = 14_000
 function run(
   answer: string,
   lag: number,
-  hasSample: boolean = false,
 ): { readonly recording: Recording; readonly result: SweepResult; readonly identity: RunIdentity } {
   const mitigation = ANSWERS.find(({ key }) => key === answer)?.mitigation ?? null
-  const simulated = simulate({ scenario: null, lag, mitigation, hasSample })
+  const simulated = simulate({ scenario: null, lag, mitigation })
   if ('problems' in simulated) throw new Error(simulated.problems.join('\n'))
-  const { recording, totals, sample, identity } = simulated
-  return { recording, result: sweepResult(recording, totals, sample), identity }
-}
-
-/** As the page finds them for other workloads. Ends, because each run completes the sample of another lag. */
-function findLimits(answers: SweepData['answers']): SweepData['limits'] {
-  let sweep: SweepData = { lags: LAGS, answers, limits: {} }
-  for (let next = runNearLimit(sweep); next !== null; next = runNearLimit(sweep))
-    sweep = withResult(sweep, next.answer, next.lag, run(next.answer, next.lag, next.hasSample).result)
-  return sweep.limits
+  const { recording, identity } = simulated
+  return { recording, result: sweepResult(simulated), identity }
 }
 
 /** What an answer does at each lag. */
 const computeAnswer = (answer: AnswerKey): readonly SweepResult[] => LAGS.map((lag) => run(answer, lag).result)
 
 /** `onAnswer` gets the number of finished answers. */
-export function computePlayground(onAnswer: (done: number) => void): PlaygroundData {
+export async function computePlayground(onAnswer: (done: number) => void): Promise<PlaygroundData> {
+  const read = readWorkload({ scenario: null, lag: INITIAL_LAG })
+  if ('problems' in read) throw new Error(read.problems.join('\n'))
   const answers = Object.fromEntries(
     ANSWERS.map(({ key }, at) => {
       const results = computeAnswer(key)
@@ -57,13 +51,11 @@ export function computePlayground(onAnswer: (done: number) => void): PlaygroundD
   if (recorded === undefined) throw new Error('the workload has no jobs')
   return {
     view: 'playground',
-    sweep: {
-      lags: LAGS,
-      answers,
-      limits: findLimits(answers),
-    },
+    sweep: { lags: LAGS, answers },
     initial: { lag: INITIAL_LAG, answer: INITIAL_ANSWER, job, at: null, scenario: null },
-    snippets: SNIPPETS,
+    flows: Object.fromEntries(Object.entries(WORKLOADS).map(([name, { help }]) => [name, help])),
+    facts: await findFacts(read.scenario),
+    advice: await findAdvice(read.scenario),
     identity,
     recording: cutRecording(recording, recorded, recorded.began - BEFORE, recorded.began + AFTER),
   }

@@ -1,15 +1,17 @@
 /** A scenario from the address in place of the usual job. Its sweep is made while it is shown. */
 
+import type { Scenario } from '@fourtwelve/scenario'
 import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { LAG_MAX } from '../lag/lag-steps.ts'
 import { sweepResult, type SweepData, type SweepResult } from '../lag/sweep-data.ts'
 import { missingRun, nextRun, startSweep, SWEEP_MS_MAX, withResult } from '../lag/sweep.ts'
-import type { SimulatorClient } from '../simulator/client.ts'
+import type { AdvisingClient, SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
+import type { WorkloadSource } from '../simulator/read-workload.ts'
 import { ANSWERS } from './answers.ts'
 
 export interface OwnWorkload {
-  /** The scenario file. */
+  /** The scenario file, or the name of a built-in workload. */
   readonly text: string
   readonly sweep: SweepData
 }
@@ -22,11 +24,28 @@ export const openWorkload = (text: string): OwnWorkload => ({
   ),
 })
 
-const NOT_APPLICABLE: SweepResult = { fates: '', time: null, active: 0, failedInSample: 0 }
+/** The file that a page was written for. It comes parsed, because a page cannot read the traces that it names. */
+export interface ParsedFile {
+  readonly text: string
+  readonly written: Scenario
+}
+
+/** Returns a client that plays the parsed file wherever a task has its text. */
+export function attachFile(client: AdvisingClient, file: ParsedFile | undefined): AdvisingClient {
+  const resolve = <Task extends WorkloadSource>(task: Task): Task =>
+    task.scenario === file?.text ? { ...task, scenario: file } : task
+  return {
+    run: (task, done) => client.run(resolve(task), done),
+    runLater: (task, done) => client.runLater(resolve(task), done),
+    advise: (task, onMessage) => client.advise({ ...task, advise: resolve(task.advise) }, onMessage),
+  }
+}
+
+const NOT_APPLICABLE: SweepResult = { fates: '', time: null, busy: 0 }
 
 /** Null after a timeout or an error: what the jobs do is unknown. */
 function resultOf(result: SimulationResult): SweepResult | null {
-  if ('recording' in result) return sweepResult(result.recording, result.totals, result.sample)
+  if ('recording' in result) return sweepResult(result)
   return result.isNotApplicable === true ? NOT_APPLICABLE : null
 }
 
@@ -50,7 +69,7 @@ export function sweepWorkload(
     const answer = ANSWERS.find(({ key }) => key === run?.answer)
     if (run === null || answer === undefined) return
     isRunning.value = true
-    const task = { scenario: text, lag: run.lag, mitigation: answer.mitigation, hasSample: run.hasSample }
+    const task = { scenario: text, lag: run.lag, mitigation: answer.mitigation }
     simulator.runLater(task, (result) => {
       const latest = own.peek()
       const swept = resultOf(result)

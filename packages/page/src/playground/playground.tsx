@@ -1,6 +1,7 @@
-/** The playground: a sentence, one job in time, 100 jobs under seven answers, and the line to change. */
+/** The playground: a sentence, one job in time, 100 jobs under each answer, and the line to change. */
 
 import type { JSX } from 'preact'
+import { AdviceBody, LinesAndPrice } from '../advice.tsx'
 import { Bar } from '../bar.tsx'
 import { formatTime } from '../format.ts'
 import { DESKTOP, PHONE, type Geometry } from '../loom/geometry.ts'
@@ -18,7 +19,7 @@ import { CopyLink } from '../copy-link.tsx'
 import { dragLag } from '../lag/lag-control.ts'
 import { lagOption } from '../lag/lag-option.ts'
 import { Sentence } from './sentence.tsx'
-import { isSameRun, moveCursor, selectJob, SHOWN_MS, type Playground } from './store.ts'
+import { findFlow, isSameRun, moveCursor, selectJob, SHOWN_MS, type Playground } from './store.ts'
 
 const WIDTH = 1360
 const PHONE_WIDTH = 620
@@ -33,10 +34,12 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
         <header class="top">
           <div>
             <Sentence state={state} />
-            <p class="explanation intro">
-              {state.own.value === null
-                ? "A job logs in, reads a secret, writes one and reads it back. A load balancer sends each request to any of three Vault nodes. One that does not have the job's token yet answers 412."
-                : 'These are the jobs of the scenario in the address. A node that does not have their token yet answers 412.'}
+            <p class="explanation">
+              <span class="intro">{describeJobs(state)} </span>
+              A Vault node that does not have a job's token yet answers 412. <b>Drag the underlined lag.</b>
+              {state.figures.value.weighed === undefined
+                ? ''
+                : ' This run stalls more often than the file says; the table corrects for that.'}
             </p>
           </div>
           <Jobs state={state} />
@@ -50,6 +53,11 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
       </main>
     </>
   )
+}
+
+function describeJobs(state: Playground): string {
+  const flow = state.own.value === null ? 'job' : findFlow(state)
+  return flow === null ? 'These are the jobs of the scenario in the address.' : `The jobs ${state.data.flows[flow]}.`
 }
 
 /** A scenario can have more than fit the page: those around the one that is drawn. */
@@ -180,29 +188,40 @@ function gripOf({ flag: { x: from }, to, way: { source, edge } }: Zone): {
   return { x: from + ((to ?? from) - from) * share, y: source + (edge - source) * share, share }
 }
 
+/** It has its own lines, because `compare` chooses among more mitigations than the table has. */
+function Recommendation({ state }: { readonly state: Playground }): JSX.Element {
+  const advice = state.advice.value
+  if (typeof advice === 'string') return <p class="advice">{advice}</p>
+  return (
+    <details class="advice">
+      <summary class={advice.isSafe ? 'ok' : 'old'}>{advice.headline}</summary>
+      <AdviceBody advice={advice} />
+    </details>
+  )
+}
+
 function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
   const { key, title, text } = state.current.value
   const { identity, plan, ...recorded } = state.recorded.value
   const own = state.own.value
+  const flow = findFlow(state)
+  const facts = state.facts.value?.[key]
   const isKnown = isSameRun(recorded, state.wanted.value)
   const constant = `${state.lag.value / 1000}s`
   const option = own === null || plan === undefined ? constant : isKnown ? lagOption(plan) : '…'
   return (
     <aside class="answer">
+      <Recommendation state={state} />
       <h2>{title}</h2>
       <p>{text}</p>
-      {state.data.snippets[key].map(({ where, text: lines }) => (
-        <figure key={where}>
-          <figcaption>{where}</figcaption>
-          <pre>{lines}</pre>
-        </figure>
-      ))}
+      {facts?.obstacle ? <p class="warning">Not recommended: {facts.obstacle}.</p> : null}
+      {facts === undefined ? null : <LinesAndPrice {...facts} />}
       <hr />
       {option === null ? null : (
         <>
           <p class="small">The same run on your machine</p>
           <code>
-            npx fourtwelve compare {own === null ? '' : 'scenario.yaml '}
+            npx fourtwelve compare {own === null ? '' : flow === null ? 'scenario.yaml ' : `--flow ${flow} `}
             <span class={own === null ? 'whole' : ''}>--lag {option} --runs 1</span>
           </code>
         </>
@@ -210,7 +229,7 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
       <p class="identity">
         seed {identity.seed}, fingerprint {isKnown ? identity.fingerprint : '…'}
       </p>
-      {own === null ? null : (
+      {own === null || flow !== null ? null : (
         <details>
           <summary>scenario.yaml</summary>
           <pre>{own.text}</pre>

@@ -94,10 +94,10 @@ function Result({ figures, isEstimate }: Pick<WordsProps, 'figures' | 'isEstimat
   if (oldValue > 0)
     return (
       <>
-        {probably}no job fails, but{' '}
+        {probably}none of {jobs} jobs fails, but{' '}
         <b class="old">
           {about}
-          {oldValue} of {jobs} read an old value
+          {oldValue} read an old value
         </b>
         .
       </>

@@ -59,10 +59,11 @@ function fail(state: Playground, task: Wanted, problems: readonly string[]): voi
 
 type Simulated = Exclude<SimulationResult, { readonly problems: readonly string[] }>
 
-function showOwn({ own, job }: Playground, { answer, lag }: Wanted, { recording, totals }: Simulated): void {
+function showOwn({ own, job }: Playground, { answer, lag }: Wanted, result: Simulated): void {
+  const { recording } = result
   const workload = own.peek()
   if (workload === null) return
-  own.value = { ...workload, sweep: withResult(workload.sweep, answer, lag, sweepResult(recording, totals)) }
+  own.value = { ...workload, sweep: withResult(workload.sweep, answer, lag, sweepResult(result)) }
   if (recording.jobs[job.peek() - 1] !== undefined) return
   job.value =
     Math.max(

@@ -1,13 +1,13 @@
 /** The state of the playground. Figures come from the sweep at once; the picture of the job from the simulator. */
 
 import type { LagPlan } from '@fourtwelve/cluster'
-import type { Snippet } from '@fourtwelve/comparison'
 import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { firstProblem, type RecordedJob, type RecordedRequest, type Recording } from '../recording/recording.ts'
+import type { Facts, PageAdvice } from '../simulator/advise.ts'
 import type { RunIdentity } from '../simulator/simulate.ts'
 import { answerOf, type Answer, type AnswerKey } from './answers.ts'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
-import type { OwnWorkload } from './own-workload.ts'
+import type { OwnWorkload, ParsedFile } from './own-workload.ts'
 import { figuresAt, figuresOf, hasResult, type Figures, type SweepData } from '../lag/sweep-data.ts'
 import type { UrlState } from './url-state.ts'
 
@@ -16,7 +16,14 @@ export interface PlaygroundData {
   readonly sweep: SweepData
   /** What the page shows first. */
   readonly initial: UrlState
-  readonly snippets: Readonly<Record<AnswerKey, readonly Snippet[]>>
+  readonly facts: Facts
+  /** What `compare` recommends for the usual job at the first lag. */
+  readonly advice: PageAdvice
+  /** The page opens with this state if its address has none. */
+  readonly hash?: string
+  readonly file?: ParsedFile
+  /** What a job of each built-in workload does, by its name. */
+  readonly flows: Readonly<Record<string, string>>
   /** Of the first job, at the first lag. */
   readonly recording: Recording
   readonly identity: RunIdentity
@@ -44,6 +51,10 @@ export const isSameRun = (a: Wanted, b: Wanted): boolean =>
 export interface Playground extends LagControl {
   readonly data: PlaygroundData
   readonly answer: Signal<AnswerKey>
+  /** Null until they are known for the workload that is shown. */
+  readonly facts: Signal<Facts | null>
+  /** The advice for the workload and lag that are shown, or a sentence that says why there is none yet. */
+  readonly advice: Signal<PageAdvice | string>
   readonly job: Signal<number>
   /** Milliseconds since the job began, or null for its first problem. */
   readonly at: Signal<number | null>
@@ -91,7 +102,7 @@ export function createPlayground(data: PlaygroundData): Playground {
     scenario: own.value?.text ?? null,
   }))
   const sweep = computed(() => own.value?.sweep ?? data.sweep)
-  let latest = figuresAt(data.sweep, initial.answer, initial.lag) ?? figuresOf({ fates: '', time: null, active: 0 })
+  let latest = figuresAt(data.sweep, initial.answer, initial.lag) ?? figuresOf({ fates: '', time: null, busy: 0 })
 
   return {
     ...control,
@@ -106,6 +117,8 @@ export function createPlayground(data: PlaygroundData): Playground {
     sweep,
     recordedJob,
     scenario: signal(initial.scenario),
+    facts: signal(data.facts),
+    advice: signal(data.advice),
     problem: signal(null),
     isShowing: signal(false),
     pointed: signal(null),
@@ -147,4 +160,10 @@ export function showUsualJob({ data, own, job, problem }: Playground, why: strin
     problem.value = why
     if (data.recording.jobs[job.value - 1] === undefined) job.value = data.initial.job
   })
+}
+
+/** Returns the name of the built-in workload in the address. Null for a file, and for the usual job. */
+export function findFlow({ data, wanted }: Playground): string | null {
+  const { scenario } = wanted.value
+  return scenario !== null && Object.hasOwn(data.flows, scenario) ? scenario : null
 }

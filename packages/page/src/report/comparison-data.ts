@@ -1,11 +1,12 @@
 /** The report of `compare` and `sweep`: mitigations side by side. */
 
-import type { Snippet } from '@fourtwelve/comparison'
+import type { Snippet, Workload } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import { scaleLinear } from 'd3-scale'
 import type { ZoneKinds } from '../loom/marks.ts'
-import type { SweepData } from '../lag/sweep-data.ts'
+import type { Limit, SweepData } from '../lag/sweep-data.ts'
 import { cutRecording, type Recording } from '../recording/recording.ts'
+import type { PageAdvice } from '../simulator/advise.ts'
 
 export interface ComparisonData {
   readonly view: 'comparison'
@@ -14,13 +15,14 @@ export interface ComparisonData {
   readonly seed: number
   /** What was compared. */
   readonly workload: string
-  readonly recommendation: {
-    readonly mitigation: string
-    readonly text: string
-    readonly code: readonly Snippet[]
-    /** Lines of text, as `compare` prints them. */
-    readonly alternatives: string
-  } | null
+  /** Null in a sweep. */
+  readonly advice: PageAdvice | null
+  /** What the result means for the user's own clients, and a table of known ones. Null in a sweep. */
+  readonly clients: ComparedClients | null
+  /** Names the baseline, the recommendation and a few alternatives. The other rows are folded. Empty in a sweep. */
+  readonly main: readonly string[]
+  /** Says which mitigations could not be played, or cannot be followed. */
+  readonly exclusions: readonly string[]
   readonly rows: readonly ComparedRow[]
   /** What the curves are over. Null without curves. */
   readonly range: Range | null
@@ -34,6 +36,12 @@ export interface ComparisonData {
   readonly scenarios: readonly Scenario[]
 }
 
+export interface ComparedClients {
+  readonly own: string
+  readonly titles: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+}
+
 export interface ComparedLag {
   readonly kind: 'constant' | 'random' | 'raft'
   /** In milliseconds. The median of a random one, the longest of `raft`. */
@@ -41,11 +49,11 @@ export interface ComparedLag {
 }
 
 export interface ComparedAgain {
-  readonly scenario: Scenario
+  readonly scenario: Workload
   /** Repeats it at another lag, which follows. */
   readonly command: string
   /** What is known of other lags, by mitigation. */
-  readonly sweep: Pick<SweepData, 'answers' | 'limits'>
+  readonly sweep: SweepData['answers']
 }
 
 export interface Range {
@@ -75,7 +83,9 @@ export interface RowFigures {
   readonly oldValue: number
   /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
   readonly time: number | null
-  readonly active: number
+  readonly jobs: number
+  /** Null if a saved sweep lacks the figure. */
+  readonly busy: number | null
 }
 
 export interface ComparedRow extends RowFigures {
@@ -84,6 +94,10 @@ export interface ComparedRow extends RowFigures {
   readonly phrase: string
   /** The line to change. */
   readonly change: string
+  readonly code: readonly Snippet[]
+  readonly price: string
+  /** The counts that are 0 stay so up to this lag. */
+  readonly limit: Limit
   /** One and the same job in every row. Null in a sweep. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]

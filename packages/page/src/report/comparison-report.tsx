@@ -1,14 +1,16 @@
-/** The report of a comparison: which mitigations keep all jobs right, and what the others cost. */
+/** The report of a comparison: the advice, the alternatives, and the assumptions. */
 
 import { withMedianLag } from '@fourtwelve/cluster'
+import { getStatedLag } from '@fourtwelve/comparison'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { ComponentChildren, JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { AdviceBody } from '../advice.tsx'
 import { Bar } from '../bar.tsx'
 import { formatTime } from '../format.ts'
 import { CopyLink } from '../copy-link.tsx'
 import { lagOption } from '../lag/lag-option.ts'
 import { LagWord } from '../lag/lag-word.tsx'
+import { Clients, OtherRows, Progress, TableLegend } from './comparison-parts.tsx'
 import type { ComparisonState } from './comparison-store.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 import { Jump } from './jump.tsx'
@@ -21,9 +23,8 @@ interface ComparisonReportProps {
 }
 
 export function ComparisonReportView({ state, opened }: ComparisonReportProps): JSX.Element {
-  const { title, seed, recommendation } = state.data
+  const { title, seed, advice, clients, exclusions, workload } = state.data
   const choice = state.opened.value
-  const advice = useRef<HTMLElement>(null)
   return (
     <>
       <Bar actions={<CopyLink />}>
@@ -32,57 +33,56 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
       </Bar>
       {choice === null ? null : <OpenedRunView state={state} choice={choice} {...opened} />}
       <main hidden={choice !== null}>
+        {advice === null ? null : (
+          <div class="verdict">
+            <section class="recommendation">
+              <h1 class="sentence short">
+                <b class={advice.isSafe ? 'ok' : 'old'}>{advice.headline}</b>
+              </h1>
+              <AdviceBody advice={advice} />
+            </section>
+            {clients === null ? null : <Clients {...clients} />}
+          </div>
+        )}
         <Sentence state={state} />
-        <Explanation state={state} onAdvice={recommendation === null ? null : () => advice.current?.focus()} />
+        <Explanation state={state} />
         {state.problem.value === null ? null : (
           <p class="error" role="alert">
             {state.problem.value}
           </p>
         )}
-        <ComparisonTable state={state} />
-        {recommendation === null ? null : (
-          <section class="recommendation" ref={advice} tabIndex={-1}>
-            <h2>What to do</h2>
-            <p>{recommendation.text}</p>
-            {recommendation.code.map(({ where, text }) => (
-              <figure key={where}>
-                <figcaption>{where}</figcaption>
-                <pre>{text}</pre>
-              </figure>
-            ))}
-            {recommendation.alternatives === '' ? null : <p class="alternatives">{recommendation.alternatives}</p>}
-          </section>
-        )}
+        <TableLegend state={state} />
+        <Progress state={state} />
+        {state.main.length === 0 ? null : <ComparisonTable state={state} part="main" />}
+        <OtherRows state={state} />
+        <section class="assumptions">
+          <h2>Assumptions</h2>
+          {[workload, ...exclusions].map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </section>
         <Command state={state} />
       </main>
     </>
   )
 }
 
-interface ExplanationProps {
-  readonly state: ComparisonState
-  /** Goes to the recommendation, which can be several screens below. */
-  readonly onAdvice: (() => void) | null
-}
-
 /** Both texts keep their room, so that the table does not move during a drag. */
-function Explanation({ state, onAdvice }: ExplanationProps): JSX.Element {
-  const { workload, rows, range, lag, again, scenarios } = state.data
+function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
+  const { range, lag, again, scenarios } = state.data
   const isAsCompared = state.isAsCompared.value
   return (
     <div class="explanation either">
       <p class={isAsCompared ? '' : 'invisible'}>
-        {workload}
-        {rows.some(({ picture }) => picture !== null) ? ' The pictures show one and the same job.' : ''}
+        {again === null ? '' : 'Drag the underlined lag to see the same jobs at another one.'}
         {range === null ? '' : ' The figures are the worst in the range.'}
         {scenarios.length === 0 ? '' : ' Click a curve to see the run at that point.'}
-        {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}{' '}
-        <Jump text="What to do" onClick={onAdvice} />
+        {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}
       </p>
       {lag === null || again === null ? null : (
         <p class={isAsCompared ? 'invisible' : ''}>
-          At this lag, the page runs each mitigation once. ~ marks an estimate until its run ends.{' '}
-          {/* The lag of the command can be between two steps of the handle. */}
+          The advice above is for the compared lag. At this one, the page runs each mitigation once. ~ marks an estimate
+          until its run ends. {/* The lag of the command can be between two steps of the handle. */}
           <Jump text="Back to the compared lag" onClick={() => (state.lag.value = lag.time)} />
         </p>
       )}
@@ -101,13 +101,14 @@ function lagWords({ data, lag, isAsCompared }: ComparisonState): string {
 function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
   const { again, lag } = state.data
   const text = lagWords(state)
+  const Heading = state.data.advice === null ? 'h1' : 'h2'
   return (
     <>
-      <h1 class="sentence short">
+      <Heading class="sentence short">
         <Words state={state}>
           {lag === null ? null : again === null ? <b>{text}</b> : <LagWord control={state}>{text}</LagWord>}
         </Words>
-      </h1>
+      </Heading>
       <p class="hidden" aria-live="polite">
         {state.isAsCompared.value || state.drag.value !== null ? null : <Words state={state}>{text}</Words>}
       </p>
@@ -131,18 +132,30 @@ interface WordsProps {
 
 /** To do nothing is no mitigation. */
 function Words({ state, children }: WordsProps): JSX.Element {
-  const { rows, range } = state.data
-  const mitigations = rows.filter(({ mitigation }) => mitigation !== 'none')
+  const { range } = state.data
+  const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none')
   const right = mitigations.map(state.figuresOf).filter(({ failed, oldValue }) => failed === 0 && oldValue === 0).length
   const count = countWords(right, mitigations.length, mitigations.some(state.isEstimate))
   const lag = state.lag.value
+  if (mitigations.length === 0)
+    return (
+      <>
+        The jobs as they are today
+        {children === null ? null : lag === 0 ? (
+          <>, when standbys {children}</>
+        ) : (
+          <>, with standbys {children} behind</>
+        )}
+        .
+      </>
+    )
   return (
     <>
       {children === null ? null : lag === 0 ? <>When standbys {children}, </> : <>With standbys {children} behind, </>}
       <b class={right > 0 ? 'ok' : 'bad'}>
         {children === null ? count.charAt(0).toUpperCase() + count.slice(1) : count}
       </b>{' '}
-      keep{right <= 1 ? 's' : ''} all jobs right{range === null ? '' : ' in the whole range'}.
+      below kept the played jobs right{range === null ? '' : ' in the whole range'}.
     </>
   )
 }
@@ -151,7 +164,7 @@ function Words({ state, children }: WordsProps): JSX.Element {
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
   const { command, again } = state.data
   const lag = micros(state.lag.value * MICROS_PER_MS)
-  const option = again === null ? null : lagOption(withMedianLag(again.scenario.lag, lag))
+  const option = again === null ? null : lagOption(withMedianLag(getStatedLag(again.scenario), lag))
   const shown = again === null || state.isAsCompared.value ? command : option && `${again.command} ${option}`
   if (shown === null) return null
   return (

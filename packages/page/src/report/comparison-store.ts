@@ -43,7 +43,12 @@ export interface ComparisonState extends LagControl {
   readonly opened: Signal<RunChoice | null>
   /** Every picture is that of the lag. */
   readonly isSettled: ReadonlySignal<boolean>
-  /** Best first. They stay where they are while somebody drags. */
+  readonly main: readonly ComparedRow[]
+  readonly isUnfolded: Signal<boolean>
+  /** The page simulates only the rows that can be seen. */
+  readonly shown: ReadonlySignal<readonly ComparedRow[]>
+  readonly isSimulating: Signal<boolean>
+  /** The rows that are not in `main`, best first. They stay where they are while somebody drags. */
   readonly groups: ReadonlySignal<Readonly<Record<Group, readonly ComparedRow[]>>>
   figuresOf(row: ComparedRow): RowFigures
   /** Its figures are those of another lag. */
@@ -63,8 +68,12 @@ export function createComparison(data: ComparisonData): ComparisonState {
     ),
   )
   const pictures = signal<ReadonlyMap<string, LaterPicture>>(new Map())
+  const main = data.main.flatMap((name) => data.rows.filter(({ mitigation }) => mitigation === name))
+  const rest = data.rows.filter((row) => !main.includes(row))
+  const isUnfolded = signal(main.length === 0)
+  const shown = computed(() => (isUnfolded.value ? [...main, ...rest] : main))
   const isSettled = computed(
-    () => isAsCompared.value || data.rows.every((row) => pictures.value.get(row.mitigation)?.lag === lag.value),
+    () => isAsCompared.value || shown.value.every((row) => pictures.value.get(row.mitigation)?.lag === lag.value),
   )
   const figuresOf = (row: ComparedRow): RowFigures => {
     const found = isAsCompared.value ? null : figuresAt(sweep.value, row.mitigation, lag.value)
@@ -77,11 +86,11 @@ export function createComparison(data: ComparisonData): ComparisonState {
       )
     )
       return row
-    const { jobs, failed, oldValue, time, active } = found
-    return { failed: failed / jobs, oldValue: oldValue / jobs, time, active }
+    const { jobs, failed, oldValue, time, busy, weighed } = found
+    return { failed: failed / jobs, oldValue: oldValue / jobs, ...weighed, jobs, time, busy }
   }
   const sortRows = (): Readonly<Record<Group, readonly ComparedRow[]>> => {
-    const rows = data.rows.map((row) => ({ row, figures: figuresOf(row) }))
+    const rows = rest.map((row) => ({ row, figures: figuresOf(row) }))
     const sorted = rows.toSorted(
       ({ figures: a }, { figures: b }) =>
         a.failed - b.failed || a.oldValue - b.oldValue || (a.time ?? Infinity) - (b.time ?? Infinity) || 0,
@@ -100,6 +109,10 @@ export function createComparison(data: ComparisonData): ComparisonState {
     sweep,
     pictures,
     isSettled,
+    main,
+    isUnfolded,
+    shown,
+    isSimulating: signal(false),
     problem: signal(null),
     opened: signal(null),
     figuresOf,
@@ -113,42 +126,54 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
   const { again, rows } = state.data
   if (again === null) return
   const job = rows[0]?.picture?.job ?? 0
-  const until = performance.now() + SWEEP_MS_MAX
-  let isRunning = false
+  let until = 0
+  const { isSimulating } = state
   const next = (): void => {
-    isRunning = false
+    isSimulating.value = false
     // The simulator keeps one waiting task, and an opened run needs that place.
     if (state.opened.peek() !== null) return
-    const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(state.sweep.peek()) : null)
+    const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(selectShown(state)) : null)
     if (task === null) return
-    isRunning = true
-    const { answer, lag, hasSample } = task
-    simulator.runLater({ mitigation: answer, lag, hasSample, scenario: again.scenario }, (result) => {
+    isSimulating.value = true
+    const { answer, lag } = task
+    simulator.runLater({ mitigation: answer, lag, scenario: again.scenario }, (result) => {
       if ('problems' in result) {
+        isSimulating.value = false
         state.problem.value = result.problems.join('\n')
         return
       }
-      const { recording, totals, sample, zones } = result
+      const { recording, zones } = result
       const picture = drawJob(recording, job, zones)
       batch(() => {
-        if (sample !== undefined || !hasResult(state.sweep.peek(), answer, lag))
-          state.sweep.value = withResult(state.sweep.peek(), answer, lag, sweepResult(recording, totals, sample))
+        if (!hasResult(state.sweep.peek(), answer, lag))
+          state.sweep.value = withResult(state.sweep.peek(), answer, lag, sweepResult(result))
         if (lag === state.lag.peek())
           state.pictures.value = new Map(state.pictures.peek()).set(answer, { lag, picture })
       })
       next()
     })
   }
-  for (const changed of [state.lag, state.opened])
+  for (const changed of [state.lag, state.opened, state.isUnfolded])
     changed.subscribe(() => {
-      if (!isRunning) next()
+      until = performance.now() + SWEEP_MS_MAX
+      if (!isSimulating.peek()) next()
     })
 }
 
 /** At the lag that is shown: rows without figures come before those that lack only their picture. */
-function missingAtLag({ data, lag, isAsCompared, pictures, sweep }: ComparisonState): SweepRun | null {
+function missingAtLag(state: ComparisonState): SweepRun | null {
+  const { lag, isAsCompared, pictures } = state
   if (isAsCompared.peek()) return null
   const shown = lag.peek()
-  const row = data.rows.find(({ mitigation }) => pictures.peek().get(mitigation)?.lag !== shown)
-  return missingRun(sweep.peek(), [shown]) ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
+  const row = state.shown.peek().find(({ mitigation }) => pictures.peek().get(mitigation)?.lag !== shown)
+  return missingRun(selectShown(state), [shown]) ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
+}
+
+/** Returns the part of the sweep that can be seen. */
+export function selectShown({ sweep, shown }: ComparisonState): SweepData {
+  const { lags, answers } = sweep.value
+  return {
+    lags,
+    answers: Object.fromEntries(shown.value.map(({ mitigation }) => [mitigation, answers[mitigation] ?? []])),
+  }
 }

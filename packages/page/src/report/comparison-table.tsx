@@ -1,13 +1,15 @@
-/** Mitigations in three groups, each with the same job in time, and what becomes of all jobs at each lag. */
+/** Mitigations side by side, each with the same job in time, and what becomes of all jobs at each lag. */
 
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'
+import { Badge, LinesAndPrice } from '../advice.tsx'
 import { formatShare } from '../format.ts'
 import { SMALL } from '../loom/geometry.ts'
 import { Loom } from '../loom/loom.tsx'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
+import { describeLimit } from '../lag/strip.tsx'
 import { useWidth } from '../use-width.ts'
 import type { ComparedRow, CurvePoint, Group, Range } from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
@@ -15,15 +17,21 @@ import { RunOpener } from './opened-run-view.tsx'
 import { openRun } from './opened-run.ts'
 
 const GROUPS: readonly { readonly group: Group; readonly title: string; readonly kind: string }[] = [
-  { group: 'right', title: 'All jobs right', kind: 'ok' },
-  { group: 'old', title: 'No job fails, some read an old value', kind: 'old' },
+  { group: 'right', title: 'All played jobs were right', kind: 'ok' },
+  { group: 'old', title: 'Jobs read an old value', kind: 'old' },
   { group: 'failed', title: 'Jobs fail', kind: 'bad' },
 ]
 
 /** Where there is no browser to measure it. */
 const STRIP_WIDTH = 330
 
-export function ComparisonTable({ state }: { readonly state: ComparisonState }): JSX.Element {
+interface ComparisonTableProps {
+  readonly state: ComparisonState
+  /** The main rows keep the order of the text. The rest is in groups. */
+  readonly part: 'main' | 'rest'
+}
+
+export function ComparisonTable({ state, part }: ComparisonTableProps): JSX.Element {
   const [axis, width] = useWidth(STRIP_WIDTH)
   const { rows, range, again } = state.data
   const hasPictures = rows.some(({ picture }) => picture !== null)
@@ -45,21 +53,29 @@ export function ComparisonTable({ state }: { readonly state: ComparisonState }):
           <FigureHeads />
         </tr>
       </thead>
-      {GROUPS.map(({ group, title, kind }) => {
-        const inGroup = state.groups.value[group]
-        return inGroup.length === 0 ? null : (
-          <tbody key={group}>
-            <tr class="heading">
-              <th scope="rowgroup" colSpan={columns} class={kind}>
-                {title}
-              </th>
-            </tr>
-            {inGroup.map((row) => (
-              <Row key={row.mitigation} row={row} state={state} width={width} />
-            ))}
-          </tbody>
-        )
-      })}
+      {part === 'main' ? (
+        <tbody>
+          {state.main.map((row) => (
+            <Row key={row.mitigation} row={row} state={state} width={width} />
+          ))}
+        </tbody>
+      ) : (
+        GROUPS.map(({ group, title, kind }) => {
+          const inGroup = state.groups.value[group]
+          return inGroup.length === 0 ? null : (
+            <tbody key={group}>
+              <tr class="heading">
+                <th scope="rowgroup" colSpan={columns} class={kind}>
+                  {title}
+                </th>
+              </tr>
+              {inGroup.map((row) => (
+                <Row key={row.mitigation} row={row} state={state} width={width} />
+              ))}
+            </tbody>
+          )
+        })
+      )}
     </table>
   )
 }
@@ -71,7 +87,8 @@ interface StripHeadProps {
 }
 
 function StripHead({ state, width, measure }: StripHeadProps): JSX.Element {
-  const { rows, range } = state.data
+  const { range } = state.data
+  const rows = state.shown.value
   const failing = rows.filter((row) => state.figuresOf(row).failed > 0).length
   return (
     <div ref={measure}>
@@ -115,19 +132,27 @@ interface RowProps {
 }
 
 function Row({ row, state, width }: RowProps): JSX.Element {
-  const { range, again, recommendation, scenarios } = state.data
+  const { range, again, advice, scenarios } = state.data
   const { mitigation, phrase, change, picture, curve } = row
+  const claim = row.oldValue > 0 ? 'jobs succeed' : 'jobs stay right'
   /** At another lag, it can be another one. */
-  const isRecommended = mitigation === recommendation?.mitigation && state.isAsCompared.value
+  const isRecommended = mitigation === advice?.mitigation && state.isAsCompared.value
   return (
     <tr class={isRecommended ? 'chosen' : ''}>
       <th scope="row">
         <span class="title">{mitigation}</span>
-        <span class="subtitle">
-          {isRecommended ? <b>Recommended: </b> : null}
-          {phrase}
-        </span>
-        <code>{change}</code>
+        {isRecommended ? <Badge advice={advice} /> : null}
+        {mitigation === 'none' ? <span class="badge zero">today</span> : null}
+        <span class="subtitle">{phrase}</span>
+        {row.code.length === 0 ? (
+          <code>{change}</code>
+        ) : (
+          <details class="lines">
+            <summary>Lines and price</summary>
+            <LinesAndPrice {...row} />
+          </details>
+        )}
+        {again === null ? <span class="subtitle">{describeLimit(row.limit, claim)}</span> : null}
         <RunOpener row={row} state={state} />
       </th>
       {picture === null ? null : (
@@ -147,7 +172,14 @@ function Row({ row, state, width }: RowProps): JSX.Element {
         </td>
       )}
       {again === null ? null : (
-        <StripCell sweep={state.sweep.value} answer={mitigation} control={state} width={width} />
+        <StripCell
+          sweep={state.sweep.value}
+          answer={mitigation}
+          limit={row.limit}
+          claim={claim}
+          control={state}
+          width={width}
+        />
       )}
       <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={state.isEstimate(row)} />
     </tr>

@@ -1,6 +1,7 @@
 /** The run behind a row of a comparison or a point of a sweep. The page simulates it from its scenario. */
 
 import { medianLag } from '@fourtwelve/cluster'
+import { getStatedLag } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { signal, type ReadonlySignal } from '@preact/signals'
@@ -71,7 +72,7 @@ export function sourceOf({ again, lag, scenarios }: ComparisonData, { row, at }:
   if (again !== null) {
     // The lag of Raft would become a constant one.
     const scenario = withLag(again.scenario, at === lag?.time ? undefined : at)
-    const option = lagOption(scenario.lag)
+    const option = lagOption(getStatedLag(scenario))
     return { scenario, mitigation: row.mitigation, command: option && `${again.command} ${option}` }
   }
   const run = row.curve.find((point) => point.at === at)?.run ?? null

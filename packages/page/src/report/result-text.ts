@@ -8,7 +8,7 @@ export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']):
   const [failed, old] = [count('failed'), count('old-value')]
   if (failed > 0) return `${failed} of ${jobs.length} ${unit}s failed.`
   return old > 0
-    ? `No ${unit} failed, but ${old} of ${jobs.length} read an old value.`
+    ? `None of ${jobs.length} ${unit}s failed, but ${old} read an old value.`
     : `All ${jobs.length} ${unit}s succeeded.`
 }
 

@@ -72,7 +72,7 @@ function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
       <td class={isEnough ? 'ok' : 'zero'}>
         {isEnough ? <MarkIcon kind="ok" /> : null}
         {isEnough
-          ? ` up to ${formatTime(limit)} no job fails in this run`
+          ? ` up to ${formatTime(limit)} this run's jobs succeed`
           : limit === 'calculating'
             ? CALCULATING
             : 'jobs fail in any case'}

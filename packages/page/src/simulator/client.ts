@@ -1,5 +1,6 @@
 /** Sends tasks to the simulator. One runs, the newest waits, and those between are dropped: a drag makes many. */
 
+import type { AdviceMessage, AdviceTask } from './advise.ts'
 import type { SimulationResult, SimulationTask } from './simulate.ts'
 
 type Done = (result: SimulationResult) => void
@@ -9,6 +10,11 @@ export interface SimulatorClient {
   run(task: SimulationTask, done: Done): void
   /** The same for a task that nobody waits for: it runs when there is nothing else to do. */
   runLater(task: SimulationTask, done: Done): void
+}
+
+export interface AdvisingClient extends SimulatorClient {
+  /** A comparison takes seconds, so it gets a thread of its own. Returns a function that stops it. */
+  advise(task: AdviceTask, onMessage: (message: AdviceMessage) => void): () => void
 }
 
 interface Waiting {
@@ -21,7 +27,7 @@ const RUN_MS_MAX = 60_000
 const TOO_LARGE = `The scenario is too large for a page: shorten its \`duration\`, or use \`npx fourtwelve run FILE\`.`
 
 /** The code of the worker is text in the page, because a file cannot load another one. Null without workers. */
-export function createSimulatorClient(): SimulatorClient | null {
+export function createSimulatorClient(): AdvisingClient | null {
   const code = document.getElementById('simulator')?.textContent ?? ''
   if (code === '' || typeof Worker === 'undefined') return null
   const address = URL.createObjectURL(new Blob([code], { type: 'text/javascript' }))
@@ -60,6 +66,7 @@ export function createSimulatorClient(): SimulatorClient | null {
   }
   let worker: Worker | null = startWorker()
   return {
+    advise: (task, onMessage) => askForAdvice(new Worker(address), task, onMessage),
     run(task, done) {
       next = { task, done }
       start()
@@ -69,4 +76,24 @@ export function createSimulatorClient(): SimulatorClient | null {
       start()
     },
   }
+}
+
+const ADVICE_MS_MAX = 300_000
+
+function askForAdvice(worker: Worker, task: AdviceTask, onMessage: (message: AdviceMessage) => void): () => void {
+  const stop = (): void => {
+    clearTimeout(timer)
+    worker.terminate()
+  }
+  const receive = (message: AdviceMessage): void => {
+    if ('advice' in message || 'problem' in message) stop()
+    onMessage(message)
+  }
+  const giveUp = (): void =>
+    receive({ problem: 'The comparison is too large for a page: use `npx fourtwelve compare`.' })
+  const timer = setTimeout(giveUp, ADVICE_MS_MAX)
+  worker.addEventListener('message', ({ data }: MessageEvent<AdviceMessage>) => receive(data))
+  worker.addEventListener('error', giveUp)
+  worker.postMessage(task)
+  return stop
 }

@@ -1,7 +1,10 @@
 /** Entry of the simulator's thread in the page: a task comes in, its result goes out. */
 
-import { simulate, type SimulationTask } from './simulate.ts'
+import { advise, type AdviceTask } from './advise.ts'
+import { simulateSample, type SimulationTask } from './simulate.ts'
 
-globalThis.addEventListener('message', ({ data }: MessageEvent<SimulationTask>) =>
-  globalThis.postMessage(simulate(data)),
-)
+const send = (message: unknown): void => globalThis.postMessage(message)
+
+globalThis.addEventListener('message', ({ data }: MessageEvent<SimulationTask | AdviceTask>) => {
+  void ('advise' in data ? advise(data, send) : simulateSample(data).then(send)).catch(reportError)
+})

@@ -2,7 +2,7 @@
  * Makes the page from the compiled sources: one HTML file with script, styles, fonts and the simulator in it, because a
  * file in a browser cannot load others.
  *
- * `node packages/page/build.js` writes dist/template.html and dist/console.html if a source is newer.
+ * `npm run build` runs it. It writes dist/template.html and dist/console.html if a source is newer.
  */
 
 import { createHash } from 'node:crypto'
@@ -10,17 +10,17 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { bundle } from './bundle.js'
+import { bundle } from './bundle.ts'
 
-const ROOT = fileURLToPath(new URL('.', import.meta.url))
+const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** In the order of their names. */
 const STYLES = join(ROOT, 'src/style')
-const isOfConsole = (style) => style.includes('console')
+const isOfConsole = (style: string): boolean => style.includes('console')
 /** The last one that is written. */
 const NEWEST = join(ROOT, 'dist/console.html')
 const require = createRequire(import.meta.url)
 
-const newest = (directory) =>
+const newest = (directory: string): number =>
   Math.max(
     ...readdirSync(directory, { withFileTypes: true, recursive: true })
       .filter((entry) => entry.isFile() && !entry.name.endsWith('.html') && !entry.name.endsWith('.tsbuildinfo'))
@@ -40,20 +40,22 @@ const SOURCES = [
   'scenario',
   'runner',
   'comparison',
+  'report',
 ]
 
-function isUpToDate() {
+function isUpToDate(): boolean {
   const made = statSync(NEWEST, { throwIfNoEntry: false })?.mtimeMs ?? 0
   const directories = [...SOURCES.map((name) => join(ROOT, '..', name, 'dist')), join(ROOT, 'dist'), join(ROOT, 'src')]
-  const scripts = ['build.js', 'bundle.js'].map((name) => statSync(join(ROOT, name)).mtimeMs)
-  return [...scripts, ...directories.map(newest)].every((changed) => changed < made)
+  return [...directories, join(ROOT, 'build/dist')].map(newest).every((changed) => changed < made)
 }
 
 /** Letters, digits and signs that the page uses. */
 const ASCII = Array.from({ length: 95 }, (_, at) => String.fromCodePoint(32 + at)).join('')
 const SIGNS = '·×–—‘’“”…←→−≤≥‹›'
 
-async function font(family, file, text, weights) {
+type Weights = number | { readonly min: number; readonly max: number }
+
+async function font(family: string, file: string, text: string, weights: Weights): Promise<string> {
   const { default: subset } = await import('subset-font')
   const bytes = await subset(readFileSync(file), text, {
     targetFormat: 'woff2',
@@ -63,9 +65,9 @@ async function font(family, file, text, weights) {
   return `@font-face{font-family:'${family}';font-weight:100 900;src:url(${url}) format('woff2')}`
 }
 
-const hash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
+const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
-async function make() {
+async function make(): Promise<void> {
   const inter = await font(
     'Inter',
     require.resolve('@fontsource-variable/inter/files/inter-latin-wght-normal.woff2'),
@@ -79,24 +81,27 @@ async function make() {
     400,
   )
   const styles = readdirSync(STYLES).toSorted()
-  const style = (names) => inter + mono + names.map((name) => readFileSync(join(STYLES, name), 'utf8')).join('')
-  const simulator = await bundle('dist/simulator/worker.js')
+  const style = (names: readonly string[]): string =>
+    inter + mono + names.map((name) => readFileSync(join(STYLES, name), 'utf8')).join('')
+  const simulator = await bundle(join(ROOT, 'dist/simulator/worker.js'))
   await write('template.html', {
-    script: await bundle('dist/main.js'),
+    script: await bundle(join(ROOT, 'dist/main.js')),
     style: style(styles.filter((name) => !isOfConsole(name))),
     simulator,
     // The page works offline.
     connect: "'none'",
   })
   await write('console.html', {
-    script: await bundle('dist/console/main.js'),
+    script: await bundle(join(ROOT, 'dist/console/main.js')),
     style: style(styles),
     simulator: '',
     connect: "'self'",
   })
 }
 
-async function write(name, { script, style, simulator, connect }) {
+type Parts = Readonly<Record<'script' | 'style' | 'simulator' | 'connect', string>>
+
+async function write(name: string, { script, style, simulator, connect }: Parts): Promise<void> {
   const { APP_MARK, DATA_MARK } = await import('@fourtwelve/page')
   const policy = [
     "default-src 'none'",

@@ -12,10 +12,10 @@ const TIMEOUT_MS = 600_000
 it(
   'the figures, the limits and the first picture of the playground are those of the simulator',
   { timeout: TIMEOUT_MS },
-  () => {
+  async () => {
     expect(
       JSON.parse(readFileSync(FILE, 'utf8')),
       'playground.json is stale. Renew it, which takes a minute: node packages/page/playground-data.js',
-    ).toEqual(computePlayground(() => undefined))
+    ).toEqual(await computePlayground(() => undefined))
   },
 )

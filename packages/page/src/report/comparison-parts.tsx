@@ -1,0 +1,103 @@
+/** What stands around the table of a comparison: the clients, the legend, the progress and the folded rows. */
+
+import type { JSX } from 'preact'
+import { MarkIcon } from '../loom/shapes.tsx'
+import { Legend } from '../playground/legend.tsx'
+import type { ComparedClients } from './comparison-data.ts'
+import { selectShown, type ComparisonState } from './comparison-store.ts'
+import { ComparisonTable } from './comparison-table.tsx'
+
+interface StateProps {
+  readonly state: ComparisonState
+}
+
+export function Clients({ own, titles, rows }: ComparedClients): JSX.Element | null {
+  if (own === '' && rows.length === 0) return null
+  return (
+    <section class="clients" aria-label="Your clients" tabIndex={0}>
+      <h2>Your clients</h2>
+      <p>{own}</p>
+      {rows.length === 0 ? null : (
+        <table>
+          <thead>
+            <tr>
+              {titles.map((title, at) => (
+                <th key={at} scope="col">
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((cells) => (
+              <tr key={cells[0]}>
+                {cells.map((cell, at) => (
+                  <td key={at}>{cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  )
+}
+
+const MARKS = [
+  ['ok', 'answered'],
+  ['bad', 'refused'],
+  ['old', 'old value'],
+  ['fwd', 'forwarded'],
+] as const
+
+export const TableLegend = ({ state: { data } }: StateProps): JSX.Element => (
+  <div class="key">
+    {data.range === null ? (
+      <p>
+        Each picture shows the same job. The dark lane is the active node, and a hatched standby lacks the job's token
+        or write.{' '}
+        {MARKS.map(([kind, words]) => (
+          <span key={kind}>
+            <MarkIcon kind={kind} /> {words}
+          </span>
+        ))}
+      </p>
+    ) : null}
+    {data.range === null && data.again === null ? null : (
+      <p>
+        Each chart shows the share of jobs that went wrong, by {data.range?.name ?? 'lag'}. <Legend />
+      </p>
+    )}
+  </div>
+)
+
+export function Progress({ state }: StateProps): JSX.Element | null {
+  if (state.data.again === null) return null
+  const runs = Object.values(selectShown(state).answers).flat()
+  const done = runs.filter((result) => result !== null).length
+  return (
+    <label class={done === runs.length ? 'key invisible' : 'key'}>
+      <progress value={done} max={runs.length} />{' '}
+      {state.isSimulating.value ? 'Drawing the charts' : 'The charts are incomplete'}: {done} of {runs.length} runs
+    </label>
+  )
+}
+
+export function OtherRows({ state }: StateProps): JSX.Element | null {
+  const { data, main, isUnfolded } = state
+  const others = data.rows.length - main.length
+  if (main.length === 0) return <ComparisonTable state={state} part="rest" />
+  if (others === 0) return null
+  return (
+    <details class="others" onToggle={({ currentTarget }) => (isUnfolded.value = currentTarget.open)}>
+      <summary>
+        {others} more {others === 1 ? 'mitigation' : 'mitigations'}
+      </summary>
+      {isUnfolded.value ? (
+        <ComparisonTable state={state} part="rest" />
+      ) : (
+        <p>These rows need scripts. Without them, add --all to the command below.</p>
+      )}
+    </details>
+  )
+}

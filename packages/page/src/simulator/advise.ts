@@ -1,0 +1,100 @@
+/** Finds what `compare` says of a workload: its recommendation, and the lines and limits of the playground's answers. */
+
+import {
+  CHANGES,
+  compareMitigations,
+  findLagLimit,
+  findObstacle,
+  listMitigations,
+  rehearse,
+  shareRuns,
+  tryMitigation,
+  writeCode,
+  type Snippet,
+  type Workload,
+} from '@fourtwelve/comparison'
+import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { writeAdvice, type Advice } from '@fourtwelve/report'
+import type { Limit } from '../lag/sweep-data.ts'
+import { ANSWERS, type AnswerKey } from '../playground/answers.ts'
+import { readWorkload, type WorkloadSource } from './read-workload.ts'
+import { playWorkload } from './simulate.ts'
+
+export interface PageAdvice extends Advice {
+  /** Null if nothing is recommended. */
+  readonly mitigation: string | null
+  /** Otherwise, it is only the best of those that were compared. */
+  readonly isSafe: boolean
+}
+
+interface AnswerFacts {
+  readonly code: readonly Snippet[]
+  readonly price: string
+  /** Why the user cannot follow it. Null if she can. */
+  readonly obstacle: string | null
+  /** Up to this lag even the unluckiest job succeeds. */
+  readonly limit: Limit
+}
+
+/** An answer that does not apply to the workload has none. */
+export type Facts = Readonly<Partial<Record<AnswerKey, AnswerFacts>>>
+
+export interface AdviceTask {
+  readonly advise: WorkloadSource
+  readonly needsFacts: boolean
+}
+
+/** The advice or a problem is the last message. */
+export type AdviceMessage =
+  | { readonly facts: Facts }
+  | { readonly runs: number }
+  | { readonly advice: PageAdvice }
+  | { readonly problem: string }
+
+export async function advise(task: AdviceTask, send: (message: AdviceMessage) => void): Promise<void> {
+  try {
+    const read = readWorkload(task.advise)
+    if ('problems' in read) return send({ problem: read.problems.join('\n') })
+    if (task.needsFacts) send({ facts: await findFacts(read.scenario) })
+    send({ advice: await findAdvice(read.scenario, (runs) => send({ runs })) })
+  } catch (error) {
+    send({ problem: error instanceof Error ? error.message : String(error) })
+  }
+}
+
+export async function findAdvice(scenario: Workload, onRun?: (runs: number) => void): Promise<PageAdvice> {
+  let runs = 0
+  const run = shareRuns((workload) => {
+    runs += 1
+    onRun?.(runs)
+    return playWorkload(workload)
+  })
+  const mitigations = listMitigations(scenario)
+  const comparison = await compareMitigations(scenario, { mitigations, runs: null, run, onlyContenders: true })
+  return {
+    ...writeAdvice({ ...comparison, scenario, workload: '', runtime: 'simulation', acrossClusters: null, command: '' }),
+    mitigation: comparison.recommendation?.best.mitigation.name ?? null,
+    isSafe: comparison.recommendation?.verdict === 'safe',
+  }
+}
+
+export async function findFacts(workload: Workload): Promise<Facts> {
+  const { time, error } = rehearse(workload)
+  // The unluckiest jobs meet no faults, so their limit would promise too much.
+  const hasLimits =
+    error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
+  const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
+  for (const { key, mitigation: name } of ANSWERS) {
+    const mitigation = { name, changes: [CHANGES[name]] }
+    const changed = tryMitigation(mitigation, workload)
+    if ('reason' in changed) continue
+    const limit = hasLimits ? await findLagLimit(changed, time, ({ failed }) => failed === 0, playWorkload) : null
+    facts[key] = {
+      code: writeCode(mitigation, workload),
+      obstacle: findObstacle(mitigation, workload),
+      price: CHANGES[name].price(workload),
+      limit: typeof limit === 'number' ? limit / MICROS_PER_MS : limit,
+    }
+  }
+  return facts
+}

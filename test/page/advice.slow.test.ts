@@ -1,0 +1,91 @@
+/** Pages give the advice of `compare`, in a real Chromium. */
+
+import { WORKLOADS } from '@fourtwelve/comparison'
+import type { ComparisonJson } from '@fourtwelve/report'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { command } from '../../packages/fourtwelve/test/memory-io.ts'
+import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
+
+const PAGE = 'page.html'
+const FILES = {
+  'hvac.yaml': `${WORKLOADS.jwt.text}client: hvac\ncan_change: jobs\n`,
+  'broken.yaml': WORKLOADS.jwt.text.replace('get: secret/data/db', 'get: sys/audit'),
+}
+
+describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
+  let browser: Browser
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-advice-'))
+  const path = join(folder, PAGE)
+  beforeAll(async () => {
+    browser = await launch()
+  })
+  afterAll(async () => {
+    await browser.close()
+    rmSync(folder, { recursive: true })
+  })
+
+  async function open(...argv: readonly string[]) {
+    const { files, out, err } = await command(argv, { files: FILES })
+    expect(files.has(PAGE), err).toBe(true)
+    writeFileSync(path, files.get(PAGE) ?? '')
+    return { out, ...(await openPage(browser, pathToFileURL(path).href, { reducedMotion: 'reduce' })) }
+  }
+
+  it.each([
+    { workload: [], marked: ['Active node only'] },
+    { workload: ['--flow', 'jwt'], marked: ['Forward new tokens'] },
+    { workload: ['hvac.yaml'], marked: [] },
+  ])('of the playground is that of compare $workload', async ({ workload, marked }) => {
+    const { out } = await command(['compare', ...workload], { files: FILES })
+    const { page, problems } = await open('playground', ...workload, '--out', PAGE)
+    await page
+      .locator('.answer > code')
+      .getByText(workload.join(' ').replace('hvac', 'scenario') || 'compare')
+      .waitFor()
+    await page.locator('.advice summary').click()
+    const squeeze = (text: string) => text.replaceAll(/\s+/g, ' ')
+    const parts = await page.locator('.advice :is(summary, p, pre)').allInnerTexts()
+    expect(parts.length).toBeGreaterThan(3)
+    for (const part of parts) expect(squeeze(out)).toContain(squeeze(part))
+    expect(await page.locator('tr:has(.badge) .title').allInnerTexts()).toEqual(marked)
+    expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
+    expect(problems).toEqual([])
+  })
+
+  it('comes first in a report, which folds most rows and stays small', async () => {
+    const { page, out, problems } = await open('compare', '--runs', '1', '--json', '--report', PAGE)
+    const { rows, recommendation } = JSON.parse(out) as ComparisonJson
+    const text = await page.locator('main').innerText()
+    expect(text).toMatch(
+      /^Recommended: active-only.*\(tested .*Price:.*Your clients.*today.*none of 100.*more mitigations.*Assumptions/s,
+    )
+    expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
+      recommendation?.code.map((lines) => lines.text),
+    )
+    expect(await page.locator('.group .title').count()).toBe(7)
+    expect(await badLabels(page)).toEqual([])
+    expect(await accessibilityProblems(page)).toEqual([])
+    await page.getByText('more mitigations').click()
+    await page.locator('.others table').waitFor()
+    expect(await page.locator('.group .title').count()).toBe(rows.length)
+    expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
+    expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
+    const html = readFileSync(path, 'utf8')
+    expect(gzipSync(html).length).toBeLessThan(450_000)
+    expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="loom')))).length).toBeLessThan(60_000)
+    expect(problems).toEqual([])
+  })
+
+  it('is refused where jobs fail without lag', async () => {
+    const { page, problems } = await open('compare', 'broken.yaml', '--only', 'none,go', '--report', PAGE)
+    expect(await page.locator('.recommendation').innerText()).toMatch(/^No recommendation\s+.*fail without lag/)
+    expect(await page.locator('.chosen').count()).toBe(0)
+    expect(problems).toEqual([])
+  })
+})
