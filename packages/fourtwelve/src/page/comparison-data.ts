@@ -49,8 +49,12 @@ import { readPlayground } from './write-page.ts'
 export function comparisonData(report: ComparisonReport, commandWithLag: string): ComparisonData {
   const { scenario, runtime, results } = report
   const { workload, seed, rows, recommendation, command } = comparisonJson(report)
-  const recorded = results.map((result) => record(result, scenario))
-  const job = instructiveJob(recorded)
+  const main = listMainResults(report)
+  // The page draws folded rows itself, which keeps it small. It cannot repeat live runs.
+  const recorded = results.map((result) =>
+    runtime === 'live' || main.length === 0 || main.includes(result) ? record(result, scenario) : undefined,
+  )
+  const job = instructiveJob(recorded.filter((one) => one !== undefined))
   return {
     view: 'comparison',
     title: `compare ${workload}`,
@@ -66,7 +70,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       titles: CLIENT_COLUMNS.map(({ title }) => title),
       rows: recommendation === null ? [] : clientCells(report),
     },
-    main: listMainResults(report).map(({ mitigation }) => mitigation.name),
+    main: main.map(({ mitigation }) => mitigation.name),
     exclusions: listExclusions(report, results),
     range: null,
     scenarios: [],

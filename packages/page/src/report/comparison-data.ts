@@ -98,13 +98,15 @@ export interface ComparedRow extends RowFigures {
   readonly price: string
   /** The counts that are 0 stay so up to this lag. */
   readonly limit: Limit
-  /** One and the same job in every row. Null in a sweep. */
+  /** One and the same job in every row. Null in a sweep, and in a folded row. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]
 }
 
 export interface RowPicture {
+  /** It has only the job that is drawn. */
   readonly recording: Recording
+  /** The position of that job in its run. */
   readonly job: number
   readonly zones: ZoneKinds
 }
@@ -132,14 +134,15 @@ export interface PointRun {
 }
 
 /** Around the start of the job, in milliseconds. */
-const BEFORE = 8_000
-const AFTER = 14_000
+const BEFORE = 6_000
+const AFTER = 8_000
 
 /** Null: the run has no such job. */
 export function drawJob(recording: Recording, job: number, zones: ZoneKinds): RowPicture | null {
   const drawn = recording.jobs[job]
   if (drawn === undefined) return null
-  return { recording: cutRecording(recording, drawn, drawn.began - BEFORE, drawn.began + AFTER), job, zones }
+  const cut = cutRecording(recording, drawn, drawn.began - BEFORE, drawn.began + AFTER)
+  return { recording: { ...cut, jobs: cut.jobs.slice(job, job + 1) }, job, zones }
 }
 
 export type Group = 'right' | 'old' | 'failed'

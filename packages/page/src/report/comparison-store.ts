@@ -35,7 +35,7 @@ export interface ComparisonState extends LagControl {
   /** The lag is that of the command, and so are all figures. */
   readonly isAsCompared: ReadonlySignal<boolean>
   readonly sweep: Signal<SweepData>
-  /** At another lag than that of the command, by mitigation. */
+  /** The pictures that the page has drawn, by mitigation. */
   readonly pictures: Signal<ReadonlyMap<string, LaterPicture>>
   /** Why it cannot run in a page. */
   readonly problem: Signal<string | null>
@@ -125,7 +125,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
 export function keepComparing(state: ComparisonState, simulator: SimulatorClient): void {
   const { again, rows } = state.data
   if (again === null) return
-  const job = rows[0]?.picture?.job ?? 0
+  const job = rows.find(({ picture }) => picture !== null)?.picture?.job ?? 0
   let until = 0
   const { isSimulating } = state
   const next = (): void => {
@@ -136,7 +136,9 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
     if (task === null) return
     isSimulating.value = true
     const { answer, lag } = task
-    simulator.runLater({ mitigation: answer, lag, scenario: again.scenario }, (result) => {
+    // The lag of Raft would become a constant one.
+    const changed = lag === state.data.lag?.time ? undefined : lag
+    simulator.runLater({ mitigation: answer, lag: changed, scenario: again.scenario }, (result) => {
       if ('problems' in result) {
         isSimulating.value = false
         state.problem.value = result.problems.join('\n')
@@ -163,10 +165,11 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
 /** At the lag that is shown: rows without figures come before those that lack only their picture. */
 function missingAtLag(state: ComparisonState): SweepRun | null {
   const { lag, isAsCompared, pictures } = state
-  if (isAsCompared.peek()) return null
   const shown = lag.peek()
-  const row = state.shown.peek().find(({ mitigation }) => pictures.peek().get(mitigation)?.lag !== shown)
-  return missingRun(selectShown(state), [shown]) ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
+  const lacking = state.shown.peek().filter(({ picture }) => picture === null || !isAsCompared.peek())
+  const row = lacking.find(({ mitigation }) => pictures.peek().get(mitigation)?.lag !== shown)
+  const figures = isAsCompared.peek() ? null : missingRun(selectShown(state), [shown])
+  return figures ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
 }
 
 /** Returns the part of the sweep that can be seen. */

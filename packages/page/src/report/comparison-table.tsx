@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { Badge, LinesAndPrice } from '../advice.tsx'
 import { formatShare } from '../format.ts'
 import { SMALL } from '../loom/geometry.ts'
@@ -133,56 +134,70 @@ interface RowProps {
 
 function Row({ row, state, width }: RowProps): JSX.Element {
   const { range, again, advice, scenarios } = state.data
-  const { mitigation, phrase, change, picture, curve } = row
+  const { mitigation, phrase, change, curve } = row
+  const [showsLines, setShowsLines] = useState(false)
   const claim = row.oldValue > 0 ? 'jobs succeed' : 'jobs stay right'
   /** At another lag, it can be another one. */
   const isRecommended = mitigation === advice?.mitigation && state.isAsCompared.value
   return (
-    <tr class={isRecommended ? 'chosen' : ''}>
-      <th scope="row">
-        <span class="title">{mitigation}</span>
-        {isRecommended ? <Badge advice={advice} /> : null}
-        {mitigation === 'none' ? <span class="badge zero">today</span> : null}
-        <span class="subtitle">{phrase}</span>
-        {row.code.length === 0 ? (
-          <code>{change}</code>
-        ) : (
-          <details class="lines">
-            <summary>Lines and price</summary>
-            <LinesAndPrice {...row} />
-          </details>
+    <>
+      <tr class={isRecommended ? 'chosen' : ''}>
+        <th scope="row">
+          <span class="title">{mitigation}</span>
+          {isRecommended ? <Badge advice={advice} /> : null}
+          {mitigation === 'none' ? <span class="badge zero">today</span> : null}
+          <span class="subtitle">{phrase}</span>
+          {row.code.length === 0 ? (
+            <code>{mitigation === 'none' ? '' : change}</code>
+          ) : (
+            <button
+              type="button"
+              class="jump lines"
+              aria-expanded={showsLines}
+              onClick={() => setShowsLines(!showsLines)}
+            >
+              Lines and price
+            </button>
+          )}
+          {again === null ? <span class="subtitle">{describeLimit(row.limit, claim)}</span> : null}
+          <RunOpener row={row} state={state} />
+        </th>
+        {range !== null ? null : (
+          <td class="small-picture">
+            <SmallPicture row={row} state={state} />
+          </td>
         )}
-        {again === null ? <span class="subtitle">{describeLimit(row.limit, claim)}</span> : null}
-        <RunOpener row={row} state={state} />
-      </th>
-      {picture === null ? null : (
-        <td class="small-picture">
-          <SmallPicture row={row} state={state} />
-        </td>
-      )}
-      {range === null ? null : (
-        <td class="axis">
-          <Curve
-            points={curve}
-            range={range}
-            name={mitigation}
+        {range === null ? null : (
+          <td class="axis">
+            <Curve
+              points={curve}
+              range={range}
+              name={mitigation}
+              width={width}
+              onOpen={scenarios.length === 0 ? null : (at) => openRun(state, { row, at })}
+            />
+          </td>
+        )}
+        {again === null ? null : (
+          <StripCell
+            sweep={state.sweep.value}
+            answer={mitigation}
+            limit={row.limit}
+            claim={claim}
+            control={state}
             width={width}
-            onOpen={scenarios.length === 0 ? null : (at) => openRun(state, { row, at })}
           />
-        </td>
-      )}
-      {again === null ? null : (
-        <StripCell
-          sweep={state.sweep.value}
-          answer={mitigation}
-          limit={row.limit}
-          claim={claim}
-          control={state}
-          width={width}
-        />
-      )}
-      <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={state.isEstimate(row)} />
-    </tr>
+        )}
+        <FigureCells {...state.figuresOf(row)} format={formatShare} isEstimate={state.isEstimate(row)} />
+      </tr>
+      {showsLines ? (
+        <tr class="pasted">
+          <td colSpan={again === null ? 6 : 7}>
+            <LinesAndPrice {...row} />
+          </td>
+        </tr>
+      ) : null}
+    </>
   )
 }
 
@@ -196,12 +211,13 @@ function SmallPicture({ row, state }: Omit<RowProps, 'width'>): JSX.Element | nu
   const lag = state.lag.value
   const later = state.pictures.value.get(row.mitigation)
   const isAsCompared = state.isAsCompared.value
-  const { picture } = isAsCompared ? row : (later ?? row)
+  const isFromCommand = isAsCompared && row.picture !== null
+  const { picture } = isFromCommand ? row : (later ?? row)
   if (picture === null) return null
   const { recording, zones } = picture
-  const job = recording.jobs[picture.job]
+  const job = recording.jobs[0]
   const began = job?.began ?? 0
-  const isStale = !isAsCompared && later?.lag !== lag
+  const isStale = !isFromCommand && later?.lag !== lag
   return (
     <div class={isStale ? 'stale' : ''}>
       <Loom

@@ -1,4 +1,4 @@
-/** Finds what `compare` says of a workload: its recommendation, and the lines and limits of the playground's answers. */
+/** Finds what `compare` says of a workload: its recommendation, and the lines and limits of each answer. */
 
 import {
   CHANGES,
