@@ -1,4 +1,4 @@
-/** What pointers and fingers do in the playground, in a real Chromium. Its figures are in page.slow.test.ts. */
+/** What pointers and fingers do in the playground, in a real Chromium. Its figures are in page.long.test.ts. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -27,26 +27,14 @@ const newest = (directory: string): number =>
       .map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs),
   )
 
-/** Everything that the simulator consists of. */
-const SOURCES = [
-  'protocol',
-  'raft',
-  'vault-formats',
-  'vault-node',
-  'cluster',
-  'client',
-  'checker',
-  'simulation',
-  'scenario',
-  'runner',
-  'comparison',
-  'report',
-]
+/** The simulator consists of most packages, and a list of them would go stale. */
+const COMPILED = readdirSync(join(ROOT, '..'))
+  .map((name) => join(ROOT, '..', name, 'dist'))
+  .filter(existsSync)
 
 function isUpToDate(): boolean {
   const made = statSync(NEWEST, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  const directories = [...SOURCES.map((name) => join(ROOT, '..', name, 'dist')), join(ROOT, 'dist'), join(ROOT, 'src')]
-  return [...directories, join(ROOT, 'build/dist')].map(newest).every((changed) => changed < made)
+  return [...COMPILED, join(ROOT, 'src'), join(ROOT, 'build/dist')].map(newest).every((changed) => changed < made)
 }
 
 /** Letters, digits and signs that the page uses. */

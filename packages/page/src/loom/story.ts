@@ -57,7 +57,7 @@ export function tellStory(
       const arrival = lag === null ? appliedTime(recording, lane.node, flag.index) : start + lag
       const to = arrival === null ? null : geometry.x(arrival)
       const from = Math.max(flag.x, lacking.get(lane) ?? 0)
-      if (from > flag.x && (to ?? Infinity) - from < ZONE_MIN) return []
+      if (from === Infinity || (from > flag.x && (to ?? Infinity) - from < ZONE_MIN)) return []
       lacking.set(lane, to ?? Infinity)
       const zone = { kind, flag, lane, way: wayBetween(flag.lane, lane), from, to }
       return [{ ...zone, label: hasWords ? zoneLabel(zone, marks, geometry) : null }]

@@ -134,7 +134,7 @@ export interface PointRun {
 }
 
 /** Around the start of the job, in milliseconds. */
-const BEFORE = 6_000
+const BEFORE = 8_000
 const AFTER = 8_000
 
 /** Null: the run has no such job. */
@@ -142,7 +142,15 @@ export function drawJob(recording: Recording, job: number, zones: ZoneKinds): Ro
   const drawn = recording.jobs[job]
   if (drawn === undefined) return null
   const cut = cutRecording(recording, drawn, drawn.began - BEFORE, drawn.began + AFTER)
-  return { recording: { ...cut, jobs: cut.jobs.slice(job, job + 1) }, job, zones }
+  // A pixel is 19 ms wide, and finer times would take much of the file.
+  const written = cut.written.map(Math.floor)
+  const applied = Object.fromEntries(
+    Object.entries(cut.applied).map(([node, list = []]) => [
+      node,
+      list.map(([time, through]) => [Math.floor(time), through] as const),
+    ]),
+  )
+  return { recording: { ...cut, written, applied, jobs: cut.jobs.slice(job, job + 1) }, job, zones }
 }
 
 export type Group = 'right' | 'old' | 'failed'

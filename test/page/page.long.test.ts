@@ -1,20 +1,18 @@
 /** Playground and reports in a real Chromium. Each is one file, opened from disk. */
 
 import type { ComparisonJson } from '@fourtwelve/report'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { deflateSync } from 'node:zlib'
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Locator, Page } from 'playwright-core'
+import { describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
 import { formatShare, formatTime } from '../../packages/page/dist/format.js'
-import { accessibilityProblems, badLabels, hasBrowser, launch, openPage, type WatchedPage } from './browser.ts'
+import { accessibilityProblems, badLabels, hasBrowser } from './browser.ts'
 import { REFERENCE_FIGURES, REFERENCE_LAGS } from './reference-figures.ts'
+import { REPORT, saveViews, settled } from './saved-views.ts'
 
-const REPORT = 'report.html'
 const STATES = [
   'lag=0s',
   'lag=0.1s&job=12',
@@ -66,16 +64,6 @@ const STALL_SCENARIO = `${OWN_SCENARIO.replace('lag: 500ms', 'lag: { dist: unifo
   .replace('arrival:', 'routing: sticky\n    arrival:')}faults:
   - { at: 500ms, do: hold, target: n0->n2, for: 3s }
 `
-
-async function report(...argv: readonly string[]): Promise<string> {
-  const scenarios = argv.filter((path) => path.endsWith('.yaml'))
-  const files = Object.fromEntries(
-    scenarios.map((path) => [path, readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')]),
-  )
-  const ended = await command(argv, { files })
-  expect(ended.code, ended.err).toBe(0)
-  return ended.files.get(REPORT) ?? ''
-}
 
 /** A tenth of a second is shorter in every picture. */
 const STEP_PIXELS = 17
@@ -130,55 +118,8 @@ async function compare(lag: string, file: readonly string[] = []): Promise<Figur
   )
 }
 
-/** The simulator has answered, and the picture is that of the state. */
-const settled = (page: Page): Promise<void> => page.locator('.stale').first().waitFor({ state: 'detached' })
-
-/** Five commands with many runs, on a machine that others use. */
-const PAGES_TIMEOUT_MS = 300_000
-
 describe.skipIf(!hasBrowser())('the page', () => {
-  let browser: Browser
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-page-'))
-  const save = async (view: string, ...argv: readonly string[]): Promise<void> =>
-    writeFileSync(join(folder, `${view}.html`), await report(...argv))
-  beforeAll(async () => {
-    browser = await launch()
-    const out = ['--report', REPORT]
-    await save('playground', 'playground', '--out', REPORT)
-    await save('steps', 'run', 'scenarios/01-fresh-token-on-lagging-standby.yaml', ...out)
-    await save('workload', 'run', 'scenarios/30-rolling-restart-under-load.yaml', ...out)
-    await save('comparison', 'compare', '--runs', '1', '--only', 'none,go,sticky,proxy-retry', ...out)
-    await save('sweep', 'sweep', '--over', 'lag=1s..3s', '--only', 'none,batch', ...out)
-  }, PAGES_TIMEOUT_MS)
-  afterAll(async () => {
-    await browser.close()
-    rmSync(folder, { recursive: true })
-  })
-
-  /** Opens a view from disk, with a state in its address. */
-  async function open(view: string, state: string = '', options: BrowserContextOptions = {}): Promise<WatchedPage> {
-    const { href } = pathToFileURL(join(folder, `${view}.html`))
-    const opened = await openPage(browser, href + state, { reducedMotion: 'reduce', ...options })
-    await settled(opened.page)
-    return opened
-  }
-
-  describe.each(['playground', 'steps', 'workload', 'comparison', 'sweep'])('with %s', (view) => {
-    it('opens from disk without a request or an error, has room for its labels, and is accessible', async () => {
-      const { page, problems } = await open(view)
-      expect(await badLabels(page)).toEqual([])
-      expect(await accessibilityProblems(page)).toEqual([])
-      await page.getByRole('button', { name: 'Dark' }).click()
-      expect(await accessibilityProblems(page)).toEqual([])
-      expect(problems).toEqual([])
-    })
-
-    it('is complete without scripts', async () => {
-      const { page } = await open(view, '', { javaScriptEnabled: false })
-      expect(await page.locator('h1').innerText()).not.toBe('')
-      expect(await page.locator('svg').count()).toBeGreaterThan(0)
-    })
-  })
+  const { folder, save, open } = saveViews()
 
   it('has room for all labels in every state', async () => {
     const { page } = await open('playground')
@@ -287,8 +228,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
     expect(await page.locator('.knob').getAttribute('aria-valuetext')).toMatch(/^1\.9 seconds: \d+ of 100 jobs fail/)
     await focus('.comparison input')
     await page.keyboard.press('ArrowDown')
+    await page.keyboard.press('ArrowDown')
     await settled(page)
-    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and only the active node is asked')
+    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and clients retry on 412')
     expect(await page.locator('[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
 
     const drawn = page.locator('.jobs svg')
