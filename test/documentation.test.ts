@@ -15,15 +15,16 @@ import {
   type FaultName,
 } from '@fourtwelve/cluster'
 import { SERVICE_TIMES } from '@fourtwelve/comparison'
-import { formatDuration, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
+import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
 import { wrapLines } from '@fourtwelve/report/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readResult } from '../bench/dist/result.js'
-import { cellsOf, tableText, type Section } from '../bench/dist/row.js'
+import { tableText, type Section } from '../bench/dist/row.js'
 import { parse } from 'yaml'
+import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { API_PATHS } from './api-paths.ts'
 import { CODE_BLOCKS } from './lines/code-blocks.ts'
 
@@ -101,17 +102,28 @@ function keyTable(...path: readonly string[]): Table {
   ]
 }
 
-/** Those that most people meet. */
-const COMMON_SCENARIOS = ['06', '33', '36']
+/** The numbers of the scenarios under each heading. */
+const TOPICS: Readonly<Record<string, readonly number[]>> = {
+  'New tokens and logins': [1, 5, 9, 17, 33],
+  'Stale reads': [3, 4, 6, 12, 20, 35],
+  'Retries, forwarding and routing': [2, 10, 11, 16, 29],
+  'Batch tokens': [7, 8, 13, 39, 41],
+  'Lifetimes of tokens and leases': [18, 38, 40, 42],
+  Terraform: [36, 37],
+  'Lag and clocks': [19, 26, 32, 34],
+  'Failover and recovery': [21, 22, 23, 24, 25, 27, 28, 30, 31],
+  'Several clusters': [43, 44, 45, 46, 47, 48],
+  'Consul and the Community edition': [14, 15],
+}
+const SCENARIO_FILES = readdirSync(join(ROOT, 'scenarios')).filter((file) => file.endsWith('.yaml'))
 
 /** Questions with their answers. Each is a link to its scenario. */
-const scenarioList = (folder: string, isWanted: (file: string) => boolean): string =>
-  readdirSync(join(ROOT, 'scenarios'))
-    .filter((file) => file.endsWith('.yaml') && isWanted(file))
+const scenarioList = (numbers: readonly number[]): string =>
+  SCENARIO_FILES.filter((file) => numbers.includes(Number.parseInt(file, 10)))
     .map((file) => {
       const scenario: unknown = parse(readFileSync(join(ROOT, 'scenarios', file), 'utf8'))
       const { question, answer } = scenario as { readonly question: string; readonly answer: string }
-      return `${wrapLines(`- [${question}](${folder}${file}) ${answer.trim()}`, COLUMNS)}\n`
+      return `${wrapLines(`- ${file.slice(0, 2)}: [${question}](../scenarios/${file}) ${answer.trim()}`, COLUMNS)}\n`
     })
     .join('')
 
@@ -119,24 +131,64 @@ const results = (name: string): ReturnType<typeof readResult<{ sections: readonl
 
 function measuredOn(name: string): string {
   const { date, machine } = results(name)
-  return `On ${machine.cores} cores (${machine.cpu}), Node.js ${machine.node.slice(1)}, ${date}:`
+  const script = name === 'package' ? 'bench:package' : name
+  const hardware = `${machine.cores} cores (${machine.cpu})`
+  return `\`npm run ${script}\` measured this on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}:`
 }
 
-const markdownRow = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.trim()).join(' | ')} |\n`
-
-/** The last result of `npm run bench`: live requests that have a target. */
-function performanceTable(): string {
-  const rows = (results('bench').sections[0]?.rows ?? []).filter(
-    ({ target }) => target !== undefined && 'ratio' in target,
-  )
+/** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
+function writeHeadlineFigures(): string {
+  const rows = results('bench').sections.flatMap((section) => section.rows)
+  const quote = (name: string): string => {
+    const row = rows.find((each) => each.name === name)
+    if (row === undefined) throw new Error(`the benchmark has no row "${name}"`)
+    return Math.round(row.value).toLocaleString('en-US')
+  }
   return `${measuredOn('bench')}
 
-| | requests | of a bare \`node:http\` server | to OpenBao |
-|---|---|---|---|
-${rows
-  .map(cellsOf)
-  .map(([name = '', value = '', ratio = '', , , openBao = '']) => markdownRow([name, value, ratio, openBao]))
-  .join('')}`
+- A live cluster with three standbys creates ${quote('service token, 3 standbys')} service tokens a second.
+- A standby serves ${quote('lookup on a standby')} token lookups a second.
+- A node needs ${quote('memory for each token')} bytes of memory for each token.
+`
+}
+
+function writePackageFigures(): string {
+  const measured = readResult<{ results: Record<string, number> }>('package').results
+  return `${measuredOn('package')}
+
+| What | Result |
+|---|---:|
+| Size of the packed file | ${measured.packed_mb} MB |
+| Disk space of the ${measured.packages} installed packages | ${measured.installed_mb} MB |
+| Time to run \`token decode\` | ${measured.token_decode_ms} ms |
+| Time to run the first scenario | ${measured.first_scenario_ms} ms |
+| Time to import \`startCluster\` and start three nodes | ${measured.cluster_of_three_ms} ms |
+`
+}
+
+/** The number of cores is left out, because the page must be the same on every machine. */
+async function readHelp(...words: readonly string[]): Promise<string> {
+  const { code: exitCode, out, err } = await command([...words, '--help'])
+  if (exitCode !== 0) throw new Error(`${words.join(' ')} --help failed: ${err}`)
+  return out.replace(/(one for each core): \d+/, '$1').trimEnd()
+}
+
+/** Returns the name and the summary of each command. A long summary continues on an indented line. */
+function listCommands(help: string): readonly (readonly string[])[] {
+  const list = (help.split('\nCommands:\n')[1]?.split('\n\n')[0] ?? '').replaceAll(/\n {3,}/g, ' ')
+  return [...list.matchAll(/^ {2}(?!help)([\w-]+).*? {2,}(.+)/gm)].map((match) => match.slice(1))
+}
+
+async function writeCommandReference(): Promise<string> {
+  let [table, sections] = ['| Command | What it does |\n|---|---|\n', '']
+  for (const [name = '', summary] of listCommands(await readHelp())) {
+    const verbs = listCommands(await readHelp(name)).map(([verb = '']) => verb)
+    // A command with a single verb, such as `token decode`, has its options there.
+    const help = await readHelp(name, ...(verbs.length === 1 ? verbs : []))
+    table += `| [${code(name)}](#${name}) | ${summary} |\n`
+    sections += `\n### ${name}\n\n\`\`\`text\n${help}\n\`\`\`\n`
+  }
+  return table + sections
 }
 
 const resultText = (name: string): string =>
@@ -144,12 +196,17 @@ const resultText = (name: string): string =>
 
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
-  performance: performanceTable(),
+  'headline figures': writeHeadlineFigures(),
+  package: writePackageFigures(),
+  commands: await writeCommandReference(),
   bench: resultText('bench'),
   soak: resultText('soak'),
-  scenarios: scenarioList('../scenarios/', () => true),
-  'common scenarios': scenarioList('scenarios/', (file) => COMMON_SCENARIOS.includes(file.slice(0, 2))),
+  scenarios: Object.entries(TOPICS)
+    .map(([topic, numbers]) => `\n## ${topic}\n\n${scenarioList(numbers)}`)
+    .join(''),
 }
+
+const REQUEST_KEYS = keyTable('properties', 'steps', 'items', 'anyOf', '0')
 
 /** The generated tables by the name in their marker: the header first. */
 const TABLES: Readonly<Record<string, Table>> = {
@@ -163,9 +220,15 @@ const TABLES: Readonly<Record<string, Table>> = {
   ],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
-  'request keys': keyTable('properties', 'steps', 'items', 'anyOf', '0'),
+  'request keys': REQUEST_KEYS,
   'response keys': keyTable('properties', 'steps', 'items', 'anyOf', '0', 'properties', 'expect', 'anyOf', '1'),
   'client keys': keyTable('properties', 'clients', 'items'),
+  'flow keys': keyTable('properties', 'clients', 'items', 'properties', 'flow', 'items', 'anyOf', '0').filter(
+    ([key, meaning], at) =>
+      at === 0 || (meaning !== '' && !REQUEST_KEYS.some((row) => row[0] === key && row[1] === meaning)),
+  ),
+  'server keys': keyTable('properties', 'server'),
+  invariants: [['Invariant', 'Statement'], ...INVARIANTS.map(({ name, statement }) => [code(name), statement])],
   'run keys': keyTable('properties', 'expect'),
   metrics: [['Metric', 'Meaning'], ...Object.entries(METRICS).map(([name, { help }]) => [code(name), help])],
   mitigations: [
@@ -189,22 +252,43 @@ test('README.md has the right number of invariants', () => {
   expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`checked against ${INVARIANTS.length} invariants`)
 })
 
-test.each([
-  'README.md',
-  'docs/performance.md',
-  'docs/scenarios.md',
-  'docs/testing-clients.md',
-  'docs/scenario-format.md',
-  'docs/412.md',
-  'docs/compatibility.md',
-])('%s has up-to-date tables and lists', async (file) => {
-  const path = join(ROOT, file)
-  const text = readFileSync(path, 'utf8').replaceAll(
-    /(<!-- generated: (.+) -->\n)[^]*?(<!-- end -->)/g,
-    (_, start: string, name: string, end: string) => `${start}${LISTS[name] ?? markdownTable(name)}${end}`,
-  )
-  await expect(text, `${file} is out of date. To rewrite its tables: ${REWRITE}`).toMatchFileSnapshot(path)
+test('every scenario is listed under one of TOPICS', () => {
+  const listed = Object.values(TOPICS)
+    .flat()
+    .toSorted((a, b) => a - b)
+  expect(listed).toEqual(SCENARIO_FILES.map((file) => Number.parseInt(file, 10)))
 })
+
+const readPage = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
+const PAGES = [
+  'README.md',
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((file) => `docs/${file}`),
+].filter((file) => file.endsWith('.md'))
+
+test('the manual explains every cause of forwarding', () => {
+  const text = readPage('docs/live-cluster.md')
+  expect(FORWARD_CAUSES.filter((cause) => !text.includes(`| ${code(cause)} |`))).toEqual([])
+})
+
+test("Vault's rules name only values that their switches accept", () => {
+  const text = PAGES.filter((file) => file.startsWith('docs/vault/'))
+    .map(readPage)
+    .join('')
+  for (const [name, { values }] of Object.entries(SWITCHES))
+    for (const [, value] of text.matchAll(new RegExp(`\`${name}:\\s([\\w-]+)\``, 'g'))) expect(values).toContain(value)
+})
+
+test.each(PAGES.filter((file) => readPage(file).includes('<!-- generated: ')))(
+  '%s has up-to-date tables and lists',
+  async (file) => {
+    const path = join(ROOT, file)
+    const text = readFileSync(path, 'utf8').replaceAll(
+      /(<!-- generated: (.+) -->\n)[^]*?(<!-- end -->)/g,
+      (_, start: string, name: string, end: string) => `${start}${LISTS[name] ?? markdownTable(name)}${end}`,
+    )
+    await expect(text, `${file} is out of date. To rewrite its tables: ${REWRITE}`).toMatchFileSnapshot(path)
+  },
+)
 
 function code(text: string): string {
   return `\`${text}\``

@@ -74,7 +74,7 @@ export const SWITCHES = {
   // Unknown: reads fail with 412 on an idle cluster until the first write (BEHAVIOR.md#index-after-election).
   index_after_election: {
     values: ['known', 'unknown'],
-    help: 'The index of a standby after an election; a bug before 1.14.',
+    help: 'The index of a standby after an election; a bug before 1.13.2, 1.12.6 and 1.11.10.',
   },
   // Checked: by an index that means nothing any more (BEHAVIOR.md#old-epoch).
   old_epoch: {
