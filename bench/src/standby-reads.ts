@@ -39,6 +39,18 @@ async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
   )
 }
 
+/** OpenBao's standbys join as non-voters. Until they vote, the leader commits alone, and they hardly lag. */
+async function waitForVoters({ address, token }: Server): Promise<void> {
+  for (let probe = 0; probe < PROBES_MAX; probe++) {
+    const response = await fetch(`${address}/v1/sys/storage/raft/configuration`, {
+      headers: { 'X-Vault-Token': token },
+    })
+    if (!(await response.text()).includes('"voter":false') && response.ok) return
+    await sleep(PAUSE_MS)
+  }
+  throw new Error(`the standbys of ${address} are not voters after ${PROBES_MAX * PAUSE_MS} ms`)
+}
+
 /** Returns the milliseconds from the response to each write until the standby shows it, sorted. */
 async function measureDelays({ active, standby }: Nodes): Promise<readonly number[]> {
   const delays: number[] = []
@@ -57,6 +69,7 @@ async function measureDelays({ active, standby }: Nodes): Promise<readonly numbe
 async function measure(name: string, nodes: Nodes): Promise<Record<'idle' | 'busy', readonly number[]>> {
   showProgress(`${name}, idle`)
   await write(nodes.active, 'sys/mounts/plain', { type: 'kv' })
+  await waitForVoters(nodes.active)
   await waitForStaleRead(nodes)
   const idle = await measureDelays(nodes)
   showProgress(`${name}, busy`)
