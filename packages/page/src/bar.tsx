@@ -1,17 +1,15 @@
 /** The top of every view. */
 
 import type { ComponentChildren, JSX } from 'preact'
-import { REPOSITORY } from './repository.ts'
 
 interface BarProps {
   /** What is shown. */
   readonly children?: ComponentChildren
   readonly actions?: ComponentChildren
-  readonly repository?: string | null
 }
 
 /** `theme.ts` makes its last button work. */
-export const Bar = ({ children, actions, repository = REPOSITORY }: BarProps): JSX.Element => (
+export const Bar = ({ children, actions }: BarProps): JSX.Element => (
   <nav class="bar">
     <strong>fourtwelve</strong>
     {children}
@@ -20,10 +18,5 @@ export const Bar = ({ children, actions, repository = REPOSITORY }: BarProps): J
     <button type="button" id="theme">
       Dark
     </button>
-    {repository === null ? null : (
-      <a href={repository} rel="noreferrer">
-        GitHub
-      </a>
-    )}
   </nav>
 )
