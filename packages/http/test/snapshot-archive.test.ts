@@ -18,6 +18,8 @@ function header(size: string): Buffer {
   const block = Buffer.alloc(512)
   block.write('a', 0)
   block.write(size, 124)
+  const checksum = block.fill(' ', 148, 156).reduce((sum, byte) => sum + byte)
+  block.write(`${checksum.toString(8).padStart(6, '0')}\0`, 148)
   return block
 }
 

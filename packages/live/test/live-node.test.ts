@@ -163,3 +163,25 @@ test('the entries of requests that arrive together are one row on each disk', as
   await Promise.all(Array.from({ length: 64 }, () => ask(a, create)))
   expect([a.rows.length, b.rows.length]).toEqual([1, 1])
 })
+
+test('the active node serves other requests while RSA keys are generated, also for a standby', async () => {
+  const [a, b] = await twoNodes()
+  const rotate = vaultRequest('POST', 'identity/oidc/key/default/rotate', { token: 'root' })
+  const listKeys = () => ask(a, vaultRequest('GET', 'identity/oidc/.well-known/keys'))
+  const before = a.node.state.raft.log.applied
+  const role = { kind: 'json', value: { key: 'default' } } as const
+  const writes = [ask(a, vaultRequest('PUT', 'identity/oidc/role/r', { token: 'root', body: role })), ask(b, rotate)]
+  expect(a.node.state.raft.log.applied).toBe(before)
+  expect(await listKeys()).toMatchObject({ value: { reply: { status: 200 } } })
+  for (const write of writes) expect(await write).toMatchObject({ value: { reply: { status: 204 } } })
+  expect(new Set(JSON.stringify(await listKeys()).match(/[\w-]{342}/g)).size).toBe(3)
+}, 60_000)
+
+test('a request for RSA keys is lost if too many wait, or if the node stops', async () => {
+  const [a] = await twoNodes()
+  const rotate = () => ask(a, vaultRequest('POST', 'identity/oidc/key/default/rotate', { token: 'root' }))
+  const waiting = Array.from({ length: 1_000 }, rotate)
+  expect(await rotate()).toEqual({ kind: 'lost', reason: 'too many requests wait for RSA keys' })
+  a.node.stop('stopped')
+  expect(await Promise.all(waiting)).toEqual(waiting.map(() => ({ kind: 'lost', reason: 'stopped' })))
+})

@@ -14,9 +14,20 @@ export interface CryptoPort {
   openLegacy?(blob: Uint8Array): Uint8Array | null
   /** A keyed one-way hash as text: the form of ids in storage (BEHAVIOR.md#stored-ids). */
   saltedId(id: string): string
+  /** A live node has the RSA of its platform. Without it, RSA is computed in JavaScript, with keys from `random`. */
+  readonly rsa?: RsaPort
+}
+
+/** Keys are JSON Web Keys, and algorithms have the names of RFC 7518, such as `RS256` and `PS512`. */
+export interface RsaPort {
+  /** Returns a new random prime of RSA_PRIME_BITS bits. */
+  takePrime(): bigint
+  sign(algorithm: string, key: Readonly<Record<string, string>>, data: Uint8Array): Uint8Array
+  verify(algorithm: string, key: Readonly<Record<string, string>>, data: Uint8Array, signature: Uint8Array): boolean
 }
 
 export const SEAL_NONCE_BYTES = 12
+export const RSA_PRIME_BITS = 1024
 export const MAC_BYTES = 32
 
 /** Encrypts a text with a random nonce in front. */

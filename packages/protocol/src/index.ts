@@ -19,9 +19,11 @@ export {
   openText,
   randomBase62,
   randomUuid,
+  RSA_PRIME_BITS,
   SEAL_NONCE_BYTES,
   sealText,
   type CryptoPort,
+  type RsaPort,
 } from './crypto-port.ts'
 export { DIGEST_START, mixNumber, mixText, mixValue } from './digest.ts'
 export { entryRecord } from './entry-record.ts'

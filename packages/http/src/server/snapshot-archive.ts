@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gunzipSync, gzip } from 'node:zlib'
 import { isJsonObject, SNAPSHOT_BYTES_MAX, type JsonValue, type UnpackedSnapshot } from '@fourtwelve/protocol'
+import { Header } from 'tar/header'
 import { JSON_DEPTH_MAX } from './options.ts'
 import { exceedsLimits } from './request-body.ts'
 
@@ -23,8 +24,6 @@ const SNAPSHOT_DEPTH_MAX = 2 * JSON_DEPTH_MAX
 
 const STATE_FILE = 'state.bin'
 const BLOCK_BYTES = 512
-/** The size of a file, in octal digits. */
-const SIZE = /^[0-7]{11}$/
 
 /** It compresses in another thread, so that the active node keeps sending heartbeats. */
 export async function packSnapshot(state: string): Promise<Buffer> {
@@ -33,7 +32,17 @@ export async function packSnapshot(state: string): Promise<Buffer> {
   const packed = Object.entries(files).flatMap(([name, text]) => {
     const content = Buffer.from(text)
     const padding = Buffer.alloc((BLOCK_BYTES - (content.length % BLOCK_BYTES)) % BLOCK_BYTES)
-    return [tarHeader(name, content.length), content, padding]
+    const header = Buffer.alloc(BLOCK_BYTES)
+    new Header({
+      path: name,
+      type: 'File',
+      size: content.length,
+      mode: 0o600,
+      uid: 0,
+      gid: 0,
+      mtime: new Date(0),
+    }).encode(header)
+    return [header, content, padding]
   })
   return promisify(gzip)(Buffer.concat([...packed, Buffer.alloc(2 * BLOCK_BYTES)]))
 }
@@ -50,33 +59,13 @@ export function readSnapshot(archive: Uint8Array): UnpackedSnapshot {
   }
 }
 
-/** Offsets and lengths are those of POSIX ustar. */
-function tarHeader(name: string, size: number): Buffer {
-  const header = Buffer.alloc(BLOCK_BYTES)
-  header.write(name, 0)
-  header.write('0000600\0', 100)
-  header.write('0000000\0', 108)
-  header.write('0000000\0', 116)
-  header.write(`${size.toString(8).padStart(11, '0')}\0`, 124)
-  header.write('00000000000\0', 136)
-  // The checksum counts its own field as spaces.
-  header.write(' '.repeat(8), 148)
-  header.write('0', 156)
-  header.write('ustar\u000000', 257)
-  const checksum = header.reduce((sum, byte) => sum + byte, 0)
-  header.write(`${checksum.toString(8).padStart(6, '0')}\0 `, 148)
-  return header
-}
-
 /** The state in an archive; null if there is none. */
 function findState(tar: Buffer): string | null {
   for (let at = 0; at + BLOCK_BYTES <= tar.length;) {
-    const name = tar.toString('latin1', at, at + 100).replace(/\0.*$/s, '')
-    const digits = tar.toString('latin1', at + 124, at + 135)
-    if (name === '' || !SIZE.test(digits)) return null
-    const size = Number.parseInt(digits, 8)
+    const { path, size, cksumValid } = new Header(tar, at)
+    if (!cksumValid || size === undefined || size < 0) return null
     const start = at + BLOCK_BYTES
-    if (name === STATE_FILE) return tar.toString('utf8', start, start + size)
+    if (path === STATE_FILE) return tar.toString('utf8', start, start + size)
     at = start + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES
   }
   return null

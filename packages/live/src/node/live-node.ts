@@ -27,6 +27,7 @@ import {
 import { createAuditWriter } from './audit-writer.ts'
 import { createLinkLag } from './link-lag.ts'
 import { createLogWriter } from '../storage/log-writer.ts'
+import { createNativeRsa } from './native-rsa.ts'
 import type { NodeLinks } from './node-links.ts'
 import type { Recorder } from './recorder.ts'
 import type { NodeSetup } from '../node-setup.ts'
@@ -80,9 +81,14 @@ export interface LiveNodeDeps extends Pick<
 
 /** Events that may wait for a paused node. After that, requests are lost and links are down until it resumes. */
 const PAUSED_EVENTS_MAX = 100_000
+/** Requests that may wait for RSA keys. Further ones are lost. */
+const KEY_REQUESTS_MAX = 1_000
 
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
-  const { state, crypto, storage, links, clock, record } = deps
+  const { state, storage, links, clock, record } = deps
+  let keyRequests: NodeEvent[] = []
+  const rsa = createNativeRsa(() => keyRequests.splice(0).forEach(handle))
+  const crypto = { ...deps.crypto, rsa }
   const faults = new ActiveFaults([state.id])
   const lag = createLinkLag({
     ...deps,
@@ -114,8 +120,19 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
 
   function handle(event: NodeEvent): void {
     if (stopReason !== null) return
+    // A forwarded request that still waits is lost with its link, like one that is on its way.
+    if (event.kind === 'disconnected')
+      keyRequests = keyRequests.filter((held) => held.kind !== 'message' || held.from !== event.peer)
     if (paused !== null) return enqueue(paused, event)
+    if (state.role === 'active' && rsa.mustWait(event)) return awaitKeys(event)
     for (const effect of step(state, event, nodeClock(), crypto, auditLog.prepare)) perform(effect)
+  }
+
+  function awaitKeys(event: NodeEvent): void {
+    if (keyRequests.length < KEY_REQUESTS_MAX) keyRequests.push(event)
+    else if (event.kind === 'request') finish(event.id, { kind: 'lost', reason: 'too many requests wait for RSA keys' })
+    else if (event.kind === 'message' && 'call' in event.message)
+      perform({ kind: 'send', to: event.from, message: { kind: 'decline', call: event.message.call } })
   }
 
   /** Limits requests and messages. There are few other events. */

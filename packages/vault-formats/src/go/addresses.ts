@@ -3,14 +3,13 @@
  * Invariant: the errors are their own texts.
  */
 
+import ipaddr from 'ipaddr.js'
 import type { Result } from './decode.ts'
 import { goQuote } from './text.ts'
 
 /** An address, or all addresses that begin with the same `length` bits. */
 interface Block {
-  /** 32 for IPv4, 128 for IPv6. */
-  readonly width: 32 | 128
-  readonly address: bigint
+  readonly address: ipaddr.IPv4 | ipaddr.IPv6
   readonly length: number
 }
 
@@ -20,7 +19,7 @@ interface Block {
  */
 export function boundAddress(text: string): Result<string> {
   const block = parseBlock(text)
-  if (block !== null) return { value: textOf(block) }
+  if (block !== null) return { value: formatBlock(block) }
   const isSocket = text.length > 1 && (text.startsWith('.') || text.includes('/'))
   if (isSocket) return { value: goQuote(goQuote(text)) }
   const reason = `Unable to convert ${goQuote(text)} to an IPv4 or IPv6 address, or a UNIX Socket`
@@ -56,72 +55,35 @@ export const areWithin = (inner: readonly string[], outer: readonly string[]): b
 
 const contains = (outer: Block | null, inner: Block): boolean =>
   outer !== null &&
-  outer.width === inner.width &&
+  outer.address.kind() === inner.address.kind() &&
   outer.length <= inner.length &&
-  outer.address >> BigInt(outer.width - outer.length) === inner.address >> BigInt(inner.width - outer.length)
+  inner.address.match(outer.address, outer.length)
 
-const LENGTH = /^\d{1,3}$/
+const BITS = { ipv4: 32, ipv6: 128 } as const
+/** Go accepts no zone, such as `%eth0`. The longest address has 45 characters. */
+const BLOCK = /^([\da-f:.]{2,45})(?:\/(\d{1,3}))?$/i
 
 function parseBlock(text: string): Block | null {
-  const slash = text.indexOf('/')
-  const bare = slash === -1 ? text : text.slice(0, slash)
-  const v4 = parseIpv4(bare)
-  const v6 = v4 === null ? parseIpv6(bare) : null
-  const isMapped = v6 !== null && v6 >> 32n === 0xffffn
-  const address = v4 ?? (isMapped ? v6 & 0xffff_ffffn : v6)
-  if (address === null) return null
-  const width = v4 !== null || isMapped ? 32 : 128
-  if (slash === -1) return { width, address, length: width }
-  const given = text.slice(slash + 1)
-  const length = Number(given) - (isMapped ? 96 : 0)
-  return LENGTH.test(given) && length >= 0 && length <= width ? { width, address, length } : null
+  const [, bare = '', given] = BLOCK.exec(text) ?? []
+  const written = bare.includes(':') ? parseIpv6(bare) : parseIpv4(bare)
+  if (written === null) return null
+  const address = written instanceof ipaddr.IPv6 && written.isIPv4MappedAddress() ? written.toIPv4Address() : written
+  const hostBits = given === undefined ? 0 : BITS[written.kind()] - Number(given)
+  const length = BITS[address.kind()] - hostBits
+  return hostBits >= 0 && length >= 0 ? { address, length } : null
 }
 
-/** Go rejects zeros in front, because some programs take them for octal numbers. */
-const IPV4_PART = /^(?:0|[1-9]\d{0,2})$/
+/** Go rejects the octal, hexadecimal and short forms that the library would accept. */
+const parseIpv4 = (text: string): ipaddr.IPv4 | null =>
+  ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : null
 
-function parseIpv4(text: string): bigint | null {
-  const parts = text.split('.')
-  if (parts.length !== 4 || !parts.every((part) => IPV4_PART.test(part) && Number(part) < 256)) return null
-  return parts.reduce((sum, part) => (sum << 8n) | BigInt(part), 0n)
+/** A dotted end is converted first, because the library reads `::1.2.3.4` as `::ffff:1.2.3.4` and Go does not. */
+function parseIpv6(text: string): ipaddr.IPv6 | null {
+  const end = text.lastIndexOf(':') + 1
+  const groups = parseIpv4(text.slice(end))?.toIPv4MappedAddress().parts.slice(-2)
+  const plain = groups === undefined ? text : text.slice(0, end) + groups.map((group) => group.toString(16)).join(':')
+  return !plain.includes('.') && ipaddr.IPv6.isValid(plain) ? ipaddr.IPv6.parse(plain) : null
 }
 
-const IPV6_PART = /^[\da-f]{1,4}$/i
-const IPV6_PARTS = 8
-
-function parseIpv6(text: string): bigint | null {
-  const dotted = /^(.*:)(\d[\d.]*\.\d+)$/.exec(text)
-  const v4 = dotted === null ? null : parseIpv4(dotted[2] ?? '')
-  if (dotted !== null && v4 === null) return null
-  const plain = v4 === null ? text : `${dotted?.[1] ?? ''}${(v4 >> 16n).toString(16)}:${(v4 & 0xffffn).toString(16)}`
-  const halves = plain.split('::')
-  if (halves.length > 2) return null
-  const [front = [], back = []] = halves.map((half) => (half === '' ? [] : half.split(':')))
-  const missing = IPV6_PARTS - front.length - back.length
-  if (halves.length === 2 ? missing < 1 : missing !== 0) return null
-  const parts = [...front, ...Array.from({ length: missing }, () => '0'), ...back]
-  if (!parts.every((part) => IPV6_PART.test(part))) return null
-  return parts.reduce((sum, part) => (sum << 16n) | BigInt(`0x${part}`), 0n)
-}
-
-const textOf = ({ width, address, length }: Block): string => {
-  const text = width === 32 ? ipv4Text(address) : ipv6Text(address)
-  return length === width ? text : `${text}/${length}`
-}
-
-const ipv4Text = (address: bigint): string => [24n, 16n, 8n, 0n].map((bits) => (address >> bits) & 0xffn).join('.')
-
-/** The first of the longest runs of zeros becomes `::`, unless it has one part. */
-function ipv6Text(address: bigint): string {
-  const parts = Array.from({ length: IPV6_PARTS }, (_, at) =>
-    ((address >> BigInt(16 * (IPV6_PARTS - 1 - at))) & 0xffffn).toString(16),
-  )
-  let longest = { at: 0, length: 1 }
-  for (let at = 0; at < IPV6_PARTS; at += 1) {
-    const end = parts.findIndex((part, index) => index >= at && part !== '0')
-    const length = (end === -1 ? IPV6_PARTS : end) - at
-    if (length > longest.length) longest = { at, length }
-  }
-  if (longest.length === 1) return parts.join(':')
-  return `${parts.slice(0, longest.at).join(':')}::${parts.slice(longest.at + longest.length).join(':')}`
-}
+const formatBlock = ({ address, length }: Block): string =>
+  length === BITS[address.kind()] ? address.toString() : `${address.toString()}/${length}`

@@ -1,9 +1,9 @@
 /** RSA signatures of JSON Web Tokens: keys, and the padding of PKCS #1 v1.5 (RFC 8017). */
 
-import { hex, type CryptoPort } from '@fourtwelve/protocol'
+import { base64Url, RSA_PRIME_BITS, type CryptoPort, type RsaPort } from '@fourtwelve/protocol'
+import { invert, pow } from '@noble/curves/abstract/modular.js'
+import { bytesToNumberBE, numberToBytesBE, numberToVarBytesBE } from '@noble/curves/utils.js'
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
-import { hexToBytes } from '@noble/hashes/utils.js'
-import { numberOf } from './public-key.ts'
 
 type Hash = (data: Uint8Array) => Uint8Array
 
@@ -26,16 +26,11 @@ const HASHES: Readonly<Record<'256' | '384' | '512', RsaHash>> = {
 /** `RS256`, `PS512`. */
 export const hashOf = (algorithm: string): RsaHash => HASHES[algorithm.slice(2) as keyof typeof HASHES]
 
-export function power(base: bigint, exponent: bigint, modulus: bigint): bigint {
-  let result = 1n
-  for (let [left, square] = [exponent, base]; left > 0n; left >>= 1n, square = (square * square) % modulus)
-    if ((left & 1n) === 1n) result = (result * square) % modulus
-  return result
-}
-
-/** Big-endian, with `length` bytes. */
-export const bytesOf = (value: bigint, length: number): Uint8Array =>
-  hexToBytes(value.toString(16).padStart(2 * length, '0'))
+/** Writes the numbers of a key as a JSON Web Key (RFC 7518, 6.3). */
+export const encodeRsaJwk = (numbers: Readonly<Record<string, bigint>>): Record<string, string> => ({
+  kty: 'RSA',
+  ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, base64Url(numberToVarBytesBE(value))])),
+})
 
 /** `00 01 ff..ff 00`, then the hash with its name. Null for a key that is too short. */
 export function pad(signed: Uint8Array, { hash, prefix }: RsaHash, length: number): Uint8Array | null {
@@ -50,34 +45,51 @@ export interface RsaKey {
   readonly secret: string
 }
 
-const PRIME_BYTES = 128
+const PRIME_BYTES = RSA_PRIME_BITS / 8
 export const PUBLIC_EXPONENT = 65_537n
 /** The average distance between primes of this size is 710. */
 const PRIME_DISTANCE_MAX = 1_000_000
 
-/** With 2048 bits. Takes some tenths of a second. */
+/** The key has 2048 bits. Without `crypto.rsa`, the search for its primes takes some tenths of a second. */
 export function newRsaKey(crypto: CryptoPort): RsaKey {
   const [p, q] = [randomPrime(crypto), randomPrime(crypto)]
-  const secret = inverse(PUBLIC_EXPONENT, (p - 1n) * (q - 1n))
+  const secret = invert(PUBLIC_EXPONENT, (p - 1n) * (q - 1n))
   return { modulus: (p * q).toString(16), secret: secret.toString(16) }
 }
 
-export function signRsa({ modulus, secret }: RsaKey, algorithm: string, signed: Uint8Array): Uint8Array {
+export function signRsa({ modulus, secret }: RsaKey, algorithm: string, signed: Uint8Array, rsa?: RsaPort): Uint8Array {
+  const [n, d] = [BigInt(`0x${modulus}`), BigInt(`0x${secret}`)]
+  if (rsa !== undefined) return rsa.sign(algorithm, expandPrivateKey(n, d), signed)
   const padded = pad(signed, hashOf(algorithm), 2 * PRIME_BYTES)
   if (padded === null) throw new Error(`an RSA key of ${PRIME_BYTES * 16} bits has room for ${algorithm}`)
-  const value = power(numberOf(padded), BigInt(`0x${secret}`), BigInt(`0x${modulus}`))
-  return bytesOf(value, 2 * PRIME_BYTES)
+  return numberToBytesBE(pow(bytesToNumberBE(padded), d, n), 2 * PRIME_BYTES)
+}
+
+/**
+ * OpenSSL needs the primes, which a stored key lacks. In a key of `newRsaKey`, ed - 1 is a small multiple of
+ * (p - 1)(q - 1), which is just below n. That gives p + q, and Newton's method finds p as a root of x² - (p + q)x + n.
+ */
+function expandPrivateKey(n: bigint, d: bigint): Record<string, string> {
+  const multiple = PUBLIC_EXPONENT * d - 1n
+  const sum = n + 1n - multiple / (multiple / n + 1n)
+  let p = sum
+  for (let round = 0; round < RSA_PRIME_BITS && p * (sum - p) < n; round += 1) p = (p * p - n) / (2n * p - sum)
+  const q = sum - p
+  return encodeRsaJwk({ n, e: PUBLIC_EXPONENT, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: invert(q, p) })
 }
 
 /** The next prime from a random number on. Its highest two bits are set, so that a product of two has full length. */
 function randomPrime(crypto: CryptoPort): bigint {
-  const start = BigInt(`0x${hex(crypto.random(PRIME_BYTES))}`) | (3n << BigInt(8 * PRIME_BYTES - 2)) | 1n
+  const highBits = 3n << BigInt(RSA_PRIME_BITS - 2)
+  const ready = crypto.rsa?.takePrime()
+  if (ready !== undefined && ready > highBits && ready % PUBLIC_EXPONENT !== 1n) return ready
+  const start = bytesToNumberBE(crypto.random(PRIME_BYTES)) | highBits | 1n
   const remainders = SMALL_PRIMES.map((small) => Number(start % BigInt(small)))
   for (let distance = 0; distance < PRIME_DISTANCE_MAX; distance += 2) {
     if (SMALL_PRIMES.some((small, at) => ((remainders[at] ?? 0) + distance) % small === 0)) continue
     const candidate = start + BigInt(distance)
     // One Fermat test: hardly any composite number of this size passes it.
-    if (candidate % PUBLIC_EXPONENT !== 1n && power(2n, candidate - 1n, candidate) === 1n) return candidate
+    if (candidate % PUBLIC_EXPONENT !== 1n && pow(2n, candidate - 1n, candidate) === 1n) return candidate
   }
   throw new Error(`no prime within ${PRIME_DISTANCE_MAX} of a random number`)
 }
@@ -90,16 +102,4 @@ function primesBelow(limit: number): readonly number[] {
   for (let candidate = 3; candidate < limit; candidate += 2)
     if (primes.every((prime) => candidate % prime !== 0)) primes.push(candidate)
   return primes
-}
-
-/** By Euclid's algorithm; both numbers have no common divisor. */
-function inverse(value: bigint, modulus: bigint): bigint {
-  let [rest, next] = [modulus, value]
-  let [factor, nextFactor] = [0n, 1n]
-  while (next > 0n) {
-    const quotient = rest / next
-    ;[rest, next] = [next, rest % next]
-    ;[factor, nextFactor] = [nextFactor, factor - quotient * nextFactor]
-  }
-  return ((factor % modulus) + modulus) % modulus
 }

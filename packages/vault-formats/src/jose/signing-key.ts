@@ -1,10 +1,19 @@
 /** Private keys that sign JSON Web Tokens, in a form that can be stored. */
 
-import { base64Url, fromHex, hex, randomUuid, utf8, type CryptoPort, type JsonObject } from '@fourtwelve/protocol'
+import {
+  base64Url,
+  fromHex,
+  hex,
+  randomUuid,
+  utf8,
+  type CryptoPort,
+  type JsonObject,
+  type RsaPort,
+} from '@fourtwelve/protocol'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256, p384, p521 } from '@noble/curves/nist.js'
 import type { PublicKey } from './public-key.ts'
-import { bytesOf, newRsaKey, PUBLIC_EXPONENT, signRsa } from './rsa.ts'
+import { encodeRsaJwk, newRsaKey, PUBLIC_EXPONENT, signRsa } from './rsa.ts'
 
 export const SIGNING_ALGORITHMS = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'EdDSA'] as const
 export type SigningAlgorithm = (typeof SIGNING_ALGORITHMS)[number]
@@ -43,13 +52,13 @@ export function newSigningKey(crypto: CryptoPort, algorithm: SigningAlgorithm): 
 }
 
 /** The token in its compact form. */
-export function signToken(key: SigningKey, claims: JsonObject): string {
+export function signToken(key: SigningKey, claims: JsonObject, rsa?: RsaPort): string {
   const part = (value: JsonObject): string => base64Url(utf8(JSON.stringify(value)))
   const signed = `${part({ alg: key.algorithm, kid: key.id })}.${part(claims)}`
-  return `${signed}.${base64Url(sign(key, utf8(signed)))}`
+  return `${signed}.${base64Url(sign(key, utf8(signed), rsa))}`
 }
 
-function sign({ algorithm, secret, modulus = '' }: SigningKey, signed: Uint8Array): Uint8Array {
+function sign({ algorithm, secret, modulus = '' }: SigningKey, signed: Uint8Array, rsa?: RsaPort): Uint8Array {
   switch (algorithm) {
     case 'EdDSA':
       return ed25519.sign(signed, secretBytes(secret))
@@ -60,7 +69,7 @@ function sign({ algorithm, secret, modulus = '' }: SigningKey, signed: Uint8Arra
     case 'RS256':
     case 'RS384':
     case 'RS512':
-      return signRsa({ modulus, secret }, algorithm, signed)
+      return signRsa({ modulus, secret }, algorithm, signed, rsa)
   }
 }
 
@@ -89,12 +98,7 @@ export function jwkOf(key: SigningKey): JsonObject {
   const found = publicKeyOf(key)
   switch (found.kind) {
     case 'rsa':
-      return {
-        ...common,
-        kty: 'RSA',
-        n: base64Url(bytesOf(found.modulus, found.bytes)),
-        e: base64Url(bytesOf(found.exponent, 3)),
-      }
+      return { ...common, ...encodeRsaJwk({ n: found.modulus, e: found.exponent }) }
     case 'ec': {
       // The first byte says that both coordinates follow.
       const half = (found.point.length + 1) / 2

@@ -1,6 +1,14 @@
 /** A JSON Web Token in its compact form: header, claims and signature, with dots between them. */
 
-import { fromBase64Url, fromUtf8, isJsonObject, utf8, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  fromBase64Url,
+  fromUtf8,
+  isJsonObject,
+  utf8,
+  type JsonObject,
+  type JsonValue,
+  type RsaPort,
+} from '@fourtwelve/protocol'
 import type { PublicKey } from './public-key.ts'
 import { isAlgorithm, verifySignature, type Algorithm } from './verify-signature.ts'
 
@@ -29,11 +37,15 @@ const VERIFIED = new Set<string>()
 const VERIFIED_MAX = 64
 const VERIFIED_LENGTH_MAX = 16_384
 
-export const isSignedBy = ({ text, algorithm, signed, signature }: SignedToken, keys: readonly PublicKey[]): boolean =>
+export const isSignedBy = (
+  { text, algorithm, signed, signature }: SignedToken,
+  keys: readonly PublicKey[],
+  rsa?: RsaPort,
+): boolean =>
   keys.some((key) => {
     const pair = `${Object.values(key).join(' ')} ${text}`
     if (VERIFIED.has(pair)) return true
-    if (!verifySignature(algorithm, key, signed, signature)) return false
+    if (!verifySignature(algorithm, key, signed, signature, rsa)) return false
     if (VERIFIED.size >= VERIFIED_MAX) VERIFIED.clear()
     if (pair.length <= VERIFIED_LENGTH_MAX) VERIFIED.add(pair)
     return true

@@ -3,10 +3,13 @@
  * Invariant: the algorithm must fit the key. There is no `none`, and no shared secret.
  */
 
+import type { RsaPort } from '@fourtwelve/protocol'
+import { pow } from '@noble/curves/abstract/modular.js'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256, p384, p521 } from '@noble/curves/nist.js'
-import { numberOf, type PublicKey } from './public-key.ts'
-import { bytesOf, hashOf, pad, power, type RsaHash } from './rsa.ts'
+import { bytesToNumberBE, numberToBytesBE } from '@noble/curves/utils.js'
+import type { PublicKey } from './public-key.ts'
+import { encodeRsaJwk, hashOf, pad, type RsaHash } from './rsa.ts'
 
 export const ALGORITHMS = [
   'RS256',
@@ -32,6 +35,7 @@ export function verifySignature(
   key: PublicKey,
   signed: Uint8Array,
   signature: Uint8Array,
+  rsa?: RsaPort,
 ): boolean {
   switch (algorithm) {
     case 'EdDSA':
@@ -52,8 +56,12 @@ export function verifySignature(
     case 'PS256':
     case 'PS384':
     case 'PS512': {
-      const encoded = key.kind === 'rsa' ? openRsa(key, signature) : null
-      if (encoded === null) return false
+      if (key.kind !== 'rsa' || signature.length !== key.bytes) return false
+      const { modulus: n, exponent: e } = key
+      const value = bytesToNumberBE(signature)
+      if (value === 0n || value >= n) return false
+      if (rsa !== undefined) return rsa.verify(algorithm, encodeRsaJwk({ n, e }), signed, signature)
+      const encoded = numberToBytesBE(pow(value, e, n), key.bytes)
       const hash = hashOf(algorithm)
       return algorithm.startsWith('RS') ? isPkcs1(encoded, signed, hash) : isPss(encoded, signed, hash)
     }
@@ -61,12 +69,6 @@ export function verifySignature(
 }
 
 const ED25519_BYTES = 64
-
-/** What was signed, as long as the key; null for a signature of another length. */
-function openRsa({ modulus, exponent, bytes }: Extract<PublicKey, { kind: 'rsa' }>, signature: Uint8Array) {
-  const value = numberOf(signature)
-  return signature.length !== bytes || value >= modulus ? null : bytesOf(power(value, exponent, modulus), bytes)
-}
 
 function isPkcs1(encoded: Uint8Array, signed: Uint8Array, hash: RsaHash): boolean {
   const expected = pad(signed, hash, encoded.length)

@@ -10,6 +10,7 @@ test.each([
   ['2001:0db8::/32', '2001:db8::/32'],
   ['::ffff:1.2.3.4', '1.2.3.4'],
   ['2001:DB8:0:0:1:0:0:1/64', '2001:db8::1:0:0:1/64'],
+  ['::1.2.3.4', '::102:304'],
   ['::', '::'],
   ['10:0:0:a0:0:0:0:1', '10:0:0:a0::1'],
   ['1:2:3:4:5:6:7:0', '1:2:3:4:5:6:7:0'],
@@ -19,13 +20,22 @@ test.each([
   expect(boundAddress(given)).toEqual({ value: kept })
 })
 
-test.each(['x', '010.0.0.1', '1.2.3', 'fe80::1%eth0', '1::2::3', '1:2:3:4:5:6:7:8:9', '256.0.0.1', ''])(
-  '"%s" is no address',
-  (text) => {
-    const reason = `Unable to convert "${text}" to an IPv4 or IPv6 address, or a UNIX Socket`
-    expect(boundAddress(text)).toEqual({ error: `error parsing address "${text}": ${reason}` })
-  },
-)
+test.each([
+  'x',
+  '010.0.0.1',
+  '1.2.3',
+  '0x1.0.0.1',
+  '::ffff:01.2.3.4',
+  '00001::',
+  'fe80::1%eth0',
+  '1::2::3',
+  '1:2:3:4:5:6:7:8:9',
+  '256.0.0.1',
+  '',
+])('"%s" is no address', (text) => {
+  const reason = `Unable to convert "${text}" to an IPv4 or IPv6 address, or a UNIX Socket`
+  expect(boundAddress(text)).toEqual({ error: `error parsing address "${text}": ${reason}` })
+})
 
 test('a block contains the addresses that begin like it', () => {
   expect(isInBlocks('10.200.0.1', ['192.168.0.0/16', '10.1.2.3/8'])).toBe(true)
