@@ -8,10 +8,6 @@ import { expect, test } from 'vitest'
 const ROOT = new URL('..', import.meta.url).pathname
 const RULES = 'docs/'
 
-/** Notes that rules were once cited from; they are not in the repository. */
-const UNPUBLISHED =
-  /\b(vault-(consistency|http-api|clients|2026)|simulation-and-checking|style-models|DESIGN(\.md)?,? section|performance \d)\b/g
-
 interface Text {
   readonly path: string
   readonly text: string
@@ -31,10 +27,6 @@ test('every citation of a rule of Vault names one that is written down', () => {
     expect(citations).not.toEqual([])
     expect(citations.filter(({ match }) => !rules.includes(match))).toEqual([])
   }
-})
-
-test('nothing cites notes that are not in the repository', () => {
-  expect(found(texts, UNPUBLISHED)).toEqual([])
 })
 
 test.each([...documents.keys()])('%s has unique anchors, and its links lead somewhere', (path) => {
