@@ -8,7 +8,7 @@ import { RSA_PRIME_BITS, type RsaPort } from '@fourtwelve/protocol'
 import type { NodeEvent } from '@fourtwelve/vault-node'
 
 export interface NativeRsa extends RsaPort {
-  /** Whether the event may need more primes than are in stock. If so, the search is running, and `onStocked` follows. */
+  /** Whether the event may need more primes than are in stock. If so, a search runs, and `onStocked` follows. */
   mustWait(event: NodeEvent): boolean
 }
 
