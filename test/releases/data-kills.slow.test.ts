@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { micros } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { openClusterDir } from '../../packages/live/dist/open-cluster-dir.js'
+import { openClusterDir } from '../../packages/live/dist/setup/open-cluster-dir.js'
 import { readDisks } from '../live/read-disks.ts'
 import { hashFiles, NODES, readRecorded, unpackDataDir } from './recorded-data.ts'
 

@@ -1,10 +1,10 @@
 /** The list of invariants, and the checker that tests a history against them in one pass. */
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { OutcomeCounts } from './calls/outcome.ts'
-import { ClusterChecker } from './clusters/cluster-checker.ts'
-import { ClusterCheckers } from './clusters/cluster-checkers.ts'
-import type { Invariant } from './invariant.ts'
+import type { OutcomeCounts } from './facts/outcome.ts'
+import { ClusterChecker } from './checking/cluster-checker.ts'
+import { ClusterCheckers } from './checking/cluster-checkers.ts'
+import type { Invariant } from './checking/invariant.ts'
 import { JUSTIFIED_412 } from './invariants/412-justified.ts'
 import { APPLIED_INDEX_MONOTONIC } from './invariants/applied-index-monotonic.ts'
 import { BATCH_TOKEN_NOT_STORED } from './invariants/batch-token-not-stored.ts'
@@ -36,8 +36,8 @@ import { TOKEN_LIFETIME } from './invariants/token-lifetime.ts'
 import { TOKENS_STAY_IN_CLUSTER } from './invariants/tokens-stay-in-cluster.ts'
 import { VALID_TOKEN_NEVER_REJECTED } from './invariants/valid-token-never-rejected.ts'
 import { WAL_PREFIX } from './invariants/wal-prefix.ts'
-import { RunFacts } from './run-facts.ts'
-import { Tally, type InvariantResult } from './tally.ts'
+import { RunFacts } from './facts/run-facts.ts'
+import { Tally, type InvariantResult } from './checking/tally.ts'
 
 /** Leadership and the log come first: if they are violated, others may be violated as a consequence. */
 export const INVARIANTS: readonly Invariant[] = [

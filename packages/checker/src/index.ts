@@ -1,8 +1,8 @@
 /** Checks histories against invariants. Pure. */
 
-export type { OutcomeCounts } from './calls/outcome.ts'
+export type { OutcomeCounts } from './facts/outcome.ts'
 export { createHistoryChecker, INVARIANTS, type HistoryChecker } from './check.ts'
-export type { Counterexample } from './counterexample.ts'
-export type { Invariant } from './invariant.ts'
+export type { Counterexample } from './checking/counterexample.ts'
+export type { Invariant } from './checking/invariant.ts'
 export { RegisterHistory, type RegisterEnd, type RegisterOperation, type RegisterSummary } from './register-history.ts'
-export type { InvariantResult } from './tally.ts'
+export type { InvariantResult } from './checking/tally.ts'

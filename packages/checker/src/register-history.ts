@@ -12,12 +12,12 @@
  */
 
 import type { CallRecord, EntryFact, EntryRecord, HistoryRecord, Micros, ReplyRecord } from '@fourtwelve/protocol'
-import { outcomeOf } from './calls/outcome.ts'
-import { PrimaryView } from './clusters/primary-view.ts'
+import { outcomeOf } from './facts/outcome.ts'
+import { PrimaryView } from './facts/primary-view.ts'
 import { CHANGES_ROLE } from './clusters/replication.ts'
-import { LruMap } from './lru-map.ts'
-import { RunFacts } from './run-facts.ts'
-import { RemovedSecrets } from './secrets.ts'
+import { LruMap } from './memory/lru-map.ts'
+import { RunFacts } from './facts/run-facts.ts'
+import { RemovedSecrets } from './calls/secrets.ts'
 
 /**
  * Positions count the records of the history, from 1. Unlike times, they are unique, so only concurrent operations

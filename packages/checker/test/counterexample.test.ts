@@ -1,6 +1,6 @@
 import { micros } from '@fourtwelve/protocol'
 import { test, expect } from 'vitest'
-import { formatTime } from '../dist/counterexample.js'
+import { formatTime } from '../dist/checking/counterexample.js'
 
 test.each([
   [0, '+0.000 s'],

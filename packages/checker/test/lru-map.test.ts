@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { LruMap } from '../dist/lru-map.js'
+import { LruMap } from '../dist/memory/lru-map.js'
 
 test('an LruMap keeps the last `capacity` keys that were used, and at most twice as many', () => {
   const use = fc.record({ key: fc.integer({ min: 0, max: 30 }), sets: fc.boolean() })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { exp, ln, normalQuantile, normalTail } from '../dist/exact-math.js'
+import { exp, ln, normalQuantile, normalTail } from '../dist/math/exact-math.js'
 
 /** Relative difference; two equal numbers, infinities too, differ by 0. */
 const difference = (got: number, wanted: number): number =>

@@ -15,7 +15,7 @@ import {
 } from '@fourtwelve/protocol'
 import { escapePath } from './server/go-url.ts'
 import { API_PREFIX } from './server/request-target.ts'
-import { CLIENT_ADDRESS_HEADER, parseDebugHeaders, REDIRECT_HEADER } from './debug-headers.ts'
+import { CLIENT_ADDRESS_HEADER, parseDebugHeaders, REDIRECT_HEADER } from './wire/debug-headers.ts'
 
 export interface Transport {
   /** Calls `onResult` once, never synchronously. */

@@ -29,10 +29,10 @@ import {
   type Bootstrap,
   type OtherCluster,
 } from '@fourtwelve/vault-node'
-import type { ClusterIdentity } from './node-setup.ts'
-import { createRealCrypto, generateKeys } from './real-crypto.ts'
+import type { ClusterIdentity } from './setup/node-setup.ts'
+import { createRealCrypto, generateKeys } from './machine/real-crypto.ts'
 import { packRow, unpackPairs } from './storage/rows.ts'
-import type { Clock } from './wall-clock.ts'
+import type { Clock } from './machine/wall-clock.ts'
 
 export const FIRST_TERM: Term = term(1)
 

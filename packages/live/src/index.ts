@@ -3,13 +3,13 @@
  * instead.
  */
 
-export { DataDirError } from './cluster-dir.ts'
+export { DataDirError } from './setup/cluster-dir.ts'
 export { startLiveCluster } from './live-cluster.ts'
 export type { LiveCluster } from './live-operations.ts'
 export type { LiveOptions } from './live-options.ts'
 export { CLUSTER_FAULTS, type ClusterFaultName, type NodeFault } from './node/node-faults.ts'
-export type { LiveStatus, NodeCommand } from './node-commands.ts'
-export type { NodeSetup } from './node-setup.ts'
+export type { LiveStatus, NodeCommand } from './node/node-commands.ts'
+export type { NodeSetup } from './setup/node-setup.ts'
 export type { StorageMode } from './storage/node-storage.ts'
 export type { NodeThreadData } from './threads/node-thread.ts'
-export { createRealCrypto, generateKeys, type ClusterKeys } from './real-crypto.ts'
+export { createRealCrypto, generateKeys, type ClusterKeys } from './machine/real-crypto.ts'

@@ -11,19 +11,19 @@
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/cluster'
 import { term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
-import { databaseFile, clearClusterDir, markFinished, markUnfinished, nodeDir, writeClusterDir } from './cluster-dir.ts'
-import { checkDiskForRestart } from './storage/disk-check.ts'
+import { databaseFile, clearClusterDir, markFinished, markUnfinished, nodeDir, writeClusterDir } from './setup/cluster-dir.ts'
+import { checkDiskForRestart } from './setup/disk-check.ts'
 import { snapshotEpoch, renumber, NOT_STORED } from './create-cluster.ts'
 import type { LiveCluster } from './live-operations.ts'
 import type { LiveOptions } from './live-options.ts'
-import type { NodeCommand } from './node-commands.ts'
-import type { NodeSetup } from './node-setup.ts'
-import { openClusterDir } from './open-cluster-dir.ts'
+import type { NodeCommand } from './node/node-commands.ts'
+import type { NodeSetup } from './setup/node-setup.ts'
+import { openClusterDir } from './setup/open-cluster-dir.ts'
 import { createGroups, groupSetup, openGroups, type RaftGroup } from './raft-group.ts'
-import { discardStagedDisks, stageDisks } from './staged-disks.ts'
+import { discardStagedDisks, stageDisks } from './setup/staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
-import { clockFrom, epochOffset } from './wall-clock.ts'
+import { clockFrom, epochOffset } from './machine/wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
   const { folder } = options
@@ -75,7 +75,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   /** Nodes clear their disks for a new log. After a crash meanwhile, the next start finds the data in these copies. */
   const stageGroup = async (group: RaftGroup): Promise<void> => {
     if (folder === null || options.isTemporary === true) return
-    const { initDisk } = await import('./storage/node-disk.ts')
+    const { initDisk } = await import('./setup/node-disk.ts')
     const identities = groups.map(({ identity }) => identity)
     await stageDisks(folder, nodes, identities, async (staging) => {
       for (const id of group.nodes) await initDisk({ ...setupOf(id, [group]), folder: nodeDir(staging, id) }, clock)
@@ -148,7 +148,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         clearClusterDir(folder, notRunning())
         // Imported here, because a cluster rarely needs it.
         if (notRunning().length > 0) {
-          const { initDisk } = await import('./storage/node-disk.ts')
+          const { initDisk } = await import('./setup/node-disk.ts')
           for (const id of notRunning()) await initDisk(setupOf(id), clock)
         }
         saveClusters()

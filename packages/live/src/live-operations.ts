@@ -1,8 +1,8 @@
 /** What a live cluster offers once it runs. */
 
 import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
-import type { LiveStatus, NodeCommand } from './node-commands.ts'
-import type { Clock } from './wall-clock.ts'
+import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
+import type { Clock } from './machine/wall-clock.ts'
 
 export interface LiveCluster {
   /** Of the first cluster. */

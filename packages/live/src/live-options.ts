@@ -2,7 +2,7 @@
 
 import type { Topology } from '@fourtwelve/cluster'
 import type { HistoryRecord, NodeId, ServedReply, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
-import type { NodeSetup } from './node-setup.ts'
+import type { NodeSetup } from './setup/node-setup.ts'
 import type { StorageMode } from './storage/node-storage.ts'
 
 export interface LiveOptions {

@@ -5,11 +5,11 @@
 
 import { nodesOfCluster, nodesOfTopology, type Topology } from '@fourtwelve/cluster'
 import type { NodeId, Term } from '@fourtwelve/protocol'
-import { nodeDir } from './cluster-dir.ts'
+import { nodeDir } from './setup/cluster-dir.ts'
 import { createClusters, FIRST_TERM, type Members, type NewCluster } from './create-cluster.ts'
 import type { LiveOptions } from './live-options.ts'
-import type { ClusterIdentity, NodeSetup } from './node-setup.ts'
-import type { Clock } from './wall-clock.ts'
+import type { ClusterIdentity, NodeSetup } from './setup/node-setup.ts'
+import type { Clock } from './machine/wall-clock.ts'
 
 export interface RaftGroup extends Members {
   readonly identity: ClusterIdentity

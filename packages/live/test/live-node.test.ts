@@ -19,11 +19,11 @@ import { afterEach, expect, test } from 'vitest'
 import { FIRST_TERM, createClusters } from '../src/create-cluster.ts'
 import { createLiveNode, type LiveNode } from '../src/node/live-node.ts'
 import { createMemoryStorage, type NodeStorage } from '../src/storage/node-storage.ts'
-import { loadNode } from '../src/storage/node-disk.ts'
+import { loadNode } from '../src/setup/node-disk.ts'
 import { createNodeLinks, type NodeLinks } from '../src/node/node-links.ts'
-import type { NodeSetup } from '../src/node-setup.ts'
-import { createRealCrypto } from '../src/real-crypto.ts'
-import { clockFrom, epochOffset } from '../src/wall-clock.ts'
+import type { NodeSetup } from '../src/setup/node-setup.ts'
+import { createRealCrypto } from '../src/machine/real-crypto.ts'
+import { clockFrom, epochOffset } from '../src/machine/wall-clock.ts'
 
 const NODES = [nodeId(0), nodeId(1)] as const
 const [n0, n1] = NODES

@@ -11,7 +11,7 @@ export {
 } from './parse/parse-serve-config.ts'
 export { SERVE_CLUSTERS_MAX, type ServeConfig } from './schema/serve-config.ts'
 export { STANDBYS_MAX } from './schema/topology.ts'
-export { formatProblem, type Problem } from './parse/problem.ts'
+export { formatProblem, type Problem } from './problems/problem.ts'
 export {
   type Arrival,
   type ClientLoad,
@@ -26,7 +26,7 @@ export {
   type ServiceTimes,
   type Step,
   type TimedFault,
-} from './scenario.ts'
+} from './model/scenario.ts'
 export type { FinishedJob, JobOutcome } from './evaluate/jobs.ts'
 export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
@@ -39,7 +39,7 @@ export {
   type RequestTemplate,
   type Save,
   type TokenChoice,
-} from './run/request-template.ts'
+} from './model/request-template.ts'
 export {
   fillObject,
   fillPlaceholders,
@@ -56,7 +56,7 @@ export {
   type Metric,
   type MetricKind,
   type MetricName,
-} from './evaluate/metrics.ts'
+} from './model/metrics.ts'
 export {
   isWithinLimit,
   parseMetricReference,
@@ -68,22 +68,22 @@ export {
   type MetricReference,
   type Threshold,
   type CountCondition,
-} from './evaluate/metric-expression.ts'
+} from './model/metric-expression.ts'
 export { scenarioJsonSchema } from './schema/json-schema.ts'
 export { STARTER_SCENARIO } from './parse/starter.ts'
 export { type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
-export { closestMatch } from './parse/closest-match.ts'
+export { closestMatch } from './problems/closest-match.ts'
 export { MITIGATIONS } from './schema/clients.ts'
 export type { Counts, Measurements } from './evaluate/measurements.ts'
 export { prepareRun, type OnExchange, type RunObserver, type ScenarioRun } from './run/scenario.ts'
 export type { StepReply, StepResult } from './run/steps.ts'
 export { joinErrors, notSimulated } from './evaluate/check-reply.ts'
 export type { Rejection } from './evaluate/measurements.ts'
-export { textsOf, valueAt } from './run/request.ts'
-export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './evaluate/verdict.ts'
+export { textsOf, valueAt } from './requests/request.ts'
+export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './run/verdict.ts'
 export { sumPlannedTime } from './parse/check-references.ts'
-export { PARTS, type Part, type Situation } from './scenario.ts'
+export { PARTS, type Part, type Situation } from './model/scenario.ts'
 export { USUAL_SITUATION } from './schema/situation.ts'
 export type { Exchange } from './evaluate/own-writes.ts'
 export { withRetry } from './run/sessions.ts'

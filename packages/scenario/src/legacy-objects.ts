@@ -22,11 +22,11 @@ import {
   type Renames,
 } from '@fourtwelve/protocol'
 import type { Counts, Measurements } from './evaluate/measurements.ts'
-import type { Aggregate, MetricReference } from './evaluate/metric-expression.ts'
-import type { ConditionResult, RunEvaluation } from './evaluate/verdict.ts'
+import type { Aggregate, MetricReference } from './model/metric-expression.ts'
+import type { ConditionResult, RunEvaluation } from './run/verdict.ts'
 import type { ScenarioRun } from './run/scenario.ts'
 import type { StepReply, StepResult } from './run/steps.ts'
-import type { ClientLoad, Expectation, FaultRow, NetworkDelays, Scenario, Step } from './scenario.ts'
+import type { ClientLoad, Expectation, FaultRow, NetworkDelays, Scenario, Step } from './model/scenario.ts'
 
 const SCENARIO_KEYS = { cost: 'serviceTime' } as const
 const NETWORK_KEYS = { delivery: 'replication', forward: 'forwarding' } as const

@@ -2,7 +2,7 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { createDeadlines } from '../dist/run/deadlines.js'
+import { createDeadlines } from '../dist/requests/deadlines.js'
 import { withRetry } from '../dist/run/sessions.js'
 import { failures, play, type Played } from './play-scenario.ts'
 

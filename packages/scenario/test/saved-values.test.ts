@@ -1,6 +1,6 @@
 import { NO_BODY } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { requestOf } from '../dist/run/request.js'
+import { requestOf } from '../dist/requests/request.js'
 import { failures, play } from './play-scenario.ts'
 import { goodScenario } from './read-valid-file.ts'
 

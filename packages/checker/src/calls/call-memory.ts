@@ -7,8 +7,8 @@
  */
 
 import type { CallRecord } from '@fourtwelve/protocol'
-import { LruMap } from '../lru-map.ts'
-import { isSecretPath, RemovedSecrets } from '../secrets.ts'
+import { LruMap } from '../memory/lru-map.ts'
+import { isSecretPath, RemovedSecrets } from './secrets.ts'
 import { OpenCalls } from './open-calls.ts'
 import { checksOf, checksOfPath, PREFLIGHT, type PathChecks } from './path-checks.ts'
 

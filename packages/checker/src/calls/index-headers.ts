@@ -8,7 +8,7 @@
  */
 
 import { base64, utf8, type CallRecord, type ClusterId, type ReplyRecord } from '@fourtwelve/protocol'
-import { LruMap } from '../lru-map.ts'
+import { LruMap } from '../memory/lru-map.ts'
 import type { Slot } from './call-memory.ts'
 
 /** The values of the last entries are in a ring by their local index, which is faster than a map. A power of two. */

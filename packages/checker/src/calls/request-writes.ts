@@ -5,7 +5,7 @@
  */
 
 import type { EntryFact, EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
-import { LruMap } from '../lru-map.ts'
+import { LruMap } from '../memory/lru-map.ts'
 
 const REQUESTS_MAX = 16_384
 /** Entries that are kept. A power of two. */

@@ -8,11 +8,11 @@
  */
 
 import { hasBodyToken, type CallRecord, type ReplyRecord, type TokenRecord } from '@fourtwelve/protocol'
-import { areIndexesMissing, explainIndexesMet, INDEXES_SHOWN_MAX } from '../calls/required-indexes.ts'
+import { areIndexesMissing, explainIndexesMet, INDEXES_SHOWN_MAX } from '../facts/required-indexes.ts'
 import { isIndexError } from '../calls/reply-evidence.ts'
-import { counterexample, indexReturned, nameToken, served, tokenCreated } from '../counterexample.ts'
-import type { CheckResult, Invariant } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, indexReturned, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 export const JUSTIFIED_412: Invariant = {
   name: '412-justified',

@@ -9,8 +9,8 @@
 
 import type { ApplyRecord, CommitRecord, NodeId, RecoverRecord, ResignRecord } from '@fourtwelve/protocol'
 import { provesTokenAccepted } from '../calls/reply-evidence.ts'
-import { counterexample, logStep, served } from '../counterexample.ts'
-import type { CheckResult, Invariant } from '../invariant.ts'
+import { counterexample, logStep, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant } from '../checking/invariant.ts'
 
 type VisibleRecord = ApplyRecord | CommitRecord | ResignRecord | RecoverRecord
 

@@ -4,8 +4,8 @@
  */
 
 import type { CommitRecord } from '@fourtwelve/protocol'
-import { counterexample, logStep, type Counterexample } from '../counterexample.ts'
-import { reportViolations, type CheckResults, type Invariant } from '../invariant.ts'
+import { counterexample, logStep, type Counterexample } from '../checking/counterexample.ts'
+import { reportViolations, type CheckResults, type Invariant } from '../checking/invariant.ts'
 import type { ClusterLog } from '../log/cluster-log.ts'
 import type { LogViolation } from '../log/violation.ts'
 

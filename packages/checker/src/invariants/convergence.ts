@@ -16,9 +16,9 @@ import type {
   ReplyRecord,
   RunRecord,
 } from '@fourtwelve/protocol'
-import { isSuccess } from '../calls/outcome.ts'
-import { counterexample, formatDigest, formatTime, step, type Counterexample } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { isSuccess } from '../facts/outcome.ts'
+import { counterexample, formatDigest, formatTime, step, type Counterexample } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 interface Required {
   /** Every node must have the log up to here. */

@@ -13,11 +13,11 @@
  */
 
 import type { CallRecord, ForwardCause, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
-import { areIndexesMissing } from '../calls/required-indexes.ts'
-import { isRead, isSuccess } from '../calls/outcome.ts'
-import { counterexample, nameToken, step } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { areIndexesMissing } from '../facts/required-indexes.ts'
+import { isRead, isSuccess } from '../facts/outcome.ts'
+import { counterexample, nameToken, step } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 export const FORWARDING_ALLOWED: Invariant = {
   name: 'forwarding-allowed',

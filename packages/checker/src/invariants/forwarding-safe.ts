@@ -8,8 +8,8 @@
 
 import type { EntryFact, EntryRecord } from '@fourtwelve/protocol'
 import { provesTokenAccepted } from '../calls/reply-evidence.ts'
-import { counterexample, entryWritten, nameToken, served, step, tokenRevoked } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, entryWritten, nameToken, served, step, tokenRevoked } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 /** Requests that are remembered. Beyond, all are forgotten at once. */
 const REQUESTS_MAX = 16_384

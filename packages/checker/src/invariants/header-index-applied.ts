@@ -6,9 +6,9 @@
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
 import type { IssuedIndex } from '../calls/index-headers.ts'
 import { provesIndexPassed } from '../calls/reply-evidence.ts'
-import { counterexample, indexReturned, served } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, indexReturned, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 export const HEADER_INDEX_APPLIED: Invariant = {
   name: 'header-index-applied',

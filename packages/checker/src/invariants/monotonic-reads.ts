@@ -4,9 +4,9 @@
  */
 
 import type { CallRecord, NodeId, ReplyRecord } from '@fourtwelve/protocol'
-import { isRead, outcomeOf } from '../calls/outcome.ts'
-import { counterexample, served } from '../counterexample.ts'
-import type { Invariant, Violation } from '../invariant.ts'
+import { isRead, outcomeOf } from '../facts/outcome.ts'
+import { counterexample, served } from '../checking/counterexample.ts'
+import type { Invariant, Violation } from '../checking/invariant.ts'
 
 interface Read {
   readonly version: number

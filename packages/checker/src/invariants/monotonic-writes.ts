@@ -7,9 +7,9 @@
  */
 
 import { ONLY_CLUSTER, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
-import { isRead, outcomeOf } from '../calls/outcome.ts'
-import { counterexample, served } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
+import { isRead, outcomeOf } from '../facts/outcome.ts'
+import { counterexample, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
 
 /** The highest index that a session has written or read from. */
 interface Seen {

@@ -2,8 +2,8 @@
 
 import { hasBodyToken, type CallRecord, type TokenRecord } from '@fourtwelve/protocol'
 import { isIndexError } from '../calls/reply-evidence.ts'
-import { counterexample, nameToken, served } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, nameToken, served } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const NO_INDEX_NO_412: Invariant = {
   name: 'no-index-no-412',

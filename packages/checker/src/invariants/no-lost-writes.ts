@@ -8,9 +8,9 @@
  */
 
 import type { CallRecord, CommitRecord, ReplyRecord } from '@fourtwelve/protocol'
-import { isSuccess } from '../calls/outcome.ts'
-import { counterexample, logStep, served, type Counterexample } from '../counterexample.ts'
-import { reportViolations, type Invariant, type Violation } from '../invariant.ts'
+import { isSuccess } from '../facts/outcome.ts'
+import { counterexample, logStep, served, type Counterexample } from '../checking/counterexample.ts'
+import { reportViolations, type Invariant, type Violation } from '../checking/invariant.ts'
 import type { ClusterLog } from '../log/cluster-log.ts'
 import type { LogViolation } from '../log/violation.ts'
 

@@ -4,8 +4,8 @@
  * requested has no owner.
  */
 
-import { counterexample, entryWritten, tokenRevoked } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, entryWritten, tokenRevoked } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const NO_ORPHAN_LEASES: Invariant = {
   name: 'no-orphan-leases',

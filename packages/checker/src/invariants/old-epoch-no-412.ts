@@ -5,8 +5,8 @@
 
 import { hasBodyToken, type CallRecord, type TokenRecord } from '@fourtwelve/protocol'
 import { isIndexError } from '../calls/reply-evidence.ts'
-import { counterexample, nameToken, served, tokenCreated } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const OLD_EPOCH_NO_412: Invariant = {
   name: 'old-epoch-no-412',

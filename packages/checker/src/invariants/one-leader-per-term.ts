@@ -1,7 +1,7 @@
 /** Checks elections, entries and commits. Leaders of different terms may exist at once: see `leaderships.ts`. */
 
-import { counterexample, logStep, type Counterexample } from '../counterexample.ts'
-import { reportViolations, type CheckResults, type Invariant } from '../invariant.ts'
+import { counterexample, logStep, type Counterexample } from '../checking/counterexample.ts'
+import { reportViolations, type CheckResults, type Invariant } from '../checking/invariant.ts'
 import type { LogViolation } from '../log/violation.ts'
 
 export const ONE_LEADER_PER_TERM: Invariant = {

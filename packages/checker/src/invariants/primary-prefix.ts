@@ -8,10 +8,10 @@
 
 import type { EntryFact, EntryRecord } from '@fourtwelve/protocol'
 import type { PrimaryPosition } from '../clusters/primary-positions.ts'
-import { counterexample, entryWritten } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
-import type { SecretState } from '../secrets.ts'
+import { counterexample, entryWritten } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import type { SecretState } from '../calls/secrets.ts'
 
 export const PRIMARY_PREFIX: Invariant = {
   name: 'primary-prefix',

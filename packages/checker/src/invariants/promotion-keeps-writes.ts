@@ -5,12 +5,12 @@
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
-import { isSuccess } from '../calls/outcome.ts'
+import { isSuccess } from '../facts/outcome.ts'
 import type { AcknowledgedWrite } from '../clusters/acknowledged-writes.ts'
 import { DEMOTE, PROMOTE } from '../clusters/replication.ts'
-import { counterexample, formatTime, served } from '../counterexample.ts'
-import type { CheckResult, Invariant } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, formatTime, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 /** Lost writes that are listed. */
 const LISTED_MAX = 10

@@ -4,11 +4,11 @@
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
-import { requiredOfPrimary } from '../clusters/required-of-primary.ts'
-import { requiresIndex } from '../calls/required-indexes.ts'
-import { isRead, outcomeOf } from '../calls/outcome.ts'
-import { counterexample, served } from '../counterexample.ts'
-import type { Invariant, Violation } from '../invariant.ts'
+import { requiredOfPrimary } from '../facts/required-of-primary.ts'
+import { requiresIndex } from '../facts/required-indexes.ts'
+import { isRead, outcomeOf } from '../facts/outcome.ts'
+import { counterexample, served } from '../checking/counterexample.ts'
+import type { Invariant, Violation } from '../checking/invariant.ts'
 
 interface Write {
   readonly version: number

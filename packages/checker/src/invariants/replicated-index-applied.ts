@@ -5,10 +5,10 @@
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
 import { provesIndexPassed } from '../calls/reply-evidence.ts'
-import { copiedAt, requiredOfPrimary } from '../clusters/required-of-primary.ts'
-import { counterexample, indexReturned, served } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { copiedAt, requiredOfPrimary } from '../facts/required-of-primary.ts'
+import { counterexample, indexReturned, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 export const REPLICATED_INDEX_APPLIED: Invariant = {
   name: 'replicated-index-applied',

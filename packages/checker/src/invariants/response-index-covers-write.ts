@@ -3,8 +3,8 @@
  * (BEHAVIOR.md#index-on-responses). Revocations and raw replies have none, which is correct.
  */
 
-import { counterexample, entryWritten, served } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, entryWritten, served } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const RESPONSE_INDEX_COVERS_WRITE: Invariant = {
   name: 'response-index-covers-write',

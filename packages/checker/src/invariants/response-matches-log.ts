@@ -7,13 +7,13 @@
  */
 
 import { MICROS_PER_SECOND, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
-import { isRead, outcomeOf } from '../calls/outcome.ts'
+import { isRead, outcomeOf } from '../facts/outcome.ts'
 import type { RequestWrite } from '../calls/request-writes.ts'
-import { counterexample, entryWritten, formatTime, served, type Step } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import { LruMap } from '../lru-map.ts'
-import type { RunFacts } from '../run-facts.ts'
-import type { SecretState } from '../secrets.ts'
+import { counterexample, entryWritten, formatTime, served, type Step } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import { LruMap } from '../memory/lru-map.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import type { SecretState } from '../calls/secrets.ts'
 
 export const RESPONSE_MATCHES_LOG: Invariant = {
   name: 'response-matches-log',

@@ -6,9 +6,9 @@
 
 import type { EntryFact, EntryRecord } from '@fourtwelve/protocol'
 import { revokedToken } from '../calls/path-checks.ts'
-import { counterexample, entryWritten, nameToken, step, tokenRevoked } from '../counterexample.ts'
-import type { CheckResult, Invariant } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, entryWritten, nameToken, step, tokenRevoked } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 import type { TokenLifecycle } from '../tokens/lifecycle.ts'
 
 export const REVOCATION_CASCADES: Invariant = {

@@ -7,13 +7,13 @@
  */
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
-import { isSuccess } from '../calls/outcome.ts'
+import { isSuccess } from '../facts/outcome.ts'
 import { foundInBody, LOOKUP, revokedToken } from '../calls/path-checks.ts'
 import { provesTokenAccepted } from '../calls/reply-evidence.ts'
-import { counterexample, entryWritten, nameToken, served } from '../counterexample.ts'
-import { combine, type CheckResult, type Invariant } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
-import { AcknowledgedRevocations, whyRevocationIsKnown } from '../tokens/acknowledged-revocations.ts'
+import { counterexample, entryWritten, nameToken, served } from '../checking/counterexample.ts'
+import { combine, type CheckResult, type Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import { AcknowledgedRevocations, whyRevocationIsKnown } from '../facts/acknowledged-revocations.ts'
 
 export const REVOCATION_IS_FINAL: Invariant = {
   name: 'revocation-is-final',

@@ -7,8 +7,8 @@
  */
 
 import type { ReplyRecord } from '@fourtwelve/protocol'
-import { counterexample, step } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, step } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 /** What a session has received. */
 interface Received {

@@ -4,8 +4,8 @@
  */
 
 import { provesTokenAccepted } from '../calls/reply-evidence.ts'
-import { counterexample, describeToken, formatDigest, served, tokenCreated } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, describeToken, formatDigest, served, tokenCreated } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const TAMPERED_TOKEN_REJECTED: Invariant = {
   name: 'tampered-token-rejected',

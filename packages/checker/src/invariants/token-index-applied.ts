@@ -2,9 +2,9 @@
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
 import { provesBodyTokenAccepted, provesTokenAccepted } from '../calls/reply-evidence.ts'
-import { counterexample, describeToken, nameToken, served, tokenCreated } from '../counterexample.ts'
-import { combine, type CheckResult, type Invariant, type Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, describeToken, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
+import { combine, type CheckResult, type Invariant, type Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'
 
 export const TOKEN_INDEX_APPLIED: Invariant = {

@@ -1,7 +1,7 @@
 /** Checks replies that created a service token, against the entries of their request (BEHAVIOR.md#token-index). */
 
-import { counterexample, describeToken, entryWritten, served } from '../counterexample.ts'
-import type { Invariant } from '../invariant.ts'
+import { counterexample, describeToken, entryWritten, served } from '../checking/counterexample.ts'
+import type { Invariant } from '../checking/invariant.ts'
 
 export const TOKEN_INDEX_COVERS_WRITE: Invariant = {
   name: 'token-index-covers-write',

@@ -25,10 +25,10 @@ import {
   tokenCreated,
   tokenRevoked,
   type Step,
-} from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
-import { ExpiryChanges } from '../tokens/expiry-changes.ts'
+} from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import { ExpiryChanges } from '../facts/expiry-changes.ts'
 import { TokenLifecycle } from '../tokens/lifecycle.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'
 

@@ -8,11 +8,11 @@
 import { MICROS_PER_SECOND, type CallRecord, type ReplyRecord, type TokenRecord } from '@fourtwelve/protocol'
 import { foundInBody } from '../calls/path-checks.ts'
 import { provesTokenAccepted, provesTokenRejected } from '../calls/reply-evidence.ts'
-import { copiedAt } from '../clusters/required-of-primary.ts'
+import { copiedAt } from '../facts/required-of-primary.ts'
 import type { FromElsewhere } from '../clusters/replication.ts'
-import { counterexample, nameToken, served, tokenCreated } from '../counterexample.ts'
-import { combine, type CheckResult, type Invariant, type Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { counterexample, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
+import { combine, type CheckResult, type Invariant, type Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'
 
 export const TOKENS_STAY_IN_CLUSTER: Invariant = {

@@ -12,10 +12,10 @@
 
 import { micros, MICROS_PER_SECOND, type CallRecord, type Micros, type ReplyRecord } from '@fourtwelve/protocol'
 import { mayRejectValidToken, provesTokenRejected } from '../calls/reply-evidence.ts'
-import { counterexample, formatTime, nameToken, served, tokenCreated } from '../counterexample.ts'
-import type { CheckResult, Invariant, Violation } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
-import { ExpiryChanges } from '../tokens/expiry-changes.ts'
+import { counterexample, formatTime, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import { ExpiryChanges } from '../facts/expiry-changes.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'
 
 export const VALID_TOKEN_NEVER_REJECTED: Invariant = {

@@ -9,8 +9,8 @@
  */
 
 import type { EntryFact, EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
-import { LruMap } from '../lru-map.ts'
-import { SecretVersions, type SecretFact } from '../secrets.ts'
+import { LruMap } from '../memory/lru-map.ts'
+import { SecretVersions, type SecretFact } from '../calls/secrets.ts'
 import { TokenLifecycle } from './lifecycle.ts'
 
 const TOKENS_MAX = 32_768

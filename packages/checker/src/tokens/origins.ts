@@ -6,7 +6,7 @@
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
 import type { Slot } from '../calls/call-memory.ts'
-import { LruMap } from '../lru-map.ts'
+import { LruMap } from '../memory/lru-map.ts'
 import type { TokenLedger } from './ledger.ts'
 import type { TokenLifecycle } from './lifecycle.ts'
 

@@ -9,7 +9,7 @@
  */
 
 import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
-import { exp, ln, normalQuantile, normalTail } from '../exact-math.ts'
+import { exp, ln, normalQuantile, normalTail } from '../math/exact-math.ts'
 
 /** Random numbers from a named stream. */
 export interface Random {

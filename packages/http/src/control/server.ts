@@ -23,7 +23,7 @@ import {
 import { parseCommands, CONTROL_VERBS, type ParseParameters } from './commands.ts'
 import { createEventStream, type EventStream } from './event-stream.ts'
 import { statusJson } from './status.ts'
-import { LEGACY_ROUTES } from '../legacy-api.ts'
+import { LEGACY_ROUTES } from '../wire/legacy-api.ts'
 
 export interface ControlServerOptions {
   readonly control: ClusterControl

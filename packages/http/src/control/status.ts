@@ -18,7 +18,7 @@ import {
   type ReplicatedClusterState,
 } from '@fourtwelve/cluster'
 import { addLegacyFields, clusterOf, formatDuration } from '@fourtwelve/protocol'
-import { LEGACY_STATUS } from '../legacy-api.ts'
+import { LEGACY_STATUS } from '../wire/legacy-api.ts'
 
 export function statusJson({ cluster, clusters, nodes, links, faults }: ClusterState): ClusterStatus {
   const status: ClusterStatus = {

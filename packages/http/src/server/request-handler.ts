@@ -25,7 +25,7 @@ import { readBody, readJson } from './request-body.ts'
 import { HANDLED_FIRST, mediaType, pathInNamespace, readVaultHeaders, type VaultHeaders } from './request-headers.ts'
 import { API_PREFIX, locationOf, readTarget, type Target } from './request-target.ts'
 import { packSnapshot, readSnapshot, SNAPSHOT_PATHS } from './snapshot-archive.ts'
-import { REDIRECT_HEADER, debugHeaders } from '../debug-headers.ts'
+import { REDIRECT_HEADER, debugHeaders } from '../wire/debug-headers.ts'
 import type { VaultServerOptions } from './options.ts'
 
 type BodyKind = 'none' | 'json' | 'any'

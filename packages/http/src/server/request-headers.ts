@@ -3,7 +3,7 @@
  * (BEHAVIOR.md#request-headers).
  */
 
-import { CLIENT_ADDRESS_HEADER } from '../debug-headers.ts'
+import { CLIENT_ADDRESS_HEADER } from '../wire/debug-headers.ts'
 
 export interface VaultHeaders {
   readonly token: string | null

@@ -3,7 +3,7 @@
  * `?help` and requests to upgrade the connection have no effect.
  */
 
-import { NODE_HEADER } from '../debug-headers.ts'
+import { NODE_HEADER } from '../wire/debug-headers.ts'
 import { NO_STORE } from './http-response.ts'
 import { createHttpServer, type HttpServer } from './http-server.ts'
 import { DEFAULT_LIMITS, type VaultServerOptions } from './options.ts'

@@ -4,8 +4,8 @@
 
 import { createApplyGate, lagOfLink, linkSeed, type ActiveFaults, type ApplyGate } from '@fourtwelve/cluster'
 import { micros, type ClusterName, type LinkId, type Micros, type NodeId, type WalIndex } from '@fourtwelve/protocol'
-import type { NodeSetup } from '../node-setup.ts'
-import { timerMs, type Clock } from '../wall-clock.ts'
+import type { NodeSetup } from '../setup/node-setup.ts'
+import { timerMs, type Clock } from '../machine/wall-clock.ts'
 
 export interface LinkLag {
   /** Follows a log from this index on: that of a new active node, or of the primary cluster. */

@@ -30,9 +30,9 @@ import { createLogWriter } from '../storage/log-writer.ts'
 import { createNativeRsa } from './native-rsa.ts'
 import type { NodeLinks } from './node-links.ts'
 import type { Recorder } from './recorder.ts'
-import type { NodeSetup } from '../node-setup.ts'
+import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
-import { timerMs, type Clock } from '../wall-clock.ts'
+import { timerMs, type Clock } from '../machine/wall-clock.ts'
 
 export interface LiveNode {
   readonly state: NodeState

@@ -12,13 +12,13 @@ import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import { injectIntoNode } from './node-faults.ts'
 import { createNodeLinks } from './node-links.ts'
 import { createRecorder, type Recorder } from './recorder.ts'
-import { diskWriteError, loadNode } from '../storage/node-disk.ts'
-import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from '../node-commands.ts'
-import type { NodeSetup } from '../node-setup.ts'
+import { diskWriteError, loadNode } from '../setup/node-disk.ts'
+import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from './node-commands.ts'
+import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
-import { createRealCrypto } from '../real-crypto.ts'
+import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
-import { clockFrom, type Clock } from '../wall-clock.ts'
+import { clockFrom, type Clock } from '../machine/wall-clock.ts'
 
 export interface NodeHost {
   /** Without an `id`, the node picks one. */

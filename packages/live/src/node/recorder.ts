@@ -5,7 +5,7 @@
 
 import { completeReply, type HistoryRecord, type ReplyDraft } from '@fourtwelve/protocol'
 import { Packr } from 'msgpackr'
-import type { Recording } from '../node-setup.ts'
+import type { Recording } from '../setup/node-setup.ts'
 
 type Draft = Exclude<HistoryRecord, { kind: 'reply' }> | ReplyDraft
 

@@ -9,7 +9,7 @@ import { createCheckpoints, type Checkpoints } from './checkpoints.ts'
 import type { NodeStorage } from './node-storage.ts'
 import { createRowCache, type RowCache } from './row-cache.ts'
 import { packRow, type Row } from './rows.ts'
-import { timerMs } from '../wall-clock.ts'
+import { timerMs } from '../machine/wall-clock.ts'
 
 export interface LogWriter {
   readonly rows: RowCache

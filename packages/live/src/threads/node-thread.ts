@@ -2,8 +2,8 @@
 
 import type { TransferListItem } from 'node:worker_threads'
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { LiveStatus, NodeCommand, NodeReport } from '../node-commands.ts'
-import type { NodeSetup } from '../node-setup.ts'
+import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
+import type { NodeSetup } from '../setup/node-setup.ts'
 import { takeThread } from './spare-threads.ts'
 
 /** The thread has exited, maybe before it could reply. */

@@ -2,7 +2,7 @@
 
 import { MessageChannel } from 'node:worker_threads'
 import { term, type NodeId } from '@fourtwelve/protocol'
-import type { LiveStatus, NodeCommand } from '../node-commands.ts'
+import type { LiveStatus, NodeCommand } from '../node/node-commands.ts'
 import { NodeExited, type NodeThread } from './node-thread.ts'
 
 export interface NodeThreads {

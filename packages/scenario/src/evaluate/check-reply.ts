@@ -2,9 +2,9 @@
 
 import type { Cluster } from '@fourtwelve/cluster'
 import { formatDuration, micros, type JsonValue, type ServeInfo, type VaultReply } from '@fourtwelve/protocol'
-import type { OperationEnd } from '../run/operation.ts'
-import type { BodyExpectation, ReplyExpectation } from '../run/request-template.ts'
-import { textsOf, valueAt } from '../run/request.ts'
+import type { OperationEnd } from '../requests/operation.ts'
+import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
+import { textsOf, valueAt } from '../requests/request.ts'
 
 /** A live run is as slow as its machine, so `within` does not apply to it. */
 export const expectationFor = (runtime: Cluster['runtime'], expect: ReplyExpectation): ReplyExpectation =>

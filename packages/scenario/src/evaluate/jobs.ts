@@ -5,7 +5,7 @@
  */
 
 import type { Micros, VaultRequest } from '@fourtwelve/protocol'
-import type { OperationEnd } from '../run/operation.ts'
+import type { OperationEnd } from '../requests/operation.ts'
 import type { Exchange, ReadBack } from './own-writes.ts'
 
 export type JobOutcome = 'right' | 'old-value' | 'failed'

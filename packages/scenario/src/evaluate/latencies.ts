@@ -5,7 +5,7 @@
  */
 
 import type { Micros } from '@fourtwelve/protocol'
-import type { Aggregate } from './metric-expression.ts'
+import type { Aggregate } from '../model/metric-expression.ts'
 
 /** 8 bytes each. */
 const LATENCIES_MAX = 1_000_000

@@ -11,7 +11,7 @@ import {
   type VaultRequest,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { valueAt } from '../run/request.ts'
+import { valueAt } from '../requests/request.ts'
 
 export interface Exchange extends ServedReply {
   readonly request: VaultRequest

@@ -4,12 +4,12 @@
  */
 
 import { formatDuration, micros, type Method } from '@fourtwelve/protocol'
-import type { MetricReference } from '../evaluate/metric-expression.ts'
-import { closestMatch } from './closest-match.ts'
-import type { Finding, Path } from './problem.ts'
-import type { RequestTemplate } from '../run/request-template.ts'
+import type { MetricReference } from '../model/metric-expression.ts'
+import { closestMatch } from '../problems/closest-match.ts'
+import type { Finding, Path } from '../problems/problem.ts'
+import type { RequestTemplate } from '../model/request-template.ts'
 import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../model/scenario.ts'
 import { TOKEN_WORDS, VERBS } from '../schema/request.ts'
 
 export function checkReferences(scenario: Scenario): Finding[] {

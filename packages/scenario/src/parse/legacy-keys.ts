@@ -14,7 +14,7 @@ import {
   type JsonValue,
   type Renames,
 } from '@fourtwelve/protocol'
-import type { Path } from './problem.ts'
+import type { Path } from '../problems/problem.ts'
 
 const CHANGES_EVERY = formatDuration(DEFAULT_CHANGES_EVERY)
 

@@ -10,10 +10,10 @@ import {
 } from '@fourtwelve/cluster'
 import { upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
-import { explainIssues } from './explain-issues.ts'
+import { explainIssues } from '../schema/explain-issues.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
-import type { Problem } from './problem.ts'
+import type { Problem } from '../problems/problem.ts'
 
 import { parameterShape, parametersIn } from '../schema/fault-parameters.ts'
 import { lagPlan } from '../schema/lag.ts'

@@ -4,8 +4,8 @@
  */
 
 import { isJsonObject, upgradeNames, type JsonObject, type JsonValue, type Renames } from '@fourtwelve/protocol'
-import { closestMatch } from './closest-match.ts'
-import type { Path } from './problem.ts'
+import { closestMatch } from '../problems/closest-match.ts'
+import type { Path } from '../problems/problem.ts'
 import { readYaml } from './yaml-source.ts'
 import { upgradePath } from './legacy-keys.ts'
 

@@ -2,8 +2,8 @@
 
 import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
-import { explainIssues } from './explain-issues.ts'
-import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from './problem.ts'
+import { explainIssues } from '../schema/explain-issues.ts'
+import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from '../problems/problem.ts'
 import { PARSE_OPTIONS } from '../schema/strict-object.ts'
 import { applySettings, type AppliedSetting, type Setting, type ShortNames } from './set-value.ts'
 import { readYaml, type Source } from './yaml-source.ts'

@@ -7,7 +7,7 @@
 import type { JsonValue } from '@fourtwelve/protocol'
 import { Composer, isAlias, isMap, isPair, isScalar, isSeq, Parser, type CST, type Document, type YAMLMap } from 'yaml'
 import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-yaml.ts'
-import type { Finding, Path } from './problem.ts'
+import type { Finding, Path } from '../problems/problem.ts'
 import { caretExcerpt, explainYamlError } from './yaml-errors.ts'
 
 /** In UTF-16 units: ten times the largest scenario that a person writes. */

@@ -7,13 +7,13 @@ import { sampler, type Cluster } from '@fourtwelve/cluster'
 import { micros, type Micros } from '@fourtwelve/protocol'
 import { expectationFor, checkReply } from '../evaluate/check-reply.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
-import type { FlowRequest, ReplyExpectation } from './request-template.ts'
+import type { FlowRequest, ReplyExpectation } from '../model/request-template.ts'
 import { JobRecord, type FinishedJob } from '../evaluate/jobs.ts'
-import { runOperation, type RunCounters } from './operation.ts'
-import { expectationOf, requestOf, initialValues, saveFrom } from './request.ts'
+import { runOperation, type RunCounters } from '../requests/operation.ts'
+import { expectationOf, requestOf, initialValues, saveFrom } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { createSessions } from './sessions.ts'
-import type { ClientLoad, Scenario } from '../scenario.ts'
+import type { ClientLoad, Scenario } from '../model/scenario.ts'
 
 /** Without it, a closed loop without `think` over a network without delay would never let simulated time pass. */
 const THINK_MIN: Micros = micros(1)

@@ -2,7 +2,7 @@
 
 import { describeParameters } from '@fourtwelve/cluster'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
-import type { FaultRow, PlannedFault } from '../scenario.ts'
+import type { FaultRow, PlannedFault } from '../model/scenario.ts'
 
 /** `lasting`: null if the fault has no end. */
 export function describeFault(fault: PlannedFault, lasting: Micros | null): string {

@@ -6,7 +6,7 @@
 
 import { activeNode, type Random, type Fault, type NodeStatus } from '@fourtwelve/cluster'
 import { clusterOf, linkId, ONLY_CLUSTER, type ClusterName, type LinkId, type NodeId } from '@fourtwelve/protocol'
-import { NODE_ROLES, type LeaderRole, type LinkTarget, type NodeTarget, type PlannedFault } from '../scenario.ts'
+import { NODE_ROLES, type LeaderRole, type LinkTarget, type NodeTarget, type PlannedFault } from '../model/scenario.ts'
 
 type Statuses = readonly Pick<NodeStatus, 'node' | 'running' | 'role' | 'term'>[]
 

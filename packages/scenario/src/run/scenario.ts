@@ -18,9 +18,9 @@ import type { FinishedJob } from '../evaluate/jobs.ts'
 import { Measurements } from '../evaluate/measurements.ts'
 import { runClients } from './clients.ts'
 import { createFaultRunner } from './faults.ts'
-import type { RunCounters } from './operation.ts'
+import type { RunCounters } from '../requests/operation.ts'
 import { runSteps, type StepResult } from './steps.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../model/scenario.ts'
 
 export interface ScenarioRun {
   readonly steps: readonly StepResult[]

@@ -3,8 +3,8 @@
 import { CLIENT_PRESETS, type ClientPolicy, type RetryPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/cluster'
 import { clusterOf, micros, type ClusterName, type Micros, type NodeId } from '@fourtwelve/protocol'
-import type { ClientLoad, RetryOverride } from '../scenario.ts'
-import { createMemory, createSession, type Session } from './operation.ts'
+import type { ClientLoad, RetryOverride } from '../model/scenario.ts'
+import { createMemory, createSession, type Session } from '../requests/operation.ts'
 
 interface RoutedSession {
   readonly session: Session

@@ -2,7 +2,7 @@
 
 import { nodesOfTopology, type Topology } from '@fourtwelve/cluster'
 import type { Micros, NodeId } from '@fourtwelve/protocol'
-import type { PlaceOf } from '../parse/problem.ts'
+import type { PlaceOf } from '../problems/problem.ts'
 
 export interface SchemaContext {
   /** The default name of the scenario. */

@@ -7,8 +7,8 @@ import {
   parseCountCondition,
   type Threshold,
   type CountCondition,
-} from '../evaluate/metric-expression.ts'
-import type { Expectation } from '../scenario.ts'
+} from '../model/metric-expression.ts'
+import type { Expectation } from '../model/scenario.ts'
 import { addIssue, strictObject } from './strict-object.ts'
 
 export const NO_EXPECTATION: Expectation = {

@@ -14,7 +14,7 @@ import {
 } from '@fourtwelve/cluster'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
-import type { LinkTarget, NodeTarget, PlannedFault } from '../scenario.ts'
+import type { LinkTarget, NodeTarget, PlannedFault } from '../model/scenario.ts'
 import { duration, signedDuration } from './durations.ts'
 import { addIssue } from './strict-object.ts'
 

@@ -11,7 +11,7 @@
 import { FAULT_NAMES, faultSpec, type FaultName } from '@fourtwelve/cluster'
 import { micros, milliseconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
-import type { FaultRow, LinkTarget, NodeTarget, PlannedFault, RepeatedFault, Step } from '../scenario.ts'
+import type { FaultRow, LinkTarget, NodeTarget, PlannedFault, RepeatedFault, Step } from '../model/scenario.ts'
 import { duration, positiveDuration } from './durations.ts'
 import { parameterShape, plannedFault, type ParameterShape } from './fault-parameters.ts'
 import { lagModel } from './lag.ts'

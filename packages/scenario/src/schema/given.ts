@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { SchemaContext } from './context.ts'
-import type { Given } from '../scenario.ts'
+import type { Given } from '../model/scenario.ts'
 import { requestPath } from './request.ts'
 import { jsonObject, jsonValue, strictObject } from './strict-object.ts'
 

@@ -6,7 +6,7 @@
 import { nodesOfCluster, type Topology } from '@fourtwelve/cluster'
 import { clusterLink, linkId, type ClusterName, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import { z } from 'zod'
-import { closestMatch } from '../parse/closest-match.ts'
+import { closestMatch } from '../problems/closest-match.ts'
 import { addIssue } from './strict-object.ts'
 import type { SchemaContext } from './context.ts'
 import { CLUSTER_PATTERN } from './topology.ts'

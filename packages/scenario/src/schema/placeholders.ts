@@ -4,7 +4,7 @@
  */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
-import type { RequestTemplate } from '../run/request-template.ts'
+import type { RequestTemplate } from '../model/request-template.ts'
 import { isMapping } from './strict-object.ts'
 
 const PLACEHOLDER = /\$(\$?)\{([A-Za-z0-9][A-Za-z0-9_-]*)\}/g

@@ -5,9 +5,9 @@ import { z } from 'zod'
 import { duration } from './durations.ts'
 import { nodeName } from './names.ts'
 import type { SchemaContext } from './context.ts'
-import { closestMatch } from '../parse/closest-match.ts'
+import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
-import type { BodyExpectation, ReplyExpectation } from '../run/request-template.ts'
+import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
 import { isMapping, jsonValue, addIssue, strictObject } from './strict-object.ts'
 
 export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpectation> {

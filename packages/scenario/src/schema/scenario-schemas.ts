@@ -6,7 +6,7 @@
 
 import type { z } from 'zod'
 import type { SchemaContext } from './context.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../model/scenario.ts'
 import { scenarioSchema } from './scenario-file.ts'
 
 interface CachedSchema {

@@ -17,7 +17,7 @@ import {
 } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { duration, positiveDuration } from './durations.ts'
-import type { ServiceTimes } from '../scenario.ts'
+import type { ServiceTimes } from '../model/scenario.ts'
 import { strictObject } from './strict-object.ts'
 
 /** A part of a configuration. The rest has its defaults. */

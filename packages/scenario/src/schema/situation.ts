@@ -2,7 +2,7 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import { z } from 'zod'
-import { PARTS, type Part, type Situation } from '../scenario.ts'
+import { PARTS, type Part, type Situation } from '../model/scenario.ts'
 import { addIssue } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 

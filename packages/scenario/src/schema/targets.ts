@@ -7,7 +7,7 @@ import type { NodeId } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { clusterLinks, missingNode, NODE_PATTERN, nodeNamed, suggestForNumber } from './names.ts'
 import type { SchemaContext } from './context.ts'
-import { closestMatch } from '../parse/closest-match.ts'
+import { closestMatch } from '../problems/closest-match.ts'
 import {
   LEADER_ROLES,
   NODE_ROLES,
@@ -15,7 +15,7 @@ import {
   type LinkTarget,
   type NodeTarget,
   type RoleIn,
-} from '../scenario.ts'
+} from '../model/scenario.ts'
 import { addIssue } from './strict-object.ts'
 import { CLUSTER_PATTERN } from './topology.ts'
 

@@ -3,7 +3,7 @@
 import { oneCluster, type ClusterSize, type Topology } from '@fourtwelve/cluster'
 import { clusterName } from '@fourtwelve/protocol'
 import { z } from 'zod'
-import { NODE_ROLES } from '../scenario.ts'
+import { NODE_ROLES } from '../model/scenario.ts'
 import { addIssue, isMapping, strictObject } from './strict-object.ts'
 
 /** So a cluster has at most 16 nodes. */

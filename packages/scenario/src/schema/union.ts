@@ -4,8 +4,8 @@
  */
 
 import { z } from 'zod'
-import { explainIssues } from '../parse/explain-issues.ts'
-import { closestMatch } from '../parse/closest-match.ts'
+import { explainIssues } from './explain-issues.ts'
+import { closestMatch } from '../problems/closest-match.ts'
 import { isMapping, PARSE_OPTIONS, addIssue } from './strict-object.ts'
 
 /** No member matches the value. */

@@ -12,7 +12,7 @@ import {
 } from './cluster-dir.ts'
 import type { ClusterIdentity } from './node-setup.ts'
 import { adoptStagedDisks, stageDisks } from './staged-disks.ts'
-import { checkDisks } from './storage/disk-check.ts'
+import { checkDisks } from './disk-check.ts'
 
 /** Returns its clusters, or null if new ones may be created in it. Throws DataDirError if it cannot be used. */
 export async function openClusterDir(
@@ -41,7 +41,7 @@ const listDisks = (folder: string, nodes: readonly NodeId[]): readonly string[] 
   nodes.map((node) => databaseFile(folder, node))
 
 async function migrate(folder: string, nodes: readonly NodeId[], stored: StoredClusters, now: Micros): Promise<void> {
-  const { migrateDisks } = await import('./storage/legacy-disks.ts')
+  const { migrateDisks } = await import('./legacy-disks.ts')
   try {
     await stageDisks(folder, nodes, stored.identities, async (staging) => {
       await migrateDisks({ format: stored.format, from: folder, to: staging, nodes, now })

@@ -3,8 +3,8 @@
 import type { LagPlan } from '@fourtwelve/cluster'
 import type { ClusterId, Micros, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
 import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
-import type { StorageMode } from './storage/node-storage.ts'
-import type { ClusterKeys } from './real-crypto.ts'
+import type { StorageMode } from '../storage/node-storage.ts'
+import type { ClusterKeys } from '../machine/real-crypto.ts'
 
 export interface NodeSetup {
   readonly id: NodeId

@@ -17,14 +17,14 @@ import {
   type ReplyRecord,
   type Switches,
 } from '@fourtwelve/protocol'
-import { CallMemory } from './calls/call-memory.ts'
-import { IssuedIndexes } from './calls/index-headers.ts'
-import { RequestWrites, type RequestWrite } from './calls/request-writes.ts'
-import { AcknowledgedWrites } from './clusters/acknowledged-writes.ts'
-import { Replication } from './clusters/replication.ts'
-import { ClusterLog } from './log/cluster-log.ts'
-import { TokenLedger } from './tokens/ledger.ts'
-import { TokenOrigins } from './tokens/origins.ts'
+import { CallMemory } from '../calls/call-memory.ts'
+import { IssuedIndexes } from '../calls/index-headers.ts'
+import { RequestWrites, type RequestWrite } from '../calls/request-writes.ts'
+import { AcknowledgedWrites } from '../clusters/acknowledged-writes.ts'
+import { Replication } from '../clusters/replication.ts'
+import { ClusterLog } from '../log/cluster-log.ts'
+import { TokenLedger } from '../tokens/ledger.ts'
+import { TokenOrigins } from '../tokens/origins.ts'
 
 export class RunFacts {
   /** The cluster that all this is about. */

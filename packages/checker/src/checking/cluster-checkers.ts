@@ -15,10 +15,10 @@ import {
   type ReplyRecord,
 } from '@fourtwelve/protocol'
 import { OpenCalls } from '../calls/open-calls.ts'
-import { isRead, type OutcomeCounts } from '../calls/outcome.ts'
-import { RunFacts } from '../run-facts.ts'
+import { isRead, type OutcomeCounts } from '../facts/outcome.ts'
+import { RunFacts } from '../facts/run-facts.ts'
 import type { ClusterChecker } from './cluster-checker.ts'
-import { callFromOutside, replyToOutside, runOf, withoutPrimary } from './views.ts'
+import { callFromOutside, replyToOutside, runOf, withoutPrimary } from '../clusters/views.ts'
 
 export class ClusterCheckers {
   readonly #checkers: ReadonlyMap<ClusterName, ClusterChecker>

@@ -1,9 +1,9 @@
 /** Turns the issues of zod into readable findings: one for each mistake. */
 
 import type { z } from 'zod'
-import { closestMatch } from './closest-match.ts'
-import type { Finding, Path } from './problem.ts'
-import { knownKeys } from '../schema/strict-object.ts'
+import { closestMatch } from '../problems/closest-match.ts'
+import type { Finding, Path } from '../problems/problem.ts'
+import { knownKeys } from './strict-object.ts'
 
 /** The schema must be used with `reportInput`. */
 export function explainIssues(issues: readonly z.core.$ZodIssue[]): Finding[] {

@@ -8,9 +8,9 @@ import {
   type VaultReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
-import type { BodyPath, ReplyExpectation, RequestTemplate } from './request-template.ts'
+import type { BodyPath, ReplyExpectation, RequestTemplate } from '../model/request-template.ts'
 import { fillObject, fillPlaceholders, fillValue, SESSION_NAME } from '../schema/placeholders.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../model/scenario.ts'
 
 /** Saved values by name. */
 export type SavedValues = Map<string, JsonValue>

@@ -9,10 +9,10 @@
  */
 
 import type { InvariantResult } from '@fourtwelve/checker'
-import { isWithinLimit, type Threshold, type CountCondition } from './metric-expression.ts'
-import type { Measurements } from './measurements.ts'
-import type { ScenarioRun } from '../run/scenario.ts'
-import type { Scenario } from '../scenario.ts'
+import { isWithinLimit, type Threshold, type CountCondition } from '../model/metric-expression.ts'
+import type { Measurements } from '../evaluate/measurements.ts'
+import type { ScenarioRun } from './scenario.ts'
+import type { Scenario } from '../model/scenario.ts'
 
 export type Verdict = 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
 

@@ -2,12 +2,12 @@
 
 import { mixNumber, term, type Micros, type NodeId, type StoredValue, type Term } from '@fourtwelve/protocol'
 import { convertLegacyState } from '@fourtwelve/vault-node'
-import { databaseFile, nodeDir } from '../cluster-dir.ts'
-import { addChecksum } from './checksum.ts'
-import { LEGACY_FORMATS } from './legacy-formats.ts'
-import { openLmdbStorage } from './lmdb-storage.ts'
-import type { LogPosition } from './node-storage.ts'
-import { loadState, openTables, TABLE_NAMES } from './tables.ts'
+import { databaseFile, nodeDir } from './cluster-dir.ts'
+import { addChecksum } from '../storage/checksum.ts'
+import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
+import { openLmdbStorage } from '../storage/lmdb-storage.ts'
+import type { LogPosition } from '../storage/node-storage.ts'
+import { loadState, openTables, TABLE_NAMES } from '../storage/tables.ts'
 
 interface Migration {
   readonly format: number

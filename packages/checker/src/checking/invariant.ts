@@ -8,9 +8,9 @@
 
 import type { CallRecord, EntryFact, EntryRecord, HistoryRecord, ReplyRecord } from '@fourtwelve/protocol'
 import type { Counterexample } from './counterexample.ts'
-import type { LogViolation } from './log/violation.ts'
-import type { RunFacts } from './run-facts.ts'
-import type { TokenLifecycle } from './tokens/lifecycle.ts'
+import type { LogViolation } from '../log/violation.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import type { TokenLifecycle } from '../tokens/lifecycle.ts'
 
 export interface Invariant {
   /** In kebab-case, as in reports and scenario files. */

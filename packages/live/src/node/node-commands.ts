@@ -4,8 +4,8 @@ import type { MessagePort } from 'node:worker_threads'
 import type { NodeStatus } from '@fourtwelve/cluster'
 import type { Epoch, HistoryRecord, Micros, NodeId } from '@fourtwelve/protocol'
 import type { ReplicationRole } from '@fourtwelve/vault-node'
-import type { NodeFault } from './node/node-faults.ts'
-import type { NodeSetup } from './node-setup.ts'
+import type { NodeFault } from './node-faults.ts'
+import type { NodeSetup } from '../setup/node-setup.ts'
 
 /** A command to the thread of a node. Each gets one reply, except `die`. */
 export type NodeCommand =

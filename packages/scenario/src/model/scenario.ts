@@ -6,8 +6,8 @@
 import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/cluster'
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
-import type { Threshold, CountCondition } from './evaluate/metric-expression.ts'
-import type { FlowRequest, RequestTemplate } from './run/request-template.ts'
+import type { Threshold, CountCondition } from './metric-expression.ts'
+import type { FlowRequest, RequestTemplate } from './request-template.ts'
 
 export interface Scenario {
   readonly version: 1

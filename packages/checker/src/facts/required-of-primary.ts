@@ -10,7 +10,7 @@
  */
 
 import { decodeIndexState, isIndexStateError } from '@fourtwelve/protocol'
-import type { RunFacts } from '../run-facts.ts'
+import type { RunFacts } from './run-facts.ts'
 
 /** `foreign`: the value is treated like a forged one. Null: it requires nothing of a primary, or that is unknown. */
 export type RequiredOfPrimary = number | 'foreign' | null

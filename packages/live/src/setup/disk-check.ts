@@ -6,7 +6,7 @@
 import { execFile } from 'node:child_process'
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { DataDirError, FORMAT } from '../cluster-dir.ts'
+import { DataDirError, FORMAT } from './cluster-dir.ts'
 
 /** Offsets in a meta page of LMDB 0.9 in lmdb-js (liblmdb/mdb.c: MDB_page, MDB_meta, MDB_db). */
 const AT = {

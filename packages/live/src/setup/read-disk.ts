@@ -5,9 +5,9 @@
 
 import { writeSync } from 'node:fs'
 import { ABORT } from 'lmdb'
-import { DiskDamage } from './checksum.ts'
-import { LEGACY_FORMATS } from './legacy-formats.ts'
-import { DISK_FORMAT, loadState, openTables, TABLE_NAMES, type DiskFormat, type Tables } from './tables.ts'
+import { DiskDamage } from '../storage/checksum.ts'
+import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
+import { DISK_FORMAT, loadState, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
 function verifyValues(tables: Tables, format: DiskFormat): void {
   for (const name of TABLE_NAMES) {

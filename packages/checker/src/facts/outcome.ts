@@ -10,7 +10,7 @@
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
-import type { RunFacts } from '../run-facts.ts'
+import type { RunFacts } from './run-facts.ts'
 
 export type Outcome = 'ok' | 'failed' | 'unknown' | 'committed'
 

@@ -8,12 +8,12 @@
  */
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
-import { requiresIndex } from '../calls/required-indexes.ts'
-import { isRead, isSuccess } from '../calls/outcome.ts'
-import { LruMap } from '../lru-map.ts'
-import type { RunFacts } from '../run-facts.ts'
-import { isSecretPath } from '../secrets.ts'
-import { idOf, isSameToken } from './origins.ts'
+import { requiresIndex } from './required-indexes.ts'
+import { isRead, isSuccess } from './outcome.ts'
+import { LruMap } from '../memory/lru-map.ts'
+import type { RunFacts } from './run-facts.ts'
+import { isSecretPath } from '../calls/secrets.ts'
+import { idOf, isSameToken } from '../tokens/origins.ts'
 
 const REVOKED_MAX = 16_384
 

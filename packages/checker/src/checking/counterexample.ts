@@ -17,9 +17,9 @@ import {
   type ResignRecord,
   type TokenRecord,
 } from '@fourtwelve/protocol'
-import type { IssuedIndex } from './calls/index-headers.ts'
-import type { TokenLifecycle } from './tokens/lifecycle.ts'
-import type { TokenOrigin } from './tokens/origins.ts'
+import type { IssuedIndex } from '../calls/index-headers.ts'
+import type { TokenLifecycle } from '../tokens/lifecycle.ts'
+import type { TokenOrigin } from '../tokens/origins.ts'
 
 export interface Counterexample {
   /** When the violation happened. */

@@ -1,8 +1,8 @@
 /** What the values of X-Vault-Index in a request require (BEHAVIOR.md#index-check). */
 
 import type { CallRecord } from '@fourtwelve/protocol'
-import { copiedAt, requiredOfPrimary } from '../clusters/required-of-primary.ts'
-import type { RunFacts } from '../run-facts.ts'
+import { copiedAt, requiredOfPrimary } from './required-of-primary.ts'
+import type { RunFacts } from './run-facts.ts'
 
 /** Values that a counterexample shows. Vault Agent sends at most three. */
 export const INDEXES_SHOWN_MAX = 3

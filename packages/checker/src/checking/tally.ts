@@ -1,7 +1,7 @@
 /** The results of an invariant: how often it was checked and violated, and the first violation. */
 
 import { ONLY_CLUSTER, type ClusterName } from '@fourtwelve/protocol'
-import { originalOf } from './clusters/views.ts'
+import { originalOf } from '../clusters/views.ts'
 import type { Counterexample } from './counterexample.ts'
 import type { CheckResults } from './invariant.ts'
 

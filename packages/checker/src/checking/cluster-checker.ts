@@ -1,10 +1,10 @@
 /** Checks the invariants on the records of one cluster, in one pass. */
 
 import type { CallRecord, HistoryRecord, ReplyRecord } from '@fourtwelve/protocol'
-import { OutcomeTally, type OutcomeCounts } from '../calls/outcome.ts'
-import { hasKind, replyKindsOf, type CheckResults, type Invariant, type Rules } from '../invariant.ts'
-import type { RunFacts } from '../run-facts.ts'
-import type { Tally } from '../tally.ts'
+import { OutcomeTally, type OutcomeCounts } from '../facts/outcome.ts'
+import { hasKind, replyKindsOf, type CheckResults, type Invariant, type Rules } from './invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+import type { Tally } from './tally.ts'
 
 interface Rule<Check> {
   readonly check: Check

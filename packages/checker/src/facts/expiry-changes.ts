@@ -4,9 +4,9 @@
  */
 
 import type { CallRecord, TokenRecord } from '@fourtwelve/protocol'
-import { isRead } from '../calls/outcome.ts'
-import { LruMap } from '../lru-map.ts'
-import { isSecretPath } from '../secrets.ts'
+import { isRead } from './outcome.ts'
+import { LruMap } from '../memory/lru-map.ts'
+import { isSecretPath } from '../calls/secrets.ts'
 
 /** Renewed tokens that are kept. Beyond, every token counts as renewed. */
 const RENEWED_MAX = 65_536

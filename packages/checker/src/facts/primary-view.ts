@@ -8,8 +8,8 @@ import {
   type ReplyRecord,
 } from '@fourtwelve/protocol'
 import { OpenCalls } from '../calls/open-calls.ts'
-import { isRead } from '../calls/outcome.ts'
-import { callFromOutside, replyToOutside, runOf } from './views.ts'
+import { isRead } from './outcome.ts'
+import { callFromOutside, replyToOutside, runOf } from '../clusters/views.ts'
 
 export class PrimaryView {
   readonly #open = new OpenCalls<{ readonly call: CallRecord }>()

@@ -5,7 +5,7 @@
 
 import { parseDuration } from '@fourtwelve/protocol'
 import { isMetricName, METRIC_NAMES, METRICS, type MetricKind, type MetricName } from './metrics.ts'
-import { closestMatch } from '../parse/closest-match.ts'
+import { closestMatch } from '../problems/closest-match.ts'
 
 export interface MetricReference {
   readonly name: MetricName

@@ -4,12 +4,12 @@ import { randomBytes } from 'node:crypto'
 import { statfsSync } from 'node:fs'
 import type { CryptoPort } from '@fourtwelve/protocol'
 import { appliedPosition, bootstrapNode, recoverNode, type NodeOptions, type NodeState } from '@fourtwelve/vault-node'
-import { openLmdbStorage } from './lmdb-storage.ts'
-import type { NodeSetup } from '../node-setup.ts'
-import type { NodeStorage } from './node-storage.ts'
-import { createRealCrypto } from '../real-crypto.ts'
-import { unpackRow } from './rows.ts'
-import type { Clock } from '../wall-clock.ts'
+import { openLmdbStorage } from '../storage/lmdb-storage.ts'
+import type { NodeSetup } from './node-setup.ts'
+import type { NodeStorage } from '../storage/node-storage.ts'
+import { createRealCrypto } from '../machine/real-crypto.ts'
+import { unpackRow } from '../storage/rows.ts'
+import type { Clock } from '../machine/wall-clock.ts'
 
 export interface LoadedNode {
   readonly state: NodeState
