@@ -26,7 +26,13 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   page: ['protocol', 'cluster', 'client', 'scenario', 'runner', 'comparison', 'report'],
   report: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'fuzzer', 'comparison'],
   mutants: ['protocol', 'vault-node', 'scenario', 'fuzzer', 'report'],
+  files: ['cluster', 'protocol', 'scenario'],
+  history: ['checker', 'cluster', 'files', 'protocol', 'report', 'scenario'],
+  server: ['cluster', 'files', 'http', 'live', 'page', 'protocol', 'report', 'runner', 'scenario', 'simulation'],
   fourtwelve: [
+    'files',
+    'history',
+    'server',
     'protocol',
     'vault-node',
     'cluster',
@@ -44,7 +50,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'page',
   ],
 }
-const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'fourtwelve'])
+const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'history', 'server', 'fourtwelve'])
 const FILE_LINES_MAX = 300
 /** The formatter wraps code; this is for comments. */
 const LINE_LENGTH_MAX = 120

@@ -42,7 +42,7 @@ const nameFiles = (onEntry) => ({
           /import\.meta\.resolve\('@fourtwelve\/page\/(\w+)'\)/g,
           (_, name) => `new URL('./${basename(PAGE_FILES[`./${name}`])}', import.meta.url).href`,
         )
-        .replaceAll(/'[./]+\/scenarios\/'/g, "'../scenarios/'")
+        .replaceAll(/(?<=new URL\(')[./]+\/(scenarios\/|package\.json)'/g, "../$1'")
     },
   },
 })

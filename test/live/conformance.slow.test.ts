@@ -8,9 +8,9 @@ import { constantLag, oneCluster } from '@fourtwelve/cluster'
 import { DEFAULT_SERVER_CONFIG, micros, type HistoryRecord } from '@fourtwelve/protocol'
 import { afterAll, beforeAll, describe, test } from 'vitest'
 import { CONFORMANCE_CASES, runCase, type ConformanceCase } from '../../packages/cluster/test/conformance.ts'
-import { adaptLiveCluster, type LiveAdapter } from '../../packages/fourtwelve/dist/serve/live-adapter.js'
-import { startScenarioCluster } from '../../packages/fourtwelve/dist/run/scenario-cluster.js'
-import type { RunningCluster } from '../../packages/fourtwelve/dist/serve/cluster.js'
+import { adaptLiveCluster, type LiveAdapter } from '../../packages/server/dist/cluster/live-adapter.js'
+import { startScenarioCluster } from '../../packages/server/dist/cluster/scenario-cluster.js'
+import type { RunningCluster } from '../../packages/server/dist/cluster/cluster.js'
 
 /** Cases that play at the same time. */
 const LOT = 4

@@ -3,7 +3,7 @@
  * fixture, the fuzzer, histories and the documentation derive from this table.
  *
  * To add a fault, add an entry. The compiler then asks for its two implementations:
- * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or `fourtwelve/src/serve/live-control.ts`.
+ * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or `server/src/cluster/live-control.ts`.
  */
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'

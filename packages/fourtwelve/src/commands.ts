@@ -1,10 +1,10 @@
 /** The command line and its parts as functions, for the tests of this repository. */
 
-export { EXIT, type ExitCode } from './exit-codes.ts'
-export { loadScenario, type LoadOptions } from './run/load-scenario.ts'
+export { EXIT, type ExitCode } from './terminal/exit-codes.ts'
+export { loadScenario, type LoadOptions } from './inputs/load-scenario.ts'
 export { main } from './main.ts'
 export type { Output, Io, TextSink } from './terminal/io.ts'
-export { registerLines } from './history/register-lines.ts'
+export { registerLines } from '@fourtwelve/history'
 export { expectedFile } from './run/expected-file.ts'
 export { realCryptoFor } from './run/scenario-crypto.ts'
 export { GivenError, givenRequests, type Listeners } from '@fourtwelve/runner'

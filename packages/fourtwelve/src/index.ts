@@ -1,8 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The npm package: a live cluster for tests. */
 
-export { startCluster, type StartOptions, type TestCluster } from './fixture/start-cluster.ts'
-export type { TestControl } from './fixture/legacy-fixture.ts'
+export { startCluster, type StartOptions, type TestCluster, type TestControl } from '@fourtwelve/server/fixture'
 export {
   BadGiven,
   EXIT,

@@ -27,10 +27,10 @@ import {
   type LegacyRun,
   type LegacyScenario,
 } from '@fourtwelve/scenario/legacy-objects'
-import { EXIT as CODES } from './exit-codes.ts'
-import { registerLines as writeRegisterLines, type RegisterRun } from './history/register-lines.ts'
+import { registerLines as writeRegisterLines, type RegisterRun } from '@fourtwelve/history'
+import { EXIT as CODES } from './terminal/exit-codes.ts'
 import { expectedFile as findExpectedFile } from './run/expected-file.ts'
-import { loadScenario as load } from './run/load-scenario.ts'
+import { loadScenario as load } from './inputs/load-scenario.ts'
 import { realCryptoFor as createCrypto } from './run/scenario-crypto.ts'
 import { simulateScenario as simulate } from './run/simulate-scenario.ts'
 import type { Io } from './terminal/io.ts'

@@ -8,14 +8,15 @@
 
 // Only the text module: the whole package takes longer to load than most commands run.
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
+import { UserError } from '@fourtwelve/files'
 import { Command, CommanderError } from 'commander'
-import type { CommandContext } from './command.ts'
-import { UserError, EXIT } from './exit-codes.ts'
+import type { CommandContext } from './terminal/command.ts'
+import { EXIT } from './terminal/exit-codes.ts'
 import { internalError } from './terminal/errors.ts'
-import { nodeIo } from './serve/node-io.ts'
+import { nodeIo } from './terminal/process-io.ts'
 import type { Io, Output } from './terminal/io.ts'
 import { guardOutput } from './terminal/output.ts'
-import { VERSION } from './version.ts'
+import { VERSION } from './terminal/version.ts'
 import { addLegacyFlags, upgradeVerbs } from './legacy-flags.ts'
 
 /** Runs one command; `argv` begins after the program's name. */
@@ -30,7 +31,7 @@ export async function main(argv: readonly string[], machine: Io = nodeIo()): Pro
   }
   try {
     const mutant = requestedMutant(argv)
-    if (mutant !== null) (await import('./fuzz/mutant-option.ts')).loadRequestedMutant(mutant)
+    if (mutant !== null) (await import('./inputs/mutant-option.ts')).loadRequestedMutant(mutant)
     const program = createProgram(context)
     for (const add of await commandsFor(argv)) add(program, context)
     addLegacyFlags(program)
@@ -105,7 +106,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   compare: async () => (await import('./compare/command.ts')).addCompareCommand,
   sweep: async () => (await import('./sweep/command.ts')).addSweepCommand,
   playground: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
-  merge: async () => (await import('./shards/command-merge.ts')).addMergeCommand,
+  merge: async () => (await import('./merge/command.ts')).addMergeCommand,
   check: async () => (await import('./history/command-check.ts')).addCheckCommand,
   export: async () => (await import('./history/command-export.ts')).addExportCommand,
   fuzz: async () => (await import('./fuzz/command.ts')).addFuzzCommand,

@@ -5,7 +5,7 @@ import { createControlServer } from '@fourtwelve/http'
 import { linkId, micros, milliseconds, nodeId, seconds, term, walIndex, type ClusterId } from '@fourtwelve/protocol'
 import { parseFaultParameters } from '@fourtwelve/scenario'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { testControl } from '../dist/fixture/test-control.js'
+import { testControl } from '../../server/dist/fixture/test-control.js'
 import { command } from './memory-io.ts'
 
 const nodes = [nodeId(0), nodeId(1), nodeId(2)]

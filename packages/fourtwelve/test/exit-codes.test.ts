@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { EXIT, type ExitCode } from 'fourtwelve/commands'
 import { describe, expect, it } from 'vitest'
-import { worstExitCode } from '../dist/exit-codes.js'
+import { worstExitCode } from '../dist/terminal/exit-codes.js'
 
 describe('the exit code of several files', () => {
   it('is the worst, in the order of the help', () => {

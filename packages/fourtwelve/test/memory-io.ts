@@ -1,6 +1,6 @@
 /** A fake Io: files and streams in memory. */
 
-import { UserError } from '../dist/exit-codes.js'
+import { UserError } from '@fourtwelve/files'
 import { main, type Io } from 'fourtwelve/commands'
 
 export interface MemoryIo extends Io {

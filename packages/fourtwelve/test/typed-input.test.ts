@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { loadScenario } from '../dist/run/load-scenario.js'
-import { createTraceSource } from '../dist/run/trace-files.js'
-import { readTextFile } from '../dist/serve/node-io.js'
+import { loadScenario } from '../dist/inputs/load-scenario.js'
+import { createTraceSource } from '@fourtwelve/files/trace-files'
+import { readTextFile } from '@fourtwelve/files'
 import { command, memoryIo } from './memory-io.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'typed-'))

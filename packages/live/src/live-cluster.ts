@@ -11,7 +11,14 @@
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/cluster'
 import { term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
-import { databaseFile, clearClusterDir, markFinished, markUnfinished, nodeDir, writeClusterDir } from './setup/cluster-dir.ts'
+import {
+  databaseFile,
+  clearClusterDir,
+  markFinished,
+  markUnfinished,
+  nodeDir,
+  writeClusterDir,
+} from './setup/cluster-dir.ts'
 import { checkDiskForRestart } from './setup/disk-check.ts'
 import { snapshotEpoch, renumber, NOT_STORED } from './create-cluster.ts'
 import type { LiveCluster } from './live-operations.ts'

@@ -8,7 +8,14 @@
 import { MICROS_PER_SECOND, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
 import { isRead, isSuccess } from '../facts/outcome.ts'
 import { provesTokenAccepted, provesTokenRejected } from '../calls/reply-evidence.ts'
-import { counterexample, entryWritten, nameToken, served, tokenCreated, tokenRevoked } from '../checking/counterexample.ts'
+import {
+  counterexample,
+  entryWritten,
+  nameToken,
+  served,
+  tokenCreated,
+  tokenRevoked,
+} from '../checking/counterexample.ts'
 import type { CheckResult, Invariant } from '../checking/invariant.ts'
 import type { RunFacts } from '../facts/run-facts.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'

@@ -8,7 +8,13 @@
 
 import type { ApplyRecord, CommitRecord, NodeId, RecoverRecord, ResignRecord } from '@fourtwelve/protocol'
 import { counterexample, formatDigest, logStep, step, type Counterexample } from '../checking/counterexample.ts'
-import { reportViolations, type CheckResult, type CheckResults, type Invariant, type Violation } from '../checking/invariant.ts'
+import {
+  reportViolations,
+  type CheckResult,
+  type CheckResults,
+  type Invariant,
+  type Violation,
+} from '../checking/invariant.ts'
 import type { ClusterLog, LogPlacement } from '../log/cluster-log.ts'
 import type { LogViolation } from '../log/violation.ts'
 

@@ -16,9 +16,10 @@ import {
   count,
   type ComparisonReport,
 } from '@fourtwelve/report'
+import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import type { CommandContext } from '../command.ts'
-import { EXIT, UserError, type ExitCode } from '../exit-codes.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import { comparisonData } from '../page/comparison-data.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import type { Io } from '../terminal/io.ts'
@@ -26,7 +27,7 @@ import { startProgressLine, textStyle } from '../terminal/output.ts'
 import { createLiveRunner, LIVE_MITIGATIONS } from './live-runner.ts'
 import { createWorkloadPool } from './pool.ts'
 import { addWorkloadOptions, workloadWords, type PlayedWorkload } from './workload-options.ts'
-import { checkGiven, loadWorkload } from './workload.ts'
+import { checkGiven, loadWorkload } from '../inputs/workload.ts'
 
 const EXAMPLES = `
 Examples:

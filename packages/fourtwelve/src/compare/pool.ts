@@ -2,9 +2,9 @@
 
 import type { JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/files'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { UserError } from '../exit-codes.ts'
 
 export type PoolReply =
   | { readonly kind: 'done'; readonly totals: JobTotals }
@@ -24,7 +24,7 @@ interface Task {
   readonly reject: (error: Error) => void
 }
 
-const ENTRY = new URL('./worker.js', import.meta.url)
+const ENTRY = new URL('./workload-worker.js', import.meta.url)
 /** A run creates much garbage. With V8's default of 48 MB, garbage collection takes a sixth of the time. */
 const YOUNG_MB = 192
 

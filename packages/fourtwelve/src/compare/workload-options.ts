@@ -5,9 +5,9 @@ import { MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@
 import { shellQuote } from '@fourtwelve/report'
 import { closestMatch, PARTS } from '@fourtwelve/scenario'
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import { readSeed, readSetting } from '../run/run-options.ts'
+import { readSeed, readSetting } from '../inputs/run-options.ts'
 import { jobsOption } from '../terminal/jobs-option.ts'
-import { listFlags, type WorkloadOptions } from './workload.ts'
+import { listFlags, type WorkloadOptions } from '../inputs/workload.ts'
 
 /** A workload, and the mitigations to play. */
 export interface PlayedWorkload extends WorkloadOptions {

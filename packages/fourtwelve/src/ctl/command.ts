@@ -10,11 +10,11 @@ import {
 } from '@fourtwelve/cluster'
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import type { Command } from 'commander'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { callControl, controlAddress, readControl, READY_FILE_VARIABLE } from './control-client.ts'
 import { statusText } from './text.ts'
 import { textStyle } from '../terminal/output.ts'
-import { EXIT } from '../exit-codes.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
 
 const HELP = `
 Examples:

@@ -2,9 +2,10 @@
 
 import { exactJson } from '@fourtwelve/report'
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
+import { UserError } from '@fourtwelve/files'
 import type { Command } from 'commander'
-import type { CommandContext } from '../command.ts'
-import { EXIT, UserError } from '../exit-codes.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { decodeIndex } from './decode-index.ts'
 import { decodeToken } from './decode-token.ts'

@@ -2,14 +2,14 @@
 
 import { nodesOfTopology } from '@fourtwelve/cluster'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
+import { WORKER_ENTRY } from '@fourtwelve/server/preflight'
 import type { Command } from 'commander'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { addClusterOptions } from '../serve/cluster-options.ts'
 import type { ServeFlags } from '../serve/options.ts'
 import { planServe } from '../serve/plan.ts'
-import { WORKER_ENTRY } from '../serve/worker-entry.ts'
 
 const HELP = `
 Examples:

@@ -2,12 +2,11 @@
 
 import { clusterOf } from '@fourtwelve/protocol'
 import spawn from 'cross-spawn'
+import { UserError, systemError } from '@fourtwelve/files'
+import type { RunningCluster } from '@fourtwelve/server'
 import { constants } from 'node:os'
-import { UserError } from '../exit-codes.ts'
-import type { RunningCluster } from '../serve/cluster.ts'
 import type { ServePlan } from '../serve/plan.ts'
 import { withCluster } from '../serve/with-cluster.ts'
-import { systemError } from '../terminal/errors.ts'
 import type { Io } from '../terminal/io.ts'
 
 type Words = readonly [file: string, ...rest: string[]]

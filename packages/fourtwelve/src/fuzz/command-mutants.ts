@@ -14,15 +14,15 @@ import {
 } from '@fourtwelve/mutants'
 import { InvalidArgumentError, type Command } from 'commander'
 import { join } from 'node:path'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { jobsOption } from '../terminal/jobs-option.ts'
-import { EXIT, type ExitCode } from '../exit-codes.ts'
-import { readMutant } from './mutant-option.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import { readMutant } from '../inputs/mutant-option.ts'
 import { runFuzzThread } from './threads.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
-import { readSeed } from '../run/run-options.ts'
-import { requireWritableDir, writeFile } from '../terminal/files.ts'
+import { readSeed } from '../inputs/run-options.ts'
+import { requireWritableDir, writeFile } from './result-files.ts'
 
 const EXAMPLES = `
 Examples:

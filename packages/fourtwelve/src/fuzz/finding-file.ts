@@ -4,9 +4,9 @@ import type { FuzzFinding } from '@fourtwelve/fuzzer'
 import { shellQuote } from '@fourtwelve/report'
 import { Option } from 'commander'
 import { join } from 'node:path'
-import { loadScenario } from '../run/load-scenario.ts'
+import { loadScenario } from '../inputs/load-scenario.ts'
 import { simulateScenario } from '../run/simulate-scenario.ts'
-import { writeFile } from '../terminal/files.ts'
+import { writeFile } from './result-files.ts'
 import type { Io } from '../terminal/io.ts'
 
 /** The scenario file of a finding. */

@@ -2,7 +2,7 @@
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import type { Shard } from '@fourtwelve/report'
-import { EXIT, type ExitCode } from '../exit-codes.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import { WHOLE } from '../shards/options.ts'
 import { digestOf } from '../shards/part.ts'
 import { openSavedPart } from '../shards/saved-part.ts'

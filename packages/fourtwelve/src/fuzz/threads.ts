@@ -3,7 +3,7 @@
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import { Worker } from 'node:worker_threads'
 
-const ENTRY = new URL('./worker.js', import.meta.url)
+const ENTRY = new URL('./fuzz-worker.js', import.meta.url)
 
 /** A run creates much garbage. With V8's default of 48 MB, garbage collection takes a sixth of the time. */
 const YOUNG_MB = 192

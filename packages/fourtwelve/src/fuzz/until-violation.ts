@@ -3,7 +3,7 @@
 import { addTotals, NO_TOTALS, type FuzzFinding } from '@fourtwelve/fuzzer'
 import { addLegacyFields, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import { EXIT, type ExitCode } from '../exit-codes.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
 import { writeFinding } from './finding-file.ts'

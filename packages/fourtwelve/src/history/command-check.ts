@@ -13,12 +13,13 @@ import {
   wrapText,
   type CheckReport,
 } from '@fourtwelve/report'
+import { UserError } from '@fourtwelve/files'
+import { readHistory } from '@fourtwelve/history'
 import type { Command } from 'commander'
-import type { CommandContext } from '../command.ts'
-import { UserError, EXIT, summarize, worstExitCode, type ExitCode } from '../exit-codes.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { recordRun, type RunRecorder } from '../page/history-data.ts'
-import { readHistory } from './reader.ts'
 import { internalError } from '../terminal/errors.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'

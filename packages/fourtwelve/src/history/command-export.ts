@@ -1,14 +1,14 @@
 /** `fourtwelve export HISTORY` */
 
 import type { RegisterEnd } from '@fourtwelve/checker'
+import { UserError } from '@fourtwelve/files'
+import { readHistory, registerLines, type RegisterRun } from '@fourtwelve/history'
 import type { Command } from 'commander'
 import { resolve } from 'node:path'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { count } from '@fourtwelve/report'
-import { UserError, EXIT, type ExitCode } from '../exit-codes.ts'
-import { readHistory } from './reader.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
-import { registerLines, type RegisterRun } from './register-lines.ts'
 
 const EXAMPLES = `
 Examples:

@@ -3,8 +3,8 @@
 import { createRecorder, withOperations, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS, type HistoryRecord } from '@fourtwelve/protocol'
 import { checkVerdict, shellQuote, type CheckReport } from '@fourtwelve/report'
+import { findTokenJobs } from '@fourtwelve/history'
 import { basename } from 'node:path'
-import { findTokenJobs } from '../history/token-jobs.ts'
 
 /** Keeps what the page of a run shows. */
 export interface RunRecorder {

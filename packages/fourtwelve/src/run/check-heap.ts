@@ -1,7 +1,7 @@
 /** Stops a run before Node would crash. A scenario does not tell in advance how much memory its requests will take. */
 
+import { UserError } from '@fourtwelve/files'
 import { getHeapStatistics } from 'node:v8'
-import { UserError } from '../exit-codes.ts'
 
 const HEAP_PERCENT_MAX = 85
 

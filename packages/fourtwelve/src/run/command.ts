@@ -2,16 +2,17 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { junitXml, truncate } from '@fourtwelve/report'
+import { UserError } from '@fourtwelve/files'
+import { openHistory } from '@fourtwelve/history'
 import type { Command } from 'commander'
 import { basename, extname } from 'node:path'
-import type { CommandContext } from '../command.ts'
-import { summarize, UserError, worstExitCode, type ExitCode } from '../exit-codes.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
-import { openHistory } from '../history/writer.ts'
 import type { Io, TextSink } from '../terminal/io.ts'
 import { runFile, type FileResult } from './run-file.ts'
-import { expandShipped } from './shipped-scenarios.ts'
-import { checkRunOptions, readSeed, readSetting, type RunOptions } from './run-options.ts'
+import { expandShipped } from '../inputs/shipped-scenarios.ts'
+import { checkRunOptions, readSeed, readSetting, type RunOptions } from '../inputs/run-options.ts'
 
 const NAME_WIDTH = Math.max(...Object.keys(CLIENT_PRESETS).map((name) => name.length))
 
@@ -60,7 +61,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
 async function run(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
   checkRunOptions(options)
   if (options.mutant !== undefined) {
-    ;(await import('../fuzz/mutant-option.ts')).requireRequestedMutant(options.mutant)
+    ;(await import('../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
   }
   const began = io.now()
   // Opened first, so that an invalid path is reported before a long run.

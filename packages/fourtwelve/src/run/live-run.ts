@@ -8,10 +8,8 @@ import { forwardingAllowed, HISTORY_VERSION, micros, type HistoryRecord, type Mi
 import type { RunReport } from '@fourtwelve/report'
 import type { Listeners } from '@fourtwelve/runner'
 import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
-import { UserError } from '../exit-codes.ts'
-import { adaptLiveCluster } from '../serve/live-adapter.ts'
-import { clusterFields } from '../serve/live-history.ts'
-import { startScenarioCluster } from './scenario-cluster.ts'
+import { UserError } from '@fourtwelve/files'
+import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/server'
 
 /** At least 100 bytes each. */
 const RECORDS_MAX = 5_000_000

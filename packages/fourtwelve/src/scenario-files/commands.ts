@@ -2,9 +2,10 @@
 
 import { shellQuote } from '@fourtwelve/report'
 import { scenarioJsonSchema, STARTER_SCENARIO } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/files'
 import type { Command } from 'commander'
-import type { CommandContext } from '../command.ts'
-import { EXIT, UserError } from '../exit-codes.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 
 const INIT_EXAMPLES = `

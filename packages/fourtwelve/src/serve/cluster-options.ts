@@ -1,9 +1,9 @@
 /** The options of `serve` and `exec` that describe the cluster. */
 
+import { BALANCER_CHECKS } from '@fourtwelve/server/preflight'
 import type { Command } from 'commander'
-import { readSetting } from '../run/run-options.ts'
+import { readSetting } from '../inputs/run-options.ts'
 import { oneOf, readClusters, readStandbys } from './options.ts'
-import { BALANCER_CHECKS } from './validation.ts'
 
 export const addClusterOptions = (command: Command): Command =>
   command

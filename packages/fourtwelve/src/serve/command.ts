@@ -2,13 +2,12 @@
 
 import { nodesOfTopology } from '@fourtwelve/cluster'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
+import { STORAGE_MODES, WORKER_ENTRY } from '@fourtwelve/server/preflight'
 import type { Command } from 'commander'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { addClusterOptions } from './cluster-options.ts'
 import { DEFAULT_PORT, oneOf, readPort, type ServeFlags } from './options.ts'
 import { planServe } from './plan.ts'
-import { STORAGE_MODES } from './validation.ts'
-import { WORKER_ENTRY } from './worker-entry.ts'
 
 const EXAMPLES = `
 Examples:

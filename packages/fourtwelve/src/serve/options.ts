@@ -15,13 +15,12 @@ import {
   type ServeConfig,
   type Setting,
 } from '@fourtwelve/scenario'
+import { UserError, INPUT_BYTES_MAX } from '@fourtwelve/files'
+import { createTraceSource } from '@fourtwelve/files/trace-files'
+import { validateChoices, PORT_MAX, type BalancerCheck, type TlsChoice } from '@fourtwelve/server/preflight'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
-import { UserError } from '../exit-codes.ts'
-import { createTraceSource } from '../run/trace-files.ts'
-import { INPUT_BYTES_MAX, type Io } from '../terminal/io.ts'
-import { validateChoices, PORT_MAX, type BalancerCheck } from './validation.ts'
-import type { TlsChoice } from './tls-files.ts'
+import type { Io } from '../terminal/io.ts'
 
 export interface ServeFlags extends TlsChoice {
   readonly clusters?: number

@@ -5,12 +5,18 @@
 
 import { nodesOfTopology } from '@fourtwelve/cluster'
 import type { ServeConfig } from '@fourtwelve/scenario'
-import { createDataDir, requireUnlockedDir } from './data-dir.ts'
-import { freePorts, wantedPorts, type Listening } from './free-ports.ts'
+import {
+  createDataDir,
+  requireUnlockedDir,
+  freePorts,
+  wantedPorts,
+  type Listening,
+  chooseTls,
+  type TlsFiles,
+} from '@fourtwelve/server/preflight'
 import type { Io } from '../terminal/io.ts'
 import { checkReadyFile } from './ready-file.ts'
 import { checkServeFlags, CONTROL_PORT_OFFSET, derivedPort, readServeConfig, type ServeFlags } from './options.ts'
-import { chooseTls, type TlsFiles } from './tls-files.ts'
 
 export interface ServePlan {
   readonly flags: ServeFlags

@@ -3,12 +3,10 @@
  * Invariant: the file is written atomically, and only its owner can read it.
  */
 
+import { UserError, createDir, replaceFile, systemError } from '@fourtwelve/files'
+import type { RunningCluster } from '@fourtwelve/server'
 import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UserError } from '../exit-codes.ts'
-import { createDir, replaceFile } from '../terminal/files.ts'
-import { systemError } from '../terminal/errors.ts'
-import type { RunningCluster } from './cluster.ts'
 
 /** Programs depend on these keys. */
 export interface Ready {

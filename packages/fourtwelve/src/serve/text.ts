@@ -4,9 +4,9 @@ import { describeLag, lagOfLink } from '@fourtwelve/cluster'
 import { clusterLink, clusterOf, linkId, type NodeId } from '@fourtwelve/protocol'
 import { textWidth, wrapText, type TextStyle } from '@fourtwelve/report/text'
 import { type ServeConfig } from '@fourtwelve/scenario'
-import type { RunningCluster } from './cluster.ts'
+import type { RunningCluster } from '@fourtwelve/server'
 import { hasGiven, storageOf, type ServeFlags } from './options.ts'
-import { VERSION } from '../version.ts'
+import { VERSION } from '../terminal/version.ts'
 
 export interface ServeTextOptions {
   readonly flags: ServeFlags

@@ -1,10 +1,10 @@
 /** Runs a cluster until a signal arrives. Invariant: with --json, standard output has only the JSON line. */
 
 import type { ServeConfig } from '@fourtwelve/scenario'
-import { EXIT, type ExitCode } from '../exit-codes.ts'
+import type { RunningCluster } from '@fourtwelve/server'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
-import type { RunningCluster } from './cluster.ts'
 import type { ServeFlags } from './options.ts'
 import type { ServePlan } from './plan.ts'
 import { toReady } from './ready-file.ts'

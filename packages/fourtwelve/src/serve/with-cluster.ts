@@ -6,18 +6,16 @@
 import { DataDirError } from '@fourtwelve/live'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { GivenError } from '@fourtwelve/runner'
+import { UserError, removeOnExit } from '@fourtwelve/files'
+import { serveCluster, type RunningCluster } from '@fourtwelve/server'
+import { lockDataDir, chooseTls } from '@fourtwelve/server/preflight'
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { UserError } from '../exit-codes.ts'
-import { removeOnExit } from '../terminal/files.ts'
 import type { Io } from '../terminal/io.ts'
-import { serveCluster, type RunningCluster } from './cluster.ts'
-import { lockDataDir } from './data-dir.ts'
 import { storageOf } from './options.ts'
 import type { ServePlan } from './plan.ts'
 import { toReady, writeReadyFile } from './ready-file.ts'
-import { chooseTls } from './tls-files.ts'
 
 export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void

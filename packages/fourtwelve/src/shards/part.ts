@@ -5,9 +5,9 @@
 
 import { DIGEST_START, mixText } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
+import { UserError } from '@fourtwelve/files'
 import { z } from 'zod'
-import { UserError } from '../exit-codes.ts'
-import { VERSION } from '../version.ts'
+import { VERSION } from '../terminal/version.ts'
 
 export interface Part {
   readonly kind: 'sweep' | 'fuzz'

@@ -1,11 +1,8 @@
 /** The file of `--save`: the result so far, from which the same command continues. */
 
+import { UserError, readTextFile, systemError, createDir, replaceFile } from '@fourtwelve/files'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UserError } from '../exit-codes.ts'
-import { readTextFile } from '../serve/node-io.ts'
-import { systemError } from '../terminal/errors.ts'
-import { createDir, replaceFile } from '../terminal/files.ts'
 import { isSameWork, parsePart, type Part, type PartFormat } from './part.ts'
 
 export interface SavedPart<P extends Part> {

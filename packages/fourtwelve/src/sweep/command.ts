@@ -27,12 +27,13 @@ import {
   type SweepPoint,
 } from '@fourtwelve/report'
 import { PARTS } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError, type Command } from 'commander'
-import type { CommandContext } from '../command.ts'
+import type { CommandContext } from '../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../compare/workload-options.ts'
 import { createWorkloadPool } from '../compare/pool.ts'
-import { checkGiven, loadWorkload } from '../compare/workload.ts'
-import { EXIT, UserError, type ExitCode } from '../exit-codes.ts'
+import { checkGiven, loadWorkload } from '../inputs/workload.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../shards/options.ts'
 import { sweepData } from '../page/comparison-data.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
@@ -42,8 +43,8 @@ import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { isSameLegacyWork } from './legacy-parts.ts'
 import { SWEEP_FORMAT, type SweepPart } from './sweep-format.ts'
-import { sweepRuns } from './sweep-runs.ts'
-import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from './sweep.ts'
+import { sweepRuns } from '../curves/sweep-runs.ts'
+import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from '../curves/sweep.ts'
 
 const EXAMPLES = `
 Examples:

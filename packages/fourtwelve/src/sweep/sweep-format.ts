@@ -4,7 +4,7 @@ import { sweepJson, type SweepJson } from '@fourtwelve/report'
 import { PARTS, type Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
 import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
-import type { SweepRuns } from './sweep-runs.ts'
+import type { SweepRuns } from '../curves/sweep-runs.ts'
 
 export interface SweepPart extends SweepJson {
   /** Only in a finished shard. */

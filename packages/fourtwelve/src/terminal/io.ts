@@ -5,9 +5,6 @@
 
 import type { ReadText } from '@fourtwelve/scenario'
 
-/** No more is read of a scenario, a configuration, a trace or standard input. */
-export const INPUT_BYTES_MAX: number = 64 * 2 ** 20
-
 export interface Output {
   write(text: string): void
   /** What must begin a control sequence for `write` to let it through. Default: ESC and `[`. */

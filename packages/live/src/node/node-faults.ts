@@ -1,5 +1,5 @@
 /**
- * Faults that a node's thread injects into itself. Those of several nodes are in `serve/live-control.ts` of fourtwelve.
+ * Faults that a node's thread injects into itself. Those of several nodes are in `cluster/live-control.ts` of server.
  */
 
 import { handleFault, type Fault, type FaultHandlers, type FaultName } from '@fourtwelve/cluster'

@@ -16,7 +16,13 @@ import {
 } from '@fourtwelve/cluster'
 import { clusterOf, micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 import type { Measurements } from '../evaluate/measurements.ts'
-import { type FaultRow, type NodeTarget, type PlannedFault, type RepeatedFault, type Scenario } from '../model/scenario.ts'
+import {
+  type FaultRow,
+  type NodeTarget,
+  type PlannedFault,
+  type RepeatedFault,
+  type Scenario,
+} from '../model/scenario.ts'
 import { clusterOfTarget, resolveFault } from './resolve-target.ts'
 
 export interface FaultRunner {

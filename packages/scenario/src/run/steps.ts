@@ -23,7 +23,13 @@ import { describeFault } from './describe-fault.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { nodeOfRole } from './resolve-target.ts'
 import type { FaultRunner } from './faults.ts'
-import { createSession, runOperation, type OperationEnd, type RunCounters, type Session } from '../requests/operation.ts'
+import {
+  createSession,
+  runOperation,
+  type OperationEnd,
+  type RunCounters,
+  type Session,
+} from '../requests/operation.ts'
 import { expectationOf, requestOf, initialValues, saveFrom, textsOf } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import type { LeaderRole, Scenario, Step } from '../model/scenario.ts'

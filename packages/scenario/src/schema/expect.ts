@@ -2,12 +2,7 @@
 
 import { INVARIANTS } from '@fourtwelve/checker'
 import { z } from 'zod'
-import {
-  parseThreshold,
-  parseCountCondition,
-  type Threshold,
-  type CountCondition,
-} from '../model/metric-expression.ts'
+import { parseThreshold, parseCountCondition, type Threshold, type CountCondition } from '../model/metric-expression.ts'
 import type { Expectation } from '../model/scenario.ts'
 import { addIssue, strictObject } from './strict-object.ts'
 

@@ -1,0 +1,21 @@
+/** Errors that are reported to the user without a stack trace. */
+
+/** An error that the user can correct. Only its message is printed. */
+export class UserError extends Error {}
+
+const SYSTEM_ERRORS: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file or directory',
+  EISDIR: 'is a directory',
+  ENOTDIR: 'a part of the path is not a directory',
+  EACCES: 'permission denied',
+  EPERM: 'operation not permitted',
+  EROFS: 'read-only file system',
+  EEXIST: 'file exists',
+  ENOSPC: 'no space left on device',
+}
+
+/** An error of the file system, without its path. */
+export function systemError(error: unknown): string {
+  const code = error instanceof Error && 'code' in error ? String(error.code) : ''
+  return SYSTEM_ERRORS[code] ?? (error instanceof Error ? error.message : String(error))
+}

@@ -1,0 +1,64 @@
+/** Reads files, pipes and devices, in the encodings that people save them in. */
+
+import type { ReadText } from '@fourtwelve/scenario'
+import { isUtf8 } from 'node:buffer'
+import { closeSync, openSync, readSync } from 'node:fs'
+import { systemError, UserError } from './errors.ts'
+
+/** No more is read of a scenario, a configuration, a trace or standard input. */
+export const INPUT_BYTES_MAX: number = 64 * 2 ** 20
+
+/** Node has no strings of 512 MiB. */
+const TEXT_BYTES_MAX = 511 * 2 ** 20
+
+export const describeExcess = (bytesMax: number): string => `is larger than the limit of ${bytesMax / 2 ** 20} MiB`
+
+/** Reads in chunks, because a pipe or a device does not tell its size. */
+export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
+  const chunks: Buffer[] = []
+  let length = 0
+  try {
+    for (const chunk of readChunks(path)) {
+      length += chunk.length
+      if (length > bytesMax) return { error: describeExcess(bytesMax) }
+      chunks.push(Buffer.from(chunk))
+    }
+    return { text: decodeText(Buffer.concat(chunks)) }
+  } catch (error) {
+    return { error: systemError(error instanceof UserError ? error.cause : error) }
+  }
+}
+
+/** PowerShell and Excel save UTF-16 with a byte order mark, and older programs of Windows their code page. */
+export function decodeText(bytes: Buffer): string {
+  const mark = bytes.toString('hex', 0, 2)
+  const encoding =
+    mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : isUtf8(bytes) ? 'utf-8' : 'windows-1252'
+  return new TextDecoder(encoding).decode(bytes)
+}
+
+const CHUNK_BYTES = 1 << 18
+
+export function* readChunks(path: string): Iterable<Uint8Array> {
+  let file: number
+  try {
+    file = openSync(path, 'r')
+  } catch (error) {
+    throw new UserError(`${path} cannot be read: ${systemError(error)}`, { cause: error })
+  }
+  try {
+    for (;;) {
+      const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
+      let length: number
+      try {
+        length = readSync(file, chunk, 0, CHUNK_BYTES, null)
+      } catch (error) {
+        throw new UserError(`${path} cannot be read: ${systemError(error)}`, { cause: error })
+      }
+      if (length === 0) return
+      yield chunk.subarray(0, length)
+    }
+  } finally {
+    closeSync(file)
+  }
+}

@@ -1,9 +1,0 @@
-/** Passed to every command. */
-
-import type { Io } from './terminal/io.ts'
-
-export interface CommandContext {
-  readonly io: Io
-  /** Sets the exit code: one of EXIT, except for `exec`, which ends with that of its command. */
-  readonly finish: (code: number) => void
-}

@@ -1,0 +1,29 @@
+/** Loads a scenario file with the overrides of the command line. */
+
+import { formatProblem, parseScenario, type ReadText, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { createTraceSource } from '@fourtwelve/files/trace-files'
+import { dirname } from 'node:path'
+import { readScenario } from './shipped-scenarios.ts'
+
+export interface LoadOptions {
+  /** Values of `--set`, in order. */
+  readonly set: readonly Setting[]
+  /** Null: the seed in the file. */
+  readonly seed: number | null
+  readonly readText: ReadText
+  /** Gets a line for each deprecated key that does not work as it did. */
+  readonly warn?: ((warning: string) => void) | undefined
+}
+
+/** `problems`: one message for each error in the file. */
+export function loadScenario(
+  file: string,
+  { set, seed, readText, warn }: LoadOptions,
+): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
+  const read = readScenario(file, readText)
+  if ('error' in read) return { problems: [`${file}: ${read.error}`] }
+  const parsed = parseScenario(read.text, { file, traces: createTraceSource(dirname(file), readText), set, warn })
+  if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
+  const { scenario } = parsed
+  return { scenario: seed === null ? scenario : { ...scenario, seed } }
+}

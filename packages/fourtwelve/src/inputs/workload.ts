@@ -1,0 +1,99 @@
+/** The workload of `compare` and `sweep`: a scenario file, or a built-in one. */
+
+import {
+  builtInWorkload,
+  parseStalls,
+  prepareWorkload,
+  rehearse,
+  type Workload,
+  type WorkloadName,
+} from '@fourtwelve/comparison'
+import { GivenError } from '@fourtwelve/runner'
+import type { Scenario, Setting } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/files'
+import { loadScenario } from './load-scenario.ts'
+import type { Io } from '../terminal/io.ts'
+
+export interface WorkloadOptions {
+  /** Not with a file. */
+  readonly flow?: WorkloadName
+  readonly lag?: string
+  readonly standbys?: string
+  readonly rate?: string
+  readonly stalls?: string
+  readonly client?: string
+  readonly canChange?: string
+  readonly balancing?: string
+  readonly activeBusy?: string
+  readonly seed?: number
+  readonly set?: readonly Setting[]
+}
+
+const DEFAULT_FLOW: WorkloadName = 'job'
+
+interface LoadedWorkload {
+  readonly name: string
+  readonly scenario: Workload
+  /** The file with the flags, before its runs are sized. Null for a built-in workload. */
+  readonly written: Scenario | null
+}
+
+/** Lists the flags that stand for a key of the file, by that key. */
+export const listFlags = ({
+  lag,
+  standbys,
+  rate,
+  client,
+  canChange,
+  balancing,
+  activeBusy,
+}: WorkloadOptions): readonly Setting[] =>
+  Object.entries({ lag, standbys, rate, client, can_change: canChange, balancing, active_busy: activeBusy }).flatMap(
+    ([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]),
+  )
+
+/** Throws UserError. Flags override the file. */
+export function loadWorkload(
+  file: string | undefined,
+  options: WorkloadOptions,
+  readText: Io['readText'],
+): LoadedWorkload {
+  const { flow = DEFAULT_FLOW, seed, set = [] } = options
+  const settings = [...set, ...listFlags(options)]
+  const stalls = options.stalls === undefined ? undefined : parseStalls(options.stalls)
+  if (stalls === null)
+    throw new UserError(`--stalls ${options.stalls}: write how long a stall lasts and how often one comes, as in 5s/1h`)
+  if (file !== undefined && options.flow !== undefined)
+    throw new UserError('--flow selects a built-in workload: remove it, or the file')
+  const written =
+    file === undefined ? null : unwrap(loadScenario(file, { set: settings, seed: seed ?? null, readText }))
+  if (written?.clients.length === 0)
+    throw new UserError(
+      `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file for the usual job`,
+    )
+  const scenario = unwrap(
+    written === null ? builtInWorkload(flow, settings, stalls) : prepareWorkload(written, settings, stalls),
+  )
+  return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
+}
+
+function unwrap(read: { readonly scenario: Workload } | { readonly problems: readonly string[] }): Workload {
+  if ('problems' in read) throw new UserError(read.problems.map(nameFlag).join('\n'))
+  return read.scenario
+}
+
+/** The user wrote `--lag 5`, not `--set lag=5`. */
+const nameFlag = (problem: string): string =>
+  problem.replace(
+    /^--set (lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
+    (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
+  )
+
+/** Throws UserError if Vault rejects the `given` data, before any thread has started. */
+export function checkGiven(workload: Workload): void {
+  try {
+    rehearse(workload)
+  } catch (error) {
+    throw error instanceof GivenError ? new UserError(error.message) : error
+  }
+}

@@ -1,0 +1,68 @@
+/** `fourtwelve merge PART...` */
+
+import { UserError } from '@fourtwelve/files'
+import type { Command } from 'commander'
+import type { CommandContext } from '../terminal/command.ts'
+import type { ExitCode } from '../terminal/exit-codes.ts'
+import { outOption } from '../fuzz/finding-file.ts'
+import { joinSeedRanges, SEED_RANGE_FORMAT } from '../fuzz/seed-range-json.ts'
+import { printSeedRange } from '../fuzz/seed-range.ts'
+import { sweepData } from '../page/comparison-data.ts'
+import { openReport, writeReport } from '../page/write-page.ts'
+import { printSweep } from '../sweep/command.ts'
+import { joinSweeps, SWEEP_FORMAT } from '../sweep/sweep-format.ts'
+import { joinRuns, NO_RUNS } from '../curves/sweep-runs.ts'
+import type { Io } from '../terminal/io.ts'
+import { kindOf, parseAllParts } from '../shards/part.ts'
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve merge part-1.json part-2.json
+  $ fourtwelve merge parts/*.json --json > sweep.json
+
+Exit codes: those of one machine, and 4 if a part is missing or not finished.
+`
+
+interface MergeOptions {
+  readonly out: string
+  readonly json?: true
+  readonly report?: string
+}
+
+export function addMergeCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('merge')
+    .summary('join the parts of a sweep, or of a range of seeds')
+    .description(
+      'Joins the results of --shard 1/n to n/n, of `sweep` or `fuzz --seeds`, into what one machine would have printed.',
+    )
+    .argument('<part...>', 'files from --save or --json')
+    .addOption(outOption())
+    .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
+    .option('--json', 'print JSON')
+    .addHelpText('after', EXAMPLES)
+    .action((paths: readonly string[], options: MergeOptions) => finish(merge(paths, options, io)))
+}
+
+function merge(paths: readonly string[], options: MergeOptions, io: Io): ExitCode {
+  const files = paths.map((path) => {
+    const read = io.readText(path)
+    if ('error' in read) throw new UserError(`${path} cannot be read: ${read.error}`)
+    return { path, text: read.text }
+  })
+  const [first] = files
+  if (first === undefined) throw new Error('commander requires a part')
+  switch (kindOf(first)) {
+    case 'sweep': {
+      const parts = parseAllParts(files, SWEEP_FORMAT)
+      const sweep = joinSweeps(parts)
+      writeReport(openReport(options.report, io), () =>
+        sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))),
+      )
+      return printSweep(sweep, options, io)
+    }
+    case 'fuzz':
+      if (options.report !== undefined) throw new UserError('--report is for sweeps: remove it')
+      return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
+  }
+}

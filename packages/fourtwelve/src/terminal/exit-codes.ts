@@ -1,0 +1,65 @@
+/** Exit codes, the same for every command. */
+
+import type { Verdict } from '@fourtwelve/scenario'
+
+export const EXIT = {
+  pass: 0,
+  /** A step failed, or an invariant was violated. */
+  fail: 1,
+  inconclusive: 2,
+  thresholdMissed: 3,
+  /** An invalid file or flag. */
+  badInput: 4,
+  internalError: 5,
+  /** Two runs with the same seed differ. */
+  notDeterministic: 6,
+  /** 128 + SIGINT, as in shells. */
+  interrupted: 130,
+} as const
+
+export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
+
+/** Errors that make the other results doubtful come first. */
+const WORST_FIRST: readonly ExitCode[] = [
+  EXIT.interrupted,
+  EXIT.internalError,
+  EXIT.badInput,
+  EXIT.notDeterministic,
+  EXIT.fail,
+  EXIT.inconclusive,
+  EXIT.thresholdMissed,
+  EXIT.pass,
+]
+
+export const worstExitCode = (codes: readonly ExitCode[]): ExitCode =>
+  WORST_FIRST.find((code) => codes.includes(code)) ?? EXIT.pass
+
+export function exitCodeOf(verdict: Verdict): ExitCode {
+  switch (verdict) {
+    case 'pass':
+      return EXIT.pass
+    case 'fail':
+      return EXIT.fail
+    case 'inconclusive':
+      return EXIT.inconclusive
+    case 'threshold-missed':
+      return EXIT.thresholdMissed
+  }
+}
+
+const RESULTS: readonly (readonly [ExitCode, string])[] = [
+  [EXIT.pass, 'passed'],
+  [EXIT.fail, 'failed'],
+  [EXIT.inconclusive, 'inconclusive'],
+  [EXIT.thresholdMissed, 'missed a threshold'],
+  [EXIT.notDeterministic, 'not deterministic'],
+  [EXIT.badInput, 'invalid'],
+  [EXIT.internalError, 'stopped by an internal error'],
+]
+
+/** `29 passed, 2 failed` */
+export const summarize = (codes: readonly ExitCode[]): string =>
+  RESULTS.flatMap(([code, result]) => {
+    const count = codes.filter((other) => other === code).length
+    return count === 0 ? [] : [`${count} ${result}`]
+  }).join(', ')

@@ -1,0 +1,6 @@
+/** A live cluster behind HTTP, with its control API. */
+
+export { serveCluster, type RunningCluster } from './cluster/cluster.ts'
+export { adaptLiveCluster } from './cluster/live-adapter.ts'
+export { clusterFields } from './cluster/live-history.ts'
+export { startScenarioCluster } from './cluster/scenario-cluster.ts'

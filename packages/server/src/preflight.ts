@@ -1,0 +1,7 @@
+/** What a command needs before a cluster starts. It loads quickly, so that threads can start early. */
+
+export { createDataDir, lockDataDir, requireUnlockedDir } from './cluster/data-dir.ts'
+export { freePorts, wantedPorts, type Listening } from './cluster/free-ports.ts'
+export { chooseTls, type TlsChoice, type TlsFiles } from './cluster/tls-files.ts'
+export { BALANCER_CHECKS, PORT_MAX, STORAGE_MODES, validateChoices, type BalancerCheck } from './cluster/validation.ts'
+export { WORKER_ENTRY } from './cluster/worker-entry.ts'
