@@ -2,11 +2,13 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { AUTH_METHODS } from '../packages/vault-node/dist/mounts/catalog.js'
-import type { PathSpec } from '../packages/vault-node/dist/mounts/path-spec.js'
 import { pathInNamespace } from '../packages/http/dist/server/request-headers.js'
 import { play } from '../packages/scenario/test/play-scenario.ts'
-import { API_PATHS } from './api-paths.ts'
+import type { PathSpec } from '../packages/vault-node/dist/backend/path-spec.js'
+import { listApiPaths } from '../packages/vault-node/dist/index.js'
+import { CATALOG } from '../packages/vault-plugins/dist/index.js'
+
+const API_PATHS = listApiPaths(CATALOG)
 
 const METHODS: Readonly<Record<keyof PathSpec['operations'], string>> = {
   read: 'get',
@@ -30,7 +32,7 @@ const ADMIN = 'path "*" { capabilities = ["create", "read", "update", "patch", "
 
 /** n1 has not applied the token `fresh`, nor the write that returned `ahead`. */
 const SETUP: readonly JsonObject[] = [
-  ...AUTH_METHODS.map(({ type }) => ({ post: `sys/auth/${type}`, node: 'n0', body: { type } })),
+  ...CATALOG.auth.map(({ type }) => ({ post: `sys/auth/${type}`, node: 'n0', body: { type } })),
   { post: 'auth/userpass/users/x', node: 'n0', body: { password: 'pw' } },
   { post: 'sys/mounts/kv', node: 'n0', body: { type: 'kv' } },
   { put: 'sys/policies/acl/admin', node: 'n0', body: { policy: ADMIN } },

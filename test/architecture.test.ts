@@ -12,13 +12,15 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   protocol: [],
   raft: ['protocol'],
   'vault-formats': ['protocol'],
-  'vault-node': ['protocol', 'raft', 'vault-formats'],
+  'vault-sdk': ['protocol', 'vault-formats'],
+  'vault-plugins': ['protocol', 'vault-formats', 'vault-sdk'],
+  'vault-node': ['protocol', 'raft', 'vault-formats', 'vault-sdk'],
   cluster: ['protocol'],
   client: ['protocol'],
   checker: ['protocol'],
-  live: ['protocol', 'vault-node', 'cluster'],
+  live: ['protocol', 'vault-node', 'vault-plugins', 'cluster'],
   http: ['protocol', 'cluster', 'client'],
-  simulation: ['protocol', 'vault-node', 'cluster'],
+  simulation: ['protocol', 'vault-node', 'vault-plugins', 'cluster'],
   scenario: ['protocol', 'cluster', 'client', 'checker'],
   runner: ['protocol', 'simulation', 'scenario'],
   fuzzer: ['protocol', 'cluster', 'client', 'checker', 'scenario'],
@@ -145,22 +147,6 @@ describe.each(names)('package %s', (name) => {
       })
     expect(wrong).toEqual([])
   })
-})
-
-test('only the plugin catalog imports an auth method or a secrets engine', () => {
-  const root = join(PACKAGES, 'vault-node', 'src')
-  const pluginOf = (path: string): string | null =>
-    /^(auth\/(?!token\/)[^/]+\/|secrets\/(?!cubbyhole)[a-z]+)/.exec(relative(root, path))?.[0] ?? null
-  const wrong = sources
-    .filter(({ path }) => path.startsWith(root) && !path.endsWith('mounts/catalog.ts'))
-    .flatMap((source) =>
-      importsOf(source)
-        .filter((from) => from.startsWith('.'))
-        .map((from) => pluginOf(join(dirname(source.path), from)))
-        .filter((plugin) => plugin !== null && plugin !== pluginOf(source.path))
-        .map((plugin) => `${short(source)} imports ${plugin}`),
-    )
-  expect(wrong).toEqual([])
 })
 
 test('every file opens with a comment that says what it owns', () => {

@@ -21,11 +21,12 @@ import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '../bench/dist/row.js'
-import { parse } from 'yaml'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
-import { API_PATHS } from './api-paths.ts'
+import { listApiPaths } from '../packages/vault-node/dist/index.js'
+import { CATALOG } from '../packages/vault-plugins/dist/index.js'
 import { CODE_BLOCKS } from './lines/code-blocks.ts'
 
 const ROOT = new URL('..', import.meta.url).pathname
@@ -54,7 +55,8 @@ const METHODS = { read: 'GET', list: 'LIST', write: 'POST', patch: 'PATCH', dele
  * Each path with its methods on every node, and those that only the active node handles. Without the roots of mounts,
  * and without the path that returns an error for everything else below `secret/`.
  */
-const pathRows = API_PATHS.filter(({ path }) => !path.endsWith('/') && path !== 'secret/:path*')
+const pathRows = listApiPaths(CATALOG)
+  .filter(({ path }) => !path.endsWith('/') && path !== 'secret/:path*')
   .toSorted((a, b) => (a.path < b.path ? -1 : 1))
   .map(({ path, spec }) => {
     const methods = Object.entries(METHODS).flatMap(([operation, method]) => {

@@ -1,5 +1,6 @@
 /** A server with a real node, the only one of its cluster, on a free port. Its disk flushes at once. */
 
+import { createVaultServer, type VaultServerOptions } from '@fourtwelve/http'
 import {
   DEFAULT_SERVER_CONFIG,
   micros,
@@ -10,8 +11,8 @@ import {
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
-import { createVaultServer, type VaultServerOptions } from '@fourtwelve/http'
 import { bootstrapCluster, bootstrapNode, step, type NodeEvent } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { createTestCrypto } from '../../vault-node/test/test-crypto.ts'
 
 export interface RunningServer {
@@ -55,6 +56,7 @@ function startNode(): (request: VaultRequest) => ServedReply {
   const init = {
     cluster: 'test-cluster' as ClusterId,
     clusterName: 'test',
+    catalog: CATALOG,
     term: term(1),
     config: DEFAULT_SERVER_CONFIG,
   }

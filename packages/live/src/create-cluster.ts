@@ -29,6 +29,7 @@ import {
   type Bootstrap,
   type OtherCluster,
 } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import type { ClusterIdentity } from './setup/node-setup.ts'
 import { createRealCrypto, generateKeys } from './machine/real-crypto.ts'
 import { packRow, unpackPairs } from './storage/rows.ts'
@@ -69,7 +70,14 @@ export async function createClusters(
   const crypto = await createRealCrypto(keys)
   const optionsOf = ({ others }: Members): BootstrapOptions => {
     const cluster = randomUuid(crypto) as ClusterId
-    return { cluster, clusterName: `vault-cluster-${cluster.slice(0, 8)}`, term: FIRST_TERM, config, others }
+    return {
+      cluster,
+      clusterName: `vault-cluster-${cluster.slice(0, 8)}`,
+      catalog: CATALOG,
+      term: FIRST_TERM,
+      config,
+      others,
+    }
   }
   const newCluster = (
     { nodes }: Members,
@@ -117,7 +125,7 @@ export async function renumber(
 ): Promise<NewCluster> {
   const { cluster, clusterName, keys } = previous.identity
   const now = clock()
-  const options = { cluster, clusterName, term: next, config, others }
+  const options = { cluster, clusterName, catalog: CATALOG, term: next, config, others }
   const entries = renumberLog(options, unpackPairs(snapshot), epoch, now, await createRealCrypto(keys))
   return { ...previous, row: packRow(entries).bytes, records: bootstrapRecords(entries, nodes, now) }
 }

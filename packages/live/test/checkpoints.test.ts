@@ -1,8 +1,5 @@
 /** On a real disk. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { createRealCrypto, generateKeys } from '@fourtwelve/live'
 import {
   DEFAULT_SERVER_CONFIG,
@@ -15,6 +12,10 @@ import {
   type WalEntry,
 } from '@fourtwelve/protocol'
 import { bootstrapNode, recoverNode, step, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
 import { createCheckpoints } from '../dist/storage/checkpoints.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
@@ -36,6 +37,7 @@ const optionsOf = (id: NodeId): Parameters<typeof bootstrapNode>[0] => ({
   config: DEFAULT_SERVER_CONFIG,
   cluster: 'c1' as ClusterId,
   clusterName: 'c',
+  catalog: CATALOG,
 })
 const keys = (from: number, to: number): WalEntry[] =>
   Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, `logical/m/k${from + at}`, { v: from + at }))

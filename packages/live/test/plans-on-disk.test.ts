@@ -3,14 +3,14 @@
  * any two writes leaves a checkpoint and entries that give exactly the state at some index.
  */
 
+import { oneCluster } from '@fourtwelve/cluster'
+import { micros, milliseconds, mixNumber, vaultRequest, walIndex, type VaultRequest } from '@fourtwelve/protocol'
+import { createRandomStreams, createSimulation, createFakeCrypto } from '@fourtwelve/simulation'
+import { appliedPosition, knownCommitted, recoverNode, type Effect, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { micros, milliseconds, mixNumber, vaultRequest, walIndex, type VaultRequest } from '@fourtwelve/protocol'
-import { oneCluster } from '@fourtwelve/cluster'
-import { createRandomStreams, createSimulation, createFakeCrypto } from '@fourtwelve/simulation'
-import { appliedPosition, knownCommitted, recoverNode, type Effect, type NodeState } from '@fourtwelve/vault-node'
-import * as fc from 'fast-check'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
 import { runs } from '../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs } from '../../simulation/test/model/known-logs.ts'
@@ -21,6 +21,7 @@ import { plans, plansWithNodeFaults } from '../../simulation/test/random-plans.t
 import { createLogWriter, type LogWriter } from '../dist/storage/log-writer.js'
 import { packRow } from '../dist/storage/rows.js'
 import { createJournaledDisk, type JournaledDisk } from './journaled-disk.ts'
+import * as fc from 'fast-check'
 
 vi.mock(import('@fourtwelve/vault-node'), async (real) =>
   (await import('../../simulation/test/model/node-observer.ts')).observable(await real()),
@@ -153,7 +154,16 @@ async function checkRecovery({ state, disk }: StoredNode, writes: number, logs: 
   if (loaded === null) throw new Error(`after ${writes} writes there is no checkpoint`)
   const expected = disk.after(writes)
   const { id, cluster, clusterName, raft, config } = state
-  const options = { id, cluster, clusterName, nodes: raft.voters, config, term: loaded.term, electionSeed: 1 }
+  const options = {
+    id,
+    cluster,
+    clusterName,
+    catalog: CATALOG,
+    nodes: raft.voters,
+    config,
+    term: loaded.term,
+    electionSeed: 1,
+  }
   const recovered = recoverNode(options, { ...loaded, values: loaded.pairs }, micros(0), crypto)
   expect(recovered.raft.log.lastIndex).toBe(expected.head)
   expect(recovered.raft.log.applied).toBeGreaterThanOrEqual(Math.min(expected.committed, expected.head))

@@ -1,11 +1,12 @@
 import { createRealCrypto, generateKeys } from '@fourtwelve/live'
 import { DEFAULT_SERVER_CONFIG, micros, term, type ClusterId } from '@fourtwelve/protocol'
 import { bootstrapCluster } from '@fourtwelve/vault-node'
-import fc from 'fast-check'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { pack } from 'msgpackr'
 import { describe, expect, test } from 'vitest'
 import { packPairs, packRow, unpackPairs, unpackRow } from '../dist/storage/rows.js'
 import { entry } from './entries.ts'
+import fc from 'fast-check'
 
 // Without -0, which JSON cannot distinguish from 0.
 const json = fc.jsonValue({ maxDepth: 3 }).map((value) => ({ value: JSON.parse(JSON.stringify(value)) as unknown }))
@@ -39,7 +40,13 @@ describe('a row', () => {
   })
 
   test('has no field names of tokens: after a change of their fields, change STRUCTURES and the format', async () => {
-    const options = { cluster: 'c1' as ClusterId, clusterName: 'c', term: term(1), config: DEFAULT_SERVER_CONFIG }
+    const options = {
+      cluster: 'c1' as ClusterId,
+      clusterName: 'c',
+      catalog: CATALOG,
+      term: term(1),
+      config: DEFAULT_SERVER_CONFIG,
+    }
     const { entries } = bootstrapCluster(options, 'root', [], micros(1), await createRealCrypto(generateKeys()))
     const { bytes } = packRow(entries)
     for (const name of ['saltedId', 'grantedTtl']) {

@@ -1,7 +1,7 @@
 /** A mutant: a known bug in the node, the client or the protocol, and the invariant that must catch it. */
 
 /** A package with functions that mutants replace. */
-type MutatedPackage = 'raft' | 'vault-node' | 'client' | 'protocol'
+type MutatedPackage = 'raft' | 'vault-node' | 'vault-plugins' | 'client' | 'protocol'
 
 /** Its file imports only types, because it is loaded before the code that it replaces. */
 export interface Mutant {

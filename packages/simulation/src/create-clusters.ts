@@ -11,6 +11,7 @@ import {
   type NodeId,
 } from '@fourtwelve/protocol'
 import { bootstrapCluster, bootstrapSecondary, type Bootstrap, type NodeOptions } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { RUN_START } from './simulated-node.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 
@@ -37,6 +38,7 @@ export function createClusters(
     const options = {
       cluster,
       clusterName: `vault-cluster-${cluster.slice(0, 8)}`,
+      catalog: CATALOG,
       term: term(1),
       config,
       others: others.map((other) => ({ name: other.name, nodes: nodesOfCluster(other) })),

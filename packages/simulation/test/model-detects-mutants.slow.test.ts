@@ -12,11 +12,11 @@ import { modeledPlansWithNodeFaults, watchPlan } from './model/watched-plan.ts'
 vi.mock(import('@fourtwelve/vault-node'), async (real) =>
   (await import('./model/node-observer.ts')).observable(await real()),
 )
-vi.mock(import('../../vault-node/dist/request/index-checks.js'), async (real) =>
-  (await import('./model/mutated-nodes.ts')).mutable(await real(), 'request/index-checks'),
+vi.mock(import('../../vault-node/dist/auth/index-checks.js'), async (real) =>
+  (await import('./model/mutated-nodes.ts')).mutable(await real(), 'auth/index-checks'),
 )
-vi.mock(import('../../vault-node/dist/storage/apply-change.js'), async (real) =>
-  (await import('./model/mutated-nodes.ts')).mutable(await real(), 'storage/apply-change'),
+vi.mock(import('../../vault-node/dist/state/apply-change.js'), async (real) =>
+  (await import('./model/mutated-nodes.ts')).mutable(await real(), 'state/apply-change'),
 )
 afterEach(() => useMutant(null))
 

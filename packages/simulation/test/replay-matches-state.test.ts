@@ -5,7 +5,7 @@
 
 import type { WalEntry } from '@fourtwelve/protocol'
 import { committedState, recoverNode, type NodeState } from '@fourtwelve/vault-node'
-import * as fc from 'fast-check'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test, vi } from 'vitest'
 import { runs } from '../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs, type Prefix } from './model/known-logs.ts'
@@ -13,6 +13,7 @@ import { observeNodes, type NodeObserver } from './model/node-observer.ts'
 import type { Plan } from './plan.ts'
 import { play } from './play-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
+import * as fc from 'fast-check'
 
 vi.mock(import('@fourtwelve/vault-node'), async (real) =>
   (await import('./model/node-observer.ts')).observable(await real()),
@@ -54,6 +55,7 @@ function checkStates(plan: Plan, every: number): number {
               id: node.id,
               cluster: node.cluster,
               clusterName: node.clusterName,
+              catalog: CATALOG,
               nodes: node.raft.voters,
               term: node.raft.term,
               electionSeed: 1,

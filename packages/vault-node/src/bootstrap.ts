@@ -16,16 +16,18 @@ import type {
   WalEntry,
 } from '@fourtwelve/protocol'
 import { bootstrap, startTimeouts } from '@fourtwelve/raft'
+import { NO_REQUEST } from './messages/resolved-request.ts'
 import { defaultMounts } from './mounts/default-mounts.ts'
-import { firstCondition } from './node-condition.ts'
-import { NodeState, type NodeOptions } from './node-state.ts'
 import { BUILT_IN_POLICIES } from './policy/built-in-policies.ts'
+import type { GenerationCounter } from './records/consistent-token.ts'
+import type { PrimaryPosition, ReplicationRole } from './records/replication-role.ts'
 import { expectPrimary, KEYS_PER_ENTRY } from './replication/follow-primary.ts'
-import type { PrimaryPosition, ReplicationRole } from './replication/role.ts'
 import { logName, replicatedState } from './replication/ship-log.ts'
-import { NO_REQUEST } from './request/resolved-request.ts'
+import { rebuildDerived } from './state/apply-change.ts'
+import { firstCondition } from './state/node-condition.ts'
+import { NodeState, type NodeOptions } from './state/node-state.ts'
+import { write, writeBatch, writeCopy, type Effect } from './state/turn.ts'
 import { beginTurn, endTurn, step } from './step.ts'
-import { rebuildDerived } from './storage/apply-change.ts'
 import {
   GENERATION_KEY,
   KEYRING_KEY,
@@ -36,11 +38,9 @@ import {
   REPLICATION_ROLE_KEY,
 } from './storage/keys.ts'
 import { firstUnsealKey } from './sys/seal/key-shares.ts'
-import { newKeyring } from './sys/seal/keyring.ts'
-import type { GenerationCounter } from './tokens/consistent-token.ts'
+import { newKeyring } from './records/keyring.ts'
 import { mintRootToken } from './tokens/mint-token.ts'
 import { startRevocation } from './tokens/revoke-tree.ts'
-import { write, writeBatch, writeCopy, type Effect } from './turn.ts'
 
 const TEMPORARY = 'founder' as NodeId
 

@@ -1,9 +1,9 @@
 /** Everything that can happen to a node. Nothing else changes it. */
 
 import type { Micros, NodeId, VaultRequest, WalIndex } from '@fourtwelve/protocol'
-import type { NodeCondition } from './node-state.ts'
-import type { PeerMessage } from './peers/peer-message.ts'
-import type { RequestId } from './request/resolved-request.ts'
+import type { PeerMessage } from './messages/peer-message.ts'
+import type { RequestId } from './messages/resolved-request.ts'
+import type { NodeCondition } from './state/node-state.ts'
 
 export type NodeEvent =
   /** A client's request. */

@@ -20,19 +20,20 @@ export {
   type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
-export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './node-state.ts'
-export { laneOf, type PeerMessage } from './peers/peer-message.ts'
-export { recoverNode } from './recover.ts'
+export { convertLegacyState } from './legacy-state.ts'
+export { laneOf, type PeerMessage } from './messages/peer-message.ts'
+export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'
+export { epochIn, epochOf } from './records/consistent-token.ts'
 export {
   followedPrimary,
   primaryIndex,
   replicationRole,
   type OtherCluster,
   type ReplicationRole,
-} from './replication/role.ts'
+} from './records/replication-role.ts'
+export { recoverNode } from './recover.ts'
 export { workKind } from './request/resolve.ts'
-export { NO_REQUEST, type RequestId } from './request/resolved-request.ts'
+export { listApiPaths } from './router/registry.ts'
+export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './state/node-state.ts'
+export type { Effect } from './state/turn.ts'
 export { step } from './step.ts'
-export { convertLegacyState } from './storage/legacy-state.ts'
-export { epochIn, epochOf } from './tokens/consistent-token.ts'
-export type { Effect } from './turn.ts'

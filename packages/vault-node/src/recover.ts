@@ -2,8 +2,8 @@
 
 import type { CryptoPort, Micros } from '@fourtwelve/protocol'
 import { restart, type PersistedState } from '@fourtwelve/raft'
-import { firstCondition } from './node-condition.ts'
-import { NodeState, type NodeOptions } from './node-state.ts'
+import { firstCondition } from './state/node-condition.ts'
+import { NodeState, type NodeOptions } from './state/node-state.ts'
 import { beginTurn } from './step.ts'
 
 interface RecoverOptions extends Omit<NodeOptions, 'active'> {

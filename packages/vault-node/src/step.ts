@@ -20,10 +20,9 @@ import {
   transferLeadership,
 } from '@fourtwelve/raft'
 import type { NodeEvent } from './event.ts'
-import type { NodeState } from './node-state.ts'
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue, nextEcho } from './peers/echo.ts'
-import { loseCall, receiveMessage } from './peers/receive-message.ts'
+import { loseCall, receiveMessage } from './receive-message.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
   askPrimaryIfDue,
@@ -32,11 +31,12 @@ import {
   nextRequestToPrimary,
   releaseFromPrimary,
 } from './replication/follow-primary.ts'
-import { nextDeadline } from './request/pending.ts'
-import { timeOutWaits } from './request/respond.ts'
 import { receiveRequest } from './request/serve.ts'
+import { timeOutWaits } from './response/respond.ts'
+import type { NodeState } from './state/node-state.ts'
+import { nextDeadline } from './state/pending.ts'
+import type { Effect, PrepareAuditFile, Turn } from './state/turn.ts'
 import { canRevokeExpired, continueRevocations, revokeExpired } from './tokens/revoke-tree.ts'
-import type { Effect, PrepareAuditFile, Turn } from './turn.ts'
 import { VAULT_STATE_MACHINE } from './vault-state-machine.ts'
 
 export function step(

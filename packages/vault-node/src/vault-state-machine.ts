@@ -2,20 +2,20 @@
 
 import { NO_INDEX, walIndex } from '@fourtwelve/protocol'
 import type { StateMachine } from '@fourtwelve/raft'
-import type { NodeState } from './node-state.ts'
+import { NO_REQUEST } from './messages/resolved-request.ts'
 import { failCalls } from './peers/calls.ts'
 import { restartEchoes } from './peers/echo.ts'
+import { isNonExpiringRoot, REVOCATION_PENDING, type TokenEntry } from './records/token-entry.ts'
 import { copyReleased, restartFeed } from './replication/follow-primary.ts'
 import { shipLog } from './replication/ship-log.ts'
-import { NO_REQUEST } from './request/resolved-request.ts'
-import { failCommitWaits, releaseApplyWaits, releaseCommitWaits } from './request/respond.ts'
-import { applyChange, rebuildDerived, replaceStore } from './storage/apply-change.ts'
+import { failCommitWaits, releaseApplyWaits, releaseCommitWaits } from './response/respond.ts'
+import { applyChange, rebuildDerived, replaceStore } from './state/apply-change.ts'
+import { createKeyOperations } from './state/key-operations.ts'
+import type { NodeState } from './state/node-state.ts'
+import { queueRevocation } from './state/revoke-job.ts'
+import { write, type Turn } from './state/turn.ts'
 import { LEADER_KEY, TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'
-import { createKeyOperations } from './sys/seal/key-operations.ts'
-import { queueRevocation } from './tokens/revoke-job.ts'
 import { abandonRevocations } from './tokens/revoke-tree.ts'
-import { isNonExpiringRoot, REVOCATION_PENDING, type TokenEntry } from './tokens/token-entry.ts'
-import { write, type Turn } from './turn.ts'
 
 export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
   apply: ({ node }, change) => applyChange(node, change),

@@ -26,10 +26,11 @@ import {
   type NodeEvent,
   type NodeState,
 } from '@fourtwelve/vault-node'
-import { createTestCrypto } from './test-crypto.ts'
-import { withConfig } from './node-group.ts'
+import { CATALOG } from '@fourtwelve/vault-plugins'
+import { write } from '../dist/state/turn.js'
 import { beginTurn, endTurn } from '../dist/step.js'
-import { write } from '../dist/turn.js'
+import { withConfig } from './node-group.ts'
+import { createTestCrypto } from './test-crypto.ts'
 
 export const NOW: Micros = seconds(1_767_225_600)
 export const crypto = createTestCrypto()
@@ -58,7 +59,7 @@ export function alone(
   given: readonly VaultRequest[] = [],
 ): Alone {
   const ids: readonly NodeId[] = Array.from({ length: nodes }, (_, ordinal) => nodeId(ordinal))
-  const founding = { cluster: 'alone' as ClusterId, clusterName: 'alone', term: term(1), config }
+  const founding = { cluster: 'alone' as ClusterId, clusterName: 'alone', catalog: CATALOG, term: term(1), config }
   const founded = bootstrapCluster(founding, 'root', given, NOW, crypto)
   const options = { ...founding, id: nodeId(0), nodes: ids, active: nodeId(0) }
   const node = bootstrapNode(options, founded.entries, NOW, crypto)

@@ -42,6 +42,7 @@ import {
   type NodeState,
   type PeerMessage,
 } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { RaftChecker } from './raft/raft-checker.ts'
 import { createTestCrypto } from './test-crypto.ts'
 import { TestDisk } from './test-disk.ts'
@@ -131,7 +132,13 @@ export class NodeGroup {
     const { crypto } = this
     this.ids = Array.from({ length: standbys + 1 }, (_, ordinal) => nodeId(ordinal))
     const active = nodeId(0)
-    const founding = { cluster: 'test-cluster' as ClusterId, clusterName: 'test', term: term(1), config }
+    const founding = {
+      cluster: 'test-cluster' as ClusterId,
+      clusterName: 'test',
+      catalog: CATALOG,
+      term: term(1),
+      config,
+    }
     this.#options = { ...founding, nodes: this.ids, active }
     const founded = bootstrapCluster(founding, null, given, BEGINS_AT, crypto)
     this.rootToken = founded.rootToken

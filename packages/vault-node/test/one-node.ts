@@ -21,6 +21,7 @@ import {
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { bootstrapCluster, bootstrapNode, step, type NodeEvent, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { createTestCrypto } from './test-crypto.ts'
 
 const BEGINS_AT = micros(1_767_225_600 * MICROS_PER_SECOND)
@@ -45,7 +46,13 @@ export interface OneNode {
 export function oneNode(config: ServerConfig = DEFAULT_SERVER_CONFIG, rootToken: string | null = null): OneNode {
   const crypto = createTestCrypto()
   const id = nodeId(0)
-  const founding = { cluster: 'test-cluster' as ClusterId, clusterName: 'test', term: term(1), config }
+  const founding = {
+    cluster: 'test-cluster' as ClusterId,
+    clusterName: 'test',
+    catalog: CATALOG,
+    term: term(1),
+    config,
+  }
   const founded = bootstrapCluster(founding, rootToken, [], BEGINS_AT, crypto)
   const state = bootstrapNode({ ...founding, id, nodes: [id], active: id }, founded.entries, BEGINS_AT, crypto)
   let now: Micros = BEGINS_AT

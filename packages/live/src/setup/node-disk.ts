@@ -1,9 +1,10 @@
 /** Loads the state of a node from its disk, or initializes both. */
 
-import { randomBytes } from 'node:crypto'
-import { statfsSync } from 'node:fs'
 import type { CryptoPort } from '@fourtwelve/protocol'
 import { appliedPosition, bootstrapNode, recoverNode, type NodeOptions, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
+import { randomBytes } from 'node:crypto'
+import { statfsSync } from 'node:fs'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { NodeSetup } from './node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
@@ -36,6 +37,7 @@ export async function loadNode(
     electionSeed: randomBytes(4).readUInt32BE(),
     cluster: identity.cluster,
     clusterName: identity.clusterName,
+    catalog: CATALOG,
   }
   const loaded = storage.load()
   if (loaded !== null) {

@@ -22,7 +22,7 @@ export const ACTIVE_NODE_412: Mutant = defineMutant<Check, Names>({
   bug: 'The active node returns 412 for a token that is not committed yet.',
   caughtBy: '412-justified',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   needs: ['MISSING_STATE', 'decodeToken'],
   by:

@@ -16,7 +16,7 @@ export const BATCH_TOKEN_412: Mutant = defineMutant<Check, Names>({
   bug: 'A lagging standby returns 412 for a batch token.',
   caughtBy: 'no-index-no-412',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   needs: ['MISSING_STATE'],
   by:

@@ -17,7 +17,7 @@ export const CHILD_REVOCATION_SKIPPED: Mutant = defineMutant<Apply>({
   bug: 'A standby does not apply the revocation of a child token.',
   caughtBy: 'revocation-is-final',
   package: 'vault-node',
-  file: 'storage/apply-change',
+  file: 'state/apply-change',
   replaces: 'applyChange',
   by: (original) => (node, change) => {
     const replaced = original(node, change)

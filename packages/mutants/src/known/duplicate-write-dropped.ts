@@ -1,6 +1,6 @@
 /** The active node drops a write that repeats the previous one, and returns the previous result. */
 
-import type { WalEntry } from '@fourtwelve/protocol'
+import type { JsonObject, WalEntry } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
 import { defineMutant, type Mutant } from '../mutant.ts'
 
@@ -10,16 +10,14 @@ interface Turn {
   emitted: number
 }
 type Write = (
-  context: { readonly turn: Turn; readonly path: string },
-  before: unknown,
-  config: unknown,
-  data: unknown,
-) => unknown
+  context: { readonly turn: Turn; readonly path: string; readonly data: JsonObject },
+  handle: unknown,
+) => { readonly kind: string }
 interface Last {
   readonly path: string
   readonly data: string
   readonly entry: WalEntry
-  readonly outcome: unknown
+  readonly outcome: ReturnType<Write>
 }
 
 const LAST = new WeakMap<NodeState, Last>()
@@ -29,19 +27,22 @@ export const DUPLICATE_WRITE_DROPPED: Mutant = defineMutant<Write>({
   bug: 'The active node drops a write that repeats the previous one, and returns the previous result.',
   caughtBy: 'monotonic-writes',
   package: 'vault-node',
-  file: 'secrets/kv2/data',
-  replaces: 'writeVersion',
-  by: (original) => (context, before, config, data) => {
+  file: 'router/plugin-backend',
+  replaces: 'callPlugin',
+  by: (original) => (context, handle) => {
     const { turn, path } = context
+    const { data, options } = context.data
+    if (data === undefined || options !== undefined) return original(context, handle)
     const last = LAST.get(turn.node)
     if (last !== undefined && last.path === path && last.data === JSON.stringify(data)) {
       turn.written.push(last.entry)
       turn.emitted = turn.written.length
       return last.outcome
     }
-    const outcome = original(context, before, config, data)
+    const outcome = original(context, handle)
     const entry = turn.written.at(-1)
-    if (entry !== undefined) LAST.set(turn.node, { path, data: JSON.stringify(data), entry, outcome })
+    if (entry !== undefined && outcome.kind === 'data')
+      LAST.set(turn.node, { path, data: JSON.stringify(data), entry, outcome })
     return outcome
   },
 })

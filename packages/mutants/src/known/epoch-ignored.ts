@@ -11,7 +11,7 @@ export const EPOCH_IGNORED: Mutant = defineMutant<Check>({
   bug: 'A node checks the index of a token from an older epoch.',
   caughtBy: 'old-epoch-no-412',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   by: (original) => (node, crypto, token) => {
     const switches = { ...node.config.switches, old_epoch: 'checked' as const }

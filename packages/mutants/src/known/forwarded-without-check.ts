@@ -21,7 +21,7 @@ export const FORWARDED_WITHOUT_CHECK: Mutant = defineMutant<Authenticate>({
   bug: 'The active node does not check the token of a forwarded request.',
   caughtBy: 'forwarding-safe',
   package: 'vault-node',
-  file: 'request/authenticate',
+  file: 'auth/authenticate',
   replaces: 'authenticate',
   by: (original) => (turn, request) => {
     const { node } = turn

@@ -16,7 +16,7 @@ export const FORWARDS_WITHOUT_PERMISSION: Mutant = defineMutant<Check>({
   bug: 'A standby forwards requests with a new token, although its configuration does not allow it.',
   caughtBy: 'forwarding-allowed',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   by: (original) => (node, crypto, token) => {
     const decision = original(node, crypto, token)

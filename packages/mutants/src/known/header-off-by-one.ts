@@ -10,7 +10,7 @@ export const HEADER_OFF_BY_ONE: Mutant = defineMutant<Missing>({
   bug: 'A node accepts an X-Vault-Index that is one higher than its applied index.',
   caughtBy: 'header-index-applied',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'isStateMissing',
   by: (original) => (node, states) =>
     original(copyWith(node, { localIndex: (node.localIndex + 1) as typeof node.localIndex }), states),

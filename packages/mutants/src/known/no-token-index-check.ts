@@ -15,7 +15,7 @@ export const NO_TOKEN_INDEX_CHECK: Mutant = defineMutant<Check>({
   bug: 'A standby does not check the index of a token, and rejects a new token as unknown.',
   caughtBy: 'valid-token-never-rejected',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   by: (original) => (node, crypto, token) => {
     const decision = original(node, crypto, token)

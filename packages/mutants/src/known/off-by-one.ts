@@ -11,7 +11,7 @@ export const OFF_BY_ONE: Mutant = defineMutant<TokenGate>({
   bug: 'A node accepts a token whose index is one higher than its applied index.',
   caughtBy: 'token-index-applied',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'checkTokenIndex',
   by: (original) => (node, crypto, token) =>
     original(copyWith(node, { localIndex: (node.localIndex + 1) as typeof node.localIndex }), crypto, token),

@@ -13,7 +13,7 @@ export const REPLICATED_INDEX_IGNORED: Mutant = defineMutant<IsStateMissing>({
   bug: 'A node ignores the replicated index of X-Vault-Index.',
   caughtBy: 'replicated-index-applied',
   package: 'vault-node',
-  file: 'request/index-checks',
+  file: 'auth/index-checks',
   replaces: 'isStateMissing',
   by: (original) => (node, states) =>
     original(

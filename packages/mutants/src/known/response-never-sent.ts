@@ -10,7 +10,7 @@ export const RESPONSE_NEVER_SENT: Mutant = defineMutant<Send>({
   bug: 'A response that waits for a standby to apply its write is never sent.',
   caughtBy: 'convergence',
   package: 'vault-node',
-  file: 'request/respond',
+  file: 'response/respond',
   replaces: 'sendAfterApply',
   by: (original) => (turn, ready, index, warn) => {
     if (turn.node.localIndex >= index) original(turn, ready, index, warn)

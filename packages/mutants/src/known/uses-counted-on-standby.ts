@@ -16,7 +16,7 @@ export const USES_COUNTED_ON_STANDBY: Mutant = defineMutant<Check>({
   bug: 'A standby counts the uses of a limited-use token itself.',
   caughtBy: 'token-lifetime',
   package: 'vault-node',
-  file: 'request/authenticate',
+  file: 'auth/authenticate',
   replaces: 'checkLimitedUse',
   by: (original) => (node, found) => {
     const { token } = found

@@ -5,14 +5,15 @@
  */
 
 import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
-import type { LoginAlias } from '../identity/entity.ts'
-import type { NodeState } from '../node-state.ts'
-import type { ActiveCall } from '../peers/active-call.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { Content, Outcome } from '../request/outcome.ts'
-import type { RequestId } from '../request/resolved-request.ts'
+import type { Content } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { ActiveCall } from '../messages/active-call.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import type { RequestId } from '../messages/resolved-request.ts'
+import type { LoginAlias } from '../records/entity.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { write, type Turn } from '../state/turn.ts'
 import { lockedUserKey } from '../storage/keys.ts'
-import { write, type Turn } from '../turn.ts'
 
 /** Failed logins until a user is locked. */
 const LOCKOUT_THRESHOLD = 5

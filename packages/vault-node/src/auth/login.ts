@@ -4,7 +4,21 @@
  * Invariant: the token has no parent, belongs to an entity, and is never a root token.
  */
 
-import { goQuote, isInBlocks } from '@fourtwelve/vault-formats'
+import { goQuote } from '@fourtwelve/vault-formats'
+import {
+  errorOutcome,
+  normalizePolicyNames,
+  ROOT_POLICY_NAME,
+  wrappedErrorOutcome,
+  type Login,
+  type TokenParameters,
+} from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { ActiveResult, LoginDraft, LoginIdentity } from '../messages/active-call.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
+import { mountWithAccessor, nameIn, type Mount } from '../mounts/mount.ts'
+import { NON_ASSIGNABLE_POLICIES } from '../policy/built-in-policies.ts'
 import {
   createAlias,
   createEntity,
@@ -13,44 +27,14 @@ import {
   type Entity,
   type LoginAlias,
   type StoredAlias,
-} from '../identity/entity.ts'
-import { refreshExternalGroups } from '../identity/group-aliases.ts'
-import { mountWithAccessor, nameIn, type Mount } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { ActiveResult, LoginDraft, LoginIdentity } from '../peers/active-call.ts'
-import { NON_ASSIGNABLE_POLICIES, normalizePolicyNames, ROOT_POLICY_NAME } from '../policy/built-in-policies.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { FieldTable } from '../request/fields.ts'
-import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
-import { NO_REQUEST, type RequestId } from '../request/resolved-request.ts'
+} from '../records/entity.ts'
+import type { NewToken, TokenType } from '../records/token-entry.ts'
+import { write, type Turn } from '../state/turn.ts'
 import { aliasKey, entityKey } from '../storage/keys.ts'
 import { grantToken } from '../tokens/mint-token.ts'
-import type { NewToken, TokenType } from '../tokens/token-entry.ts'
 import { calculateTtl, limitsOf } from '../tokens/ttl.ts'
-import { write, type Turn } from '../turn.ts'
+import { refreshExternalGroups } from './external-groups.ts'
 import { clearFailures } from './lockout.ts'
-import type { TokenParameters } from './token-parameters.ts'
-
-/** A user or a program whose credentials are right. */
-export interface Login {
-  /** The same name on the same mount is the same entity. */
-  readonly alias: string
-  /** What the token's display name has after the mount's; empty for nothing. */
-  readonly displayName: string
-  readonly meta: Readonly<Record<string, string>>
-  /** Of its user or role. */
-  readonly parameters: TokenParameters
-  /** Names of its external groups; absent when the auth method knows none. */
-  readonly groups?: readonly string[]
-}
-
-/** Where clients log in: every node checks the credentials. */
-export const loginPath = (fields: FieldTable, handle: (context: RequestContext) => Outcome): PathSpec => ({
-  path: 'login',
-  unauthenticated: true,
-  fields,
-  operations: { write: { on: 'shared', handle } },
-})
 
 /** The outcome of a successful login. */
 export function loginOutcome({ turn, mount, path }: RequestContext, login: Login): Outcome {
@@ -66,10 +50,6 @@ export function loginOutcome({ turn, mount, path }: RequestContext, login: Login
     draft: { type, namespace: mount.namespace, path, displayName, meta, parameters, alias, groups },
   }
 }
-
-/** Whether the address of the client is one that its tokens are bound to. AppRole does not check it. */
-export const mayLogInFrom = ({ request }: RequestContext, { boundCidrs }: TokenParameters): boolean =>
-  boundCidrs.length === 0 || isInBlocks(request.http.remoteAddress, boundCidrs)
 
 /** Some mounts decide, the others leave it to the user's own parameter (BEHAVIOR.md#login-token-type). */
 function loginTokenType({ tokenType }: Mount, { type }: TokenParameters): TokenType {

@@ -2,9 +2,9 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { errorList } from '@fourtwelve/vault-formats'
-import type { NodeState } from '../node-state.ts'
-import type { Outcome } from '../request/outcome.ts'
-import { mountOfAlias, type Alias, type Entity } from './entity.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { mountOfAlias, type Alias, type Entity } from '../records/entity.ts'
+import type { NodeState } from '../state/node-state.ts'
 
 const WHY = 'toEntity and at least one fromEntity have aliases with the same mount accessor'
 const ADVICE = 'repeat the merge request specifying exactly one fromEntity, clashes: '

@@ -1,13 +1,11 @@
 /** `identity/entity-alias`: under which name an entity logs in on an auth mount (BEHAVIOR.md#identity). */
 
+import { errorOutcome, fieldsOf, readPairs, readString } from '@fourtwelve/vault-sdk'
+import { putAll, type Change, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { mountWithAccessor } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import { putAll, type Change, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readPairs, readString } from '../request/fields.ts'
-import { errorOutcome, listWithInfo, type Outcome } from '../request/outcome.ts'
-import { aliasKey, entityKey } from '../storage/keys.ts'
-import { entityIn } from './entities.ts'
 import {
   aliasData,
   createAlias,
@@ -19,7 +17,9 @@ import {
   type Entity,
   type LoginAlias,
   type StoredAlias,
-} from './entity.ts'
+} from '../records/entity.ts'
+import { aliasKey, entityKey } from '../storage/keys.ts'
+import { entityIn } from './entities.ts'
 
 const FIELDS = {
   id: readString,

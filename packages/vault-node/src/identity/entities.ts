@@ -2,13 +2,11 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
+import { errorOutcome, fieldsOf, readBool, readPairs, readString, readStringList } from '@fourtwelve/vault-sdk'
+import { put, putAll, type Change, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import { put, putAll, type Change, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readBool, readPairs, readString, readStringList } from '../request/fields.ts'
-import { errorOutcome, listWithInfo, type Outcome } from '../request/outcome.ts'
-import { aliasKey, entityKey, groupKey, mergedEntityKey } from '../storage/keys.ts'
-import { clashOutcome } from './alias-clashes.ts'
 import {
   aliasData,
   createEntity,
@@ -20,8 +18,10 @@ import {
   type Entity,
   type MergedEntity,
   type StoredAlias,
-} from './entity.ts'
-import { changedGroup, groupIndex, groupsOf, withoutDuplicates } from './group.ts'
+} from '../records/entity.ts'
+import { changedGroup, groupIndex, groupsOf, withoutDuplicates } from '../records/group.ts'
+import { aliasKey, entityKey, groupKey, mergedEntityKey } from '../storage/keys.ts'
+import { clashOutcome } from './alias-clashes.ts'
 
 const FIELDS = {
   id: readString,

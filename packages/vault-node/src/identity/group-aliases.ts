@@ -3,17 +3,14 @@
  * (BEHAVIOR.md#identity-groups).
  */
 
+import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { mountWithAccessor } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import type { RequestContext } from '../request/context.ts'
-import { fieldsOf, readString } from '../request/fields.ts'
-import { errorOutcome, listWithInfo, type Outcome } from '../request/outcome.ts'
-import type { RequestId } from '../request/resolved-request.ts'
-import { groupKey } from '../storage/keys.ts'
-import { write as writeKey, type Turn } from '../turn.ts'
-import { aliasData, createAlias, hasName, aliasInfo } from './entity.ts'
-import { changedGroup, groupIndex, type Group } from './group.ts'
+import { aliasData, createAlias, hasName, aliasInfo } from '../records/entity.ts'
+import type { Group } from '../records/group.ts'
 import { createGroup, groupsIn, groupWithId, storeGroup } from './groups.ts'
 
 const FIELDS = { id: readString, name: readString, mount_accessor: readString, canonical_id: readString } as const
@@ -89,33 +86,4 @@ function remove(context: RequestContext): Outcome {
   const group = groupWithAlias(context, context.params['id'] ?? '')
   if (group !== undefined) storeGroup(context, { ...group, alias: null })
   return { kind: 'done' }
-}
-
-/**
- * Puts an entity into the external groups that its login named, and takes it out of the others of this mount. Only on
- * the active node.
- */
-export function refreshExternalGroups(turn: Turn, request: RequestId, login: GroupLogin): void {
-  for (const group of planExternalGroups(turn, login))
-    writeKey(turn, request, groupKey(group.id), changedGroup(group, turn.now))
-}
-
-interface GroupLogin {
-  readonly entityId: string
-  readonly mountAccessor: string
-  readonly groups: readonly string[]
-}
-
-/** Returns the external groups that a login changes, with their new members. */
-export function planExternalGroups({ node }: Turn, { entityId, mountAccessor, groups }: GroupLogin): readonly Group[] {
-  const { all, byMember } = groupIndex(node)
-  const joined = byMember.get(entityId) ?? []
-  return all.flatMap((group) => {
-    const { alias } = group
-    if (alias?.mountAccessor !== mountAccessor) return []
-    const belongs = groups.some((name) => hasName(alias, name))
-    if (belongs === joined.includes(group)) return []
-    const others = group.memberEntityIds.filter((id) => id !== entityId)
-    return [{ ...group, memberEntityIds: belongs ? [...others, entityId] : others }]
-  })
 }

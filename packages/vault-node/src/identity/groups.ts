@@ -2,14 +2,21 @@
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
+import {
+  errorOutcome,
+  fieldsOf,
+  readPairs,
+  readString,
+  readStringList,
+  wrappedErrorOutcome,
+} from '@fourtwelve/vault-sdk'
+import { put, putAll, type Change, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import { put, putAll, type Change, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readPairs, readString, readStringList } from '../request/fields.ts'
-import { errorOutcome, listWithInfo, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
+import { aliasData, entityOf, hasName, mountOfAlias, randomName } from '../records/entity.ts'
+import { changedGroup, groupIndex, withoutDuplicates, type Group } from '../records/group.ts'
 import { groupKey } from '../storage/keys.ts'
-import { aliasData, entityOf, hasName, mountOfAlias, randomName } from './entity.ts'
-import { changedGroup, groupIndex, withoutDuplicates, type Group } from './group.ts'
 
 const FIELDS = {
   id: readString,

@@ -1,7 +1,7 @@
 /** `identity/`: who the users are, whatever they log in with (BEHAVIOR.md#identity). */
 
-import { compilePaths } from '../mounts/path-table.ts'
-import type { Backend } from '../mounts/plugin.ts'
+import type { Backend } from '../backend/path-table.ts'
+import { compilePaths } from '../backend/path-table.ts'
 import { ALIASES_PATHS } from './aliases.ts'
 import { ENTITIES_PATHS } from './entities.ts'
 import { GROUP_ALIASES_PATHS } from './group-aliases.ts'

@@ -1,12 +1,12 @@
 /** `identity/lookup`: finds an entity or a group by any of its names (BEHAVIOR.md#identity). */
 
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { RequestContext } from '../request/context.ts'
-import { fieldsOf, readString } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { findEntityId } from '../records/entity.ts'
 import { findAlias } from './aliases.ts'
 import { entityIn, entityNamed, readEntity } from './entities.ts'
-import { findEntityId } from './entity.ts'
 import { groupAliased, groupWithAlias } from './group-aliases.ts'
 import { groupNamed, groupWithId, readGroup } from './groups.ts'
 

@@ -5,36 +5,30 @@
  * batch token at the latest.
  */
 
-import { micros, MICROS_PER_SECOND, randomBase62, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_SECOND, randomBase62, wholeSeconds } from '@fourtwelve/protocol'
+import { errorOutcome, type CreatedSecret } from '@fourtwelve/vault-sdk'
+import { tokenOf, type RequestContext } from '../backend/context.ts'
+import type { ActiveResult, NewSecret } from '../messages/active-call.ts'
+import { invalidToken, type Outcome } from '../messages/outcome.ts'
+import type { RequestId } from '../messages/resolved-request.ts'
 import { mountOver } from '../mounts/mount.ts'
-import type { ActiveResult, NewSecret } from '../peers/active-call.ts'
-import { tokenOf, type RequestContext } from '../request/context.ts'
-import { errorOutcome, invalidToken, type Outcome } from '../request/outcome.ts'
-import type { RequestId } from '../request/resolved-request.ts'
+import type { Lease, OwnedLease } from '../records/lease.ts'
+import { expireTimeOf, REVOCATION_PENDING } from '../records/token-entry.ts'
+import { write, type Turn } from '../state/turn.ts'
 import { leaseKey, ownedLeasePrefix } from '../storage/keys.ts'
 import { findBySaltedId } from '../tokens/find-token.ts'
-import { expireTimeOf, REVOCATION_PENDING } from '../tokens/token-entry.ts'
 import { calculateTtl, limitsOf } from '../tokens/ttl.ts'
-import { write, type Turn } from '../turn.ts'
 import { leaseIdOf } from './lease-id.ts'
-import type { Lease, OwnedLease } from './lease.ts'
-
-export interface CreatedSecret {
-  /** For the client. */
-  readonly data: JsonObject
-  /** See `LeasedSecret.internal`. */
-  readonly internal: JsonObject
-  /** Seconds; 0 takes the mount's. */
-  readonly ttl: number
-  readonly maxTtl: number
-}
 
 /** The outcome of a request for a secret. Its operation must be `on: 'shared'`. */
-export function issueSecret(context: RequestContext, created: CreatedSecret): Outcome {
+export function issueSecret(context: RequestContext, { data, internal, ttl, maxTtl }: CreatedSecret): Outcome {
   const { entry } = tokenOf(context)
   const isBatch = entry.type === 'batch'
   const secret: NewSecret = {
-    ...created,
+    data,
+    internal,
+    ttl,
+    maxTtl,
     path: context.path.replace(/\/$/, ''),
     owner: isBatch ? entry.parent : entry.saltedId,
     latest: isBatch ? expireTimeOf(entry) : null,

@@ -2,9 +2,9 @@
 
 import { pathWithin } from '../mounts/mount.ts'
 import { idSuffix, namespaceOver, namespacePathOf } from '../namespaces/namespace.ts'
-import type { NodeState } from '../node-state.ts'
+import type { Lease } from '../records/lease.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { LEASE_PREFIX } from '../storage/keys.ts'
-import type { Lease } from './lease.ts'
 
 /** `database/creds/app/<24 characters>`, `auth/token/create/h<salted id>`. */
 export const leaseIdOf = (node: NodeState, namespace: string, key: string): string =>

@@ -4,14 +4,15 @@
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
-import { SECRETS_ENGINES } from '../mounts/catalog.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../backend/context.ts'
+import { viewMount } from '../backend/storage-view.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { mountOver } from '../mounts/mount.ts'
-import { put, type RequestContext } from '../request/context.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import type { Lease } from '../records/lease.ts'
 import { LEASE_PREFIX } from '../storage/keys.ts'
 import { calculateTtl, limitsOf } from '../tokens/ttl.ts'
 import { leaseIdOf, type FoundLease } from './lease-id.ts'
-import type { Lease } from './lease.ts'
 
 /** Why a lease cannot be renewed, in Vault's order; null when it can. */
 export function renewalError({ expireTime, renewable }: Lease, now: Micros): string | null {
@@ -28,10 +29,10 @@ export function renewSecret(context: RequestContext, { key, lease }: FoundLease,
   const { secret } = lease
   if (secret === undefined) return errorOutcome(400, 'tokens cannot be renewed through this endpoint')
   const mount = mountOver(node, `${key.slice(LEASE_PREFIX.length)}/`)
-  const engine = SECRETS_ENGINES.find(({ type }) => type === mount?.type)
+  const engine = node.catalog.secret.find(({ type }) => type === mount?.type)
   if (mount === undefined || engine?.leaseTerms === undefined)
     return errorOutcome(400, 'unable to retrieve system view from router')
-  const terms = engine.leaseTerms(node, mount, secret.internal)
+  const terms = engine.leaseTerms(viewMount(node.store, mount), secret.internal)
   if ('error' in terms) return failed(terms.error)
   const { ttl, maxTtl } = terms.value
   const { issueTime } = lease

@@ -7,10 +7,9 @@
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
-import { namespaceOver } from '../namespaces/namespace.ts'
-import type { NodeState } from '../node-state.ts'
+import type { Catalog, SecretsEngine } from '@fourtwelve/vault-sdk'
+import { namespaceOver, type NamespaceSource } from '../namespaces/namespace.ts'
 import { UNSUPPORTED_MOUNT_PREFIX } from '../storage/keys.ts'
-import { AUTH_METHODS, SECRETS_ENGINES } from './catalog.ts'
 import { NAMESPACE_TYPE_PREFIX } from './default-mounts.ts'
 import { AUTH_PREFIX, pathWithin, type Mount, type MountTable } from './mount.ts'
 
@@ -51,22 +50,20 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   `),
 }
 
-type Catalog = readonly { readonly type: string; readonly aliases?: ReadonlyMap<string, unknown> }[]
-const CATALOGS: Readonly<Record<MountTable, Catalog>> = { secret: SECRETS_ENGINES, auth: AUTH_METHODS }
-
 /** `transit`, `auth/ldap`. Null for a type that can be enabled, and for one that Vault does not have either. */
-export function unsupportedPlugin(table: MountTable, type: JsonValue | undefined): string | null {
+export function unsupportedPlugin(catalog: Catalog, table: MountTable, type: JsonValue | undefined): string | null {
   if (typeof type !== 'string' || !PLUGINS[table].includes(type)) return null
-  if (CATALOGS[table].some((plugin) => plugin.type === type || plugin.aliases?.has(type) === true)) return null
+  const plugins: readonly Pick<SecretsEngine, 'type' | 'aliases'>[] = catalog[table]
+  if (plugins.some((plugin) => plugin.type === type || plugin.aliases?.has(type) === true)) return null
   return table === 'auth' ? AUTH_PREFIX + type : type
 }
 
 /** With what can be enabled instead: `not simulated: auth/ldap (available: approle, userpass)`. */
-export function explainUnsupported(name: string): string {
+export function explainUnsupported(catalog: Catalog, name: string): string {
   const [table, type] = name.startsWith(AUTH_PREFIX)
     ? (['auth', pathWithin(AUTH_PREFIX, name)] as const)
     : (['secret', name] as const)
-  const available = PLUGINS[table].includes(type) ? CATALOGS[table].map((plugin) => plugin.type).toSorted() : []
+  const available = PLUGINS[table].includes(type) ? catalog[table].map((plugin) => plugin.type).toSorted() : []
   return `not simulated: ${name}${available.length === 0 ? '' : ` (available: ${available.join(', ')})`}`
 }
 
@@ -81,7 +78,12 @@ export interface UnsupportedMount {
  * What serves a path in a real Vault, if nothing does here: `transit`, `auth/ldap`, `sys/audit`. Null if Vault has no
  * such path either. `mount`: the one that the path is below.
  */
-export function unsupportedPath(node: NodeState, path: string, mount: Mount | null): string | null {
+export function unsupportedPath(
+  catalog: Catalog,
+  node: NamespaceSource,
+  path: string,
+  mount: Mount | null,
+): string | null {
   if (mount !== null) {
     const below = pathWithin(mount.path, path)
     const paths = PATHS[mount.type] ?? PATHS[mount.type.replace(NAMESPACE_TYPE_PREFIX, '')]
@@ -95,5 +97,7 @@ export function unsupportedPath(node: NodeState, path: string, mount: Mount | nu
   // Most mounts are named after their type.
   const namespace = namespaceOver(node, path)
   const [first, second] = pathWithin(namespace, path).split('/')
-  return `${first}/` === AUTH_PREFIX ? unsupportedPlugin('auth', second) : unsupportedPlugin('secret', first)
+  return `${first}/` === AUTH_PREFIX
+    ? unsupportedPlugin(catalog, 'auth', second)
+    : unsupportedPlugin(catalog, 'secret', first)
 }

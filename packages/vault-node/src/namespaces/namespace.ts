@@ -15,7 +15,7 @@ export interface Namespace {
   readonly customMetadata: Readonly<Record<string, string>>
 }
 
-interface NamespaceSource {
+export interface NamespaceSource {
   readonly store: Store
   /** Derived from `store`; null when it must be derived again. */
   namespaces: readonly Namespace[] | null

@@ -10,14 +10,14 @@
 
 import { micros, MICROS_PER_MS, seconds, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
-import { isActiveAndNormal } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
-import { isSecondary } from '../replication/role.ts'
-import { NO_REQUEST } from '../request/resolved-request.ts'
+import { NO_GAUGES, type Gauges } from '../messages/gauges.ts'
+import type { CallMessage } from '../messages/peer-message.ts'
+import { NO_REQUEST } from '../messages/resolved-request.ts'
+import { isSecondary } from '../records/replication-role.ts'
+import { isActiveAndNormal } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { write, type Turn } from '../state/turn.ts'
 import { CANARY_KEY } from '../storage/keys.ts'
-import { write, type Turn } from '../turn.ts'
-import { NO_GAUGES, type Gauges } from './gauges.ts'
-import type { CallMessage } from './peer-message.ts'
 
 /** Vault's interval between two echoes. */
 const ECHO_INTERVAL: Micros = seconds(5)

@@ -5,13 +5,13 @@
  * from the entry that changed it.
  */
 
-import { entityOf, type Entity } from '../identity/entity.ts'
-import { groupIndex, groupsOf, identityPolicies, type GroupIndex } from '../identity/group.ts'
+import { ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+import { entityOf, type Entity } from '../records/entity.ts'
+import { groupIndex, groupsOf, identityPolicies, type GroupIndex } from '../records/group.ts'
+import type { TokenEntry } from '../records/token-entry.ts'
 import { policyKey } from '../storage/keys.ts'
 import { itemOf, type Item, type Store } from '../storage/store.ts'
-import type { TokenEntry } from '../tokens/token-entry.ts'
 import { compileAcl, type Acl } from './acl.ts'
-import { ROOT_POLICY_NAME } from './built-in-policies.ts'
 import type { PolicyEntity } from './identity-template.ts'
 import { parsePolicy } from './parse-policy.ts'
 import type { Policy } from './policy.ts'

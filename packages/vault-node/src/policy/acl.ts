@@ -5,7 +5,7 @@
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
-import { ROOT_POLICY_NAME } from './built-in-policies.ts'
+import { ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
 import { fillTemplate, type PolicyEntity } from './identity-template.ts'
 import { allowsParameters } from './parameter-rules.ts'
 import { byPriority, matchesPath, pathPattern, type WildcardPattern } from './path-pattern.ts'

@@ -3,8 +3,8 @@
  * `root` by its name.
  */
 
-export const ROOT_POLICY_NAME = 'root'
-export const DEFAULT_POLICY_NAME = 'default'
+import { DEFAULT_POLICY_NAME, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+
 export const RESPONSE_WRAPPING_POLICY_NAME = 'response-wrapping'
 const CONTROL_GROUP_POLICY_NAME = 'control-group'
 
@@ -122,24 +122,3 @@ export const BUILT_IN_POLICIES: readonly { readonly name: string; readonly text:
   { name: RESPONSE_WRAPPING_POLICY_NAME, text: RESPONSE_WRAPPING_POLICY_TEXT },
   { name: CONTROL_GROUP_POLICY_NAME, text: CONTROL_GROUP_POLICY_TEXT },
 ]
-
-/**
- * The form of names in tokens: trimmed, in lower case, sorted, without duplicates (BEHAVIOR.md#durations). `root`
- * replaces all others. `addDefault` adds `default`, except to `root`.
- */
-export function normalizePolicyNames(names: readonly string[], addDefault: boolean): readonly string[] {
-  const normalized = new Set(names.map((name) => name.trim().toLowerCase()).filter((name) => name !== ''))
-  if (normalized.has(ROOT_POLICY_NAME)) return [ROOT_POLICY_NAME]
-  if (addDefault) normalized.add(DEFAULT_POLICY_NAME)
-  return [...normalized].sort()
-}
-
-/**
- * Whether two lists name the same policies, in the same case. `default` is ignored, because tokens get it by
- * themselves.
- */
-export function equalButDefault(a: readonly string[], b: readonly string[]): boolean {
-  const comparable = (names: readonly string[]): string =>
-    JSON.stringify([...new Set(names)].filter((name) => name !== DEFAULT_POLICY_NAME).sort())
-  return comparable(a) === comparable(b)
-}

@@ -5,17 +5,17 @@
  */
 
 import { micros, NO_INDEX } from '@fourtwelve/protocol'
+import { errorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
+import type { ActiveResult } from '../messages/active-call.ts'
+import type { PeerReply } from '../messages/peer-message.ts'
+import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
+import { PRIMARY_UNREACHABLE } from '../peers/call-primary.ts'
 import { complete, finishCall, performCall } from '../peers/calls.ts'
-import type { ActiveResult, ErrorResult } from '../peers/active-call.ts'
-import type { PeerReply } from '../peers/peer-message.ts'
-import { errorOutcome } from '../request/outcome.ts'
-import type { PrimaryCaller } from '../request/pending.ts'
-import type { RequestId, ResolvedRequest } from '../request/resolved-request.ts'
-import { respond, respondToStandby, respondWith } from '../request/respond.ts'
-import { epochOf } from '../tokens/consistent-token.ts'
-import type { Turn } from '../turn.ts'
-import { PRIMARY_UNREACHABLE } from './call-primary.ts'
-import { primaryIndex } from './role.ts'
+import { epochOf } from '../records/consistent-token.ts'
+import { primaryIndex } from '../records/replication-role.ts'
+import { respond, respondToStandby, respondWith } from '../response/respond.ts'
+import type { PrimaryCaller } from '../state/pending.ts'
+import type { Turn } from '../state/turn.ts'
 
 /** Returns false for the reply to another call. */
 export function receiveFromPrimary(turn: Turn, call: number, reply: PeerReply): boolean {

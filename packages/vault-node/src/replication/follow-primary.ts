@@ -22,14 +22,14 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit, type KeyChange } from '@fourtwelve/raft'
-import { isActiveAndNormal } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
-import type { ReplicationMessage } from '../peers/peer-message.ts'
+import type { ReplicationMessage } from '../messages/peer-message.ts'
+import { primaryPosition, replicationRole, scopeOfChange, type PrimaryPosition } from '../records/replication-role.ts'
+import { createPrimaryFeed, type Received, type Values } from '../state/feeds.ts'
+import { isActiveAndNormal } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { writeCopy, type Turn } from '../state/turn.ts'
 import { PRIMARY_POSITION_KEY } from '../storage/keys.ts'
-import { writeCopy, type Turn } from '../turn.ts'
 import { abandonCopies, continueCopied, failPrimaryCalls } from './after-primary.ts'
-import { createPrimaryFeed, type Received, type Values } from './feeds.ts'
-import { primaryPosition, replicationRole, scopeOfChange, type PrimaryPosition } from './role.ts'
 
 const ASK_INTERVAL: Micros = seconds(1)
 /** Without an answer for so long, the primary has no active node. */

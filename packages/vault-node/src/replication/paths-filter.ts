@@ -7,9 +7,9 @@ import type { ClusterName } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
 import { allMounts, isTokenStore, type Mount } from '../mounts/mount.ts'
 import type { Namespace } from '../namespaces/namespace.ts'
-import type { NodeState } from '../node-state.ts'
+import { scopeOfChange } from '../records/replication-role.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { MOUNT_PREFIX, mountPrefix, NAMESPACE_PREFIX, namespacePrefix, pathsFilterKey } from '../storage/keys.ts'
-import { scopeOfChange } from './role.ts'
 
 /** Stored at `pathsFilterKey`. Paths are of mounts or namespaces, and end in `/`. */
 export interface PathsFilter {

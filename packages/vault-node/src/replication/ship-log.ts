@@ -20,14 +20,14 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { committedState, entriesBetween } from '@fourtwelve/raft'
-import { isActiveAndNormal } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
-import type { ReplicationMessage } from '../peers/peer-message.ts'
+import type { ReplicationMessage } from '../messages/peer-message.ts'
+import { replicationRole } from '../records/replication-role.ts'
+import type { Secondary } from '../state/feeds.ts'
+import { isActiveAndNormal } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import type { Turn } from '../state/turn.ts'
 import { LOG_START_KEY } from '../storage/keys.ts'
-import type { Turn } from '../turn.ts'
-import type { Secondary } from './feeds.ts'
 import { changesFor, pathsFilterOf } from './paths-filter.ts'
-import { replicationRole } from './role.ts'
 
 /** A secondary that has not asked for so long gets nothing more: it asks once a second. */
 const SILENT_MAX: Micros = seconds(5)

@@ -4,17 +4,17 @@
  */
 
 import { errorList } from '@fourtwelve/vault-formats'
+import { validateFields } from '@fourtwelve/vault-sdk'
+import { rejectAfterLookup, type Decision } from '../messages/outcome.ts'
+import { requestedPath } from '../messages/resolved-request.ts'
 import { pathWithin } from '../mounts/mount.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { decide, type AclOperation } from '../policy/acl.ts'
-import type { PresentedToken } from '../tokens/token-entry.ts'
-import type { Turn } from '../turn.ts'
+import type { PresentedToken } from '../records/token-entry.ts'
+import type { Turn } from '../state/turn.ts'
 import { wrapTtlOf } from '../wrapping/wrap-ttl.ts'
 import { isWrappingToken } from '../wrapping/wrapping-token.ts'
-import { validateFields } from './fields.ts'
-import { rejectAfterLookup, type Decision } from './outcome.ts'
 import type { RoutedRequest } from './resolve.ts'
-import { requestedPath } from './resolved-request.ts'
 import { findSubjectNamespace } from './subject.ts'
 
 /** `sudo`: whether the token has it on the path. */

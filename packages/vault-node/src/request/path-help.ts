@@ -1,9 +1,10 @@
 /** What `vault path-help` shows: the paths of a mount, or the operations and fields of one path (BEHAVIOR.md#help). */
 
-import { pathsBelow, type Route } from '../mounts/router.ts'
-import { wrappedErrorOutcome, type Content } from './outcome.ts'
+import { wrappedErrorOutcome, type Catalog, type Content } from '@fourtwelve/vault-sdk'
+import { findPaths, listSpecs } from '../router/registry.ts'
+import type { Route } from '../router/router.ts'
 
-export function pathHelp({ mount, spec }: Route, path: string): Content {
+export function pathHelp(catalog: Catalog, { mount, spec }: Route, path: string): Content {
   const isMount = `${path}/`.length <= mount.path.length || path === mount.path
   if (spec === null && !isMount) return wrappedErrorOutcome(404, 'unsupported path')
   const lines =
@@ -13,7 +14,9 @@ export function pathHelp({ mount, spec }: Route, path: string): Content {
           '',
           '## PATHS',
           '',
-          ...pathsBelow(mount).map((below) => `    ${below}`),
+          ...listSpecs(findPaths(catalog, mount))
+            .map((below) => `    ${below.path}`)
+            .toSorted(),
         ]
       : [
           `Request:        ${path.slice(mount.path.length)}`,

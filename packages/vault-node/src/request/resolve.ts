@@ -6,11 +6,7 @@
 
 import { walIndex, type JsonObject, type Method, type VaultRequest } from '@fourtwelve/protocol'
 import { weakBool } from '@fourtwelve/vault-formats'
-import { route, type Route } from '../mounts/router.ts'
-import { explainUnsupported, unsupportedPath, unsupportedPlugin } from '../mounts/unsupported.ts'
-import type { NodeState } from '../node-state.ts'
-import type { Turn } from '../turn.ts'
-import { isStateMissing, readIndexHeaders, requiredByToken } from './index-checks.ts'
+import { isStateMissing, readIndexHeaders, requiredByToken } from '../auth/index-checks.ts'
 import type {
   PathTraits,
   RequestedOperation,
@@ -18,7 +14,11 @@ import type {
   RequestOrigin,
   ResolvedRequest,
   Unsupported,
-} from './resolved-request.ts'
+} from '../messages/resolved-request.ts'
+import { explainUnsupported, unsupportedPath, unsupportedPlugin } from '../mounts/unsupported.ts'
+import { route, type Route } from '../router/router.ts'
+import type { NodeState } from '../state/node-state.ts'
+import type { Turn } from '../state/turn.ts'
 
 /** With what the path does, not only what it declares. */
 export interface RoutedRequest extends ResolvedRequest {
@@ -64,8 +64,10 @@ function unsupportedIn(
   const enables = to?.spec?.enables
   if (to?.spec != null && enables === undefined) return null
   const name =
-    enables === undefined ? unsupportedPath(node, path, to?.mount ?? null) : unsupportedPlugin(enables, given['type'])
-  return name === null ? null : { name, error: explainUnsupported(name) }
+    enables === undefined
+      ? unsupportedPath(node.catalog, node, path, to?.mount ?? null)
+      : unsupportedPlugin(node.catalog, enables, given['type'])
+  return name === null ? null : { name, error: explainUnsupported(node.catalog, name) }
 }
 
 /** A write has parameters in its body only, all else in its query only. */

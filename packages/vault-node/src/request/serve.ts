@@ -9,31 +9,30 @@
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
+import { errorOutcome, pathSizeError, validateFields, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import { auditRequest } from '../audit/audit-log.ts'
+import { authenticate, checkBodyToken, checkEntity, checkTokenOfLogin } from '../auth/authenticate.ts'
+import { MISSING_STATE } from '../auth/index-checks.ts'
+import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
+import { reject, type Decision, type Outcome } from '../messages/outcome.ts'
+import { requestedPath, type RequestId, type ResolvedRequest } from '../messages/resolved-request.ts'
 import { pathWithin } from '../mounts/mount.ts'
-import type { OperationSpec, PathSpec } from '../mounts/path-spec.ts'
 import { namespaceOver } from '../namespaces/namespace.ts'
-import { conditionError, effectiveRole, UNCOMMITTED_LIMIT_REACHED } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
+import { callPrimary } from '../peers/call-primary.ts'
 import { complete, forward } from '../peers/calls.ts'
-import { callPrimary } from '../replication/call-primary.ts'
-import { pathSizeError } from '../storage/entry-size.ts'
-import { auditRequest } from '../sys/audit/audit-log.ts'
-import { checkRateLimit } from '../sys/quotas/rate-limit.ts'
+import { admitWrite, OVERLOADED } from '../peers/overload.ts'
+import { REVOCATION_PENDING, type PresentedToken } from '../records/token-entry.ts'
+import { errorReply } from '../response/reply.ts'
+import { respond, respondWith } from '../response/respond.ts'
+import { conditionError, effectiveRole, UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { ReadOnlyStorage, type Turn } from '../state/turn.ts'
 import { startRevocation } from '../tokens/revoke-tree.ts'
-import { REVOCATION_PENDING, type PresentedToken } from '../tokens/token-entry.ts'
-import { ReadOnlyStorage, type Turn } from '../turn.ts'
 import { readWrapTtl } from '../wrapping/wrap-ttl.ts'
-import { authenticate, checkBodyToken, checkEntity, checkTokenOfLogin } from './authenticate.ts'
 import { authorize } from './authorize.ts'
-import { validateFields } from './fields.ts'
-import { MISSING_STATE } from './index-checks.ts'
-import { errorOutcome, reject, wrappedErrorOutcome, type Decision, type Outcome } from './outcome.ts'
-import { admitWrite, OVERLOADED } from './overload.ts'
 import { pathHelp } from './path-help.ts'
-import { errorReply } from './reply.ts'
+import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
-import { requestedPath, type RequestId, type ResolvedRequest } from './resolved-request.ts'
-import { respond, respondWith } from './respond.ts'
 
 /** Of a client of this node. Its rate limit comes before everything else. */
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
@@ -153,7 +152,7 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
     const why = `no handler for route "${pathInNamespace(node, request)}". route entry not found.`
     return respondWith(turn, request, errorOutcome(404, why))
   }
-  if (received.operation === 'help') return respondWith(turn, request, pathHelp(route, path))
+  if (received.operation === 'help') return respondWith(turn, request, pathHelp(node.catalog, route, path))
   const { spec, mount, params } = route
   if (spec === null) return respondWith(turn, request, wrappedErrorOutcome(404, 'unsupported path'))
   const operation = operationSpec(spec, request)

@@ -1,10 +1,10 @@
 /** Finds the namespace of the token, accessor or lease that a request names (BEHAVIOR.md#namespaces). */
 
+import { fieldsOf, readString, validateFields } from '@fourtwelve/vault-sdk'
 import { findLease } from '../leases/lease-id.ts'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
+import type { Turn } from '../state/turn.ts'
 import { findByAccessor, findToken, type TokenLookup } from '../tokens/find-token.ts'
-import type { Turn } from '../turn.ts'
-import { fieldsOf, readString, validateFields } from './fields.ts'
-import type { ResolvedRequest } from './resolved-request.ts'
 
 /** Returns undefined if the request names nothing that this node knows. */
 export function findSubjectNamespace(

@@ -3,14 +3,14 @@
  * (BEHAVIOR.md#capabilities).
  */
 
-import type { PathSpec } from '../mounts/path-spec.ts'
+import { errorOutcome, fieldsOf, readString, readStringList, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import { tokenOf, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { capabilities } from '../policy/acl.ts'
-import { tokenOf, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readString, readStringList } from '../request/fields.ts'
-import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
+import { REVOCATION_PENDING } from '../records/token-entry.ts'
 import { findByAccessor, findToken, type TokenLookup } from '../tokens/find-token.ts'
-import { REVOCATION_PENDING } from '../tokens/token-entry.ts'
 
 const PATHS_FIELDS = { path: readStringList, paths: readStringList } as const
 const TOKEN_FIELDS = { token: readString, ...PATHS_FIELDS } as const

@@ -14,11 +14,12 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { addressOf, type NodeState } from '../node-state.ts'
-import { NO_GAUGES } from '../peers/gauges.ts'
-import type { RequestContext } from '../request/context.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { NO_GAUGES } from '../messages/gauges.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { addressOf, type NodeState } from '../state/node-state.ts'
 import { bareVersion } from './version.ts'
 
 export const CLUSTER_STATUS_PATHS: readonly PathSpec[] = [

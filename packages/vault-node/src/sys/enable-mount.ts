@@ -7,20 +7,28 @@
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import type { Result } from '@fourtwelve/vault-formats'
-import { AUTH_METHODS, SECRETS_ENGINES } from '../mounts/catalog.ts'
+import {
+  errorOutcome,
+  fieldsOf,
+  readBool,
+  readMap,
+  readPairs,
+  readString,
+  type Catalog,
+  type FieldTable,
+} from '@fourtwelve/vault-sdk'
+import { put, putAll, type RequestContext } from '../backend/context.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { newAccessor } from '../mounts/default-mounts.ts'
 import { AUTH_PREFIX, mountsIn, nameIn, type Mount, type MountTable } from '../mounts/mount.ts'
 import { unsupportedPlugin, type UnsupportedMount } from '../mounts/unsupported.ts'
 import { namespacesBelow } from '../namespaces/namespace.ts'
-import type { NodeState } from '../node-state.ts'
-import { put, putAll, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readBool, readMap, readPairs, readString, type FieldTable } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
 import { mountKey, mountPrefix, unsupportedMountKey } from '../storage/keys.ts'
-import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../tokens/revoke-job.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
 import { hasRightTypes, readNewTtls, readShownSettings, readTokenType, withoutEmpty } from './mount-settings.ts'
-import { movedQuotas } from './quotas/quotas.ts'
+import { movedQuotas } from './quotas.ts'
 
 export const PROTECTED_PATHS: readonly string[] = ['audit/', 'auth/', 'sys/', 'cubbyhole/', 'identity/']
 
@@ -36,12 +44,12 @@ interface Plugin {
 }
 
 /** Null for a name that is not in the catalog. */
-function findPlugin(table: MountTable, name: string): Plugin | null {
+function findPlugin(catalog: Catalog, table: MountTable, name: string): Plugin | null {
   if (table === 'auth') {
-    const method = AUTH_METHODS.find(({ type }) => type === name)
+    const method = catalog.auth.find(({ type }) => type === name)
     return method === undefined ? null : { type: method.type, versions: [], version: null }
   }
-  for (const { type, aliases, versions = [] } of SECRETS_ENGINES) {
+  for (const { type, aliases, versions = [] } of catalog.secret) {
     if (type === name) return { type, versions, version: null }
     const version = aliases?.get(name)
     if (version !== undefined) return { type, versions, version }
@@ -91,7 +99,7 @@ function readMount(context: RequestContext, table: MountTable, name: string): Re
   if (type === '') return { error: 'backend type must be specified as a string' }
   const { options } = given
   const version = options?.['version'] ?? ''
-  const plugin = findPlugin(table, type)
+  const plugin = findPlugin(context.turn.node.catalog, table, type)
   if (version !== '' && (plugin === null || plugin.versions.length === 0)) return { error: noVersions(table, type) }
   const settings = readShownSettings(config)
   if ('error' in settings) return settings
@@ -100,7 +108,7 @@ function readMount(context: RequestContext, table: MountTable, name: string): Re
   const conflict = conflictOf(context, table, name, type)
   if (conflict !== null) return { error: conflict }
   if (plugin === null) {
-    const unsupported = unsupportedPlugin(table, type)
+    const unsupported = unsupportedPlugin(context.turn.node.catalog, table, type)
     return unsupported === null
       ? { error: notInCatalog(type) }
       : { value: { path: namespace + ownPath, plugin: unsupported } }

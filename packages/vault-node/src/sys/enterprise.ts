@@ -1,9 +1,10 @@
 /** Paths that only Enterprise has, or answers differently (BEHAVIOR.md#metrics). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { RequestContext } from '../request/context.ts'
-import { wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
+import { wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 
 const LICENSE_END = '2099-12-31T00:00:00Z'
 

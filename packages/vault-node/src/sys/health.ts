@@ -5,13 +5,13 @@
 
 import { wholeSeconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { goText, weakBool } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { effectiveRole, isSealed } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { gaugesOf } from '../peers/echo.ts'
-import { replicationRole } from '../replication/role.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { Outcome } from '../request/outcome.ts'
+import { replicationRole } from '../records/replication-role.ts'
+import { effectiveRole, isSealed } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { LICENSE_IN_HEALTH } from './enterprise.ts'
 
 export const HEALTH: PathSpec = {

@@ -2,9 +2,9 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { Outcome } from '../request/outcome.ts'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 
 export const HOST_INFO: PathSpec = { path: 'host-info', operations: { read: { on: 'any', handle: readHost } } }
 

@@ -2,11 +2,11 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { effectiveRole, isSealed, knownActive, VAULT_IS_SEALED } from '../node-condition.ts'
-import { addressOf } from '../node-state.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { Outcome } from '../request/outcome.ts'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { effectiveRole, isSealed, knownActive, VAULT_IS_SEALED } from '../state/node-condition.ts'
+import { addressOf } from '../state/node-state.ts'
 
 export const LEADER: PathSpec = { path: 'leader', operations: { read: { on: 'any', handle: readLeader } } }
 

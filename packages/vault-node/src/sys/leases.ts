@@ -5,14 +5,22 @@
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
+import {
+  errorOutcome,
+  fieldsOf,
+  readBool,
+  readSeconds,
+  readString,
+  TIDY_STARTED,
+  withTrailingSlash,
+  wrappedErrorOutcome,
+} from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
 import { findLease, type FoundLease } from '../leases/lease-id.ts'
 import { renewalError, renewSecret } from '../leases/renew-secret.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { idSuffix, namespaceOver, namespacesBelow } from '../namespaces/namespace.ts'
-import { withTrailingSlash, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readBool, readSeconds, readString } from '../request/fields.ts'
-import { errorOutcome, TIDY_STARTED, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
-import { LEASE_PREFIX } from '../storage/keys.ts'
 import {
   canRevoke,
   createCleanupJob,
@@ -20,7 +28,8 @@ import {
   leasesUnder,
   TOO_MANY_REVOCATIONS,
   type RevokeJob,
-} from '../tokens/revoke-job.ts'
+} from '../state/revoke-job.ts'
+import { LEASE_PREFIX } from '../storage/keys.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
 
 const ID_FIELDS = { lease_id: readString, url_lease_id: readString } as const

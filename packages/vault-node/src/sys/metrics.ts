@@ -6,14 +6,14 @@
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
 import { goQuote, goTime } from '@fourtwelve/vault-formats'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { allMounts, isAuthMount } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { effectiveRole } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
-import type { RequestContext } from '../request/context.ts'
-import type { Outcome } from '../request/outcome.ts'
+import type { TokenEntry } from '../records/token-entry.ts'
+import { effectiveRole } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { ENTITY_PREFIX, LEASE_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
-import type { TokenEntry } from '../tokens/token-entry.ts'
 import { failureTolerance, knownNodes } from './cluster-status.ts'
 
 export const METRICS: PathSpec = {

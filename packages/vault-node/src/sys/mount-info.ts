@@ -5,7 +5,10 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { AUTH_METHODS, SECRETS_ENGINES } from '../mounts/catalog.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { tokenOf, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import {
   isAuthMount,
   mountOver,
@@ -16,14 +19,11 @@ import {
   type Mount,
   type MountTable,
 } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { NodeState } from '../node-state.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { capabilities, type Acl } from '../policy/acl.ts'
 import type { WildcardPattern } from '../policy/path-pattern.ts'
 import type { Permissions } from '../policy/policy.ts'
-import { tokenOf, type RequestContext } from '../request/context.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { findToken } from '../tokens/find-token.ts'
 import { builtinVersion } from './version.ts'
 
@@ -41,8 +41,8 @@ export const shownConfig = (mount: Mount, defaultTtl: number, maxTtl: number): J
 
 /** A mount's entry in `sys/mounts` and `sys/auth`. Lease TTLs of 0 are the system's. */
 export function mountInfo(node: NodeState, mount: Mount): JsonObject {
-  const engine = SECRETS_ENGINES.find(({ type }) => type === mount.type)
-  const isInCatalog = engine !== undefined || AUTH_METHODS.some(({ type }) => type === mount.type)
+  const engine = node.catalog.secret.find(({ type }) => type === mount.type)
+  const isInCatalog = engine !== undefined || node.catalog.auth.some(({ type }) => type === mount.type)
   const settings = mount.config ?? {}
   return {
     accessor: mount.accessor,

@@ -2,8 +2,8 @@
 
 import { wholeSeconds, type JsonObject, type JsonValue, type ServerConfig } from '@fourtwelve/protocol'
 import { goText, parseSeconds, type Result } from '@fourtwelve/vault-formats'
+import { readString, readStringList, type FieldTable } from '@fourtwelve/vault-sdk'
 import type { Mount } from '../mounts/mount.ts'
-import { readString, readStringList, type FieldTable } from '../request/fields.ts'
 
 export interface MountTtls {
   /** Seconds; 0 is the system's. */

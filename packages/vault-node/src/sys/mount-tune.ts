@@ -2,14 +2,14 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { weakInt, type Result } from '@fourtwelve/vault-formats'
-import { SECRETS_ENGINES } from '../mounts/catalog.ts'
+import { errorOutcome, fieldsOf, readMap, readPairs, readString, type FieldTable } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../backend/context.ts'
+import { viewMount } from '../backend/storage-view.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { isAuthMount, isTokenStore, mountOver, type Mount } from '../mounts/mount.ts'
-import { put, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readMap, readPairs, readString, type FieldTable } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
-import { mountKey } from '../storage/keys.ts'
+import { writeBatch } from '../state/turn.ts'
+import { mountKey, mountPrefix } from '../storage/keys.ts'
 import { limitsOf } from '../tokens/ttl.ts'
-import { writeBatch } from '../turn.ts'
 import { shownConfig } from './mount-info.ts'
 import { readLeaseTtl, readShownSettings, readTokenType, SHOWN_FIELDS, withoutEmpty } from './mount-settings.ts'
 
@@ -63,10 +63,11 @@ function store(context: RequestContext, tuned: Mount): Outcome {
  * returns 400 meanwhile (BEHAVIOR.md#kv-upgrade).
  */
 function upgrade({ turn, request }: RequestContext, before: Mount, tuned: Mount): Outcome {
-  const engine = SECRETS_ENGINES.find(({ type }) => type === tuned.type)
-  const converted = engine?.upgrade?.(turn.node.store, tuned, turn.now) ?? { value: [] }
+  const engine = turn.node.catalog.secret.find(({ type }) => type === tuned.type)
+  const converted = engine?.upgrade?.(viewMount(turn.node.store, tuned), turn.now) ?? { value: [] }
   if ('error' in converted) return errorOutcome(400, converted.error)
-  writeBatch(turn, request.id, [{ key: mountKey(tuned.path), value: tuned }, ...converted.value])
+  const changes = converted.value.map(({ key, value }) => ({ key: mountPrefix(tuned) + key, value }))
+  writeBatch(turn, request.id, [{ key: mountKey(tuned.path), value: tuned }, ...changes])
   const versions = `from version ${versionOf(before)} to version ${versionOf(tuned)}`
   const pause = 'This mount will be unavailable for a brief period and will resume service shortly.'
   return { kind: 'done', warnings: [`Upgrading mount ${versions}. ${pause}`] }

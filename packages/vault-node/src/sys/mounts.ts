@@ -3,10 +3,11 @@
  * (BEHAVIOR.md#mounts).
  */
 
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { AUTH_PREFIX, isTokenStore, mountAt, mountOver, sanitizePath, type MountTable } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { RequestContext } from '../request/context.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
 import { disableMount, disableNothing, enableMount, MOUNT_FIELDS, PROTECTED_PATHS } from './enable-mount.ts'
 import { mountInfo, tableInfo } from './mount-info.ts'
 import { readTune, TUNE_FIELDS, writeTune } from './mount-tune.ts'

@@ -6,16 +6,17 @@
 
 import { randomBase62, type JsonObject } from '@fourtwelve/protocol'
 import { weakStringMap } from '@fourtwelve/vault-formats'
-import { entitiesIn } from '../identity/entity.ts'
-import { groupIndex } from '../identity/group.ts'
+import { errorOutcome, fieldsOf, readMap, readString, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+import { put, putAll, type Change, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { defaultMounts } from '../mounts/default-mounts.ts'
 import { allMounts, sanitizePath } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
 import { allNamespaces, namespaceAt, namespacesBelow, type Namespace } from '../namespaces/namespace.ts'
-import { BUILT_IN_POLICIES, ROOT_POLICY_NAME } from '../policy/built-in-policies.ts'
-import { put, putAll, type Change, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readMap, readString } from '../request/fields.ts'
-import { errorOutcome, listWithInfo, type Outcome } from '../request/outcome.ts'
+import { BUILT_IN_POLICIES } from '../policy/built-in-policies.ts'
+import { entitiesIn } from '../records/entity.ts'
+import { groupIndex } from '../records/group.ts'
+import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
 import {
   aliasPrefix,
   entityKey,
@@ -26,10 +27,9 @@ import {
   namespacePrefix,
   policyKey,
 } from '../storage/keys.ts'
-import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../tokens/revoke-job.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
 import { onEnterprise } from './enterprise.ts'
-import { movedQuotas } from './quotas/quotas.ts'
+import { movedQuotas } from './quotas.ts'
 
 const FIELDS = { path: readString, custom_metadata: readMap } as const
 

@@ -3,18 +3,13 @@
  * Invariant: only texts that parse are stored, under names in lower case.
  */
 
-import type { PathSpec } from '../mounts/path-spec.ts'
+import { DEFAULT_POLICY_NAME, errorOutcome, fieldsOf, readString, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import type { StoredPolicy } from '../policy/acl-cache.ts'
-import {
-  DEFAULT_POLICY_NAME,
-  IMMUTABLE_POLICIES,
-  NON_ASSIGNABLE_POLICIES,
-  ROOT_POLICY_NAME,
-} from '../policy/built-in-policies.ts'
+import { IMMUTABLE_POLICIES, NON_ASSIGNABLE_POLICIES } from '../policy/built-in-policies.ts'
 import { decodePolicyText, parsePolicy } from '../policy/parse-policy.ts'
-import { put, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readString } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
 import { policyKey, policyPrefix } from '../storage/keys.ts'
 
 const POLICY_FIELDS = { name: readString, policy: readString, rules: readString } as const

@@ -4,17 +4,17 @@
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
+import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import { putAll, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { AUTH_PREFIX, mountAt, pathWithin, sanitizePath, type Mount, type MountTable } from '../mounts/mount.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
 import { namespaceOver } from '../namespaces/namespace.ts'
-import { putAll, type RequestContext } from '../request/context.ts'
-import { fieldsOf, readString } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
 import { migrationKey, mountKey } from '../storage/keys.ts'
-import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../tokens/revoke-job.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
-import { movedQuotas } from './quotas/quotas.ts'
 import { pathInUse, PROTECTED_PATHS } from './enable-mount.ts'
+import { movedQuotas } from './quotas.ts'
 
 const FIELDS = { from: readString, to: readString } as const
 

@@ -2,13 +2,13 @@
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import { AUTH_METHODS, SECRETS_ENGINES } from '../mounts/catalog.ts'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { addressOf, type NodeState } from '../node-state.ts'
-import type { RequestContext } from '../request/context.ts'
-import { errorOutcome, listWithInfo, type Outcome } from '../request/outcome.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { listWithInfo, type Outcome } from '../messages/outcome.ts'
+import { keyringOf } from '../records/keyring.ts'
+import { addressOf, type NodeState } from '../state/node-state.ts'
 import { ENTITY_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
-import { keyringOf } from './seal/keyring.ts'
 import { BUILD_DATE, builtinVersion } from './version.ts'
 
 const readPath = (path: string, handle: (context: RequestContext) => Outcome): PathSpec => ({
@@ -69,10 +69,10 @@ interface CatalogEntry {
   readonly version: string
 }
 
-function catalogOf({ config }: NodeState): readonly CatalogEntry[] {
+function catalogOf({ config, catalog }: NodeState): readonly CatalogEntry[] {
   const version = builtinVersion(config)
-  const methods = AUTH_METHODS.map(({ type }): CatalogEntry => ({ name: type, type: 'auth', version }))
-  const engines = SECRETS_ENGINES.map(({ type, pluginVersion }): CatalogEntry => ({
+  const methods = catalog.auth.map(({ type }): CatalogEntry => ({ name: type, type: 'auth', version }))
+  const engines = catalog.secret.map(({ type, pluginVersion }): CatalogEntry => ({
     name: type,
     type: 'secret',
     version: pluginVersion ?? version,

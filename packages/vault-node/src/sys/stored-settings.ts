@@ -5,10 +5,11 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import type { PathSpec } from '../mounts/path-spec.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { bodyOf, put, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 import { decodePolicyText } from '../policy/parse-policy.ts'
-import { bodyOf, put, type RequestContext } from '../request/context.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
 import { storedSettingKey } from '../storage/keys.ts'
 import { onEnterprise } from './enterprise.ts'
 

@@ -1,12 +1,12 @@
 /** `sys/tools`: random bytes and hashes (BEHAVIOR.md#tools). */
 
+import { base64, fromBase64, hex } from '@fourtwelve/protocol'
+import { errorOutcome, fieldsOf, readInt, readString } from '@fourtwelve/vault-sdk'
 import { sha224, sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
 import { sha3_224, sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js'
-import { base64, fromBase64, hex } from '@fourtwelve/protocol'
-import type { PathSpec } from '../mounts/path-spec.ts'
-import type { RequestContext } from '../request/context.ts'
-import { fieldsOf, readInt, readString } from '../request/fields.ts'
-import { errorOutcome, type Outcome } from '../request/outcome.ts'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
 
 const RANDOM_FIELDS = { source: readString, urlbytes: readString, bytes: readInt, format: readString } as const
 const HASH_FIELDS = { urlalgorithm: readString, algorithm: readString, input: readString, format: readString } as const

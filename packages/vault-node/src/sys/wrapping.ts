@@ -3,14 +3,14 @@
  * Invariant: a wrapping token can be used once.
  */
 
-import type { PathSpec } from '../mounts/path-spec.ts'
-import { bodyOf, put, type RequestContext } from '../request/context.ts'
-import { readString } from '../request/fields.ts'
-import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../request/outcome.ts'
+import { errorOutcome, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import { bodyOf, put, type RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { REVOCATION_PENDING, type TokenEntry } from '../records/token-entry.ts'
+import { queueRevocation } from '../state/revoke-job.ts'
 import { cubbyholePrefix, tokenKey } from '../storage/keys.ts'
 import { findToken } from '../tokens/find-token.ts'
-import { queueRevocation } from '../tokens/revoke-job.ts'
-import { REVOCATION_PENDING, type TokenEntry } from '../tokens/token-entry.ts'
 import { openResponse, readWrapped, WRAP_INFO, type WrapInfo } from '../wrapping/wrap-response.ts'
 import { wrapSecondsOf } from '../wrapping/wrap-ttl.ts'
 

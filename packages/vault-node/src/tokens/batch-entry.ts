@@ -11,7 +11,7 @@ import {
   type BatchEntry,
   type CryptoPort,
 } from '@fourtwelve/protocol'
-import type { TokenEntry } from './token-entry.ts'
+import type { TokenEntry } from '../records/token-entry.ts'
 
 /** Of batch tokens when consistent tokens are disabled. */
 export const LEGACY_BATCH_PREFIX = 'b.'

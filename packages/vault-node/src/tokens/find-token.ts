@@ -6,13 +6,8 @@
 
 import { BATCH_PREFIX, openBatchToken, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import { namespacePathOf } from '../namespaces/namespace.ts'
-import type { Lease } from '../leases/lease.ts'
-import type { NodeState } from '../node-state.ts'
-import { keyTermOf } from '../sys/seal/keyring.ts'
-import { accessorKey, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
-import { entryOfSealed, LEGACY_BATCH_PREFIX } from './batch-entry.ts'
-import { decodeToken } from './consistent-token.ts'
-import { openLegacyBatchToken } from './legacy-batch-token.ts'
+import { decodeToken } from '../records/consistent-token.ts'
+import type { Lease } from '../records/lease.ts'
 import {
   expireTimeOf,
   isNonExpiringRoot,
@@ -20,7 +15,12 @@ import {
   type AccessorEntry,
   type PresentedToken,
   type TokenEntry,
-} from './token-entry.ts'
+} from '../records/token-entry.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { accessorKey, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
+import { keyTermOf } from '../records/keyring.ts'
+import { entryOfSealed, LEGACY_BATCH_PREFIX } from './batch-entry.ts'
+import { openLegacyBatchToken } from './legacy-batch-token.ts'
 
 export type TokenLookup =
   | { readonly kind: 'found'; readonly token: PresentedToken }

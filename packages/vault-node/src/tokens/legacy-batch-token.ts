@@ -4,9 +4,9 @@
  */
 
 import { fromUtf8, readBatchBlob, type BatchEntry, type CryptoPort } from '@fourtwelve/protocol'
+import type { TokenEntry } from '../records/token-entry.ts'
 import { tokenKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
-import type { TokenEntry } from './token-entry.ts'
 
 interface LegacyFields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
   readonly parent?: string

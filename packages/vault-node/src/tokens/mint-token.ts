@@ -18,17 +18,17 @@ import {
   type StoredValue,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { identityPolicies, withoutDuplicates } from '../identity/group.ts'
-import type { Lease } from '../leases/lease.ts'
+import type { RequestId } from '../messages/resolved-request.ts'
 import { idSuffix, namespaceIdOf } from '../namespaces/namespace.ts'
-import type { NodeState } from '../node-state.ts'
-import type { RequestId } from '../request/resolved-request.ts'
-import { keyTermOf } from '../sys/seal/keyring.ts'
+import { epochOf, tokenCrypto } from '../records/consistent-token.ts'
+import { identityPolicies, withoutDuplicates } from '../records/group.ts'
+import type { Lease } from '../records/lease.ts'
+import { CHILD_ENTRY, type AccessorEntry, type NewToken, type TokenEntry } from '../records/token-entry.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { write, writeBatch, type Turn } from '../state/turn.ts'
 import { accessorKey, childPrefix, cubbyholePrefix, TOKEN_PREFIX, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
-import { write, writeBatch, type Turn } from '../turn.ts'
+import { keyTermOf } from '../records/keyring.ts'
 import { sealEntry } from './batch-entry.ts'
-import { epochOf, tokenCrypto } from './consistent-token.ts'
-import { CHILD_ENTRY, type AccessorEntry, type NewToken, type TokenEntry } from './token-entry.ts'
 
 export interface MintedToken {
   /** The text for the client. */

@@ -7,13 +7,25 @@
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
-import type { Lease, OwnedLease } from '../leases/lease.ts'
-import { isActiveAndNormal } from '../node-condition.ts'
-import type { NodeState } from '../node-state.ts'
-import { isSecondary } from '../replication/role.ts'
-import { errorOutcome } from '../request/outcome.ts'
-import { NO_REQUEST, type RequestId, type ResolvedRequest } from '../request/resolved-request.ts'
-import { LEADERSHIP_LOST, respondWith } from '../request/respond.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { NO_REQUEST, type RequestId, type ResolvedRequest } from '../messages/resolved-request.ts'
+import type { Lease, OwnedLease } from '../records/lease.ts'
+import { isSecondary } from '../records/replication-role.ts'
+import { REVOCATION_PENDING, type TokenEntry } from '../records/token-entry.ts'
+import { LEADERSHIP_LOST, respondWith } from '../response/respond.ts'
+import { isActiveAndNormal } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import {
+  canRevoke,
+  createCleanupJob,
+  createRevokeJob,
+  frameOfLease,
+  REVOKE_FRAMES_MAX,
+  type RevokeFrame,
+  type RevokeJob,
+  type TokenFrame,
+} from '../state/revoke-job.ts'
+import { lastWritten, write, type Turn } from '../state/turn.ts'
 import {
   accessorKey,
   childPrefix,
@@ -25,18 +37,6 @@ import {
   tokenLeaseKey,
 } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
-import { lastWritten, write, type Turn } from '../turn.ts'
-import {
-  canRevoke,
-  createCleanupJob,
-  createRevokeJob,
-  frameOfLease,
-  REVOKE_FRAMES_MAX,
-  type RevokeFrame,
-  type RevokeJob,
-  type TokenFrame,
-} from './revoke-job.ts'
-import { REVOCATION_PENDING, type TokenEntry } from './token-entry.ts'
 
 /** Per slice; about twenty tokens. */
 const REVOKE_SLICE_WRITES = 128

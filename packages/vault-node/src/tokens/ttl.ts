@@ -5,13 +5,8 @@
  */
 
 import { formatDuration, seconds, wholeSeconds, type Micros, type ServerConfig } from '@fourtwelve/protocol'
+import type { TtlLimits } from '@fourtwelve/vault-sdk'
 import type { Mount } from '../mounts/mount.ts'
-
-/** Of a mount, or the system's where the mount has none. Seconds. */
-export interface TtlLimits {
-  readonly defaultTtl: number
-  readonly maxTtl: number
-}
 
 /** Seconds; 0 is "not given". */
 export interface TtlRequest {

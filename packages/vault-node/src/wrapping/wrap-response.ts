@@ -6,16 +6,17 @@
 
 import { isJsonObject, openText, orderKeys, sealText, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
+import { errorOutcome, type Content } from '@fourtwelve/vault-sdk'
+import type { ActiveResult, Wrapping } from '../messages/active-call.ts'
+import type { Outcome } from '../messages/outcome.ts'
+import { requestedPath, type RequestId, type ResolvedRequest } from '../messages/resolved-request.ts'
 import { pathWithin } from '../mounts/mount.ts'
-import type { ActiveResult, Wrapping } from '../peers/active-call.ts'
 import { RESPONSE_WRAPPING_POLICY_NAME } from '../policy/built-in-policies.ts'
-import { errorOutcome, type Content, type Outcome } from '../request/outcome.ts'
-import { plainReplyOf } from '../request/reply.ts'
-import { requestedPath, type RequestId, type ResolvedRequest } from '../request/resolved-request.ts'
+import type { TokenEntry } from '../records/token-entry.ts'
+import { plainReplyOf } from '../response/reply.ts'
+import type { Turn } from '../state/turn.ts'
 import { cubbyholePrefix } from '../storage/keys.ts'
 import { mintToken } from '../tokens/mint-token.ts'
-import type { TokenEntry } from '../tokens/token-entry.ts'
-import type { Turn } from '../turn.ts'
 import { wrapSecondsOf } from './wrap-ttl.ts'
 
 /** Below a wrapping token's cubbyhole. Older clients read the first one themselves. */

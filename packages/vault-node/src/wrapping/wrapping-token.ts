@@ -1,11 +1,11 @@
 /** Finds the wrapping token that a request is about (BEHAVIOR.md#unwrap). */
 
+import { reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
 import { RESPONSE_WRAPPING_POLICY_NAME } from '../policy/built-in-policies.ts'
-import { reject, rejectAfterLookup, type Decision } from '../request/outcome.ts'
-import type { ResolvedRequest } from '../request/resolved-request.ts'
+import type { TokenEntry } from '../records/token-entry.ts'
+import type { Turn } from '../state/turn.ts'
 import { findToken, LEASE_MISSING } from '../tokens/find-token.ts'
-import type { TokenEntry } from '../tokens/token-entry.ts'
-import type { Turn } from '../turn.ts'
 
 export const isWrappingToken = ({ policies }: TokenEntry): boolean =>
   policies.length === 1 && policies[0] === RESPONSE_WRAPPING_POLICY_NAME

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { entityOf, findEntityId } from '../../dist/identity/entity.js'
+import { entityOf, findEntityId } from '../../dist/records/entity.js'
 import { ensureEntity } from '../../dist/auth/login.js'
 import { beginTurn } from '../../dist/step.js'
 import { oneNode } from '../one-node.ts'

@@ -4,7 +4,7 @@ import { seconds, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
 import type { OneNode } from '../one-node.ts'
 import { makeToken, part, textAt } from '../reply-parts.ts'
-import { newUser, nodeWithDatabase } from '../secrets/database/database-mount.ts'
+import { newUser, nodeWithDatabase } from '../../../vault-plugins/test/secrets/database/database-mount.ts'
 
 const lookUp = (node: OneNode, lease_id: string): VaultReply => node.ask('POST', 'sys/leases/lookup', { lease_id })
 const renew = (node: OneNode, lease_id: string, body: JsonObject = {}): VaultReply =>

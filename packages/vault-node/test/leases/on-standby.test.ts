@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { errorsIn, NodeGroup, post, tokenIn } from '../node-group.ts'
-import { SETUP } from '../secrets/database/database-mount.ts'
+import { SETUP } from '../../../vault-plugins/test/secrets/database/database-mount.ts'
 
 const given = [
   ...SETUP.map(([path, body]) => post(path, body)),

@@ -1,6 +1,6 @@
 import type { Method } from '@fourtwelve/protocol'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { describe, expect, it, test } from 'vitest'
-import { AUTH_METHODS, SECRETS_ENGINES } from '../../src/mounts/catalog.ts'
 import { oneNode, type OneNode } from '../one-node.ts'
 
 const errorsOf = (node: OneNode, method: Method, path: string, body = {}, token?: string | null): unknown =>
@@ -66,6 +66,6 @@ test.each<[Method, string]>([
 
 test('whatever is in the catalog is simulated', () => {
   const node = oneNode()
-  for (const { type } of SECRETS_ENGINES) expect(node.ask('POST', `sys/mounts/x-${type}`, { type }).status).toBe(204)
-  for (const { type } of AUTH_METHODS) expect(node.ask('POST', `sys/auth/x-${type}`, { type }).status).toBe(204)
+  for (const { type } of CATALOG.secret) expect(node.ask('POST', `sys/mounts/x-${type}`, { type }).status).toBe(204)
+  for (const { type } of CATALOG.auth) expect(node.ask('POST', `sys/auth/x-${type}`, { type }).status).toBe(204)
 })

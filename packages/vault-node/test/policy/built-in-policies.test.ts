@@ -1,12 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { capabilities, compileAcl, decide } from '../../dist/policy/acl.js'
-import {
-  BUILT_IN_POLICIES,
-  IMMUTABLE_POLICIES,
-  NON_ASSIGNABLE_POLICIES,
-  normalizePolicyNames,
-} from '../../dist/policy/built-in-policies.js'
+import { BUILT_IN_POLICIES, IMMUTABLE_POLICIES, NON_ASSIGNABLE_POLICIES } from '../../dist/policy/built-in-policies.js'
+import { normalizePolicyNames } from '../../../vault-sdk/dist/policy-names.js'
 import type { PolicyEntity } from '../../dist/policy/identity-template.js'
 import { isPolicyError, parsePolicy } from '../../dist/policy/parse-policy.js'
 import type { Policy } from '../../dist/policy/policy.js'

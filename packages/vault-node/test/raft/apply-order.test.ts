@@ -27,14 +27,16 @@ import {
   type NodeEvent,
   type NodeState,
 } from '@fourtwelve/vault-node'
-import * as fc from 'fast-check'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test } from 'vitest'
 import { createTestCrypto } from '../test-crypto.ts'
+import * as fc from 'fast-check'
 
 const NOW = micros(1_767_225_600_000_000)
 const FOUNDING = {
   cluster: 'order' as ClusterId,
   clusterName: 'order',
+  catalog: CATALOG,
   term: term(1),
   config: DEFAULT_SERVER_CONFIG,
 }

@@ -2,6 +2,7 @@
 
 import { DEFAULT_SERVER_CONFIG, micros, nodeId, term, walIndex, type ClusterId } from '@fourtwelve/protocol'
 import { committedState, persistedState, bootstrapCluster, bootstrapNode, step } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test } from 'vitest'
 import { createTestCrypto } from '../test-crypto.ts'
 
@@ -9,7 +10,13 @@ const NOW = micros(1_767_225_600_000_000)
 
 test('while a received snapshot is not applied, the state is the old one, with its own term', () => {
   const crypto = createTestCrypto()
-  const founding = { cluster: 'c' as ClusterId, clusterName: 'c', term: term(1), config: DEFAULT_SERVER_CONFIG }
+  const founding = {
+    cluster: 'c' as ClusterId,
+    clusterName: 'c',
+    catalog: CATALOG,
+    term: term(1),
+    config: DEFAULT_SERVER_CONFIG,
+  }
   const { entries } = bootstrapCluster(founding, null, [], NOW, crypto)
   const [active, id] = [nodeId(0), nodeId(1)]
   const standby = bootstrapNode({ ...founding, id, nodes: [active, id], active }, entries, NOW, crypto)

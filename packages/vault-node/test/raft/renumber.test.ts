@@ -15,6 +15,7 @@ import {
   type VaultReply,
 } from '@fourtwelve/protocol'
 import { epochIn, epochOf, bootstrapNode, renumberLog, step, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { describe, expect, test } from 'vitest'
 import { BEGINS_AT, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
 
@@ -35,7 +36,13 @@ function renumbered(
   began: number,
 ): NodeState {
   const config = withConfig(switches)
-  const founding = { cluster: 'test-cluster' as ClusterId, clusterName: 'test', term: term(began), config }
+  const founding = {
+    cluster: 'test-cluster' as ClusterId,
+    clusterName: 'test',
+    catalog: CATALOG,
+    term: term(began),
+    config,
+  }
   const entries = renumberLog(
     founding,
     values,

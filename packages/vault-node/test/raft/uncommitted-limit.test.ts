@@ -3,7 +3,7 @@
 import { micros, nodeId, NO_INDEX, seconds, type Epoch, type JsonObject, type Method } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { UNCOMMITTED_MAX } from '../../../raft/dist/propose.js'
-import { WAITING_MAX } from '../../dist/request/respond.js'
+import { WAITING_MAX } from '../../dist/response/respond.js'
 import { alone, crypto, NOW, repliesIn, type Alone } from '../isolated-active-node.ts'
 import { givenUser } from '../node-group.ts'
 

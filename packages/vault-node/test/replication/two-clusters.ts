@@ -33,6 +33,7 @@ import {
   type NodeState,
   type OtherCluster,
 } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { BEGINS_AT, withConfig } from '../node-group.ts'
 import { createTestCrypto } from '../test-crypto.ts'
 
@@ -71,6 +72,7 @@ export class TwoClusters {
     const optionsOf = (name: ClusterName) => ({
       cluster: `${name}-id` as ClusterId,
       clusterName: name,
+      catalog: CATALOG,
       term: term(1),
       config,
       others: othersOf(name),
@@ -147,7 +149,14 @@ export class TwoClusters {
   renumber(name: 'east' | 'west'): void {
     const own = name === 'east' ? EAST : WEST
     const { raft, store, config, others } = this.node(nodeId(0, own))
-    const options = { cluster: `${name}-id` as ClusterId, clusterName: name, config, others, term: term(raft.term + 1) }
+    const options = {
+      cluster: `${name}-id` as ClusterId,
+      clusterName: name,
+      catalog: CATALOG,
+      config,
+      others,
+      term: term(raft.term + 1),
+    }
     const { values } = committedState(raft, store.entries())
     const entries = renumberLog(options, values, null, this.#now, this.crypto)
     const nodes = [nodeId(0, own), nodeId(1, own)]

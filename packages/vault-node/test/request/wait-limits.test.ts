@@ -2,7 +2,7 @@
 
 import { micros, walIndex } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { releaseApplyWaits, sendWhen, timeOutWaits } from '../../dist/request/respond.js'
+import { releaseApplyWaits, sendWhen, timeOutWaits } from '../../dist/response/respond.js'
 import { beginTurn } from '../../dist/step.js'
 import { crypto, NOW, standbyNode } from '../tokens/bare-node.ts'
 

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { TokenCompactor } from '../../dist/storage/compact-tokens.js'
+import { TokenCompactor } from '../../dist/state/compact-tokens.js'
 import { TOKEN_PREFIX } from '../../dist/storage/keys.js'
 import { itemOf, Store } from '../../dist/storage/store.js'
 import { mintToken } from '../../dist/tokens/mint-token.js'
-import type { NewToken, TokenEntry } from '../../dist/tokens/token-entry.js'
+import type { NewToken, TokenEntry } from '../../dist/records/token-entry.js'
 import { activeNode, inTurn, newToken } from '../tokens/bare-node.ts'
 
 type Pair = readonly [string, object]

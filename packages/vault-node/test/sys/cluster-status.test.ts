@@ -1,10 +1,11 @@
 import { nodeId, seconds, vaultRequest, type NodeId } from '@fourtwelve/protocol'
 import { bootstrapCluster, bootstrapNode, step, type NodeAddress } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { describe, expect, it } from 'vitest'
 import { NodeGroup, BEGINS_AT, withConfig } from '../node-group.ts'
 import { oneNode } from '../one-node.ts'
-import { createTestCrypto } from '../test-crypto.ts'
 import { objectAt, part } from '../reply-parts.ts'
+import { createTestCrypto } from '../test-crypto.ts'
 
 describe('sys/ha-status', () => {
   it('lists the nodes, and is served by the active node', () => {
@@ -162,6 +163,7 @@ describe('configured addresses', () => {
   const founding = {
     cluster: 'c' as never,
     clusterName: 'c',
+    catalog: CATALOG,
     term: 1 as never,
     config: withConfig({}),
   }

@@ -2,10 +2,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { tokenStore } from '../../dist/auth/token/token-store.js'
 import type { Mount } from '../../dist/mounts/mount.js'
-import { namespaceSystem } from '../../dist/sys/system.js'
+import { namespaceSystem } from '../../dist/router/system.js'
 import { oneNode } from '../one-node.ts'
 import { textAt } from '../reply-parts.ts'
-import { CONNECTION } from '../secrets/database/database-mount.ts'
+import { CONNECTION } from '../../../vault-plugins/test/secrets/database/database-mount.ts'
 
 /** The paths come from the router's tables, so that a new one with such a field is tested at once. */
 const PATHS = Object.entries({ 'auth/token/': tokenStore, 'sys/': namespaceSystem }).flatMap(([at, backend]) => {

@@ -1,7 +1,7 @@
 import { vaultRequest, type VaultReply } from '@fourtwelve/protocol'
 import type { NodeCondition, NodeState } from '@fourtwelve/vault-node'
 import { describe, expect, it } from 'vitest'
-import type { Role } from '../../dist/node-state.js'
+import type { Role } from '../../dist/state/node-state.js'
 import { NodeGroup } from '../node-group.ts'
 import { oneNode } from '../one-node.ts'
 

@@ -11,10 +11,11 @@ import {
   type Switches,
   type WalEntry,
 } from '@fourtwelve/protocol'
-import { NodeState } from '../../dist/node-state.js'
-import type { NewToken } from '../../dist/tokens/token-entry.js'
+import { CATALOG } from '@fourtwelve/vault-plugins'
+import type { NewToken } from '../../dist/records/token-entry.js'
+import { NodeState } from '../../dist/state/node-state.js'
+import { type Turn } from '../../dist/state/turn.js'
 import { beginTurn, endTurn } from '../../dist/step.js'
-import { type Turn } from '../../dist/turn.js'
 import { createTestCrypto } from '../test-crypto.ts'
 
 export const NOW: Micros = seconds(1_767_225_600)
@@ -33,6 +34,7 @@ function bareNode(ordinal: number, config: ServerConfig): NodeState {
     id: nodeId(ordinal),
     cluster,
     clusterName: 'bare',
+    catalog: CATALOG,
     nodes,
     active: nodeId(0),
     term: term(1),

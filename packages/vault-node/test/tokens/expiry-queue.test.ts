@@ -4,7 +4,7 @@ import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { itemOf } from '../../dist/storage/store.js'
-import { ExpiryQueue } from '../../dist/tokens/expiry-queue.js'
+import { ExpiryQueue } from '../../dist/state/expiry-queue.js'
 import { oneNode } from '../one-node.ts'
 
 const lease = fc.constantFrom('a/1', 'a/2', 'a/3', 'a/4', 'b/1', 'b/2', 'b/5', 'c/1')

@@ -1,14 +1,14 @@
 import { micros, MICROS_PER_SECOND, sealBatchToken, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { batchEntry } from '../../../../test/batch-entry.ts'
-import type { NodeState } from '../../dist/node-state.js'
+import type { NodeState } from '../../dist/state/node-state.js'
 import { oneNode } from '../one-node.ts'
 import { textAt } from '../reply-parts.ts'
 import { tokenKey, tokenLeaseKey } from '../../dist/storage/keys.js'
 import { findByAccessor, findBySaltedId, findToken } from '../../dist/tokens/find-token.js'
 import { mintToken, sealToken, type MintedToken } from '../../dist/tokens/mint-token.js'
-import { REVOCATION_PENDING, type NewToken } from '../../dist/tokens/token-entry.js'
-import { write } from '../../dist/turn.js'
+import { REVOCATION_PENDING, type NewToken } from '../../dist/records/token-entry.js'
+import { write } from '../../dist/state/turn.js'
 import { activeNode, crypto, inTurn, newToken, NOW, show, standbyNode } from './bare-node.ts'
 
 const after = (seconds: number): Micros => micros(NOW + seconds * MICROS_PER_SECOND)

@@ -1,10 +1,10 @@
 import { decodeServiceToken, hasValidMac, NO_INDEX, type WalEntry } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import type { NodeState } from '../../dist/node-state.js'
+import type { NodeState } from '../../dist/state/node-state.js'
 import { GENERATION_KEY } from '../../dist/storage/keys.js'
 import { mintRootToken, mintToken, sealToken, type MintedToken } from '../../dist/tokens/mint-token.js'
-import type { NewToken } from '../../dist/tokens/token-entry.js'
-import { write } from '../../dist/turn.js'
+import type { NewToken } from '../../dist/records/token-entry.js'
+import { write } from '../../dist/state/turn.js'
 import { activeNode, crypto, inTurn, newToken, NOW, standbyNode, withSwitches } from './bare-node.ts'
 
 interface Mint {

@@ -1,7 +1,7 @@
 import { seconds, type JsonObject } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { planToken, type CreateOptions, type TokenPlan } from '../../dist/auth/token/plan-token.js'
-import type { TokenEntry } from '../../dist/tokens/token-entry.js'
+import type { TokenEntry } from '../../dist/records/token-entry.js'
 
 const ROOT: TokenEntry = {
   type: 'service',

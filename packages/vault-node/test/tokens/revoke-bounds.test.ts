@@ -2,8 +2,8 @@
 
 import { micros, NO_INDEX, seconds, type WalEntry } from '@fourtwelve/protocol'
 import { describe, expect, it, vi } from 'vitest'
-import type { NodeState } from '../../dist/node-state.js'
-import { createRevokeJob, queueRevocation, REVOCATIONS_MAX, REVOKE_FRAMES_MAX } from '../../dist/tokens/revoke-job.js'
+import type { NodeState } from '../../dist/state/node-state.js'
+import { createRevokeJob, queueRevocation, REVOCATIONS_MAX, REVOKE_FRAMES_MAX } from '../../dist/state/revoke-job.js'
 import { mintToken } from '../../dist/tokens/mint-token.js'
 import { continueRevocations, startRevocation } from '../../dist/tokens/revoke-tree.js'
 import { alone, NOW, repliesIn } from '../isolated-active-node.ts'

@@ -1,8 +1,9 @@
 /** Vault's rules for the policies of a new token (BEHAVIOR.md#child-policies). */
 
 import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
-import { NON_ASSIGNABLE_POLICIES, normalizePolicyNames } from '../../policy/built-in-policies.ts'
-import { isRoot, type TokenEntry, type TokenType } from '../../tokens/token-entry.ts'
+import { normalizePolicyNames } from '@fourtwelve/vault-sdk'
+import { NON_ASSIGNABLE_POLICIES } from '../../policy/built-in-policies.ts'
+import { isRoot, type TokenEntry, type TokenType } from '../../records/token-entry.ts'
 import type { CreateRequest } from './create-request.ts'
 import type { TokenRole } from './token-roles.ts'
 

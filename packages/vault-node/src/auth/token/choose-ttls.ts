@@ -2,8 +2,9 @@
 
 import { MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import { parseMicros, type Result } from '@fourtwelve/vault-formats'
-import type { TokenEntry, TokenType } from '../../tokens/token-entry.ts'
-import { calculateTtl, type TtlLimits } from '../../tokens/ttl.ts'
+import type { TtlLimits } from '@fourtwelve/vault-sdk'
+import type { TokenEntry, TokenType } from '../../records/token-entry.ts'
+import { calculateTtl } from '../../tokens/ttl.ts'
 import type { CreateRequest } from './create-request.ts'
 import type { TokenRole } from './token-roles.ts'
 

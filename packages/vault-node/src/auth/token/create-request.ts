@@ -4,15 +4,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import {
-  fieldsOf,
-  readBool,
-  readInt,
-  readPairs,
-  readString,
-  readStrings,
-  type FieldTable,
-} from '../../request/fields.ts'
+import { fieldsOf, readBool, readInt, readPairs, readString, readStrings, type FieldTable } from '@fourtwelve/vault-sdk'
 
 export interface CreateRequest {
   readonly id: string

@@ -5,14 +5,16 @@
 
 import { micros, wholeSeconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import { identityPolicies } from '../../identity/group.ts'
+import { errorOutcome, fieldsOf, readString, wrappedErrorOutcome, type FieldTable } from '@fourtwelve/vault-sdk'
+import { tokenOf, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { pathWithin } from '../../mounts/mount.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
 import { idSuffix } from '../../namespaces/namespace.ts'
-import type { NodeState } from '../../node-state.ts'
-import { tokenOf, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readString, type FieldTable } from '../../request/fields.ts'
-import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../../request/outcome.ts'
+import { identityPolicies } from '../../records/group.ts'
+import { expireTimeOf, type PresentedToken, type TokenEntry } from '../../records/token-entry.ts'
+import type { NodeState } from '../../state/node-state.ts'
+import type { Turn } from '../../state/turn.ts'
 import { ACCESSOR_PREFIX } from '../../storage/keys.ts'
 import {
   findByAccessor,
@@ -21,8 +23,6 @@ import {
   type LookupOptions,
   type TokenLookup,
 } from '../../tokens/find-token.ts'
-import { expireTimeOf, type PresentedToken, type TokenEntry } from '../../tokens/token-entry.ts'
-import type { Turn } from '../../turn.ts'
 
 export const ACCESSOR_FIELDS: FieldTable = { accessor: readString }
 

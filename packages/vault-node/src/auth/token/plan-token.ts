@@ -7,10 +7,8 @@
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import { matchesGlob, parseMicros, type Result } from '@fourtwelve/vault-formats'
-import type { ErrorResult } from '../../peers/active-call.ts'
-import { errorOutcome } from '../../request/outcome.ts'
-import { REVOCATION_PENDING, type NewToken, type TokenEntry, type TokenType } from '../../tokens/token-entry.ts'
-import type { TtlLimits } from '../../tokens/ttl.ts'
+import { errorOutcome, type ErrorResult, type TtlLimits } from '@fourtwelve/vault-sdk'
+import { REVOCATION_PENDING, type NewToken, type TokenEntry, type TokenType } from '../../records/token-entry.ts'
 import { choosePolicies } from './choose-policies.ts'
 import { chooseTtls, type Ttls } from './choose-ttls.ts'
 import { createRequestOf, type CreateRequest } from './create-request.ts'

@@ -6,19 +6,25 @@
 
 import { micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { goQuote } from '@fourtwelve/vault-formats'
-import type { Lease } from '../../leases/lease.ts'
-import { AUTH_METHODS } from '../../mounts/catalog.ts'
+import {
+  errorOutcome,
+  fieldsOf,
+  readSeconds,
+  readString,
+  wrappedErrorOutcome,
+  type RenewalTerms,
+} from '@fourtwelve/vault-sdk'
+import { put, tokenOf, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import { viewMount } from '../../backend/storage-view.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { mountOver } from '../../mounts/mount.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { RenewalTerms } from '../../mounts/plugin.ts'
-import type { NodeState } from '../../node-state.ts'
-import { put, tokenOf, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readSeconds, readString } from '../../request/fields.ts'
-import { errorOutcome, wrappedErrorOutcome, type Outcome } from '../../request/outcome.ts'
+import type { Lease } from '../../records/lease.ts'
+import { REVOCATION_PENDING, type PresentedToken, type TokenEntry } from '../../records/token-entry.ts'
+import type { NodeState } from '../../state/node-state.ts'
 import { tokenLeaseKey } from '../../storage/keys.ts'
 import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
 import { authBlock } from '../../tokens/mint-token.ts'
-import { REVOCATION_PENDING, type PresentedToken, type TokenEntry } from '../../tokens/token-entry.ts'
 import { calculateTtl, limitsOf } from '../../tokens/ttl.ts'
 import { ACCESSOR_FIELDS, forNamedAccessor, withoutReason } from './lookup.ts'
 import { findTokenRole } from './token-roles.ts'
@@ -79,9 +85,11 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
   if (lease.expireTime === null || !lease.renewable) return errorOutcome(400, 'lease is not renewable')
   // None when it is disabled.
   const mount = mountOver(node, entry.path) ?? null
-  const method = mount === null ? undefined : AUTH_METHODS.find(({ type }) => type === mount.type)
+  const method = mount === null ? undefined : node.catalog.auth.find(({ type }) => type === mount.type)
   const terms =
-    mount === null || method === undefined ? ownTerms(node, entry, lease) : method.renewalTerms(node, mount, entry)
+    mount === null || method === undefined
+      ? ownTerms(node, entry, lease)
+      : method.renewalTerms(viewMount(node.store, mount), entry)
   if (terms.kind !== 'terms') return terms
   const grant = calculateTtl(limitsOf(node.config, mount), {
     increment,

@@ -3,14 +3,14 @@
  * (BEHAVIOR.md#revocation). The response leaves when everything is revoked.
  */
 
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { tokenOf, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readString } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import { tokenOf, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import type { TokenEntry } from '../../records/token-entry.ts'
+import { canRevoke, TOO_MANY_REVOCATIONS } from '../../state/revoke-job.ts'
 import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
-import { canRevoke, TOO_MANY_REVOCATIONS } from '../../tokens/revoke-job.ts'
 import { startRevocation } from '../../tokens/revoke-tree.ts'
-import type { TokenEntry } from '../../tokens/token-entry.ts'
 import { ACCESSOR_FIELDS, forNamedAccessor } from './lookup.ts'
 
 const TOKEN_FIELDS = { token: readString } as const

@@ -5,24 +5,25 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { boundAddresses, goQuote, type Result } from '@fourtwelve/vault-formats'
-import { namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { NodeState } from '../../node-state.ts'
-import { normalizePolicyNames } from '../../policy/built-in-policies.ts'
-import type { RequestContext } from '../../request/context.ts'
 import {
+  batchConflict as tokenBatchConflict,
+  errorOutcome,
   fieldsOf,
+  normalizePolicyNames,
   readBool,
   readInt,
   readSeconds,
   readString,
   readStringList,
   type FieldValues,
-} from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+} from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import { namedEntries, type NamedEntries } from '../../backend/named-entries.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import type { NodeState } from '../../state/node-state.ts'
 import { tokenRolePrefix } from '../../storage/keys.ts'
 import { limitsOf } from '../../tokens/ttl.ts'
-import { batchConflict as tokenBatchConflict } from '../token-parameters.ts'
 
 export interface TokenRole {
   readonly name: string
@@ -71,7 +72,7 @@ const NEW_ROLE: Omit<TokenRole, 'name'> = {
 }
 
 /** Their names keep their case. */
-const ROLES: NamedEntries<TokenRole> = namedEntries(({ namespace }) => tokenRolePrefix(namespace), 'any')
+const ROLES: NamedEntries<TokenRole> = namedEntries(({ namespace }) => tokenRolePrefix(namespace))
 
 export const findTokenRole = ({ store }: NodeState, namespace: string, name: string): TokenRole | undefined =>
   store.get<TokenRole>(tokenRolePrefix(namespace) + name)

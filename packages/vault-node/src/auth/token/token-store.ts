@@ -1,9 +1,8 @@
 /** `auth/token/`: creates, looks up, renews and revokes tokens. */
 
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { compilePaths } from '../../mounts/path-table.ts'
-import type { Backend } from '../../mounts/plugin.ts'
-import { TIDY_STARTED } from '../../request/outcome.ts'
+import { TIDY_STARTED } from '@fourtwelve/vault-sdk'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import { compilePaths, type Backend } from '../../backend/path-table.ts'
 import { CREATE_PATHS } from './create.ts'
 import { LOOKUP_PATHS } from './lookup.ts'
 import { RENEW_PATHS } from './renew.ts'

@@ -5,8 +5,8 @@
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { goQuote, parseSeconds, type Result } from '@fourtwelve/vault-formats'
-import type { Alias, Entity } from '../entity.ts'
-import type { Group } from '../group.ts'
+import type { Alias, Entity } from '../../records/entity.ts'
+import type { Group } from '../../records/group.ts'
 
 export interface TokenSubject {
   readonly entity: Pick<Entity, 'id' | 'name' | 'metadata' | 'aliases'>

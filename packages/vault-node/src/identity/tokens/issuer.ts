@@ -2,12 +2,12 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'
+import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import type { Mount } from '../../mounts/mount.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { addressOf, type NodeState } from '../../node-state.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readString } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { addressOf, type NodeState } from '../../state/node-state.ts'
 import { mountPrefix } from '../../storage/keys.ts'
 
 interface IssuerConfig {

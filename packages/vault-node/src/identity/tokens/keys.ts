@@ -2,11 +2,10 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { goQuote, SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'
-import { forName } from '../../mounts/named-paths.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { RequestContext } from '../../request/context.ts'
-import { fieldsOf, readSeconds, readString, readStringList } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, forName, readSeconds, readString, readStringList } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { DEFAULT_KEY, NAMED_KEYS, NEW_KEY, newRing, rotated, type NamedKey } from './named-key.ts'
 import { rolesWith } from './token-role.ts'
 

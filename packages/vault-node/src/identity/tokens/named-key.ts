@@ -5,7 +5,7 @@
 
 import { micros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import { newSigningKey, type SigningAlgorithm, type SigningKey } from '@fourtwelve/vault-formats'
-import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
+import { below, namedEntries, type NamedEntries } from '../../backend/named-entries.ts'
 
 export interface NamedKey {
   /** Seconds. */
@@ -37,7 +37,7 @@ export const NEW_KEY: NamedKey = {
 /** Every namespace has it. */
 export const DEFAULT_KEY = 'default'
 
-export const NAMED_KEYS: NamedEntries<NamedKey> = namedEntries<NamedKey>(below('oidc/key/'), 'any', (name) =>
+export const NAMED_KEYS: NamedEntries<NamedKey> = namedEntries<NamedKey>(below('oidc/key/'), (name) =>
   name === DEFAULT_KEY ? { ...NEW_KEY, allowedClientIds: ['*'] } : undefined,
 )
 

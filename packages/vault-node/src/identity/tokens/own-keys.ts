@@ -3,7 +3,7 @@
 import type { Micros } from '@fourtwelve/protocol'
 import { publicKeyOf, type PublicKey } from '@fourtwelve/vault-formats'
 import { mountAt } from '../../mounts/mount.ts'
-import { addressOf, type NodeState } from '../../node-state.ts'
+import { addressOf, type NodeState } from '../../state/node-state.ts'
 import { issuerOf } from './issuer.ts'
 import { publishedKeys } from './token-role.ts'
 

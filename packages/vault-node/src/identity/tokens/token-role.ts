@@ -2,8 +2,8 @@
 
 import type { Micros } from '@fourtwelve/protocol'
 import type { SigningKey } from '@fourtwelve/vault-formats'
+import { below, namedEntries, type NamedEntries } from '../../backend/named-entries.ts'
 import type { Mount } from '../../mounts/mount.ts'
-import { below, namedEntries, type NamedEntries } from '../../mounts/named-paths.ts'
 import type { Store } from '../../storage/store.ts'
 import { NAMED_KEYS, verifyingKeys } from './named-key.ts'
 
@@ -18,7 +18,7 @@ export interface TokenRole {
   readonly clientId: string
 }
 
-export const TOKEN_ROLES: NamedEntries<TokenRole> = namedEntries(below('oidc/role/'), 'any')
+export const TOKEN_ROLES: NamedEntries<TokenRole> = namedEntries(below('oidc/role/'))
 
 interface Stored {
   readonly store: Store

@@ -1,16 +1,16 @@
 /** Audit devices: `sys/audit`, and `sys/audit-hash` to find a value in a log (BEHAVIOR.md#audit). */
 
 import { randomUuid, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
+import { errorOutcome, fieldsOf, readBool, readPairs, readString } from '@fourtwelve/vault-sdk'
+import { readTarget, writeEntry } from '../../audit/audit-log.ts'
+import { auditHash, FALSE, TRUE } from '../../audit/hash.ts'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { sanitizePath } from '../../mounts/mount.ts'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readBool, readPairs, readString } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import type { AuditDevice } from '../../records/audit-device.ts'
+import { settingsOf } from '../../records/settings.ts'
 import { auditKey } from '../../storage/keys.ts'
-import { settingsOf } from '../settings.ts'
-import { readTarget, writeEntry } from './audit-log.ts'
-import type { AuditDevice } from './device.ts'
-import { auditHash, FALSE, TRUE } from './hash.ts'
 
 const DEVICE_FIELDS = {
   path: readString,

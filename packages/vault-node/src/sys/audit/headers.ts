@@ -1,12 +1,12 @@
 /** Which request headers are in the audit log: `sys/config/auditing/request-headers` (BEHAVIOR.md#audit). */
 
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readBool } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readBool } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import type { AuditedHeaders } from '../../records/audit-device.ts'
+import { settingsOf } from '../../records/settings.ts'
 import { AUDITED_HEADERS_KEY } from '../../storage/keys.ts'
-import { settingsOf } from '../settings.ts'
-import type { AuditedHeaders } from './device.ts'
 
 const FIELDS = { hmac: readBool } as const
 

@@ -1,9 +1,9 @@
 /** Who is in the raft cluster: here, its nodes are fixed (BEHAVIOR.md#raft-membership). */
 
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { RequestContext } from '../../request/context.ts'
-import { readBool, readString } from '../../request/fields.ts'
-import type { Outcome } from '../../request/outcome.ts'
+import { readBool, readString } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { onRaft } from '../cluster-status.ts'
 
 export const MEMBERSHIP_PATHS: readonly PathSpec[] = [

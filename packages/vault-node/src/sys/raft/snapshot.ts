@@ -14,11 +14,14 @@ import {
   type JsonValue,
 } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { NodeState } from '../../node-state.ts'
-import { isSecondary, scopeOfChange } from '../../replication/role.ts'
-import type { RequestContext } from '../../request/context.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import { epochOf, type GenerationCounter } from '../../records/consistent-token.ts'
+import { isSecondary, scopeOfChange } from '../../records/replication-role.ts'
+import type { NodeState } from '../../state/node-state.ts'
+import { writeBatch } from '../../state/turn.ts'
 import {
   GENERATION_KEY,
   KEYRING_KEY,
@@ -26,8 +29,6 @@ import {
   PRIMARY_POSITION_KEY,
   REPLICATION_ROLE_KEY,
 } from '../../storage/keys.ts'
-import { epochOf, type GenerationCounter } from '../../tokens/consistent-token.ts'
-import { writeBatch } from '../../turn.ts'
 import { onRaft } from '../cluster-status.ts'
 import { sealOf } from '../seal/key-shares.ts'
 

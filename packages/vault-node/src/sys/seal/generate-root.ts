@@ -1,11 +1,11 @@
 /** `sys/generate-root`, `sys/generate-recovery-token`, `sys/decode-token` (BEHAVIOR.md#generate-root). */
 
 import { fromBase64, fromUtf8, randomBase62, utf8 } from '@fourtwelve/protocol'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { isSealed } from '../../node-condition.ts'
-import type { RequestContext } from '../../request/context.ts'
-import { fieldsOf, readString } from '../../request/fields.ts'
-import { wrappedErrorOutcome, type Outcome } from '../../request/outcome.ts'
+import { fieldsOf, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import { isSealed } from '../../state/node-condition.ts'
 import { mintRootToken } from '../../tokens/mint-token.ts'
 import {
   cancelGeneration,

@@ -4,10 +4,10 @@
  */
 
 import { base64, randomBase62, randomUuid, utf8, type JsonObject } from '@fourtwelve/protocol'
-import type { NodeState } from '../../node-state.ts'
-import type { RequestContext } from '../../request/context.ts'
-import { fieldsOf, readString, type FieldReader } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readString, type FieldReader } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../../backend/context.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import type { NodeState } from '../../state/node-state.ts'
 import { addShare, readShare, sealOf, WRONG_SHARES } from './key-shares.ts'
 import { PGP_NOT_SIMULATED } from './seal.ts'
 

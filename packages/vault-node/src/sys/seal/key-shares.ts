@@ -4,12 +4,10 @@
  */
 
 import { base64, fromBase64, fromHex, hex, utf8, type CryptoPort, type JsonObject } from '@fourtwelve/protocol'
-import type { ErrorResult } from '../../peers/active-call.ts'
-import { fieldsOf, readString, type FieldReader } from '../../request/fields.ts'
-import { errorOutcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readString, type ErrorResult, type FieldReader } from '@fourtwelve/vault-sdk'
+import type { SealConfig, ShareCollection } from '../../state/key-operations.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import type { Store } from '../../storage/store.ts'
-import type { SealConfig, ShareCollection } from './key-operations.ts'
 
 /** As in dev mode. */
 const FIRST_SEAL: SealConfig = { shares: 1, threshold: 1, nonce: '' }

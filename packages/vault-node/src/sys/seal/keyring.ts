@@ -1,52 +1,15 @@
 /** The encryption key of the barrier: `sys/key-status` and `sys/rotate` (BEHAVIOR.md#keyring). */
 
-import { NO_INDEX, type Micros, type WalIndex } from '@fourtwelve/protocol'
 import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { NodeState } from '../../node-state.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readBool, readInt, readSeconds } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readBool, readInt, readSeconds } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import { keyringOf, OPERATIONS_MAX, type Keyring } from '../../records/keyring.ts'
 import { KEYRING_KEY } from '../../storage/keys.ts'
 
-/** Stored at KEYRING_KEY. Nothing is encrypted with it: only its description is simulated. */
-interface Keyring {
-  readonly term: number
-  readonly installTime: Micros
-  /** When the cluster was created. */
-  readonly created: Micros
-  /** The last entry before it. */
-  readonly after: WalIndex
-  /** Vault rotates the key on its own after so many encryptions. */
-  readonly maxOperations: number
-  /** Seconds; 0 for never. */
-  readonly interval: number
-  readonly enabled: boolean
-}
-
-const FIRST_TERM = 1
-const [OPERATIONS_MIN, OPERATIONS_MAX] = [1_000_000, 3_865_470_566] as const
+const OPERATIONS_MIN = 1_000_000
 const INTERVAL_MIN = 24 * 3600
-
-/** Of a new cluster. */
-export const newKeyring = (now: Micros): Keyring => ({
-  term: FIRST_TERM,
-  installTime: now,
-  created: now,
-  after: NO_INDEX,
-  maxOperations: OPERATIONS_MAX,
-  interval: 0,
-  enabled: true,
-})
-
-export function keyringOf({ store }: NodeState): Keyring {
-  const keyring = store.get<Keyring>(KEYRING_KEY)
-  if (keyring === undefined) throw new Error(`the store lacks ${KEYRING_KEY}, which every cluster starts with`)
-  return keyring
-}
-
-/** Of the key that new batch tokens are sealed with. A node that has not got it yet cannot open them. */
-export const keyTermOf = ({ store }: NodeState): number => store.get<Keyring>(KEYRING_KEY)?.term ?? FIRST_TERM
 
 const CONFIG_FIELDS = { max_operations: readInt, interval: readSeconds, enabled: readBool } as const
 

@@ -1,14 +1,14 @@
 /** Replaces the key shares: `sys/rekey` (BEHAVIOR.md#rekey). */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import type { NodeState } from '../../node-state.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readBool, readInt, readStringList, type FieldTable } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { errorOutcome, fieldsOf, readBool, readInt, readStringList, type FieldTable } from '@fourtwelve/vault-sdk'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
+import type { Rekey, SealConfig, ShareCollection } from '../../state/key-operations.ts'
+import type { NodeState } from '../../state/node-state.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import { SHARE_REPEATED } from './generate-token.ts'
-import type { Rekey, SealConfig, ShareCollection } from './key-operations.ts'
 import {
   addShare,
   readShare,

@@ -6,19 +6,19 @@
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import { errorList } from '@fourtwelve/vault-formats'
-import type { PathSpec } from '../../mounts/path-spec.ts'
-import { effectiveRole, isSealed } from '../../node-condition.ts'
-import type { NodeState } from '../../node-state.ts'
+import { errorOutcome, fieldsOf, readBool, readInt, readStringList } from '@fourtwelve/vault-sdk'
+import { authenticate, checkEntity } from '../../auth/authenticate.ts'
+import { put, type RequestContext } from '../../backend/context.ts'
+import type { PathSpec } from '../../backend/path-spec.ts'
+import type { Outcome } from '../../messages/outcome.ts'
 import { aclOf } from '../../policy/acl-cache.ts'
 import { decide } from '../../policy/acl.ts'
-import { authenticate, checkEntity } from '../../request/authenticate.ts'
-import { put, type RequestContext } from '../../request/context.ts'
-import { fieldsOf, readBool, readInt, readStringList } from '../../request/fields.ts'
-import { errorOutcome, type Outcome } from '../../request/outcome.ts'
+import { createKeyOperations, NO_SHARES, type SealConfig } from '../../state/key-operations.ts'
+import { effectiveRole, isSealed } from '../../state/node-condition.ts'
+import type { NodeState } from '../../state/node-state.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import { mintRootToken } from '../../tokens/mint-token.ts'
 import { BUILD_DATE } from '../version.ts'
-import { createKeyOperations, NO_SHARES, type SealConfig } from './key-operations.ts'
 import {
   addShare,
   readShare,

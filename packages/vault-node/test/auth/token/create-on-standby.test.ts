@@ -9,6 +9,7 @@ import {
   type ServerConfig,
 } from '@fourtwelve/protocol'
 import { bootstrapCluster, bootstrapNode, step, type Effect, type NodeState } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
 import { describe, expect, it } from 'vitest'
 import { createTestCrypto } from '../../test-crypto.ts'
 
@@ -22,7 +23,7 @@ interface Pair {
 }
 
 function pair(config: ServerConfig = DEFAULT_SERVER_CONFIG): Pair {
-  const founding = { cluster: 'pair' as ClusterId, clusterName: 'pair', term: term(1), config }
+  const founding = { cluster: 'pair' as ClusterId, clusterName: 'pair', catalog: CATALOG, term: term(1), config }
   const { entries, rootToken } = bootstrapCluster(founding, null, [], NOW, crypto)
   const nodes = [nodeId(0), nodeId(1)]
   const join = (ordinal: number): NodeState =>

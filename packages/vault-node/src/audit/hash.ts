@@ -1,0 +1,51 @@
+/** How an audit device hides secrets (BEHAVIOR.md#audit). */
+
+import { hex, utf8, type CryptoPort, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { AuditDevice } from '../records/audit-device.ts'
+
+export type Hash = (text: string) => string
+
+/** `hmac-sha256:` and 64 hexadecimal digits. */
+export const auditHash = (crypto: CryptoPort, { salt }: AuditDevice, text: string): string =>
+  `hmac-sha256:${hex(crypto.mac(utf8(`audit ${salt} ${text}`)))}`
+
+/** What a device writes for secrets, and for accessors. */
+export function hashesOf(crypto: CryptoPort, device: AuditDevice): { readonly secret: Hash; readonly accessor: Hash } {
+  const { log_raw = '', hmac_accessor = '' } = device.options
+  const hash: Hash = (text) => (text === '' ? '' : auditHash(crypto, device, text))
+  const secret = TRUE.has(log_raw) ? asIs : hash
+  return { secret, accessor: FALSE.has(hmac_accessor) ? asIs : secret }
+}
+
+const asIs: Hash = (text) => text
+/** The texts of Go's `strconv.ParseBool`. */
+export const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True'])
+export const FALSE: ReadonlySet<string> = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False'])
+
+/** Replaces the given fields, if they are texts. */
+export const hashFields = (fields: JsonObject, hashes: Readonly<Record<string, Hash>>): JsonObject =>
+  Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => {
+      const hash = hashes[name]
+      return [name, hash !== undefined && typeof value === 'string' ? hash(value) : value]
+    }),
+  )
+
+interface DataHashing {
+  readonly hash: Hash
+  /** The values of these keys are written as they are. */
+  readonly plainKeys: readonly string[]
+  /** Vault keeps the numbers of a request as texts, so it hashes them. */
+  readonly hashesNumbers: boolean
+}
+
+/** Hashes all texts in a value, at any depth. */
+export function hashData(value: JsonValue, how: DataHashing): JsonValue {
+  if (typeof value === 'string' || (typeof value === 'number' && how.hashesNumbers)) return how.hash(String(value))
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return (value as readonly JsonValue[]).map((item) => hashData(item, how))
+  const entries = Object.entries(value)
+  return Object.fromEntries(
+    entries.map(([key, item]) => [key, how.plainKeys.includes(key) ? item : hashData(item, how)]),
+  )
+}

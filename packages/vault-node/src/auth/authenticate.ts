@@ -1,0 +1,103 @@
+/**
+ * Finds the token of a request and counts its use (BEHAVIOR.md#token-check).
+ * Invariant: a use is counted before policies are checked, so a denied request costs one, too. Only the active node
+ * counts, so a standby forwards every request with a limited-use token.
+ */
+
+import { isAtUncommittedLimit } from '@fourtwelve/raft'
+import { invalidToken, reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
+import { entityOf } from '../records/entity.ts'
+import { isUsableFrom, REVOCATION_PENDING, type PresentedToken } from '../records/token-entry.ts'
+import { UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { write, type Turn } from '../state/turn.ts'
+import { tokenKey } from '../storage/keys.ts'
+import { findToken, LEASE_MISSING, type TokenLookup } from '../tokens/find-token.ts'
+import { checkWrappingToken } from '../wrapping/wrapping-token.ts'
+import { checkTokenIndex } from './index-checks.ts'
+
+/** With its last use, a token is pending revocation. */
+export type Authentication = { readonly kind: 'accepted'; readonly token: PresentedToken } | Decision
+
+export function authenticate(turn: Turn, request: ResolvedRequest): Authentication {
+  const { node, crypto, now } = turn
+  const { token } = request.http
+  if (token === null || token === '') return checkWrappingToken(turn, request) ?? reject(403, 'permission denied')
+  const decision = checkTokenIndex(node, crypto, token)
+  if (decision !== null) return decision
+  const found = findToken(node, crypto, now, token)
+  const ofUses = checkLimitedUse(node, found)
+  if (ofUses !== null) return ofUses
+  // Not for one that lacks its lease: that is an error of its own.
+  const ofWrapping = found.kind === 'lease-missing' ? null : checkWrappingToken(turn, request)
+  if (ofWrapping !== null) return ofWrapping
+  switch (found.kind) {
+    case 'found':
+      return isUsableFrom(found.token.entry, request.http.remoteAddress)
+        ? countUse(turn, request, found.token)
+        : WRONG_ADDRESS
+    case 'lease-missing':
+      return MISSING_LEASE
+    case 'absent':
+      return rejectAfterLookup(403, invalidToken(node.config))
+  }
+}
+
+/** It costs no use. */
+const WRONG_ADDRESS: Decision = rejectAfterLookup(403, 'permission denied')
+
+const MISSING_LEASE: Decision = rejectAfterLookup(500, `error performing token check: ${LEASE_MISSING}`)
+
+/** Only the active node counts uses. */
+const checkLimitedUse = ({ role }: NodeState, found: TokenLookup): Decision | null =>
+  role !== 'active' && found.kind === 'found' && found.token.entry.numUses > 0 ? FORWARD_LIMITED_USE : null
+
+const FORWARD_LIMITED_USE: Decision = { kind: 'forward', cause: 'limited-use' }
+
+function countUse(turn: Turn, { id }: ResolvedRequest, token: PresentedToken): Authentication {
+  const { entry } = token
+  if (entry.numUses <= 0) return { kind: 'accepted', token }
+  if (isAtUncommittedLimit(turn.raft)) return reject(UNCOMMITTED_LIMIT_REACHED.status, UNCOMMITTED_LIMIT_REACHED.error)
+  const used = { ...entry, numUses: entry.numUses === 1 ? REVOCATION_PENDING : entry.numUses - 1 }
+  write(turn, id, tokenKey(entry.saltedId), used)
+  return { kind: 'accepted', token: { ...token, entry: used } }
+}
+
+/**
+ * A login needs no token, but a standby looks up one that is there. Under `new_token` it forwards a login with a token
+ * that it has not applied yet (BEHAVIOR.md#token-on-login-path).
+ */
+export function checkTokenOfLogin(turn: Turn, request: ResolvedRequest): Decision | null {
+  return checkSentToken(turn, request) ?? checkWrappingToken(turn, request)
+}
+
+function checkSentToken({ node, crypto, now }: Turn, { http: { token } }: ResolvedRequest): Decision | null {
+  if (token === null || token === '' || node.role === 'active') return null
+  const forwardsNewTokens = node.config.replication.allow_forwarding_via_token === 'new_token'
+  const decision = forwardsNewTokens ? checkTokenIndex(node, crypto, token) : null
+  if (decision !== null) return decision
+  const found = findToken(node, crypto, now, token)
+  return found.kind === 'lease-missing' ? MISSING_LEASE : checkLimitedUse(node, found)
+}
+
+/** A token in the body of `auth/token/lookup` and similar gets the same index check (BEHAVIOR.md#tokens-in-bodies). */
+export function checkBodyToken({ node, crypto }: Turn, { route, data }: ResolvedRequest): Decision | null {
+  const field = route?.spec?.bodyToken
+  const token = field === undefined ? undefined : data[field]
+  if (typeof token !== 'string' || token === '') return null
+  const decision = checkTokenIndex(node, crypto, token)
+  // The request's own token was looked up.
+  return decision?.kind === 'reject' && decision.status !== 412 ? rejectAfterLookup(403, 'bad token') : decision
+}
+
+/**
+ * A standby that does not know the entity of a token forwards the request (BEHAVIOR.md#unknown-entity). The tokens of a
+ * disabled or deleted entity cannot be used.
+ */
+export function checkEntity(node: NodeState, { entry: { entityId } }: PresentedToken): Decision | null {
+  if (entityId === '') return null
+  const entity = entityOf(node, entityId)
+  if (entity === undefined && node.role !== 'active') return { kind: 'forward', cause: 'unknown-entity' }
+  return entity === undefined || entity.disabled ? rejectAfterLookup(403, 'permission denied') : null
+}

@@ -1,0 +1,100 @@
+/**
+ * The two index checks: has this node applied what X-Vault-Index requires, and what the token itself requires?
+ * (BEHAVIOR.md#index-check)
+ * Invariant: nothing waits for an index. The order of the token's checks is Vault's.
+ */
+
+import {
+  decodeIndexState,
+  hasValidIndexMac,
+  hex,
+  isConsistentToken,
+  isIndexStateError,
+  type CryptoPort,
+  type IndexState,
+} from '@fourtwelve/protocol'
+import { invalidToken, reject, type Decision } from '../messages/outcome.ts'
+import { decodeToken, epochOf, tokenCrypto } from '../records/consistent-token.ts'
+import { isSecondary, primaryIndex, primaryPosition } from '../records/replication-role.ts'
+import type { NodeState } from '../state/node-state.ts'
+
+export const MISSING_STATE: Decision = reject(412, 'required index state not present')
+
+/** What a value of X-Vault-Index requires of this node. */
+export type RequiredState = Pick<IndexState, 'localIndex' | 'replicatedIndex'>
+
+/** What each value of X-Vault-Index requires; null for one that is malformed, forged, or names a foreign cluster. */
+export const readIndexHeaders = (
+  node: NodeState,
+  crypto: CryptoPort,
+  values: readonly string[],
+): readonly (RequiredState | null)[] =>
+  values.length === 0 || node.config.switches.edition === 'community'
+    ? NO_STATES
+    : values.map((value) => {
+        const state = decodeIndexState(value)
+        return isIndexStateError(state) || !hasValidIndexMac(crypto, state) ? null : requiredHere(node, state)
+      })
+
+const NO_STATES: readonly (RequiredState | null)[] = []
+
+/** A secondary has what its primary wrote as its own replicated index (BEHAVIOR.md#performance-replication). */
+function requiredHere(node: NodeState, state: IndexState): RequiredState | null {
+  if (state.clusterId === node.cluster) return state
+  if (node.config.switches.primary_index === 'foreign' || !isSecondary(node)) return null
+  return state.clusterId === primaryPosition(node)?.cluster
+    ? { localIndex: 0, replicatedIndex: state.localIndex }
+    : null
+}
+
+/** Whether the node lacks what the values of X-Vault-Index require. */
+export function isStateMissing(node: NodeState, states: readonly (RequiredState | null)[]): boolean {
+  const { invalid_index, multiple_indexes } = node.config.switches
+  const counted = invalid_index === 'ignore' ? states.filter((state) => state !== null) : states
+  if (counted.length === 0) return false
+  // The log of a primary has both what it replicates to other clusters and what it does not.
+  const replicated = isSecondary(node) ? primaryIndex(node) : Math.max(node.localIndex, primaryIndex(node))
+  const isMet = (state: RequiredState | null): boolean =>
+    state !== null && state.localIndex <= node.localIndex && state.replicatedIndex <= replicated
+  return !(multiple_indexes === 'all' ? counted.every(isMet) : counted.some(isMet))
+}
+
+/** The index that a token requires here, whether or not it is applied; 0 for none. */
+export function requiredByToken(node: NodeState, crypto: CryptoPort, token: string | null): number {
+  const { switches } = node.config
+  if (token === null || !isConsistentToken(token) || switches.edition === 'community') return 0
+  if (switches.storage !== 'raft' && switches.consul_index_check === 'off') return 0
+  const { decoded, isSigned } = decodeToken(node.tokenCache, tokenCrypto(node, crypto), token)
+  if (decoded === null || typeof decoded === 'string' || !isSigned) return 0
+  return decoded.indexEpoch < epochOf(node) && switches.old_epoch === 'ignored' ? 0 : Number(decoded.localIndex)
+}
+
+/** Checks the index in a token, its own or one in a body. Null: the token may be looked up. */
+export function checkTokenIndex(node: NodeState, crypto: CryptoPort, token: string): Decision | null {
+  if (!isConsistentToken(token)) return null
+  const { decoded, isSigned } = decodeToken(node.tokenCache, tokenCrypto(node, crypto), token)
+  // Vault accepts a text that is not base64 as an unknown id, which is not found later.
+  if (decoded === null || decoded === 'not-base64') return null
+  if (decoded === 'not-a-token') return badToken(node, 'failed to unmarshal token')
+  if (!isSigned) {
+    const mac = `hmac:"${hex(decoded.mac)}" token:"${decoded.inner}"`
+    return badToken(node, `token mac for token_version:${decoded.version} ${mac} is incorrect: err %!w(<nil>)`)
+  }
+  const { switches, replication } = node.config
+  const isStandby = node.role === 'performance-standby'
+  if (switches.edition === 'community') return null
+  if (isStandby && switches.storage !== 'raft' && switches.consul_index_check === 'off') return null
+  const epoch = epochOf(node)
+  if (decoded.indexEpoch < epoch && switches.old_epoch === 'ignored') {
+    const isLost = switches.second_promotion === 'loses-tokens' && decoded.indexEpoch < epoch - 1
+    return isLost ? badToken(node, 'token of a lost generation') : null
+  }
+  if (decoded.localIndex <= node.localIndex) return null
+  return isStandby && replication.allow_forwarding_via_token === 'new_token' ? FORWARD_NEW_TOKEN : MISSING_STATE
+}
+
+const FORWARD_NEW_TOKEN: Decision = { kind: 'forward', cause: 'new-token' }
+
+/** Some versions printed the token. */
+const badToken = (node: NodeState, dump: string): Decision =>
+  node.config.switches.invalid_token === '500' ? reject(500, dump) : reject(403, invalidToken(node.config))

@@ -1,0 +1,113 @@
+/**
+ * What nodes send each other: messages of Raft, and calls to the active node. Plain data, so that it can cross threads.
+ *
+ * Invariant: messages of one lane arrive in the order in which they were sent. Between lanes there is no order: a reply
+ * may arrive before the entries that it refers to.
+ */
+
+import type {
+  ClusterId,
+  Epoch,
+  Micros,
+  NodeId,
+  StoredValue,
+  VaultReply,
+  VaultRequest,
+  WalIndex,
+} from '@fourtwelve/protocol'
+import { laneOf as raftLaneOf, type KeyChange, type RaftMessage } from '@fourtwelve/raft'
+import type { PresentedToken } from '../records/token-entry.ts'
+import type { ActiveCall, ActiveResult } from './active-call.ts'
+import type { Gauges } from './gauges.ts'
+import type { Outcome } from './outcome.ts'
+import type { RequestId } from './resolved-request.ts'
+
+export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage
+
+export type CallMessage =
+  /** Standby: a client's request. */
+  | { readonly kind: 'forward'; readonly call: number; readonly id: RequestId; readonly request: VaultRequest }
+  /** Standby: the part of a request that only the active node can do. */
+  | { readonly kind: 'call'; readonly call: number; readonly id: RequestId; readonly what: ActiveCall }
+  /**
+   * Secondary, to its primary: a request that writes what is replicated. Its token and its policies are checked. The
+   * reply is the outcome, which the secondary completes: tokens and leases are its own.
+   */
+  | {
+      readonly kind: 'handle'
+      readonly call: number
+      readonly id: RequestId
+      readonly request: VaultRequest
+      readonly token: PresentedToken | null
+      readonly sudo: boolean
+    }
+  | { readonly kind: 'reply'; readonly call: number; readonly reply: PeerReply }
+  /** The call was not executed, as if the connection had lost it. */
+  | { readonly kind: 'decline'; readonly call: number }
+  /** Standby: its lag and its clock. `sentAt` is its monotonic time, which the reply returns. */
+  | { readonly kind: 'echo'; readonly sentAt: Micros; readonly gauges: Gauges }
+  /** With the clock of the active node. */
+  | { readonly kind: 'echo-reply'; readonly sentAt: Micros; readonly clock: Micros }
+
+/** Between the active nodes of a primary and a secondary cluster. See `replication/`. */
+export type ReplicationMessage =
+  /** Secondary: it has this log up to `received`, and room for so many entries more. */
+  | { readonly kind: 'wal-request'; readonly log: string; readonly received: WalIndex; readonly room: number }
+  /** Primary: what is replicated of the entries after `after`. */
+  | {
+      readonly kind: 'wal'
+      readonly log: string
+      readonly after: WalIndex
+      readonly entries: readonly ReplicatedEntry[]
+    }
+  /** Primary: everything that is replicated, up to `index`. */
+  | {
+      readonly kind: 'wal-snapshot'
+      readonly cluster: ClusterId
+      readonly log: string
+      readonly index: WalIndex
+      readonly at: Micros
+      readonly values: readonly (readonly [string, StoredValue])[]
+    }
+
+/** `at`: when it was written, in the primary's monotonic time. */
+export interface ReplicatedEntry {
+  readonly index: WalIndex
+  readonly at: Micros
+  readonly changes: readonly KeyChange[]
+}
+
+/** Calls do not wait behind log entries, nor heartbeats behind calls. */
+export function laneOf(message: PeerMessage): 'log' | 'calls' | 'leadership' {
+  switch (message.kind) {
+    case 'forward':
+    case 'call':
+    case 'handle':
+    case 'reply':
+    case 'decline':
+    case 'echo':
+    case 'echo-reply':
+    case 'wal-request':
+      return 'calls'
+    case 'wal':
+    case 'wal-snapshot':
+      return 'log'
+    default:
+      return raftLaneOf(message)
+  }
+}
+
+/** The reply to `forward`, `call` or `handle`, with the state that the active node was in. */
+export interface PeerReply {
+  readonly result:
+    | { readonly kind: 'reply'; readonly reply: VaultReply }
+    | { readonly kind: 'outcome'; readonly outcome: Outcome }
+    | ActiveResult
+  readonly servedBy: NodeId
+  readonly applied: WalIndex
+  readonly epoch: Epoch
+  /** The last index that the request wrote; 0 for none. */
+  readonly lastWritten: WalIndex
+  /** The last index of the active node's log. The response to a forwarded request waits for it. */
+  readonly head: WalIndex
+}

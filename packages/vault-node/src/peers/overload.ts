@@ -1,0 +1,21 @@
+/**
+ * Write overload protection: the active node rejects writes of clients beyond a rate (BEHAVIOR.md#overload).
+ * Invariant: what the node writes by itself, such as revocations, is never rejected.
+ */
+
+import { errorOutcome, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
+import type { Turn } from '../state/turn.ts'
+
+/** Counts a write. False: reject it. */
+export function admitWrite({ node, monotonicNow }: Turn): boolean {
+  const limit = node.config.max_writes_per_second
+  return limit === null || node.writeBudget.take(limit, monotonicNow)
+}
+
+const TRY_LATER = 'overloaded, try again later'
+export const OVERLOADED: ErrorResult = wrappedErrorOutcome(503, TRY_LATER)
+/** Of a login, and of a new token. */
+export const OVERLOADED_BY_TOKENS: ErrorResult = errorOutcome(
+  503,
+  `failed to create token: failed to persist accessor index entry: ${TRY_LATER}: internal error`,
+)

@@ -1,0 +1,44 @@
+/** The encryption key of the barrier, as it is stored. */
+
+import { NO_INDEX, type Micros, type WalIndex } from '@fourtwelve/protocol'
+import { KEYRING_KEY } from '../storage/keys.ts'
+import { Store } from '../storage/store.ts'
+
+/** Stored at KEYRING_KEY. Nothing is encrypted with it: only its description is simulated. */
+export interface Keyring {
+  readonly term: number
+  readonly installTime: Micros
+  /** When the cluster was created. */
+  readonly created: Micros
+  /** The last entry before it. */
+  readonly after: WalIndex
+  /** Vault rotates the key on its own after so many encryptions. */
+  readonly maxOperations: number
+  /** Seconds; 0 for never. */
+  readonly interval: number
+  readonly enabled: boolean
+}
+
+const FIRST_TERM = 1
+export const OPERATIONS_MAX = 3_865_470_566
+
+/** Of a new cluster. */
+export const newKeyring = (now: Micros): Keyring => ({
+  term: FIRST_TERM,
+  installTime: now,
+  created: now,
+  after: NO_INDEX,
+  maxOperations: OPERATIONS_MAX,
+  interval: 0,
+  enabled: true,
+})
+
+export function keyringOf({ store }: { readonly store: Store }): Keyring {
+  const keyring = store.get<Keyring>(KEYRING_KEY)
+  if (keyring === undefined) throw new Error(`the store lacks ${KEYRING_KEY}, which every cluster starts with`)
+  return keyring
+}
+
+/** Of the key that new batch tokens are sealed with. A node that has not got it yet cannot open them. */
+export const keyTermOf = ({ store }: { readonly store: Store }): number =>
+  store.get<Keyring>(KEYRING_KEY)?.term ?? FIRST_TERM

@@ -1,0 +1,191 @@
+/**
+ * From the content of a response to the reply that a client receives: envelope, errors, warnings, X-Vault-Index
+ * (BEHAVIOR.md#envelope).
+ * Invariant: envelope keys are in Vault's order; every error is `{"errors": [...]}`; X-Vault-Index is on successful
+ * replies to requests that wrote, and nowhere else (BEHAVIOR.md#index-on-responses).
+ */
+
+import {
+  encodeIndexState,
+  isJsonObject,
+  NO_INDEX,
+  randomUuid,
+  sortKeys,
+  type CryptoPort,
+  type JsonObject,
+  type VaultReply,
+  walIndex,
+  type WalIndex,
+} from '@fourtwelve/protocol'
+import { entriesBetween } from '@fourtwelve/raft'
+import { errorList } from '@fourtwelve/vault-formats'
+import type { Content } from '@fourtwelve/vault-sdk'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
+import { isSecondary, primaryIndex } from '../records/replication-role.ts'
+import type { Turn } from '../state/turn.ts'
+
+/** `wrote`: the last index that was written for the request; 0 for none. */
+export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
+  const reply = injectData(request, plainReplyOf(turn, request, content))
+  // Vault writes plain and text responses before it adds the index (BEHAVIOR.md#index-on-responses).
+  const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)
+  return isIndexed ? withIndex(turn, request, reply, wrote) : reply
+}
+
+const showsIndex = ({ node }: Turn, { route }: ResolvedRequest): boolean =>
+  route?.spec?.revokes !== true || node.config.switches.index_on_revoke === 'on'
+
+/** Adds X-Vault-Index to a successful reply. */
+function withIndex(turn: Turn, { primary }: ResolvedRequest, reply: VaultReply, wrote: WalIndex): VaultReply {
+  const { node } = turn
+  const wroteThere = primary?.lastWritten ?? NO_INDEX
+  if (wrote === 0 && wroteThere === 0) return reply
+  if (reply.status >= 400 || node.config.switches.edition === 'community') return reply
+  const local = wrote === 0 ? node.localIndex : wrote
+  const replicated = isSecondary(node) ? wroteThere || primaryIndex(node) : lastReplicated(turn, local)
+  return { ...reply, index: encodeIndexState(turn.crypto, node.cluster, local, replicated) }
+}
+
+/**
+ * The last entry of a request that performance secondaries get, too; 0 for none, as for tokens. A standby calls the
+ * active node for tokens and leases only.
+ */
+function lastReplicated({ node, written }: Turn, wrote: WalIndex): WalIndex {
+  if (node.role !== 'active') return NO_INDEX
+  const entries = written.length > 0 ? written : entriesBetween(node.raft.log, walIndex(wrote - 1), wrote)
+  return entries?.findLast(({ changes }) => changes.some(({ scope }) => scope === 'replicated'))?.index ?? NO_INDEX
+}
+
+/**
+ * Some older paths have their data at the top level, too, but not with a namespace in the URL. Vault sorts it there,
+ * because it comes out of a Go map.
+ */
+function injectData({ route, http }: ResolvedRequest, reply: VaultReply): VaultReply {
+  const isOlderPath = route?.spec?.inject === true && http.path.startsWith('sys/', http.headerNamespace.length)
+  const data = isOlderPath ? reply.body?.['data'] : undefined
+  return isJsonObject(data) ? { ...reply, body: { ...sortKeys(data), ...reply.body } } : reply
+}
+
+/** The reply without X-Vault-Index and injected data: as it is wrapped. */
+export function plainReplyOf(turn: Turn, request: ResolvedRequest, content: Content): VaultReply {
+  switch (content.kind) {
+    // Written out, because V8 is slow at an object that is spread and then gets more properties.
+    case 'data': {
+      const { data, leaseDuration } = content
+      return enveloped(turn, request, 200, { data, leaseDuration, warnings: warningsOf(request, content.warnings) })
+    }
+    case 'auth':
+      return enveloped(turn, request, 200, { auth: content.auth, warnings: warningsOf(request, content.warnings) })
+    case 'secret':
+      return enveloped(turn, request, 200, { ...content, warnings: warningsOf(request, content.warnings) })
+    case 'keys': {
+      const { keys } = content
+      const warnings = warningsOf(request, undefined) ?? []
+      return keys.length === 0 && warnings.length === 0
+        ? errorReply(404, '')
+        : enveloped(turn, request, 200, { data: keys.length === 0 ? {} : { keys }, warnings })
+    }
+    case 'done': {
+      const warnings = content.warnings === undefined ? [] : (warningsOf(request, content.warnings) ?? [])
+      return warnings.length === 0
+        ? { status: 204, index: null, body: null }
+        : enveloped(turn, request, content.status ?? 200, { warnings })
+    }
+    case 'missing':
+      return content.data === undefined && content.warnings === undefined
+        ? errorReply(404, '')
+        : enveloped(turn, request, 404, content)
+    case 'wrap-info':
+      return { status: 200, index: null, body: envelope(turn.crypto, { wrapInfo: content.info }, '') }
+    case 'error':
+      return errorReply(content.status, content.wrapped === true ? errorList(content.error) : content.error)
+    case 'plain':
+      return { status: content.status, index: null, body: content.body }
+    case 'text':
+      return { status: content.status, index: null, body: null, text: { type: content.type, body: content.text } }
+  }
+}
+
+/** An empty `error` gives an empty list. */
+export const errorReply = (status: number, error: string): VaultReply => ({
+  status,
+  index: null,
+  body: { errors: error === '' ? [] : [error] },
+})
+
+/** Adds an error to those of a reply, if it has a list of them. */
+export function withError(reply: VaultReply, error: string): VaultReply {
+  const errors = reply.body?.['errors']
+  return Array.isArray(errors) ? { ...reply, body: { ...reply.body, errors: [...errors, error] } } : reply
+}
+
+interface EnvelopeParts {
+  readonly data?: JsonObject | null | undefined
+  readonly leaseId?: string
+  readonly renewable?: boolean
+  readonly auth?: JsonObject
+  /** The response itself is stored, and this one is without an id. */
+  readonly wrapInfo?: JsonObject
+  readonly warnings?: readonly string[] | undefined
+  /** Seconds. */
+  readonly leaseDuration?: number | undefined
+}
+
+function enveloped(turn: Turn, { route, audit }: ResolvedRequest, status: number, parts: EnvelopeParts): VaultReply {
+  // Vault sets the type after it has written out a 404, and not at all for paths that need no token.
+  const hasType = status !== 404 && route?.spec?.unauthenticated !== true
+  return {
+    status,
+    index: null,
+    body: envelope(turn.crypto, parts, hasType ? (route?.mount.type ?? '') : '', audit?.id),
+  }
+}
+
+const envelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: string, id?: string): JsonObject => ({
+  request_id: parts.wrapInfo === undefined ? (id ?? randomUuid(crypto)) : '',
+  lease_id: parts.leaseId ?? '',
+  renewable: parts.renewable ?? false,
+  lease_duration: parts.leaseDuration ?? 0,
+  data: parts.data ?? null,
+  wrap_info: parts.wrapInfo ?? null,
+  warnings: parts.warnings === undefined || parts.warnings.length === 0 ? null : parts.warnings,
+  auth: parts.auth ?? null,
+  mount_type: mountType,
+})
+
+/**
+ * The content's own warnings, and those about fields that the path does not know or names itself
+ * (BEHAVIOR.md#unknown-fields).
+ */
+function warningsOf(
+  { route, given }: ResolvedRequest,
+  warnings: readonly string[] | undefined,
+): readonly string[] | undefined {
+  const fields = route?.spec?.fields
+  if (fields === undefined) return warnings
+  const names = Object.keys(given)
+  const unknown = names.filter((name) => !Object.hasOwn(fields, name))
+  const replaced = names.filter((name) => Object.hasOwn(route?.params ?? {}, name) && given[name] !== null)
+  if (unknown.length === 0 && replaced.length === 0) return warnings
+  return [
+    ...(warnings ?? []),
+    ...(unknown.length === 0 ? [] : [`${IGNORED}: [${unknown.sort().join(' ')}]`]),
+    ...(replaced.length === 0 ? [] : [`${REPLACED}: [${replaced.sort().join(' ')}]`]),
+  ]
+}
+
+const IGNORED = 'Endpoint ignored these unrecognized parameters'
+const REPLACED = "Endpoint replaced the value of these parameters with the values captured from the endpoint's path"
+
+const WAIT_WARNING =
+  "Timeout hit while waiting for local replicated cluster to apply primary's write; this client may encounter stale reads of values written during this operation."
+
+/** Warns that this node has not applied the request's writes yet. A 204 becomes a 200 (BEHAVIOR.md#wait-warning). */
+export function withWaitWarning(turn: Turn, reply: VaultReply): VaultReply {
+  if (reply.status >= 400 || reply.text !== undefined) return reply
+  if (reply.body === null)
+    return { ...reply, status: 200, body: envelope(turn.crypto, { warnings: [WAIT_WARNING] }, '') }
+  const { warnings } = reply.body
+  const before = Array.isArray(warnings) ? warnings : []
+  return { ...reply, body: { ...reply.body, warnings: [...before, WAIT_WARNING] } }
+}

@@ -1,0 +1,215 @@
+/**
+ * Responds to a request, at once or when what the response waits for has happened.
+ *
+ * Invariants:
+ * - A response that depends on what is stored leaves the active node only when a majority has persisted that.
+ * - Each response leaves once. At most WAITING_MAX of each kind wait, and those that report a write, which the
+ *   uncommitted log limits.
+ */
+
+import {
+  micros,
+  NO_INDEX,
+  type ForwardCause,
+  type NodeId,
+  type ServeInfo,
+  type VaultReply,
+  type WalIndex,
+} from '@fourtwelve/protocol'
+import { errorOutcome, type Content } from '@fourtwelve/vault-sdk'
+import { auditResponse } from '../audit/audit-log.ts'
+import type { PeerReply } from '../messages/peer-message.ts'
+import type { ResolvedRequest, Work } from '../messages/resolved-request.ts'
+import { epochOf } from '../records/consistent-token.ts'
+import type { ApplyWait, PendingReply } from '../state/pending.ts'
+import { lastWritten, type Turn } from '../state/turn.ts'
+import { errorReply, replyOf, withError, withWaitWarning } from './reply.ts'
+
+/** What a response waits for before it leaves the node. */
+export type WaitFor =
+  | 'nothing'
+  /** On the active node: a majority has persisted the whole log as it is now. */
+  | 'commit'
+  /** On a standby: it has applied this index. With `warn`, a response that leaves without says so. */
+  | { readonly applied: WalIndex; readonly warn: boolean }
+
+/** Of this node, or of the primary. `wrote`: the last index written here for the request. */
+export const ownWork = (
+  turn: Turn,
+  request: ResolvedRequest,
+  wrote: WalIndex = lastWritten(turn),
+  forwarded: ForwardCause | null = null,
+): Work => {
+  const { primary } = request
+  if (primary !== undefined && wrote === NO_INDEX) return { ...primary, forwarded: 'primary' }
+  return { servedBy: turn.node.id, applied: request.applied, epoch: epochOf(turn.node), lastWritten: wrote, forwarded }
+}
+
+export function respond(
+  turn: Turn,
+  request: ResolvedRequest,
+  answer: VaultReply,
+  waitFor: WaitFor,
+  work: Work = ownWork(turn, request),
+): void {
+  const isLate = request.primary?.isLate === true
+  const reply = isLate ? withWaitWarning(turn, answer) : answer
+  auditResponse(turn, request, reply)
+  const { servedBy, applied, epoch, forwarded } = work
+  const { id, origin, required } = request
+  if (origin.kind !== 'client') {
+    const head = turn.node.raft.log.lastIndex
+    const result = { kind: 'reply', reply } as const
+    const peerReply = { result, servedBy, applied, epoch, lastWritten: work.lastWritten, head }
+    return sendWhen(turn, { kind: 'peer', to: origin.node, call: origin.call, reply: peerReply }, waitFor)
+  }
+  // With an error that Vault might not return, the client learns what is missing here.
+  const unsupported = reply.status < 400 ? null : request.unsupported
+  const served: ServeInfo = {
+    node: turn.node.id,
+    servedBy,
+    applied,
+    nodeApplied: request.applied,
+    required,
+    epoch,
+    forwarded,
+    lastWritten: work.lastWritten,
+    waitTimedOut: isLate,
+  }
+  const complete = request.headers === undefined ? reply : { ...reply, headers: request.headers }
+  const explained = unsupported === null ? complete : withError(complete, unsupported.error)
+  const told = unsupported === null ? served : { ...served, unsupported: unsupported.name }
+  sendWhen(turn, { kind: 'client', id, reply: explained, served: told }, waitFor)
+}
+
+/**
+ * Responds with what a handler returned, after the commit of what was written for the request, if its path does not say
+ * otherwise.
+ */
+export function respondWith(
+  turn: Turn,
+  request: ResolvedRequest,
+  content: Content,
+  wrote: WalIndex = lastWritten(turn),
+): void {
+  const spec = request.route?.spec
+  const waits = (spec?.nodeLocal !== true || wrote !== NO_INDEX) && spec?.skipsCommitWait !== true
+  // A response that does not wait reports no write.
+  const reported = waits ? wrote : NO_INDEX
+  const reply = replyOf(turn, request, content, reported)
+  respond(turn, request, reply, waits ? 'commit' : 'nothing', ownWork(turn, request, reported))
+}
+
+/** Returns the result of a call to the standby that has made it. */
+export function respondToStandby(turn: Turn, to: NodeId, call: number, result: PeerReply['result']): void {
+  const { node } = turn
+  const { lastIndex } = node.raft.log
+  const work = { servedBy: node.id, applied: lastIndex, epoch: epochOf(node), lastWritten: lastWritten(turn) }
+  sendWhen(turn, { kind: 'peer', to, call, reply: { result, ...work, head: lastIndex } }, 'commit')
+}
+
+/** Responses that may wait at once, of each kind; beyond, a request gets a 503. */
+export const WAITING_MAX = 100_000
+/** Waits that ended and are still in the queue of deadlines, in addition to as many as continue. */
+const ENDED_KEPT_MAX = 1_024
+/** Vault's text for a request in progress when its node stops being active. */
+export const LEADERSHIP_LOST = 'active context canceled after getting state lock'
+
+/** Sends a response when what it waits for has happened. */
+export function sendWhen(turn: Turn, ready: PendingReply, waitFor: WaitFor): void {
+  if (waitFor === 'nothing') leave(turn, ready)
+  else if (waitFor === 'commit') sendAfterCommit(turn, ready)
+  else sendAfterApply(turn, ready, waitFor.applied, waitFor.warn)
+}
+
+function sendAfterCommit(turn: Turn, ready: PendingReply): void {
+  const { raft, waiting, config } = turn.node
+  if (raft.log.committed >= raft.log.lastIndex || turn.node.role !== 'active') return leave(turn, ready)
+  if (waiting.commits.length >= WAITING_MAX && wroteNothing(ready))
+    return leave(turn, failed(ready, 503, 'too many requests wait for storage'))
+  waiting.commits.push({ head: raft.log.lastIndex, deadline: micros(turn.now + config.max_request_duration), ready })
+}
+
+const wroteNothing = (ready: PendingReply): boolean =>
+  (ready.kind === 'client' ? ready.served.lastWritten : ready.reply.lastWritten) === NO_INDEX
+
+/** A majority has persisted the log up to `commit`. */
+export function releaseCommitWaits(turn: Turn, commit: WalIndex): void {
+  const { commits } = turn.node.waiting
+  for (let next = commits.peek(); next !== undefined && next.head <= commit; next = commits.peek()) {
+    commits.take()
+    leave(turn, next.ready)
+  }
+}
+
+/** The node is no longer active, and the writes may be lost. */
+export function failCommitWaits(turn: Turn): void {
+  const { commits } = turn.node.waiting
+  for (let next = commits.take(); next !== undefined; next = commits.take())
+    leave(turn, failed(next.ready, 500, LEADERSHIP_LOST))
+}
+
+function sendAfterApply(turn: Turn, ready: PendingReply, index: WalIndex, warn: boolean): void {
+  const { localIndex, waiting, config } = turn.node
+  const longest = config.replication.best_effort_wal_wait_duration
+  if (localIndex >= index) return leave(turn, ready)
+  if (longest <= 0 || waiting.applies.length >= WAITING_MAX) return leave(turn, timedOut(turn, ready, warn))
+  const entry: ApplyWait = { index, deadline: micros(turn.now + longest), warn, ready, ended: false }
+  let slot = waiting.applies.length
+  while (slot > 0 && (waiting.applies[slot - 1]?.index ?? 0) > index) slot -= 1
+  waiting.applies.splice(slot, 0, entry)
+  waiting.deadlines.push(entry)
+  if (waiting.deadlines.length > 2 * waiting.applies.length + ENDED_KEPT_MAX)
+    waiting.deadlines.retain((one) => !one.ended)
+}
+
+/** The standby has applied `index`. */
+export function releaseApplyWaits(turn: Turn, index: WalIndex): void {
+  const { applies, deadlines } = turn.node.waiting
+  let reached = 0
+  while (reached < applies.length && (applies[reached]?.index ?? 0) <= index) reached += 1
+  for (const wait of applies.splice(0, reached)) {
+    wait.ended = true
+    leave(turn, wait.ready)
+  }
+  while (deadlines.peek()?.ended === true) deadlines.take()
+}
+
+export function timeOutWaits(turn: Turn): void {
+  const { commits, applies, deadlines } = turn.node.waiting
+  for (let next = commits.peek(); next !== undefined && next.deadline <= turn.now; next = commits.peek()) {
+    commits.take()
+    leave(turn, failed(next.ready, 500, 'context deadline exceeded'))
+  }
+  for (let next = deadlines.peek(); next !== undefined && next.deadline <= turn.now; next = deadlines.peek()) {
+    deadlines.take()
+    if (next.ended) continue
+    next.ended = true
+    applies.splice(applies.indexOf(next), 1)
+    leave(turn, timedOut(turn, next.ready, next.warn))
+  }
+}
+
+/** The response that leaves without what it waited for. */
+function timedOut(turn: Turn, ready: PendingReply, warn: boolean): PendingReply {
+  if (ready.kind === 'peer') return ready
+  const reply = warn ? withWaitWarning(turn, ready.reply) : ready.reply
+  return { ...ready, reply, served: { ...ready.served, waitTimedOut: true } }
+}
+
+function leave(turn: Turn, ready: PendingReply): void {
+  turn.effects.push(
+    ready.kind === 'client'
+      ? { kind: 'reply', id: ready.id, response: { reply: ready.reply, served: ready.served } }
+      : { kind: 'send', to: ready.to, message: { kind: 'reply', call: ready.call, reply: ready.reply } },
+  )
+}
+
+/** An error in place of the response. The result of a call stays a result. */
+function failed(ready: PendingReply, status: number, text: string): PendingReply {
+  const reply = errorReply(status, text)
+  if (ready.kind === 'client') return { ...ready, reply }
+  const isForwarded = ready.reply.result.kind === 'reply'
+  const result: PeerReply['result'] = isForwarded ? { kind: 'reply', reply } : errorOutcome(status, text)
+  return { ...ready, reply: { ...ready.reply, result } }
+}

@@ -1,0 +1,72 @@
+/** `sys/`: the paths that need a token, and those that every node answers about itself. */
+
+import type { Backend } from '../backend/path-table.ts'
+import { compilePaths, type PathTable } from '../backend/path-table.ts'
+import { AUDIT_PATHS } from '../sys/audit/devices.ts'
+import { AUDITED_HEADERS_PATHS } from '../sys/audit/headers.ts'
+import { CAPABILITIES_PATHS } from '../sys/capabilities.ts'
+import { CLUSTER_STATUS_PATHS } from '../sys/cluster-status.ts'
+import { ENTERPRISE_PATHS } from '../sys/enterprise.ts'
+import { HEALTH } from '../sys/health.ts'
+import { HOST_INFO } from '../sys/host-info.ts'
+import { LEADER } from '../sys/leader.ts'
+import { LEASES_PATHS } from '../sys/leases.ts'
+import { METRICS } from '../sys/metrics.ts'
+import { UI_MOUNTS_PATHS } from '../sys/mount-info.ts'
+import { MOUNT_PATHS } from '../sys/mounts.ts'
+import { NAMESPACES_PATHS } from '../sys/namespaces.ts'
+import { POLICY_PATHS } from '../sys/policies.ts'
+import { QUOTA_PATHS } from '../sys/quotas.ts'
+import { MEMBERSHIP_PATHS, RAFT_JOIN } from '../sys/raft/membership.ts'
+import { SNAPSHOT_PATHS } from '../sys/raft/snapshot.ts'
+import { REMOUNT_PATHS } from '../sys/remount.ts'
+import { REPLICATION_PATHS } from '../sys/replication.ts'
+import { GENERATE_ROOT_PATHS, RECOVERY_TOKEN_PATHS } from '../sys/seal/generate-root.ts'
+import { KEYRING_PATHS } from '../sys/seal/keyring.ts'
+import { REKEY_PATHS } from '../sys/seal/rekey.ts'
+import { SEAL_PATHS } from '../sys/seal/seal.ts'
+import { SERVER_INFO_PATHS } from '../sys/server-info.ts'
+import { STORED_SETTINGS_PATHS } from '../sys/stored-settings.ts'
+import { TOOLS_PATHS } from '../sys/tools.ts'
+import { WRAPPING_PATHS } from '../sys/wrapping.ts'
+
+/** Every namespace has them. */
+const IN_NAMESPACES = [
+  ...POLICY_PATHS,
+  ...MOUNT_PATHS,
+  ...REMOUNT_PATHS,
+  ...CAPABILITIES_PATHS,
+  ...UI_MOUNTS_PATHS,
+  ...NAMESPACES_PATHS,
+  ...LEASES_PATHS,
+  ...WRAPPING_PATHS,
+  ...TOOLS_PATHS,
+]
+
+const PATHS = compilePaths([
+  ...IN_NAMESPACES,
+  ...CLUSTER_STATUS_PATHS,
+  ...ENTERPRISE_PATHS,
+  ...REPLICATION_PATHS,
+  ...GENERATE_ROOT_PATHS,
+  ...REKEY_PATHS,
+  ...KEYRING_PATHS,
+  ...AUDIT_PATHS,
+  ...AUDITED_HEADERS_PATHS,
+  ...QUOTA_PATHS,
+  ...SNAPSHOT_PATHS,
+  ...MEMBERSHIP_PATHS,
+  ...SERVER_INFO_PATHS,
+  ...STORED_SETTINGS_PATHS,
+  HOST_INFO,
+  METRICS,
+])
+const NAMESPACE_PATHS = compilePaths(IN_NAMESPACES)
+
+export const system: Backend = { type: 'system', paths: () => PATHS }
+export const namespaceSystem: Backend = { type: 'system', paths: () => NAMESPACE_PATHS }
+
+/** They work in every condition of the node (BEHAVIOR.md#node-local-paths). */
+export const NODE_LOCAL_PATHS: PathTable = compilePaths(
+  [HEALTH, LEADER, RAFT_JOIN, ...SEAL_PATHS, ...RECOVERY_TOKEN_PATHS].map((spec) => ({ ...spec, nodeLocal: true })),
+)

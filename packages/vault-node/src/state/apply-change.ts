@@ -1,0 +1,70 @@
+/** Changes the store, and what is derived from it: the same on every node, for every applied entry. */
+
+import type { StoredValue } from '@fourtwelve/protocol'
+import type { KeyChange } from '@fourtwelve/raft'
+import type { Lease } from '../records/lease.ts'
+import {
+  GROUP_PREFIX,
+  LEASE_PREFIX,
+  MOUNT_PREFIX,
+  NAMESPACE_PREFIX,
+  SEAL_KEY,
+  SETTINGS_PREFIX,
+} from '../storage/keys.ts'
+import { itemOf, type Item } from '../storage/store.ts'
+import type { NodeState } from './node-state.ts'
+
+/** Returns the value before; null for none. */
+export function applyChange(node: NodeState, { key, value }: KeyChange): StoredValue | null {
+  const item = value === null ? itemOf(key, value) : compactItemOf(node, key, value)
+  updateDerived(node, key, item)
+  return node.store.put(item)
+}
+
+function compactItemOf({ compactor }: NodeState, key: string, value: StoredValue): Item {
+  const item = itemOf(key, value)
+  return compactor === null ? item : compactor.compact(item)
+}
+
+function updateDerived(node: NodeState, key: string, item: Item<StoredValue | null>): void {
+  const { prefix } = item
+  if (prefix === MOUNT_PREFIX) node.mounts = null
+  else if (prefix === NAMESPACE_PREFIX) node.namespaces = null
+  else if (prefix === GROUP_PREFIX) node.groups = null
+  else if (prefix.startsWith(SETTINGS_PREFIX)) node.settings = null
+  else if (key === SEAL_KEY) joinInitialized(node)
+  // Only the active node revokes expired leases.
+  else if (node.role === 'active' && prefix.startsWith(LEASE_PREFIX))
+    node.expiries.set(item, (item.value as Lease | null)?.expireTime ?? null)
+}
+
+/** The active node was initialized, and this one joins it. */
+function joinInitialized(node: NodeState): void {
+  if (node.condition === 'uninitialized') node.condition = 'sealed'
+}
+
+/** For a node that has received a snapshot. */
+export function replaceStore(node: NodeState, values: Iterable<readonly [string, StoredValue]>): void {
+  const wasInitialized = node.store.has(SEAL_KEY)
+  node.store.clear()
+  for (const [key, value] of values) node.store.put(compactItemOf(node, key, value))
+  dropDerived(node)
+  if (!wasInitialized && node.store.has(SEAL_KEY)) joinInitialized(node)
+}
+
+/** Each is derived again when it is needed. */
+function dropDerived(node: NodeState): void {
+  node.mounts = null
+  node.namespaces = null
+  node.groups = null
+  node.settings = null
+}
+
+/** For a node that becomes active, and for a new one. */
+export function rebuildDerived(node: NodeState): void {
+  dropDerived(node)
+  node.expiries.clear()
+  if (node.store.has(SEAL_KEY)) joinInitialized(node)
+  if (node.role !== 'active') return
+  for (const lease of node.store.itemsUnder<Lease>(LEASE_PREFIX)) node.expiries.set(lease, lease.value.expireTime)
+}

@@ -1,0 +1,56 @@
+/**
+ * How a node appears to its clients: sealed, in a DR secondary, or as its role says.
+ *
+ * Invariants:
+ * - A condition never affects Raft, so a node that is normal again has the same log as without it.
+ * - What was started before (a revocation, a response that waits) is finished.
+ */
+
+import type { NodeId } from '@fourtwelve/protocol'
+import { UNCOMMITTED_MAX } from '@fourtwelve/raft'
+import { errorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
+import type { PathTraits } from '../messages/resolved-request.ts'
+import { SEAL_KEY } from '../storage/keys.ts'
+import type { NodeCondition, NodeState, Role } from './node-state.ts'
+
+/** Of a node that starts. */
+export const firstCondition = ({ config, store }: NodeState): NodeCondition =>
+  config.starts_uninitialized && store.get(SEAL_KEY) === undefined ? 'uninitialized' : 'normal'
+
+/** The role as clients see it. */
+export function effectiveRole({ role, condition }: NodeState): Role {
+  switch (condition) {
+    case 'normal':
+    case 'dr-secondary':
+      return role
+    case 'sealed':
+    case 'uninitialized':
+    case 'plain-standby':
+      return 'standby'
+  }
+}
+
+/** The node that clients are redirected to; null for none. An active node that acts as a standby names no other. */
+export const knownActive = (node: NodeState): NodeId | null =>
+  node.active === node.id && effectiveRole(node) !== 'active' ? null : node.active
+
+/** Whether the node revokes expired leases. */
+export const isActiveAndNormal = ({ role, condition }: NodeState): boolean =>
+  role === 'active' && condition === 'normal'
+
+export const isSealed = ({ condition }: NodeState): boolean => condition === 'sealed' || condition === 'uninitialized'
+
+export const VAULT_IS_SEALED: ErrorResult = errorOutcome(503, 'Vault is sealed')
+const SEALED_AT_TOKEN_CHECK: ErrorResult = errorOutcome(503, 'error performing token check: Vault is sealed')
+export const DR_SECONDARY: ErrorResult = errorOutcome(400, 'path disabled in replication DR secondary mode')
+
+export const UNCOMMITTED_LIMIT_REACHED: ErrorResult = errorOutcome(
+  503,
+  `storage takes no more writes: ${UNCOMMITTED_MAX} entries wait for a majority of the nodes`,
+)
+
+/** Why the node rejects every request to this path; null when it does not. */
+export function conditionError(node: NodeState, spec: PathTraits | null): ErrorResult | null {
+  if (isSealed(node)) return spec?.neverForward === true ? SEALED_AT_TOKEN_CHECK : VAULT_IS_SEALED
+  return node.condition === 'dr-secondary' && spec?.onDrSecondary !== true ? DR_SECONDARY : null
+}

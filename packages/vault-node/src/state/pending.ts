@@ -1,0 +1,119 @@
+/** Responses that wait, and calls to the active node that have no reply yet. */
+
+import type { ForwardCause, Micros, NodeId, ServeInfo, VaultReply, WalIndex } from '@fourtwelve/protocol'
+import { Queue } from '@fourtwelve/raft'
+import type { Content } from '@fourtwelve/vault-sdk'
+import type { ActiveCall, LoginDraft } from '../messages/active-call.ts'
+import type { PeerReply } from '../messages/peer-message.ts'
+import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
+
+/** A response that is ready. */
+export type PendingReply =
+  | { readonly kind: 'client'; readonly id: RequestId; readonly reply: VaultReply; readonly served: ServeInfo }
+  | { readonly kind: 'peer'; readonly to: NodeId; readonly call: number; readonly reply: PeerReply }
+
+interface CommitWait {
+  readonly head: WalIndex
+  readonly deadline: Micros
+  readonly ready: PendingReply
+}
+
+export interface ApplyWait {
+  readonly index: WalIndex
+  readonly deadline: Micros
+  readonly warn: boolean
+  readonly ready: PendingReply
+  ended: boolean
+}
+
+export interface Waiting {
+  readonly commits: Queue<CommitWait>
+  /** In order of index. */
+  readonly applies: ApplyWait[]
+  /** The same waits in order of deadline. */
+  readonly deadlines: Queue<ApplyWait>
+  /** To the active node, in order. */
+  readonly calls: Map<number, PendingCall>
+  /** Active node of a secondary: to its primary, in order. */
+  readonly primaryCalls: Map<number, PrimaryCall>
+  /** Those that the primary has answered, until this cluster has a copy of what it wrote. In order of deadline. */
+  readonly copies: Queue<CopyWait>
+  nextCall: number
+}
+
+export const createWaiting = (): Waiting => ({
+  commits: new Queue(),
+  applies: [],
+  deadlines: new Queue(),
+  calls: new Map(),
+  primaryCalls: new Map(),
+  copies: new Queue(),
+  nextCall: 1,
+})
+
+/** Null when nothing waits. */
+export function nextDeadline(waiting: Waiting): Micros | null {
+  let next: Micros | null = waiting.commits.peek()?.deadline ?? null
+  const state = waiting.deadlines.peek()
+  if (state !== undefined && (next === null || state.deadline < next)) next = state.deadline
+  const copy = waiting.copies.peek()
+  if (copy !== undefined && (next === null || copy.deadline < next)) next = copy.deadline
+  for (const calls of [waiting.calls, waiting.primaryCalls]) {
+    if (calls.size === 0) continue
+    for (const { deadline } of calls.values()) {
+      if (next === null || deadline < next) next = deadline
+      break // the oldest call has the earliest deadline
+    }
+  }
+  return next
+}
+
+export interface PendingCall {
+  readonly request: ResolvedRequest
+  readonly deadline: Micros
+  readonly next: AfterReply
+}
+
+/** What to do with the reply. */
+export type AfterReply =
+  /** The whole request was forwarded. */
+  { readonly kind: 'relay'; readonly cause: ForwardCause } | AfterCall
+
+export type AfterCall =
+  /** Respond with the result. */
+  | { readonly kind: 'result' }
+  /** Respond with this, whatever the result is. */
+  | { readonly kind: 'content'; readonly content: Content }
+  /** The result is an entity: seal the batch token of a login. */
+  | { readonly kind: 'seal-login'; readonly draft: LoginDraft }
+
+interface PrimaryCall {
+  readonly caller: PrimaryCaller
+  readonly deadline: Micros
+}
+
+interface CopyWait {
+  readonly caller: PrimaryCaller
+  readonly reply: PeerReply
+  readonly deadline: Micros
+}
+
+/** Who continues when the primary has answered. */
+export type PrimaryCaller =
+  /** Its handler has tried to write what is replicated. */
+  | { readonly kind: 'request'; readonly request: ResolvedRequest }
+  /** A login or a new token whose entity is new, of a client of this node. */
+  | {
+      readonly kind: 'login'
+      readonly request: ResolvedRequest
+      readonly what: ActiveCall
+      readonly next: AfterCall
+    }
+  /** The same, of a standby. */
+  | {
+      readonly kind: 'standby-call'
+      readonly from: NodeId
+      readonly call: number
+      readonly id: RequestId
+      readonly what: ActiveCall
+    }

@@ -1,0 +1,111 @@
+/** The handling of one event by a node: its effects, and how it writes. */
+
+import {
+  NO_INDEX,
+  WAL_FORMAT,
+  type Change,
+  type ClusterName,
+  type CryptoPort,
+  type Micros,
+  type NodeId,
+  type ServedReply,
+  type StoredValue,
+  type WalIndex,
+} from '@fourtwelve/protocol'
+import { propose, type KeyChange, type RaftEffect, type RaftTurn } from '@fourtwelve/raft'
+import type { CallMessage, ReplicationMessage } from '../messages/peer-message.ts'
+import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
+import { isSecondary, scopeOfChange } from '../records/replication-role.ts'
+import type { NodeState } from './node-state.ts'
+
+/** What the runtime does for a node, in this order. The runtime decides nothing. */
+export type Effect =
+  | RaftEffect
+  /** Reply to a client. */
+  | { readonly kind: 'reply'; readonly id: RequestId; readonly response: ServedReply }
+  | { readonly kind: 'send'; readonly to: NodeId; readonly message: CallMessage | ReplicationMessage }
+  /**
+   * Active node of a secondary: entries of its primary have arrived. Send `release-primary` when the lag between the
+   * clusters has passed. `startsAt`: a new log starts after this index, so earlier times mean nothing.
+   */
+  | {
+      readonly kind: 'primary-log'
+      readonly from: ClusterName
+      readonly startsAt: WalIndex | null
+      readonly commits: readonly { readonly through: WalIndex; readonly at: Micros }[]
+    }
+  /** Append a line to an audit log. `file` may be `stdout` or `discard`; `mode` is for a new file. */
+  | { readonly kind: 'audit'; readonly file: string; readonly mode: number; readonly line: string }
+  /** Send the event `timer` at this time, once. Replaces the last `wake`, which was later. */
+  | { readonly kind: 'wake'; readonly at: Micros }
+  /** Send the event `continue` after all others that are due. */
+  | { readonly kind: 'continue' }
+
+/** Creates the file of an audit device if it is missing. Returns null, or why nothing can be logged there. */
+export type PrepareAuditFile = (target: { readonly file: string; readonly mode: number }) => string | null
+
+export interface Turn extends RaftTurn {
+  readonly node: NodeState
+  /** The node's clock. It may be set, unlike `monotonicNow`. */
+  readonly now: Micros
+  readonly crypto: CryptoPort
+  /** A runtime that writes no audit logs has none. */
+  readonly prepareAuditFile: PrepareAuditFile | undefined
+  readonly effects: Effect[]
+  /** Where in `written` the entries of the request begin that is handled now. */
+  requestStart: number
+}
+
+/**
+ * Writes one key, as one entry with one index. Null deletes. Throws on a standby: it must forward the request instead.
+ */
+export const write = (turn: Turn, request: RequestId, key: string, value: StoredValue | null): WalIndex =>
+  writeBatch(turn, request, [{ key, value }])
+
+/** Writes several keys as one entry: no standby ever has some of them without the others. */
+export function writeBatch(turn: Turn, request: RequestId, writes: readonly KeyChange[]): WalIndex {
+  const { node } = turn
+  if (node.role !== 'active') {
+    const keys = writes.map(({ key }) => key).join(', ')
+    throw new Error(`${node.id} (${node.role}) tried to write ${keys}: set \`on: 'active'\` in the path's operation`)
+  }
+  const changes = writes.map((write) => changeOf(node, write))
+  if (isSecondary(node) && changes.some(({ scope }) => scope === 'replicated')) throw new ReadOnlyStorage(changes)
+  return append(turn, request, changes)
+}
+
+/**
+ * A secondary has tried to write what only its primary writes. As in Vault, the storage notices it, so that no path has
+ * to say what it writes; `handle` then calls the primary.
+ */
+export class ReadOnlyStorage extends Error {
+  constructor(changes: readonly Change[]) {
+    super(`only the primary writes ${changes.map(({ key }) => key).join(', ')}`)
+  }
+}
+
+/** Writes what the primary of this cluster has written. */
+export const writeCopy = (turn: Turn, writes: readonly KeyChange[]): WalIndex =>
+  append(
+    turn,
+    NO_REQUEST,
+    writes.map((write) => changeOf(turn.node, write)),
+  )
+
+const changeOf = (node: NodeState, { key, value }: KeyChange): Change => ({
+  scope: scopeOfChange(node, { key, value }),
+  namespace: '',
+  key,
+  value,
+})
+
+function append(turn: Turn, request: RequestId, changes: readonly Change[]): WalIndex {
+  const { node, now } = turn
+  const { cluster } = node
+  node.localIndex = propose(turn, { format: WAL_FORMAT, cluster, time: now, request: String(request), changes })
+  return node.localIndex
+}
+
+/** The last index written for the request that is handled now; 0 for none. */
+export const lastWritten = ({ written, requestStart }: Turn): WalIndex =>
+  written.length > requestStart ? (written.at(-1)?.index ?? NO_INDEX) : NO_INDEX

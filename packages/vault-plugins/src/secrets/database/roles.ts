@@ -1,0 +1,96 @@
+/** `roles/:name`: which users a client gets, and for how long (BEHAVIOR.md#database). Statements are only kept. */
+
+import type { JsonObject } from '@fourtwelve/protocol'
+import {
+  entriesBelow,
+  errorOutcome,
+  fieldsOf,
+  readPairs,
+  readSeconds,
+  readString,
+  readStrings,
+  type Entries,
+  type Outcome,
+  type PathSpec,
+  type PluginContext,
+} from '@fourtwelve/vault-sdk'
+
+export interface Role {
+  readonly dbName: string
+  readonly credentialType: string
+  readonly credentialConfig: Readonly<Record<string, string>>
+  /** Seconds; 0 takes the mount's. */
+  readonly defaultTtl: number
+  readonly maxTtl: number
+  readonly statements: Readonly<Record<Statements, readonly string[]>>
+}
+
+type Statements = (typeof STATEMENTS)[number]
+const STATEMENTS = ['creation_statements', 'renew_statements', 'revocation_statements', 'rollback_statements'] as const
+
+const FIELDS = {
+  db_name: readString,
+  credential_type: readString,
+  credential_config: readPairs,
+  default_ttl: readSeconds,
+  max_ttl: readSeconds,
+  creation_statements: readStrings,
+  renew_statements: readStrings,
+  revocation_statements: readStrings,
+  rollback_statements: readStrings,
+} as const
+
+const CREDENTIAL_TYPES: ReadonlySet<string> = new Set(['password', 'rsa_private_key', 'client_certificate'])
+
+export const ROLES: Entries<Role> = entriesBelow('role/', 'any')
+
+export const ROLE_PATHS: readonly PathSpec[] = ROLES.paths({
+  path: 'roles/:name',
+  fields: FIELDS,
+  show,
+  write,
+})
+
+function show(role: Role): JsonObject {
+  const { dbName, credentialType, credentialConfig, defaultTtl, maxTtl, statements } = role
+  return {
+    ...statements,
+    credential_type: credentialType,
+    db_name: dbName,
+    default_ttl: defaultTtl,
+    max_ttl: maxTtl,
+    ...(Object.keys(credentialConfig).length === 0 ? {} : { credential_config: credentialConfig }),
+  }
+}
+
+const NOTHING_SET: Role = {
+  dbName: '',
+  credentialType: 'password',
+  credentialConfig: {},
+  defaultTtl: 0,
+  maxTtl: 0,
+  statements: { creation_statements: [], renew_statements: [], revocation_statements: [], rollback_statements: [] },
+}
+
+/** An update keeps what it does not name. The connection need not exist yet. */
+function write(context: PluginContext, name: string): Outcome {
+  const before = ROLES.named(context, name) ?? NOTHING_SET
+  const given = fieldsOf(context.data, FIELDS)
+  const role: Role = {
+    dbName: given.db_name ?? before.dbName,
+    credentialType: given.credential_type ?? before.credentialType,
+    credentialConfig: given.credential_config ?? before.credentialConfig,
+    defaultTtl: given.default_ttl ?? before.defaultTtl,
+    maxTtl: given.max_ttl ?? before.maxTtl,
+    statements: {
+      creation_statements: given.creation_statements ?? before.statements.creation_statements,
+      renew_statements: given.renew_statements ?? before.statements.renew_statements,
+      revocation_statements: given.revocation_statements ?? before.statements.revocation_statements,
+      rollback_statements: given.rollback_statements ?? before.statements.rollback_statements,
+    },
+  }
+  if (role.dbName === '') return errorOutcome(400, 'database name is required')
+  if (!CREDENTIAL_TYPES.has(role.credentialType))
+    return errorOutcome(400, `invalid credential_type "${role.credentialType}"`)
+  return ROLES.store(context, name, role)
+}

@@ -1,0 +1,136 @@
+/**
+ * Static roles: a fixed user, whose password changes after each period (BEHAVIOR.md#database).
+ * Invariant: no password is stored. It follows from the time of the last rotation, so every node knows it.
+ */
+
+import { hex, micros, MICROS_PER_SECOND, utf8, wholeSeconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import { goQuote, matchesGlob, rfc3339Nano } from '@fourtwelve/vault-formats'
+import {
+  entriesBelow,
+  errorOutcome,
+  fieldsOf,
+  forName,
+  readSeconds,
+  readString,
+  readStrings,
+  wrappedErrorOutcome,
+  type Entries,
+  type Outcome,
+  type PathSpec,
+  type PluginContext,
+} from '@fourtwelve/vault-sdk'
+import { findConnection } from './connections.ts'
+import { OF_EACH_KIND, PASSWORD_LENGTH } from './credentials.ts'
+import { ROLES } from './roles.ts'
+
+interface StaticRole {
+  readonly dbName: string
+  readonly username: string
+  /** Seconds. */
+  readonly period: number
+  readonly statements: readonly string[]
+  /** The last rotation by request, or the creation. */
+  readonly rotatedAt: Micros
+}
+
+const FIELDS = {
+  db_name: readString,
+  username: readString,
+  rotation_period: readSeconds,
+  rotation_schedule: readString,
+  rotation_statements: readStrings,
+  credential_type: readString,
+} as const
+
+const STATIC_ROLES: Entries<StaticRole> = entriesBelow('static-role/', 'any')
+
+export const STATIC_ROLE_PATHS: readonly PathSpec[] = [
+  ...STATIC_ROLES.paths({
+    path: 'static-roles/:name',
+    fields: FIELDS,
+    show,
+    write,
+  }),
+  {
+    path: 'static-creds/:name',
+    fields: { name: readString },
+    operations: { read: { on: 'any', handle: forName('name', readCredentials, 'any') } },
+  },
+  {
+    path: 'rotate-role/:name',
+    fields: { name: readString },
+    operations: { write: { on: 'active', handle: forName('name', rotate, 'any') } },
+  },
+]
+
+const lastRotation = ({ period, rotatedAt }: StaticRole, now: Micros): Micros => {
+  const length = period * MICROS_PER_SECOND
+  return micros(rotatedAt + Math.floor((now - rotatedAt) / length) * length)
+}
+
+function show(role: StaticRole, context: PluginContext): JsonObject {
+  return {
+    credential_type: 'password',
+    db_name: role.dbName,
+    last_vault_rotation: rfc3339Nano(lastRotation(role, context.now)),
+    rotation_period: role.period,
+    rotation_statements: role.statements,
+    username: role.username,
+  }
+}
+
+/** Vault looks for users to rotate this often, in seconds. */
+const PERIOD_MIN = 5
+
+function write(context: PluginContext, name: string): Outcome {
+  const { now } = context
+  const given = fieldsOf(context.data, FIELDS)
+  const before = STATIC_ROLES.named(context, name)
+  if (ROLES.named(context, name) !== undefined) return errorOutcome(400, 'Role and Static Role names must be unique')
+  const { db_name: dbName = before?.dbName ?? '', username = '' } = given
+  const { rotation_period: period = before?.period } = given
+  if (dbName === '') return errorOutcome(400, 'database name is a required field')
+  if (username === '' && before === undefined)
+    return errorOutcome(400, 'username is a required field to create a static account')
+  if (before !== undefined && before.username !== username)
+    return errorOutcome(400, 'cannot update static account username')
+  if ((given.rotation_schedule ?? '') !== '' || (given.credential_type ?? 'password') !== 'password')
+    return errorOutcome(400, 'static roles are simulated with rotation_period and passwords only')
+  if (period === undefined)
+    return errorOutcome(400, 'one of rotation_schedule or rotation_period must be provided to create a static account')
+  if (period < PERIOD_MIN) return errorOutcome(400, `rotation_period must be ${PERIOD_MIN} seconds or more`)
+  const role: StaticRole = {
+    dbName,
+    username,
+    period,
+    statements: given.rotation_statements ?? before?.statements ?? [],
+    rotatedAt: before === undefined ? now : lastRotation(before, now),
+  }
+  return STATIC_ROLES.store(context, name, role)
+}
+
+function readCredentials(context: PluginContext, name: string): Outcome {
+  const { now, crypto } = context
+  const role = STATIC_ROLES.named(context, name)
+  if (role === undefined) return errorOutcome(400, `unknown role: ${name}`)
+  const connection = findConnection(context, role.dbName)
+  if ('error' in connection) return wrappedErrorOutcome(500, connection.error)
+  if (!matchesGlob(connection.value.allowedRoles, name))
+    return wrappedErrorOutcome(500, `${goQuote(name)} is not an allowed role`)
+  const rotated = lastRotation(role, now)
+  const random = hex(crypto.mac(utf8(`password of ${context.mountUuid} ${name} since ${rotated}`)))
+  const data: JsonObject = {
+    last_vault_rotation: rfc3339Nano(rotated),
+    password: (OF_EACH_KIND + random).slice(0, PASSWORD_LENGTH),
+    rotation_period: role.period,
+    ttl: role.period - wholeSeconds(micros(now - rotated)),
+    username: role.username,
+  }
+  return { kind: 'data', data }
+}
+
+function rotate(context: PluginContext, name: string): Outcome {
+  const role = STATIC_ROLES.named(context, name)
+  if (role === undefined) return errorOutcome(400, 'no static role found for role name')
+  return STATIC_ROLES.store(context, name, { ...role, rotatedAt: context.now })
+}

@@ -1,0 +1,78 @@
+/**
+ * `delete`, `undelete` and `destroy`: change versions of a secret that the body names (BEHAVIOR.md#kv2).
+ * After an undelete, `delete_version_after` starts again.
+ */
+
+import {
+  errorOutcome,
+  fieldsOf,
+  readIntList,
+  readString,
+  type PathSpec,
+  type PluginContext,
+} from '@fourtwelve/vault-sdk'
+import { configOf } from './config.ts'
+import { deletionTime } from './data.ts'
+import { isGone, metadataKey, metadataOf, secretPath, versionKey, type VersionMetadata } from './secret-metadata.ts'
+
+const VERSIONS_FIELDS = { path: readString, versions: readIntList } as const
+
+/** `none` is the error when the body names no version. */
+const versionsPath = (
+  path: string,
+  none: string,
+  handle: (context: PluginContext, versions: readonly number[]) => void,
+): PathSpec => ({
+  path,
+  fields: VERSIONS_FIELDS,
+  operations: {
+    write: {
+      on: 'active',
+      handle(context) {
+        const { versions = [] } = fieldsOf(context.data, VERSIONS_FIELDS)
+        if (versions.length === 0) return errorOutcome(400, none)
+        handle(context, versions)
+        return { kind: 'done' }
+      },
+    },
+  },
+})
+
+export const VERSIONS_PATHS: readonly PathSpec[] = [
+  versionsPath('delete/:path*', 'No version number provided', (context, versions) => {
+    const { now } = context
+    changeVersions(context, versions, (one) => (isGone(one, now) ? one : { ...one, deletionTime: now }))
+  }),
+  versionsPath('undelete/:path*', 'No version number provided', (context, versions) => {
+    const metadata = metadataOf(context)
+    if (metadata === undefined) return
+    const time = deletionTime(context.now, configOf(context), metadata)
+    changeVersions(context, versions, (one) => ({ ...one, deletionTime: time }))
+  }),
+  versionsPath('destroy/:path*', 'no version number provided', (context, versions) => {
+    // The metadata is first: a standby shows a destroyed version, never one without data.
+    if (!changeVersions(context, versions, (one) => ({ ...one, destroyed: true }))) return
+    for (const version of versions) {
+      const key = versionKey(secretPath(context), version)
+      // A request may name any number of versions.
+      if (context.storage.has(key)) context.storage.put(key, null)
+    }
+  }),
+]
+
+/** Returns false when there is no such secret. As in Vault, the metadata is written even if no version changes. */
+function changeVersions(
+  context: PluginContext,
+  numbers: readonly number[],
+  change: (version: VersionMetadata) => VersionMetadata,
+): boolean {
+  const before = metadataOf(context)
+  if (before === undefined) return false
+  const versions: Record<string, VersionMetadata> = { ...before.versions }
+  for (const number of numbers) {
+    const version = versions[number]
+    if (version !== undefined && !version.destroyed) versions[number] = change(version)
+  }
+  context.storage.put(metadataKey(secretPath(context)), { ...before, versions })
+  return true
+}
