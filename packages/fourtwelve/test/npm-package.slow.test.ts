@@ -88,7 +88,7 @@ test('has every file that its README links to', () => {
 
 test('a release does not replace a folder with other files', async () => {
   mkdirSync(join(folder, 'mine/work'), { recursive: true })
-  const { out } = await run(`node ${new URL('../release.js', import.meta.url).pathname} mine`)
+  const { out } = await run(`node ${new URL('../build/dist/main.js', import.meta.url).pathname} mine`)
   expect(out).toContain('mine is not empty')
   expect(existsSync(join(folder, 'mine/work'))).toBe(true)
 })

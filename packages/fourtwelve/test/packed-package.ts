@@ -49,7 +49,7 @@ export async function must(line: string, cwd?: string): Promise<string> {
 
 /** Packs the package, and installs it with others. */
 export async function installPacked(...others: readonly string[]): Promise<void> {
-  await must(`node packages/fourtwelve/release.js ${join(folder, 'release')}`, ROOT)
+  await must(`node packages/fourtwelve/build/dist/main.js ${join(folder, 'release')}`, ROOT)
   const file = await must('npm pack --silent ./release')
   // Test runners would find its examples.
   rmSync(join(folder, 'release'), { recursive: true })

@@ -1,21 +1,17 @@
 /** Entry of a thread that runs workloads. */
 
-import { totalsOf } from '@fourtwelve/comparison'
+import { totalsOf, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
-import { parentPort } from 'node:worker_threads'
 import { GivenError, runWorkload } from '@fourtwelve/runner'
-import type { PoolReply } from './pool.ts'
 
-const port = parentPort
-if (port === null) throw new Error('this module is the entry of a thread: start it as a worker')
+/** An invalid workload is a result, because an error loses its class between threads. */
+export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
 
-port.on('message', (scenario: Scenario) => port.postMessage(reply(scenario)))
-
-function reply(scenario: Scenario): PoolReply {
+export function playWorkload(scenario: Scenario): WorkloadResult {
   try {
-    return { kind: 'done', totals: totalsOf(runWorkload(scenario), scenario) }
+    return { totals: totalsOf(runWorkload(scenario), scenario) }
   } catch (error) {
-    if (error instanceof GivenError) return { kind: 'invalid', message: error.message }
-    return { kind: 'failed', why: error instanceof Error ? (error.stack ?? error.message) : String(error) }
+    if (error instanceof GivenError) return { invalid: error.message }
+    throw error
   }
 }

@@ -1,0 +1,40 @@
+/** The types of the npm package. */
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { compiled, PACKAGES, TO, withSlashes } from './paths.ts'
+
+/** Copies the declarations that `index.d.ts` needs, with imports that resolve in the package. */
+export function copyTypes(file: string, copied: Set<string> = new Set()): void {
+  if (copied.has(file)) return
+  copied.add(file)
+  const target = (path: string): string =>
+    join(TO, 'types', withSlashes(relative(PACKAGES, path)).replace('/dist/', '/'))
+  const text = readFileSync(file, 'utf8')
+    // A part of a package, such as `scenario/legacy-objects`, is copied without the rest.
+    .replaceAll(/(?<=from ')@fourtwelve\/([\w-]+)\/([\w-]+)/g, (_, name: string, part: string) =>
+      relative(dirname(file), join(PACKAGES, name, 'dist', `${part}.ts`)),
+    )
+    .replace(/\n?\/\/# sourceMappingURL=.*\n?$/, '\n')
+    .replaceAll(/from '(?:@fourtwelve\/([\w-]+)|(\.[^']+)\.ts)'/g, (_, name?: string, path?: string) => {
+      const from = name === undefined ? resolve(dirname(file), `${path}.d.ts`) : join(PACKAGES, name, 'dist/index.d.ts')
+      copyTypes(from, copied)
+      const to = withSlashes(relative(dirname(target(file)), target(from))).replace(/\.d\.ts$/, '.js')
+      return `from '${to.startsWith('.') ? to : `./${to}`}'`
+    })
+  mkdirSync(dirname(target(file)), { recursive: true })
+  writeFileSync(target(file), text)
+}
+
+/** The same types for `require`, which TypeScript keeps apart. */
+export async function declareForRequire(): Promise<string> {
+  const from = `from './fourtwelve/index.js' with { 'resolution-mode': 'import' }`
+  const values = Object.keys(await import(pathToFileURL(compiled('index.js')).href))
+  return [
+    `import type * as module ${from}`,
+    `export type * ${from}`,
+    ...values.map((name) => `export declare const ${name}: typeof module.${name}`),
+    '',
+  ].join('\n')
+}

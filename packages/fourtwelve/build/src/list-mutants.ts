@@ -1,0 +1,43 @@
+/**
+ * A mutant replaces a function in the text of its file. The bundle has other files, and renames functions, so it gets a
+ * table of them: a statement with their names goes through the bundler, and into the table.
+ */
+
+import { ALL_MUTANTS } from '@fourtwelve/mutants'
+import type { Plugin } from 'rolldown'
+import { withSlashes } from './paths.ts'
+
+const MUTANTS_MARK = 'globalThis["fourtwelve.mutants"]'
+export const listMutants: Plugin = {
+  name: 'list-mutants',
+  transform(code, path) {
+    const id = withSlashes(path)
+    if (id.endsWith('/mutants/dist/find-target.js')) return FIND_TARGET
+    const names = ALL_MUTANTS.filter(({ package: name, file }) => id.endsWith(`/packages/${name}/dist/${file}.js`)).map(
+      ({ name, replaces, needs }) => `{ name: "${name}", replaces: ${replaces}, needs: { ${needs.join(', ')} } }`,
+    )
+    return names.length === 0 ? null : `${code}\n${MUTANTS_MARK} = [${names.join(', ')}];`
+  },
+  generateBundle(_, files) {
+    const table: Record<string, { url: string; replaces: string; needs: string[] }> = {}
+    for (const file of Object.values(files)) {
+      if (file.type !== 'chunk') continue
+      file.code = file.code.replaceAll(MUTANTS_STATEMENT, (_match, names: string) => {
+        for (const [, name = '', replaces = '', needs = ''] of names.matchAll(MUTANT_NAMES))
+          table[name] = { url: file.fileName, replaces, needs: needs.split(',').flatMap((each) => each.trim() || []) }
+        return ''
+      })
+    }
+    const missing = ALL_MUTANTS.filter(({ name }) => table[name] === undefined)
+    if (missing.length > 0) throw new Error(`not in the bundle: ${missing.map(({ name }) => name).join(', ')}`)
+    this.emitFile({ type: 'asset', fileName: 'mutants.json', source: JSON.stringify(table) })
+  },
+}
+const MUTANTS_STATEMENT = /^globalThis\["fourtwelve\.mutants"\] = \[([^]*?)\];\n/gm
+const MUTANT_NAMES = /name: "([^"]+)",\s+replaces: ([\w$]+),\s+needs: \{([^}]*)\}/g
+const FIND_TARGET = `
+import { readFileSync } from 'node:fs'
+export function findTarget({ name }) {
+  const target = JSON.parse(readFileSync(new URL('./mutants.json', import.meta.url), 'utf8'))[name]
+  return { ...target, url: new URL(target.url, import.meta.url).href }
+}`

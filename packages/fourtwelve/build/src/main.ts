@@ -1,0 +1,85 @@
+/**
+ * `npm run release` writes the npm package into the folder `release`, or into the one that it is given: the command
+ * line and `startCluster`, with all packages of this repository in it.
+ *
+ * What is native or large stays a dependency. The rest is bundled, because one file loads faster than hundreds.
+ */
+
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { bundleAll } from './bundle.ts'
+import { copyTypes, declareForRequire } from './declarations.ts'
+import { compiled, PACKAGES, readManifest, ROOT, TO, withSlashes } from './paths.ts'
+
+/** In the page. */
+const FONTS = ['inter', 'jetbrains-mono'].map((name) =>
+  join(ROOT, 'node_modules/@fontsource-variable', name, 'LICENSE'),
+)
+
+/** The licenses of everything that is bundled. */
+function collectLicenses(modules: readonly string[]): string {
+  const folders = modules.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(withSlashes(id))?.[0])
+  return [...new Set(folders)]
+    .filter((folder) => folder !== undefined)
+    .toSorted((a, b) => a.localeCompare(b))
+    .map((folder) => {
+      const { name, version, license } = readManifest(folder)
+      const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each))
+      return `${name} ${version}, ${license}\n\n${file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim()}\n`
+    })
+    .join(`\n${'-'.repeat(80)}\n\n`)
+}
+
+function createManifest(): object {
+  const { name, version, license, engines, keywords } = readManifest(join(PACKAGES, 'fourtwelve'))
+  const { description, dependencies } = readManifest(ROOT)
+  const types = './types/fourtwelve/index.d.ts'
+  return {
+    name,
+    version,
+    description,
+    keywords,
+    license,
+    type: 'module',
+    bin: { fourtwelve: 'bin/fourtwelve.js' },
+    exports: {
+      '.': {
+        import: { types, default: './dist/index.js' },
+        require: { types: './types/index.d.cts', default: './dist/index.cjs' },
+      },
+      './package.json': './package.json',
+    },
+    dependencies,
+    engines,
+  }
+}
+
+/** Copies a document with the documents, pictures and examples that it links to, so that the links work offline. */
+function copyDocument(file: string, copied = new Set<string>()): void {
+  if (copied.has(file)) return
+  copied.add(file)
+  cpSync(join(ROOT, file), join(TO, file), { recursive: true })
+  if (!file.endsWith('.md')) return
+  for (const [, link = ''] of readFileSync(join(ROOT, file), 'utf8').matchAll(/(?:\]\(|src(?:set)?=")([\w./-]+)[)#"]/g))
+    if (/\.(md|png)$|examples/.test(link)) copyDocument(join(dirname(file), link), copied)
+}
+
+/** Marks a folder as a release. It is written first, so that a release that failed can be replaced. */
+const LICENSES = join(TO, 'dist/LICENSES.txt')
+
+if (existsSync(TO) && readdirSync(TO).length > 0 && !existsSync(LICENSES))
+  throw new Error(`${TO} is not empty, and not an earlier release: name another folder`)
+rmSync(TO, { recursive: true, force: true })
+mkdirSync(dirname(LICENSES), { recursive: true })
+writeFileSync(LICENSES, '')
+const modules = await bundleAll()
+copyTypes(compiled('index.d.ts'))
+writeFileSync(join(TO, 'types/index.d.cts'), await declareForRequire())
+writeFileSync(LICENSES, collectLicenses([...modules, ...FONTS]))
+writeFileSync(join(TO, 'package.json'), `${JSON.stringify(createManifest(), null, 2)}\n`)
+for (const file of ['README.md', 'LICENSE']) copyDocument(file)
+cpSync(join(PACKAGES, 'fourtwelve/bin'), join(TO, 'bin'), { recursive: true })
+cpSync(join(ROOT, 'scenarios'), join(TO, 'scenarios'), {
+  recursive: true,
+  filter: (path) => basename(path) !== 'expected' && !path.endsWith('.txt'),
+})

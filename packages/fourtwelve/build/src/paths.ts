@@ -1,0 +1,22 @@
+/** Where the release build reads and writes. */
+
+import { readFileSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+export const ROOT: string = fileURLToPath(new URL('../../../../', import.meta.url))
+export const PACKAGES: string = join(ROOT, 'packages')
+export const TO: string = resolve(process.argv[2] ?? join(ROOT, 'release'))
+
+/** Paths have backslashes on Windows. */
+export const withSlashes = (path: string): string => path.replaceAll(sep, '/')
+export const compiled = (path: string): string => join(PACKAGES, 'fourtwelve/dist', path)
+
+interface Manifest extends Record<'name' | 'version' | 'description' | 'license', string> {
+  readonly keywords?: readonly string[]
+  readonly engines?: object
+  readonly dependencies?: object
+}
+
+export const readManifest = (folder: string): Manifest =>
+  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
