@@ -37,7 +37,7 @@ import { COPIES_LAST_ENTRY_ONLY } from './known/copies-last-entry-only.ts'
 import { REPLICATED_INDEX_IGNORED } from './known/replicated-index-ignored.ts'
 import { TOKENS_REPLICATED } from './known/tokens-replicated.ts'
 import { PROMOTION_UNDOES_WRITES } from './known/promotion-undoes-writes.ts'
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 
 export const ALL_MUTANTS: readonly Mutant[] = [
   NO_TOKEN_INDEX_CHECK,

@@ -1,6 +1,6 @@
 /** Finds the function of a mutant in the compiled code. The npm package is a bundle, and has a table instead. */
 
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 
 export interface MutantTarget extends Pick<Mutant, 'replaces' | 'needs'> {
   /** URL of its file. */

@@ -2,7 +2,7 @@
 
 import { downgradeName, LEGACY_INVARIANTS } from '@fourtwelve/protocol'
 import { downgradeMutantName, findMutantNumber } from './legacy-names.ts'
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 import type { MutantRun, MutationTestResult } from './mutation-testing.ts'
 
 /** Says why a mutant is not quite the bug that its number stands for. */

@@ -12,10 +12,10 @@ import { ALL_MUTANTS, mutantNamed } from './all-mutants.ts'
 import { findTarget } from './find-target.ts'
 import type { MutantHookData } from './hooks.ts'
 import { loadedMutant } from './mutant-text.ts'
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 import { upgradeMutantName } from './legacy-names.ts'
 
-export type { Mutant } from './mutant.ts'
+export type { Mutant } from './definition/mutant.ts'
 
 export function findMutant(name: string): Mutant | { readonly error: string } {
   const mutant = mutantNamed(upgradeMutantName(name))

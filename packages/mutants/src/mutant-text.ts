@@ -1,6 +1,6 @@
 /** Replaces one function in the text of a compiled file. Other functions of the file call the replacement, too. */
 
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 
 /** The global symbol by which a thread knows its mutant. */
 const MUTANT_MARK = 'fourtwelve.mutant'

@@ -11,7 +11,7 @@ import {
   type FuzzTotals,
   type SeedRun,
 } from '@fourtwelve/fuzzer'
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 
 export interface MutantRun {
   /** Null for the baseline: the unmodified node. */

@@ -2,7 +2,7 @@
 
 import type { FuzzFinding } from '@fourtwelve/fuzzer'
 import { textTable, textWidth, wrapText, type Column, type TextStyle, type Row } from '@fourtwelve/report'
-import type { Mutant } from './mutant.ts'
+import type { Mutant } from './definition/mutant.ts'
 import type { MutantRun, MutationTestResult } from './mutation-testing.ts'
 import { describeLegacyMutant, describeLegacyResult } from './legacy-json.ts'
 

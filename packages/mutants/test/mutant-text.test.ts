@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { INVARIANTS } from '@fourtwelve/checker'
 import { mutatedText } from '../dist/mutant-text.js'
 import { ALL_MUTANTS } from '../dist/all-mutants.js'
-import { defineMutant } from '../dist/mutant.js'
+import { defineMutant } from '../dist/definition/mutant.js'
 
 const TABLE = new URL('../dist/all-mutants.js', import.meta.url).href
 

@@ -5,7 +5,7 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Receive = (turn: { readonly raft: NodeState['raft'] }, from: NodeId, matchIndex: number) => void
 

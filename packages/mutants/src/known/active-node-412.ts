@@ -2,7 +2,7 @@
 
 import type { CryptoPort } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Decision {
   readonly kind: string

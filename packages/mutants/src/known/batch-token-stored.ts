@@ -1,7 +1,7 @@
 /** The active node stores batch tokens. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Turn = { readonly node: NodeState }
 interface NewToken {

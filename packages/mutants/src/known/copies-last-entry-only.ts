@@ -1,6 +1,6 @@
 /** A secondary copies only the last of the entries that arrive together, and says that it has all. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Write = (turn: unknown, due: readonly unknown[]) => void
 

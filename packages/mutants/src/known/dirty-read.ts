@@ -2,7 +2,7 @@
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
-import { copyWith, defineMutant, type Mutant } from '../mutant.ts'
+import { copyWith, defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Context {
   readonly turn: { readonly node: NodeState }

@@ -1,6 +1,6 @@
 /** A standby forwards a request twice. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Effect {
   readonly kind: string

@@ -1,7 +1,7 @@
 /** The active node does not check the token of a forwarded request. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Request {
   readonly origin: { readonly kind: string }

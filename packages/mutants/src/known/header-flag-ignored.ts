@@ -1,6 +1,6 @@
 /** A standby obeys forwarding headers, although its configuration does not allow it. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Allows = (node: unknown) => boolean
 

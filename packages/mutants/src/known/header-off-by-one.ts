@@ -1,7 +1,7 @@
 /** A node accepts an X-Vault-Index that is one higher than its applied index. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { copyWith, defineMutant, type Mutant } from '../mutant.ts'
+import { copyWith, defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Missing = (node: NodeState, states: unknown) => boolean
 

@@ -1,7 +1,7 @@
 /** The index in a new token is the one from before the token was written. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Store = (turn: { readonly node: NodeState }, ...rest: readonly unknown[]) => number
 

@@ -1,6 +1,6 @@
 /** Nodes do not check the MAC of a token. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Check = (crypto: unknown, token: unknown) => boolean
 

@@ -2,7 +2,7 @@
 
 import type { CryptoPort } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
-import { copyWith, defineMutant, type Mutant } from '../mutant.ts'
+import { copyWith, defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type TokenGate = (node: NodeState, crypto: CryptoPort, token: string) => unknown
 

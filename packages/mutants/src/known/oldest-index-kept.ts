@@ -1,6 +1,6 @@
 /** A client that merges two index states keeps the older one. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Merge = (memory: readonly string[], header: string) => readonly string[]
 

@@ -1,6 +1,6 @@
 /** A renewal ignores the explicit max TTL. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Calculate = (
   limits: unknown,

@@ -1,7 +1,7 @@
 /** A node ignores the replicated index of X-Vault-Index. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type IsStateMissing = (node: NodeState, states: readonly (RequiredState | null)[]) => boolean
 interface RequiredState {

@@ -1,7 +1,7 @@
 /** A response that waits for a standby to apply its write is never sent. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Send = (turn: { readonly node: NodeState }, ready: unknown, index: number, warn: boolean) => void
 

@@ -1,7 +1,7 @@
 /** A node that restarts a second time shows the state of its first restart. */
 
 import type { NodeState, PersistedState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Recover = (options: { readonly id: string }, recovered: PersistedState, now: number, crypto: object) => NodeState
 

@@ -1,6 +1,6 @@
 /** revoke-orphan also revokes the children. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Start = (turn: unknown, revocation: { readonly orphanChildren: boolean }) => void
 

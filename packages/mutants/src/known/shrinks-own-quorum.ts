@@ -4,7 +4,7 @@
  */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Raft = NodeState['raft']
 interface Turn {

@@ -5,7 +5,7 @@
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'
-import { copyWith, defineMutant, type Mutant } from '../mutant.ts'
+import { copyWith, defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Receive = (turn: { readonly node: NodeState }, id: number, request: VaultRequest) => void
 type Store = NodeState['store']

@@ -1,7 +1,7 @@
 /** X-Vault-Index of a forwarded write is the standby's index, not that of the write. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Reply {
   readonly index: string | null

@@ -1,6 +1,6 @@
 /** A primary replicates its tokens and their leases to other clusters. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type ChangesFor = (node: unknown, secondary: unknown) => (change: { readonly key: string }) => boolean
 

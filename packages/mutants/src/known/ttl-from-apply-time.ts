@@ -1,7 +1,7 @@
 /** A standby measures the TTL of a token from when it applied it. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Find = (node: NodeState, now: number, saltedId: string, options?: unknown, presented?: string) => unknown
 interface Token {

@@ -1,7 +1,7 @@
 /** A standby counts the uses of a limited-use token itself. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Found {
   readonly kind: string

@@ -1,6 +1,6 @@
 /** The active node stores a new version of a secret, but not its metadata. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface Context {
   readonly now: number

@@ -1,6 +1,6 @@
 /** A node votes for a candidate whose log is behind its own. */
 
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type HasAll = (node: unknown, lastTerm: number, lastIndex: number) => boolean
 

@@ -1,7 +1,7 @@
 /** A node forgets its vote, and votes for several candidates in a term. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
-import { defineMutant, type Mutant } from '../mutant.ts'
+import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 interface VoteRequest {
   readonly term: number
