@@ -1,4 +1,4 @@
-/** Conventions and layers (ARCHITECTURE.md), checked on the source itself. */
+/** Conventions and layers (docs/architecture.md), checked on the source itself. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'

@@ -41,7 +41,7 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
     expect(JSON.parse((await read).out)).toMatchObject({ data: { data: { color: 'blue' } } })
   })
 
-  test('the examples of 412.md show that a standby lags, and read a write through it', async () => {
+  test('the examples of docs/412.md show that a standby lags, and read a write through it', async () => {
     await using cluster = await startLinesCluster({ replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
     await holdStandby(cluster)
     const written = readFileSync(new URL('../../docs/412.md', import.meta.url), 'utf8').replaceAll(

@@ -1,6 +1,6 @@
 /**
  * Random requests get the same answers from a real OpenBao and from fourtwelve, except for the listed differences.
- * README.md explains the variables and the output.
+ * docs/testing.md#comparison-with-openbao explains the variables and the output.
  */
 
 import { readFileSync } from 'node:fs'

@@ -66,7 +66,10 @@ export const serviceToken = (id: string, index: number | bigint, epochOfToken = 
   epoch: epochOfToken,
 })
 
-/** A value of X-Vault-Index as Vault writes it (BEHAVIOR.md#index-header-format), made without the code under test. */
+/**
+ * A value of X-Vault-Index as Vault writes it (docs/vault/formats.md#index-header-format), made without the code under
+ * test.
+ */
 export function indexValue(local: number, { cluster = CLUSTER as string, key = 'key', replicated = 0 } = {}): string {
   const signed = `v1:${cluster}:${local}:${replicated}`
   return Buffer.from(`${signed}:${createHmac('sha256', key).update(signed).digest('hex')}`).toString('base64')

@@ -18,7 +18,7 @@ export interface ClientPolicy {
    * node redirects. 0 returns the redirect to the caller.
    */
   readonly followRedirects: number
-  /** For the whole call: all attempts and the waits between them (BEHAVIOR.md#go-client-timeout). */
+  /** For the whole call: all attempts and the waits between them (docs/clients.md#go-client-timeout). */
   readonly timeout: Micros
 }
 
@@ -55,7 +55,7 @@ export interface Wait {
 /** What a client does with the X-Vault-Index of a response. */
 export type IndexPolicy =
   | { readonly kind: 'forget' }
-  /** Read your writes: send every remembered state with every request (BEHAVIOR.md#go-client-read-your-writes). */
+  /** Read your writes: send every remembered state with every request (docs/clients.md#go-client-read-your-writes). */
   | {
       readonly kind: 'remember'
       readonly merge: MergeRule
@@ -74,7 +74,7 @@ export type MergeRule = 'go' | 'lossless' | 'highest-local'
 
 /**
  * Which header asks a standby to forward. Both need `allow_forwarding_via_header` on the server, which otherwise
- * returns 400 (BEHAVIOR.md#forwarding-headers).
+ * returns 400 (docs/vault/requests.md#forwarding-headers).
  */
 type ForwardPolicy =
   | 'never'

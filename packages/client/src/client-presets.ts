@@ -82,14 +82,14 @@ const FAST_RETRY: RetryPolicy = {
 
 /**
  * Agent and Proxy with `enforce_consistency = "always"`: a Go client with 12 retries that sends the index of all
- * responses so far (412.md#agent-consistency). Their own clients do not retry.
+ * responses so far (docs/412.md#agent-consistency). Their own clients do not retry.
  */
 const AGENT: ClientPolicy = { ...GO, retry: { ...GO_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
 
 /** The policies by name, with a line of help for each. */
 export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { readonly help: string }>> = {
-  // hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others (BEHAVIOR.md#other-clients). Their timeouts
+  // hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others (docs/clients.md#other-clients). Their timeouts
   // differ widely. This one has that of the Go client, to differ from `go` in retries and redirects only.
   none: {
     help: 'No retries, like most client libraries: hvac, node-vault, Spring Vault.',
@@ -97,14 +97,14 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
   },
 
   // DefaultConfig(): vault-client-go, Vault Secrets Operator, the CSI provider, Concourse, bank-vaults. It recovers
-  // from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s (BEHAVIOR.md#other-clients).
+  // from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s (docs/clients.md#other-clients).
   go: {
     help: 'The Go client: two retries on 412, within 4.5 s.',
     ...GO,
   },
 
   // `&Config{Address: ...}`, as in GitLab Runner: MaxRetries and Timeout are 0, and NewClient sets the waits only
-  // (BEHAVIOR.md#go-client-bare-config).
+  // (docs/clients.md#go-client-bare-config).
   'go-no-retry': {
     help: 'The Go client without DefaultConfig: no retries, like GitLab Runner.',
     ...GO,
@@ -112,14 +112,14 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     timeout: NO_TIMEOUT,
   },
 
-  // Terraform's provider always sets ReadYourWrites (BEHAVIOR.md#go-client-read-your-writes).
+  // Terraform's provider always sets ReadYourWrites (docs/clients.md#go-client-read-your-writes).
   'read-your-writes': {
     help: 'The Go client with ReadYourWrites, like Terraform: sends X-Vault-Index.',
     ...GO,
     index: GO_READ_YOUR_WRITES,
   },
 
-  // ForwardInconsistent (412.md#read-your-writes). The Go client would also send the header without an index, when
+  // ForwardInconsistent (docs/412.md#read-your-writes). The Go client would also send the header without an index, when
   // it has no effect. The Agent sends it with an index only.
   'conditional-forward': {
     help: 'The same, and a standby that lags forwards. Needs allow_forwarding_via_header.',
@@ -128,14 +128,14 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     forward: 'conditional',
   },
 
-  // ForwardAlways (412.md#forward-always).
+  // ForwardAlways (docs/412.md#forward-always).
   'unconditional-forward': {
     help: 'The active node handles everything. Needs allow_forwarding_via_header.',
     ...GO,
     forward: 'always',
   },
 
-  // VAULT_MAX_RETRIES=5 (412.md#retry-on-412).
+  // VAULT_MAX_RETRIES=5 (docs/412.md#retry-on-412).
   'go-retry-5': {
     help: 'The Go client with VAULT_MAX_RETRIES=5, within 22 s.',
     ...GO,
@@ -149,7 +149,7 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
   },
 
   // `Retry(total=3, backoff_factor=0.1)` of urllib3, from the documentation of hvac. It retries neither POST nor LIST
-  // (BEHAVIOR.md#other-clients).
+  // (docs/clients.md#other-clients).
   'hvac-retry': {
     help: 'hvac with the retries of its documentation: three within 0.6 s, not for POST.',
     ...LIBRARY,
@@ -157,7 +157,7 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     neverRetries: { methods: ['POST', 'LIST', 'PATCH'] },
   },
 
-  // `Retry(total=5, backoff_factor=0.5, allowed_methods=None)` of urllib3 (412.md#retry-on-412).
+  // `Retry(total=5, backoff_factor=0.5, allowed_methods=None)` of urllib3 (docs/412.md#retry-on-412).
   'hvac-retry-5': {
     help: 'hvac with five retries for every method, within 15 s.',
     ...LIBRARY,
@@ -170,7 +170,7 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
   },
 
   // A hook keeps the highest index, and urllib3 repeats the prepared request, the first time without a wait
-  // (412.md#read-your-writes). An hvac client has one address, so a job has one client for each cluster.
+  // (docs/412.md#read-your-writes). An hvac client has one address, so a job has one client for each cluster.
   'hvac-read-your-writes': {
     help: 'hvac that sends X-Vault-Index, and retries on 412 early and often, for 36 s.',
     ...LIBRARY,
@@ -178,7 +178,7 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
   },
 
-  // with_retries(Vault::MissingRequiredStateError) of vault-ruby (BEHAVIOR.md#other-clients).
+  // with_retries(Vault::MissingRequiredStateError) of vault-ruby (docs/clients.md#other-clients).
   'vault-ruby-retry': {
     help: 'vault-ruby within with_retries: two retries within 0.15 s.',
     ...LIBRARY,

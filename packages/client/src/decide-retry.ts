@@ -33,8 +33,8 @@ export type Decision =
 const DONE: Decision = { kind: 'done' }
 
 /**
- * Decides in the order of `Do` in go-retryablehttp (BEHAVIOR.md#go-client-retry): deadline, redirect, final response,
- * retries used up, wait. Retry-After is ignored, as the Go client does on a 412.
+ * Decides in the order of `Do` in go-retryablehttp (docs/clients.md#go-client-retry): deadline, redirect, final
+ * response, retries used up, wait. Retry-After is ignored, as the Go client does on a 412.
  * @param unit a random number for this attempt, at least 0 and below 1.
  */
 export function decide(policy: ClientPolicy, attempt: Attempt, unit: number): Decision {

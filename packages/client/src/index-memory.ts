@@ -4,7 +4,7 @@
  *
  * A memory is for one cluster, or for clusters that replicate each other. A node that does not know the cluster of a
  * value returns 412 forever. Values are kept as received: only servers have the key for their MAC
- * (BEHAVIOR.md#index-header-format).
+ * (docs/vault/formats.md#index-header-format).
  */
 
 import { decodeIndexState, isIndexStateError, type IndexState, type Uint64 } from '@fourtwelve/protocol'
@@ -24,8 +24,8 @@ const MERGES: Readonly<Record<MergeRule, (memory: IndexMemory, header: string) =
 
 /**
  * The memory after a response with this X-Vault-Index. Null or empty means none, as in most responses: reads and errors
- * have none (BEHAVIOR.md#index-on-responses). Call it with the final response of a call, whatever its status. The Go
- * client ignores the responses before a retry, but those are 412 or 5xx and have no index.
+ * have none (docs/vault/replication.md#index-on-responses). Call it with the final response of a call, whatever its
+ * status. The Go client ignores the responses before a retry, but those are 412 or 5xx and have no index.
  */
 export function remember(policy: IndexPolicy, memory: IndexMemory, header: string | null): IndexMemory {
   if (policy.kind === 'forget' || header === null || header === '') return memory

@@ -1,5 +1,5 @@
 /**
- * The Go client's MergeReplicationStates, with its bugs (BEHAVIOR.md#merge-states; api/client.go).
+ * The Go client's MergeReplicationStates, with its bugs (docs/clients.md#merge-states; api/client.go).
  *
  * - Two stored states that are both incomparable with a new one make three, and the next merge drops all three.
  * - A new state that one of them covers is stored if it is incomparable with the other, which makes three too.
@@ -12,7 +12,8 @@ const GO_MERGEABLE_STATES_MAX = 2
 
 /**
  * The memory after a response with this X-Vault-Index, which must not be empty: 1 to 3 values, sorted.
- * States are incomparable if one is of a token and the other of an earlier secret (BEHAVIOR.md#index-on-responses).
+ * States are incomparable if one is of a token and the other of an earlier secret
+ * (docs/vault/replication.md#index-on-responses).
  * Differs from Go in upper-case hexadecimal, which is unreadable here and which Vault never writes.
  */
 export function mergeReplicationStates(memory: readonly string[], header: string): readonly string[] {

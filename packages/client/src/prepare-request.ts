@@ -4,7 +4,7 @@ import type { VaultRequest } from '@fourtwelve/protocol'
 import type { ClientPolicy } from './client-policy.ts'
 import type { IndexMemory } from './index-memory.ts'
 
-/** The only value of each header that has an effect (BEHAVIOR.md#forwarding-headers). */
+/** The only value of each header that has an effect (docs/vault/requests.md#forwarding-headers). */
 const FORWARD_INCONSISTENT = 'forward-active-node'
 const FORWARD_ALWAYS = 'active-node'
 

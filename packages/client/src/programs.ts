@@ -1,4 +1,4 @@
-/** The programs that people run against Vault, by the names of `--client` (BEHAVIOR.md#other-clients). */
+/** The programs that people run against Vault, by the names of `--client` (docs/clients.md#other-clients). */
 
 import type { ClientPreset } from './client-presets.ts'
 

@@ -4,7 +4,7 @@ import { createHmac } from 'node:crypto'
 import { base64, decodeIndexState, isIndexStateError, utf8, type IndexState } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 
-/** The key of the test vector (BEHAVIOR.md#test-vectors). */
+/** The key of the test vector (docs/vault/formats.md#test-vectors). */
 const KEY = '0f8fad5b-d9cb-469f-a165-70867728950e'
 
 export function headerOf(cluster: string, local: number | bigint, replicated: number | bigint): string {

@@ -1,6 +1,6 @@
 /**
  * Programs that people run against Vault: what they do about a 412 as they come, and the setting that helps
- * them. Sources are in BEHAVIOR.md#other-clients.
+ * them. Sources are in docs/clients.md#other-clients.
  */
 
 import type { Scenario } from '@fourtwelve/scenario'

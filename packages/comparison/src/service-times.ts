@@ -1,4 +1,6 @@
-/** The CPU time that Vault 1.19.0 spends on one request. The method is in bench/README.md, "Service times of Vault". */
+/**
+ * The CPU time that Vault 1.19.0 spends on one request. The method is in docs/performance.md#service-times-of-vault.
+ */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 

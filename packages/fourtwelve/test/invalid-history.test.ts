@@ -306,7 +306,7 @@ describe('a file that is not a history', () => {
   })
 })
 
-describe('HISTORY.md', () => {
+describe('docs/histories.md', () => {
   const text = readFileSync(new URL('../../../docs/histories.md', import.meta.url), 'utf8')
   const example = /^```\n(\{"kind":"run"[\s\S]*?)^```$/m.exec(text)?.[1] ?? ''
 

@@ -67,7 +67,7 @@ async function request(url, options) {
   }
 }`
 
-test('the first example of FIXTURE.md passes', async () => {
+test('the first example of docs/testing-clients.md passes', async () => {
   const text = readFileSync(new URL('../../../docs/testing-clients.md', import.meta.url), 'utf8')
   writeFileSync(join(folder, 'first.test.ts'), /^```ts\n([^]*?)^```/m.exec(text)?.[1] ?? '')
   writeFileSync(join(folder, 'my-client.js'), CLIENT)

@@ -21,7 +21,7 @@ const OTHER_FORMATS: readonly { readonly bytes: readonly number[]; readonly erro
 ]
 
 const JSON_LIST = 'it is a JSON list: use one line for each record, without brackets and commas'
-const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or see packages/protocol/HISTORY.md'
+const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or see docs/histories.md'
 
 /** `start`: at least the first byte of the file. `error`: why it is not a history. */
 export function historyFormat(start: Uint8Array): HistoryFormat | { readonly error: string } {

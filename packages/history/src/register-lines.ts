@@ -1,5 +1,5 @@
 /**
- * Writes the operations on registers as NDJSON, for linearizability checkers (format: test/oracle/README.md).
+ * Writes the operations on registers as NDJSON, for linearizability checkers (format: docs/histories.md#export-format).
  * Each run has a `run` line, its operations, and an `end` line with their number, so that a truncated file is detected.
  */
 

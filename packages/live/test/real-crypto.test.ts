@@ -40,7 +40,7 @@ beforeAll(async () => {
 const nonces = fc.uint8Array({ minLength: SEAL_NONCE_BYTES, maxLength: SEAL_NONCE_BYTES })
 
 describe('mac', () => {
-  test("gives the bytes of Vault's tokens and index headers (BEHAVIOR.md#test-vectors)", () => {
+  test("gives the bytes of Vault's tokens and index headers (docs/vault/formats.md#test-vectors)", () => {
     expect(encodeServiceToken(crypto, INNER, walIndex(380_329), epoch(1))).toBe(
       'hvs.CAESIBXdzAQXinT8XaUGowIwJPfAgoih8vNxEbeowi_8jNqDGiQKHGh2cy5BQkNERUZHSElKS0xNTk9QUVJTVFVWV1gQqZsXGAE',
     )

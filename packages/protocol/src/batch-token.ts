@@ -1,6 +1,6 @@
 /**
  * The format of batch tokens: `hvb.` + base64url(key term | version | nonce | sealed entry), which is Vault's barrier
- * blob around its protobuf message `TokenEntry` (BEHAVIOR.md#batch-token-format).
+ * blob around its protobuf message `TokenEntry` (docs/vault/formats.md#batch-token-format).
  */
 
 import { base64Url, fromBase64Url, fromUtf8, utf8 } from './bytes.ts'

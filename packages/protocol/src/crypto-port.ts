@@ -4,7 +4,7 @@ import { asciiText, base64Url, codesOf, fromBase64Url, fromUtf8, HEX_CODES, utf8
 
 export interface CryptoPort {
   random(length: number): Uint8Array
-  /** A 32-byte MAC under the cluster's index-header key: HMAC-SHA256 in Vault (BEHAVIOR.md#signing-key). */
+  /** A 32-byte MAC under the cluster's index-header key: HMAC-SHA256 in Vault (docs/vault/formats.md#signing-key). */
   mac(data: Uint8Array): Uint8Array
   /** Authenticated encryption under the barrier key. The nonce has SEAL_NONCE_BYTES and must never be reused. */
   seal(plain: Uint8Array, nonce: Uint8Array): Uint8Array
@@ -12,7 +12,7 @@ export interface CryptoPort {
   open(sealed: Uint8Array, nonce: Uint8Array): Uint8Array | null
   /** Opens a nonce and what follows it with the cipher of an earlier release. Only clusters on disks need it. */
   openLegacy?(blob: Uint8Array): Uint8Array | null
-  /** A keyed one-way hash as text: the form of ids in storage (BEHAVIOR.md#stored-ids). */
+  /** A keyed one-way hash as text: the form of ids in storage (docs/vault/formats.md#stored-ids). */
   saltedId(id: string): string
   /** A live node has the RSA of its platform. Without it, RSA is computed in JavaScript, with keys from `random`. */
   readonly rsa?: RsaPort

@@ -1,6 +1,7 @@
 /**
  * The format of X-Vault-Index: base64("v1:cluster:local:replicated:hex(mac)"). The MAC covers everything before the
- * last colon. It is Vault's own format (BEHAVIOR.md#index-header-format), with the Go client's error messages.
+ * last colon. It is Vault's own format (docs/vault/formats.md#index-header-format), with the Go client's error
+ * messages.
  */
 
 import { base64OfText, fromBase64, fromHex, fromUtf8, hex, constantTimeEqual, utf8 } from './bytes.ts'

@@ -40,7 +40,7 @@ const BODY_TOKEN_PATHS: ReadonlySet<string> = new Set([
 
 /**
  * Whether a request to this path is about a second token, which is checked like the request's own
- * (BEHAVIOR.md#tokens-in-bodies).
+ * (docs/vault/requests.md#tokens-in-bodies).
  */
 export const hasBodyToken = (path: string): boolean => BODY_TOKEN_PATHS.has(path)
 

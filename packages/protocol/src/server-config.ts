@@ -6,7 +6,7 @@ import type { ForwardingAllowed } from './history.ts'
 import { micros, MICROS_PER_SECOND, type Micros } from './micros.ts'
 import { DEFAULT_SWITCHES, type Switches } from './switches.ts'
 
-/** Vault's `replication` stanza (BEHAVIOR.md#replication-stanza), as far as one cluster needs it. */
+/** Vault's `replication` stanza (docs/vault/replication.md#replication-stanza), as far as one cluster needs it. */
 export interface ReplicationStanza {
   readonly allow_forwarding_via_header: boolean
   readonly allow_forwarding_via_token: '' | 'new_token'
@@ -29,7 +29,7 @@ export interface ServerConfig {
   readonly switches: Switches
   /** Standbys forward everything, as in the Community edition. */
   readonly disable_performance_standby: boolean
-  /** The index epoch at the start. Tokens of the initial state have epoch 0 (BEHAVIOR.md#epoch). */
+  /** The index epoch at the start. Tokens of the initial state have epoch 0 (docs/vault/replication.md#epoch). */
   readonly epoch: number
   readonly default_lease_ttl: Micros
   readonly max_lease_ttl: Micros
@@ -42,10 +42,13 @@ export interface ServerConfig {
   readonly enable_unauthenticated_access: readonly UnauthenticatedAccess[]
   /**
    * Writes of clients that the active node accepts in a second; the rest gets a 503. Null is no limit. Vault finds the
-   * limit by itself (BEHAVIOR.md#overload).
+   * limit by itself (docs/vault/http.md#overload).
    */
   readonly max_writes_per_second: number | null
-  /** A new cluster waits for `sys/init`, as `vault server` does without `-dev` (BEHAVIOR.md#uninitialized-start). */
+  /**
+   * A new cluster waits for `sys/init`, as `vault server` does without `-dev`
+   * (docs/vault/system.md#uninitialized-start).
+   */
   readonly starts_uninitialized: boolean
   /** Whether an audit device may put a `prefix` before each entry. By default, it may not. */
   readonly allow_audit_log_prefixing?: boolean

@@ -1,7 +1,7 @@
 /**
  * The format of server-side consistent tokens: `hvs.` + base64url(SignedToken{version, hmac, Token{random, index,
- * epoch}}). It is Vault's own format (BEHAVIOR.md#service-token-format). A token with one changed bit does not decode,
- * or its MAC is invalid.
+ * epoch}}). It is Vault's own format (docs/vault/formats.md#service-token-format). A token with one changed bit does
+ * not decode, or its MAC is invalid.
  */
 
 import { base64Url, fromBase64Url, fromUtf8, constantTimeEqual, utf8 } from './bytes.ts'
@@ -18,7 +18,7 @@ import {
 import type { Epoch, WalIndex } from './wal.ts'
 
 export const SERVICE_PREFIX = 'hvs.'
-/** Vault's own test for a token with an index: longer than 5 + 24 + 4 (BEHAVIOR.md#service-token-format). */
+/** Vault's own test for a token with an index: longer than 5 + 24 + 4 (docs/vault/formats.md#service-token-format). */
 const CONSISTENT_TOKEN_LENGTH_OVER = 33
 const TOKEN_VERSION = 1
 

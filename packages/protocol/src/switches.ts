@@ -71,12 +71,13 @@ export const SWITCHES = {
     values: ['on', 'off'],
     help: 'New service tokens carry an index (hvs.); not before 1.10.',
   },
-  // Unknown: reads fail with 412 on an idle cluster until the first write (BEHAVIOR.md#index-after-election).
+  // Unknown: reads fail with 412 on an idle cluster until the first write
+  // (docs/vault/failover.md#index-after-election).
   index_after_election: {
     values: ['known', 'unknown'],
     help: 'The index of a standby after an election; a bug before 1.13.2, 1.12.6 and 1.11.10.',
   },
-  // Checked: by an index that means nothing any more (BEHAVIOR.md#old-epoch).
+  // Checked: by an index that means nothing any more (docs/vault/requests.md#old-epoch).
   old_epoch: {
     values: ['ignored', 'checked'],
     help: 'The index in a token of an older epoch; a bug checked it.',

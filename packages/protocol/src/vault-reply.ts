@@ -24,7 +24,9 @@ export interface VaultReply {
   readonly redirectTo?: NodeId
 }
 
-/** Why a standby forwarded a request, or called the active node for a part of it (BEHAVIOR.md#where-handled). */
+/**
+ * Why a standby forwarded a request, or called the active node for a part of it (docs/vault/requests.md#where-handled).
+ */
 export const FORWARD_CAUSES = [
   'header', // X-Vault-Forward: active-node
   'inconsistent-header', // X-Vault-Inconsistent: forward-active-node, and a required index is not applied here

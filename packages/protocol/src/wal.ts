@@ -40,7 +40,10 @@ export const NO_INDEX: WalIndex = walIndex(0)
 export type Term = number & { readonly Term: unique symbol }
 export const term = (value: number): Term => value as Term
 
-/** The index epoch of consistent tokens: increases when a DR secondary is promoted (BEHAVIOR.md#dr-promotion). */
+/**
+ * The index epoch of consistent tokens: increases when a DR secondary is promoted
+ * (docs/vault/replication.md#dr-promotion).
+ */
 export type Epoch = number & { readonly Epoch: unique symbol }
 export const epoch = (value: number): Epoch => value as Epoch
 

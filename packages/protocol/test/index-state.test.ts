@@ -33,7 +33,7 @@ function isAccepted(header: string): boolean {
   return !isIndexStateError(state) && hasValidIndexMac(crypto, state)
 }
 
-describe('the test vector (BEHAVIOR.md#test-vectors)', () => {
+describe('the test vector (docs/vault/formats.md#test-vectors)', () => {
   const HEADER =
     'djE6OWY4MmUwM2ItNzFmYi05N2E2LTljNWEtNDZmYTY3MTVkNmU0OjEwMDA6MDo2NTI0MjhkZTY3MjM2YWExMzRjODY4MjM4MzllMWUzMjA5MTkwYmNlZTNlOGIwOGNmMWIwM2E0NGUzMGRiODJh'
 

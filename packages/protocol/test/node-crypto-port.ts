@@ -3,7 +3,7 @@
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto'
 import type { CryptoPort } from '@fourtwelve/protocol'
 
-/** The key of the test vectors (BEHAVIOR.md#test-vectors). */
+/** The key of the test vectors (docs/vault/formats.md#test-vectors). */
 export const VECTOR_KEY = '0f8fad5b-d9cb-469f-a165-70867728950e'
 
 const TAG_BYTES = 16

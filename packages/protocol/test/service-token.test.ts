@@ -36,7 +36,7 @@ function isAccepted(token: string): boolean {
   return typeof answer !== 'string' && hasValidMac(crypto, answer)
 }
 
-describe('the test vectors (BEHAVIOR.md#test-vectors)', () => {
+describe('the test vectors (docs/vault/formats.md#test-vectors)', () => {
   const vectors: readonly (readonly [
     inner: string,
     index: number,
@@ -107,7 +107,7 @@ describe('the test vectors (BEHAVIOR.md#test-vectors)', () => {
   })
 })
 
-describe('the length of a token (BEHAVIOR.md#token-length)', () => {
+describe('the length of a token (docs/vault/formats.md#token-length)', () => {
   const MAX_INDEX = (1n << 64n) - 1n
   const MAX_EPOCH = (1n << 32n) - 1n
   const columns: readonly (readonly [index: bigint, counter: bigint])[] = [

@@ -1,6 +1,6 @@
 /**
  * The epoch of tokens: a cluster may start with a later one, and an index of an earlier epoch is not checked
- * (BEHAVIOR.md#epoch).
+ * (docs/vault/replication.md#epoch).
  */
 
 import { decodeServiceToken, encodeServiceToken, epoch, walIndex } from '@fourtwelve/protocol'

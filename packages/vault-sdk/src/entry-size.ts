@@ -1,4 +1,4 @@
-/** The largest keys and values that integrated storage accepts (BEHAVIOR.md#entry-size). */
+/** The largest keys and values that integrated storage accepts (docs/vault/secrets.md#entry-size). */
 
 import { utf8, type JsonObject } from '@fourtwelve/protocol'
 

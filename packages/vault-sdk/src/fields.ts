@@ -1,5 +1,6 @@
 /**
- * The fields of a request's query or body, with Vault's loose types and error texts (BEHAVIOR.md#field-validation).
+ * The fields of a request's query or body, with Vault's loose types and error texts
+ * (docs/vault/http.md#field-validation).
  * A path declares its fields as a table of readers: `fields: { token: readString, increment: readSeconds }`.
  * Invariant: the fields of a request are validated once, before the handler of its path, which then reads them with
  * `fieldsOf` and needs no checks.

@@ -63,7 +63,9 @@ export const TIDY_STARTED: Content = {
   warnings: [`Tidy operation successfully started. ${IN_LOGS}`],
 }
 
-/** `wrapped` prints the error as `1 error occurred:` does (BEHAVIOR.md#errors). An empty one gives an empty list. */
+/**
+ * `wrapped` prints the error as `1 error occurred:` does (docs/vault/http.md#errors). An empty one gives an empty list.
+ */
 export interface ErrorResult {
   readonly kind: 'error'
   readonly status: number

@@ -1,6 +1,6 @@
 /**
  * Describes a path of the API. Only this says whether a standby handles an operation itself
- * (BEHAVIOR.md#where-handled).
+ * (docs/vault/requests.md#where-handled).
  */
 
 import type { PluginContext } from './context.ts'

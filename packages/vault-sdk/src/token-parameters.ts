@@ -1,5 +1,5 @@
 /**
- * The `token_*` parameters that roles and users of auth methods have in common (BEHAVIOR.md#token-parameters).
+ * The `token_*` parameters that roles and users of auth methods have in common (docs/vault/auth.md#token-parameters).
  * Invariant: stored parameters do not contradict each other.
  */
 
@@ -32,7 +32,7 @@ export const NO_TOKEN_PARAMETERS: TokenParameters = {
   type: 'default',
 }
 
-/** Addresses and CIDR blocks (BEHAVIOR.md#bound-cidrs). */
+/** Addresses and CIDR blocks (docs/vault/auth.md#bound-cidrs). */
 export function readAddresses(data: JsonObject, field: string): Result<readonly string[] | undefined> {
   const list = readStringList(data, field)
   return 'error' in list || list.value === undefined ? list : boundAddresses(list.value)

@@ -132,8 +132,8 @@ for (let sextet = 0; sextet < LETTERS.length; sextet++) SEXTETS[LETTERS.charCode
 
 /**
  * Returns a function that reads the indexes from a value, `base64("v1:cluster:local:replicated:mac")`
- * (BEHAVIOR.md#index-header-format). It decodes only the letters around them: values have 148 letters, and every
- * other reply has one.
+ * (docs/vault/formats.md#index-header-format). It decodes only the letters around them: values have 148 letters, and
+ * every other reply has one.
  */
 function indexParser(cluster: ClusterId): (value: string) => NamedIndexes | null {
   const prefix = utf8(`v1:${cluster}:`)

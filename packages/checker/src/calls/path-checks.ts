@@ -1,6 +1,6 @@
 /**
  * Which indexes a server checks for a path: the one in X-Vault-Index, and the one in the token
- * (BEHAVIOR.md#request-order).
+ * (docs/vault/requests.md#request-order).
  *
  * This list does not come from the simulated node, because the checker must not depend on what it checks, and it also
  * checks real servers. `test/api-paths.test.ts` verifies that both agree. Where servers differ, no invariant may rely
@@ -17,7 +17,7 @@ export interface PathChecks {
 }
 
 const LOGICAL: PathChecks = { index: true, token: 'checked' }
-/** Handled before any check (BEHAVIOR.md#node-local-paths). */
+/** Handled before any check (docs/vault/requests.md#node-local-paths). */
 const NODE_LOCAL: PathChecks = { index: false, token: 'unchecked' }
 /**
  * Needs no token: servers skip the check, or the handler does it. A login is checked like any other request on a

@@ -1,7 +1,7 @@
 /**
  * What a reply proves about the checks that its request has passed. When in doubt, nothing.
  *
- * | reply | X-Vault-Index passed | token accepted | reason (BEHAVIOR.md#request-order) |
+ * | reply | X-Vault-Index passed | token accepted | reason (docs/vault/requests.md#request-order) |
  * |---|---|---|---|
  * | 2xx | yes | yes | the request was carried out |
  * | 404 | yes | yes | the path is looked up after the policy check |
@@ -61,7 +61,7 @@ export const provesBodyTokenAccepted = (reply: ReplyRecord): boolean =>
 /** Whether the check of X-Vault-Index must have passed. */
 export const provesIndexPassed = (reply: ReplyRecord): boolean => reply.status === 403 || provesTokenAccepted(reply)
 
-/** Returned by a Vault Agent with `require_request_header`, also with status 412 (412.md#persistent-412). */
+/** Returned by a Vault Agent with `require_request_header`, also with status 412 (docs/412.md#persistent-412). */
 const HEADER_MISSING = 'missing "X-Vault-Request" header'
 
 /** Whether a node returned 412 because it had not applied an index. */

@@ -1,7 +1,7 @@
 /**
  * Checks each cluster of a history on its own log. A record belongs to the cluster of its node.
  *
- * What a request to one cluster changes in another (BEHAVIOR.md#performance-replication):
+ * What a request to one cluster changes in another (docs/vault/replication.md#performance-replication):
  * - A secondary sends writes to its primary. Such a request is in the primary's log, and counts there, too.
  * - Any write may delete a secret that other clusters have a copy of. So every cluster knows of it.
  */

@@ -1,4 +1,4 @@
-/** What the values of X-Vault-Index in a request require (BEHAVIOR.md#index-check). */
+/** What the values of X-Vault-Index in a request require (docs/vault/requests.md#index-check). */
 
 import type { CallRecord } from '@fourtwelve/protocol'
 import { copiedAt, requiredOfPrimary } from './required-of-primary.ts'

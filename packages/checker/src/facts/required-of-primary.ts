@@ -1,6 +1,6 @@
 /**
- * What a value of X-Vault-Index requires of the primary's log (BEHAVIOR.md#performance-replication). A secondary
- * compares that with how far it has copied that log:
+ * What a value of X-Vault-Index requires of the primary's log (docs/vault/replication.md#performance-replication). A
+ * secondary compares that with how far it has copied that log:
  *
  * | value of | requires |
  * |---|---|

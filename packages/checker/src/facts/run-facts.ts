@@ -152,33 +152,38 @@ export class RunFacts {
     return this.calls.checksOf(call).token === 'checked'
   }
 
-  /** Whether servers check indexes at all. The Community edition does not (BEHAVIOR.md#community-edition). */
+  /**
+   * Whether servers check indexes at all. The Community edition does not (docs/vault/replication.md#community-edition).
+   */
   get checksIndexes(): boolean {
     return this.#switches.edition !== 'community'
   }
 
   /**
    * Whether standbys check the index in a token. With other storage than raft, they do not
-   * (BEHAVIOR.md#consul-storage).
+   * (docs/vault/replication.md#consul-storage).
    */
   get standbysCheckTokens(): boolean {
     return this.#switches.storage === 'raft' || this.#switches.consul_index_check === 'on'
   }
 
-  /** Whether one of several values of X-Vault-Index is enough (BEHAVIOR.md#several-index-headers). */
+  /** Whether one of several values of X-Vault-Index is enough (docs/vault/requests.md#several-index-headers). */
   get anyIndexSuffices(): boolean {
     return this.#switches.multiple_indexes === 'any'
   }
 
   /**
    * Whether malformed, forged and foreign values of X-Vault-Index are ignored, not rejected
-   * (BEHAVIOR.md#bad-index-header).
+   * (docs/vault/requests.md#bad-index-header).
    */
   get ignoresBadIndexes(): boolean {
     return this.#switches.invalid_index === 'ignore'
   }
 
-  /** Whether the index in a token of an older epoch is checked, although it means nothing (BEHAVIOR.md#old-epoch). */
+  /**
+   * Whether the index in a token of an older epoch is checked, although it means nothing
+   * (docs/vault/requests.md#old-epoch).
+   */
   get checksOldEpochs(): boolean {
     return this.#switches.old_epoch === 'checked'
   }

@@ -1,5 +1,5 @@
 /**
- * Checks batch tokens, which are not in storage (BEHAVIOR.md#batch-tokens):
+ * Checks batch tokens, which are not in storage (docs/vault/tokens.md#batch-tokens):
  * - Creating one writes no token. It may write the user's entity, and count a use of the parent.
  * - Renewing or revoking one fails, and so does creating a child.
  * - An orphan works everywhere until it expires. Any other works until its parent is revoked.

@@ -1,5 +1,5 @@
 /**
- * Checks requests that a standby has forwarded, by the cause that it names (BEHAVIOR.md#where-handled).
+ * Checks requests that a standby has forwarded, by the cause that it names (docs/vault/requests.md#where-handled).
  *
  * | cause | allowed if |
  * |---|---|

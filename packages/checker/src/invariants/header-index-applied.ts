@@ -1,6 +1,7 @@
 /**
  * Checks replies that prove that the check of X-Vault-Index was passed, against the values that this cluster has
- * issued. Storage makes no difference: only the check of tokens depends on it (BEHAVIOR.md#consul-storage).
+ * issued. Storage makes no difference: only the check of tokens depends on it
+ * (docs/vault/replication.md#consul-storage).
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'

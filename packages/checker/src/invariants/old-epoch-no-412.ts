@@ -1,5 +1,5 @@
 /**
- * Checks requests with a token of an older epoch and without X-Vault-Index (BEHAVIOR.md#old-epoch).
+ * Checks requests with a token of an older epoch and without X-Vault-Index (docs/vault/requests.md#old-epoch).
  * What counts is the epoch of the node that served the request.
  */
 

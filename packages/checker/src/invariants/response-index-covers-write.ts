@@ -1,6 +1,6 @@
 /**
  * Checks the X-Vault-Index of successful replies, against the entries of their request
- * (BEHAVIOR.md#index-on-responses). Revocations and raw replies have none, which is correct.
+ * (docs/vault/replication.md#index-on-responses). Revocations and raw replies have none, which is correct.
  */
 
 import { counterexample, entryWritten, served } from '../checking/counterexample.ts'

@@ -66,7 +66,7 @@ function checkRead(key: string, version: number, call: CallRecord, reply: ReplyR
   const isFound = reply.status !== 404
   if (deletedAt === null) return isFound ? 'ok' : explain(lastChange(key, state), call, reply, 'Expected 200.')
   const isPast = deletedAt === 0 || deletedAt + MICROS_PER_SECOND <= call.t
-  // Each node compares the time of a deletion with its own clock (BEHAVIOR.md#kv2-deletion-clock).
+  // Each node compares the time of a deletion with its own clock (docs/vault/secrets.md#kv2-deletion-clock).
   const isSure = isDestroyed || (clocksAgree && (isPast || deletedAt > reply.t))
   const isDeleted = deletedAt <= call.t
   if (!isSure || isFound !== isDeleted) return 'ok'

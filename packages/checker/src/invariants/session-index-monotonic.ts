@@ -2,8 +2,8 @@
  * Checks the first attempt of each request. A retry repeats the request of before, as the Go client does.
  *
  * A secret raises both indexes of X-Vault-Index, a token only the local one, so that neither value may cover the other.
- * The Go client may forget one of several such values (BEHAVIOR.md#merge-states). Until a value covers all others, only
- * the last one must be sent.
+ * The Go client may forget one of several such values (docs/clients.md#merge-states). Until a value covers all others,
+ * only the last one must be sent.
  */
 
 import type { ReplyRecord } from '@fourtwelve/protocol'

@@ -24,7 +24,7 @@ export const TOKEN_INDEX_APPLIED: Invariant = {
 function check(token: TokenRecord, call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResult {
   const { applied, epoch } = reply
   if (token.type !== 'service' || applied === undefined || epoch === undefined) return 'not-checked'
-  // The index of an older epoch means nothing (BEHAVIOR.md#old-epoch).
+  // The index of an older epoch means nothing (docs/vault/requests.md#old-epoch).
   if (token.epoch < epoch) return 'not-checked'
   return applied >= token.index ? 'ok' : explain(token, call, reply, facts.tokens.byId(token.id))
 }

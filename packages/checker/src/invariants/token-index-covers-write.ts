@@ -1,4 +1,7 @@
-/** Checks replies that created a service token, against the entries of their request (BEHAVIOR.md#token-index). */
+/**
+ * Checks replies that created a service token, against the entries of their request
+ * (docs/vault/replication.md#token-index).
+ */
 
 import { counterexample, describeToken, entryWritten, served } from '../checking/counterexample.ts'
 import type { Invariant } from '../checking/invariant.ts'

@@ -1,5 +1,5 @@
 /**
- * Checks tokens that one cluster has created and another one gets (BEHAVIOR.md#performance-replication).
+ * Checks tokens that one cluster has created and another one gets (docs/vault/replication.md#performance-replication).
  *
  * Tokens are not replicated, so only an orphan batch token works everywhere. A secondary may lack something that it
  * needs, such as its key or its entity, until it has copied what the primary had when it created the token.

@@ -121,7 +121,7 @@ function sampledRule(model: SampledLag, seed: number): DueRule {
 
 /**
  * The leader has a timer for each follower, and restarts it with every append that it sends. When it fires, the leader
- * sends an empty append (BEHAVIOR.md#replication-lag). So an idle cluster lags more than a busy one.
+ * sends an empty append (docs/vault/replication.md#replication-lag). So an idle cluster lags more than a busy one.
  */
 function raftRule(seed: number): DueRule {
   const firesAfter = (start: Micros): Micros =>

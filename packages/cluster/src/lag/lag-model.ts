@@ -22,7 +22,10 @@ import { addSpikes, formatSpikes, validateSpikes, type LagFunction, type Spikes 
 import { traceLag } from './trace-lag.ts'
 
 export type LagModel =
-  /** A standby learns of a commit with the next append, or when a timer sends one (BEHAVIOR.md#replication-lag). */
+  /**
+   * A standby learns of a commit with the next append, or when a timer sends one
+   * (docs/vault/replication.md#replication-lag).
+   */
   { readonly kind: 'raft' } | SampledLag
 
 /** The lag is a state of the link, not of an entry: all that is committed at a time has the same. */

@@ -55,7 +55,7 @@ export function decodeToken(token: string): DecodedToken {
       return legacyToken(token, kind.of)
     case 'broken':
       // The short form of a token in a namespace is long enough to be taken for the long form
-      // (BEHAVIOR.md#service-token-format).
+      // (docs/vault/formats.md#service-token-format).
       return kind.looksLike === 'service' && SHORT_BODY.test(token.slice(PREFIX_LENGTH))
         ? shortToken(token)
         : { error: DAMAGED[kind.looksLike][kind.error] }

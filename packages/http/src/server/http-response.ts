@@ -1,4 +1,4 @@
-/** HTTP responses with the headers and bytes that Vault sends (BEHAVIOR.md#http-layers). */
+/** HTTP responses with the headers and bytes that Vault sends (docs/vault/http.md#http-layers). */
 
 import { STATUS_CODES } from 'node:http'
 import type { Writable } from 'node:stream'

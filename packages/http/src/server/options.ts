@@ -31,7 +31,7 @@ export interface ServerLimits {
   readonly idle: Micros
 }
 
-/** The defaults of a Vault listener (BEHAVIOR.md#request-limits). */
+/** The defaults of a Vault listener (docs/vault/http.md#request-limits). */
 export const DEFAULT_LIMITS: ServerLimits = {
   body: 32 * 1024 * 1024,
   headers: 1024 * 1024,

@@ -1,6 +1,6 @@
 /**
- * Handles one request: checks it in Vault's order (BEHAVIOR.md#http-layers), passes it to the node, and sends the
- * response. What Vault rejects before it routes is rejected here. The node decides everything else.
+ * Handles one request: checks it in Vault's order (docs/vault/http.md#http-layers), passes it to the node, and sends
+ * the response. What Vault rejects before it routes is rejected here. The node decides everything else.
  */
 
 import {
@@ -121,7 +121,7 @@ function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean
   }
 }
 
-/** Vault checks the content type of PATCH only (BEHAVIOR.md#methods). */
+/** Vault checks the content type of PATCH only (docs/vault/http.md#methods). */
 function rejectPatchType(contentType: string): HttpResponse | null {
   const type = mediaType(contentType)
   if (type === '') return errorResponse(400, 'mime: no media type')

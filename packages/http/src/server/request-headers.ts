@@ -1,6 +1,6 @@
 /**
  * The headers that Vault reads from a request, and what it makes of them before it routes
- * (BEHAVIOR.md#request-headers).
+ * (docs/vault/http.md#request-headers).
  */
 
 import { CLIENT_ADDRESS_HEADER } from '../wire/debug-headers.ts'

@@ -1,6 +1,6 @@
 /**
  * Parses the target of a request line into a path below `/v1/` and a query, as Go and Vault do
- * (BEHAVIOR.md#http-layers).
+ * (docs/vault/http.md#http-layers).
  */
 
 import type { VaultRequest } from '@fourtwelve/protocol'

@@ -12,7 +12,7 @@ import { openLegacy } from './legacy-cipher.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
 export interface ClusterKeys {
-  /** A UUID as text. Its 36 ASCII bytes are the HMAC key (BEHAVIOR.md#signing-key). */
+  /** A UUID as text. Its 36 ASCII bytes are the HMAC key (docs/vault/formats.md#signing-key). */
   readonly indexKey: string
   /** 32 bytes: encrypts batch tokens. */
   readonly sealKey: Uint8Array

@@ -1,6 +1,6 @@
 /**
  * The model: what a node must reply, from the log that it has applied and its clock. It uses no code of the node. The
- * order of the checks is Vault's (BEHAVIOR.md#request-order).
+ * order of the checks is Vault's (docs/vault/requests.md#request-order).
  */
 
 import type { VaultRequest } from '@fourtwelve/protocol'

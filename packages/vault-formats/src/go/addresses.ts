@@ -1,5 +1,5 @@
 /**
- * IP addresses and CIDR blocks, as Go and Vault's libraries parse and print them (BEHAVIOR.md#bound-cidrs).
+ * IP addresses and CIDR blocks, as Go and Vault's libraries parse and print them (docs/vault/auth.md#bound-cidrs).
  * Invariant: the errors are their own texts.
  */
 

@@ -44,7 +44,7 @@ function escaped(char: string): string {
   return code > 0xffff ? `\\U${code.toString(16).padStart(8, '0')}` : `\\u${code.toString(16).padStart(4, '0')}`
 }
 
-/** A duration in seconds: `0s`, `45s`, `1m0s`, `3h25m19s`, `-1s` (BEHAVIOR.md#durations). */
+/** A duration in seconds: `0s`, `45s`, `1m0s`, `3h25m19s`, `-1s` (docs/vault/http.md#durations). */
 export function goDuration(seconds: number): string {
   if (seconds < 0) return `-${goDuration(-seconds)}`
   const hours = Math.floor(seconds / 3600)
@@ -53,11 +53,17 @@ export function goDuration(seconds: number): string {
   return minutes > 0 ? `${minutes}m${seconds % 60}s` : `${seconds}s`
 }
 
-/** Several errors as one text, with their number (BEHAVIOR.md#envelope). Vault prints a single error like this, too. */
+/**
+ * Several errors as one text, with their number (docs/vault/http.md#envelope). Vault prints a single error like this,
+ * too.
+ */
 export const errorList = (...errors: readonly string[]): string =>
   `${errors.length} error${errors.length === 1 ? '' : 's'} occurred:\n${errors.map((error) => `\t* ${error}\n`).join('')}\n`
 
-/** RFC3339Nano, in UTC, without zeros at the end of the fraction: `2026-11-21T20:40:41.1234Z` (BEHAVIOR.md#times). */
+/**
+ * RFC3339Nano, in UTC, without zeros at the end of the fraction: `2026-11-21T20:40:41.1234Z`
+ * (docs/vault/http.md#times).
+ */
 export function rfc3339Nano(t: Micros): string {
   const second = wholeSeconds(t)
   const left = t - second * MICROS_PER_SECOND

@@ -18,7 +18,7 @@ import {
   type Token,
 } from './syntax.ts'
 
-/** Errors: `At 1:15: object expected closing RBRACE got: EOF` (BEHAVIOR.md#policy-errors). */
+/** Errors: `At 1:15: object expected closing RBRACE got: EOF` (docs/vault/policies.md#policy-errors). */
 export function parseHcl(text: string): HclDocument {
   const scanner = new HclScanner(text.replaceAll('\r\n', '\n'), 'hcl')
   const parsed = new HclParser(scanner).items(false, 0)

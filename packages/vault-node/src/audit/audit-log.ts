@@ -1,5 +1,5 @@
 /**
- * Logs requests and their responses to the audit devices (BEHAVIOR.md#audit).
+ * Logs requests and their responses to the audit devices (docs/vault/system.md#audit).
  *
  * Invariants:
  * - Only the node that handles a request logs it. What a node answers about itself, and a 412, is not logged.

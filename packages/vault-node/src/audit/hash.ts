@@ -1,4 +1,4 @@
-/** How an audit device hides secrets (BEHAVIOR.md#audit). */
+/** How an audit device hides secrets (docs/vault/system.md#audit). */
 
 import { hex, utf8, type CryptoPort, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { AuditDevice } from '../records/audit-device.ts'

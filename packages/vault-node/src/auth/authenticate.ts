@@ -1,5 +1,5 @@
 /**
- * Finds the token of a request and counts its use (BEHAVIOR.md#token-check).
+ * Finds the token of a request and counts its use (docs/vault/requests.md#token-check).
  * Invariant: a use is counted before policies are checked, so a denied request costs one, too. Only the active node
  * counts, so a standby forwards every request with a limited-use token.
  */
@@ -66,7 +66,7 @@ function countUse(turn: Turn, { id }: ResolvedRequest, token: PresentedToken): A
 
 /**
  * A login needs no token, but a standby looks up one that is there. Under `new_token` it forwards a login with a token
- * that it has not applied yet (BEHAVIOR.md#token-on-login-path).
+ * that it has not applied yet (docs/vault/requests.md#token-on-login-path).
  */
 export function checkTokenOfLogin(turn: Turn, request: ResolvedRequest): Decision | null {
   return checkSentToken(turn, request) ?? checkWrappingToken(turn, request)
@@ -81,7 +81,10 @@ function checkSentToken({ node, crypto, now }: Turn, { http: { token } }: Resolv
   return found.kind === 'lease-missing' ? MISSING_LEASE : checkLimitedUse(node, found)
 }
 
-/** A token in the body of `auth/token/lookup` and similar gets the same index check (BEHAVIOR.md#tokens-in-bodies). */
+/**
+ * A token in the body of `auth/token/lookup` and similar gets the same index check
+ * (docs/vault/requests.md#tokens-in-bodies).
+ */
 export function checkBodyToken({ node, crypto }: Turn, { route, data }: ResolvedRequest): Decision | null {
   const field = route?.spec?.bodyToken
   const token = field === undefined ? undefined : data[field]
@@ -92,8 +95,8 @@ export function checkBodyToken({ node, crypto }: Turn, { route, data }: Resolved
 }
 
 /**
- * A standby that does not know the entity of a token forwards the request (BEHAVIOR.md#unknown-entity). The tokens of a
- * disabled or deleted entity cannot be used.
+ * A standby that does not know the entity of a token forwards the request (docs/vault/requests.md#unknown-entity). The
+ * tokens of a disabled or deleted entity cannot be used.
  */
 export function checkEntity(node: NodeState, { entry: { entityId } }: PresentedToken): Decision | null {
   if (entityId === '') return null

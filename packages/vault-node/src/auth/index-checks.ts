@@ -1,6 +1,6 @@
 /**
  * The two index checks: has this node applied what X-Vault-Index requires, and what the token itself requires?
- * (BEHAVIOR.md#index-check)
+ * (docs/vault/requests.md#index-check)
  * Invariant: nothing waits for an index. The order of the token's checks is Vault's.
  */
 
@@ -38,7 +38,10 @@ export const readIndexHeaders = (
 
 const NO_STATES: readonly (RequiredState | null)[] = []
 
-/** A secondary has what its primary wrote as its own replicated index (BEHAVIOR.md#performance-replication). */
+/**
+ * A secondary has what its primary wrote as its own replicated index
+ * (docs/vault/replication.md#performance-replication).
+ */
 function requiredHere(node: NodeState, state: IndexState): RequiredState | null {
   if (state.clusterId === node.cluster) return state
   if (node.config.switches.primary_index === 'foreign' || !isSecondary(node)) return null

@@ -1,6 +1,6 @@
 /**
- * From a successful login to its token (BEHAVIOR.md#login). A service token is created on the active node, also for the
- * clients of standbys; a batch token is sealed on the node that handled the login.
+ * From a successful login to its token (docs/vault/auth.md#login). A service token is created on the active node, also
+ * for the clients of standbys; a batch token is sealed on the node that handled the login.
  * Invariant: the token has no parent, belongs to an entity, and is never a root token.
  */
 
@@ -51,7 +51,7 @@ export function loginOutcome({ turn, mount, path }: RequestContext, login: Login
   }
 }
 
-/** Some mounts decide, the others leave it to the user's own parameter (BEHAVIOR.md#login-token-type). */
+/** Some mounts decide, the others leave it to the user's own parameter (docs/vault/auth.md#login-token-type). */
 function loginTokenType({ tokenType }: Mount, { type }: TokenParameters): TokenType {
   switch (tokenType) {
     case 'service':
@@ -121,7 +121,7 @@ function grantLogin(turn: Turn, request: RequestId, draft: LoginDraft, entityId:
 export const ensureIdentity = (turn: Turn, request: RequestId, login: LoginIdentity): ActiveResult =>
   rejectMount(turn, login) ?? { kind: 'entity', entityId: refreshIdentity(turn, request, login) }
 
-/** A standby accepts logins until it knows that their mount is disabled (BEHAVIOR.md#disabled-mount). */
+/** A standby accepts logins until it knows that their mount is disabled (docs/vault/auth.md#disabled-mount). */
 const rejectMount = ({ node }: Turn, { alias: { mountAccessor } }: LoginIdentity): ActiveResult | null =>
   mountWithAccessor(node, mountAccessor) === undefined
     ? wrappedErrorOutcome(500, `invalid mount accessor ${goQuote(mountAccessor)}`)
@@ -135,8 +135,8 @@ function refreshIdentity(turn: Turn, request: RequestId, { alias, groups }: Logi
 }
 
 /**
- * The id of an alias's entity. The first login writes entity and alias (BEHAVIOR.md#first-login). Only on the active
- * node.
+ * The id of an alias's entity. The first login writes entity and alias (docs/vault/auth.md#first-login). Only on the
+ * active node.
  */
 export function ensureEntity(turn: Turn, request: RequestId, alias: LoginAlias): string {
   const known = findEntityId(turn.node, alias)

@@ -1,4 +1,4 @@
-/** Why entities cannot be merged: both have an alias on the same mount (BEHAVIOR.md#identity). */
+/** Why entities cannot be merged: both have an alias on the same mount (docs/vault/system.md#identity). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { errorList } from '@fourtwelve/vault-formats'

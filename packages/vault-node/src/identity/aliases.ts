@@ -1,4 +1,4 @@
-/** `identity/entity-alias`: under which name an entity logs in on an auth mount (BEHAVIOR.md#identity). */
+/** `identity/entity-alias`: under which name an entity logs in on an auth mount (docs/vault/system.md#identity). */
 
 import { errorOutcome, fieldsOf, readPairs, readString } from '@fourtwelve/vault-sdk'
 import { putAll, type Change, type RequestContext } from '../backend/context.ts'

@@ -1,4 +1,4 @@
-/** `identity/entity`: creates, reads, merges and deletes entities (BEHAVIOR.md#identity). */
+/** `identity/entity`: creates, reads, merges and deletes entities (docs/vault/system.md#identity). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

@@ -1,6 +1,6 @@
 /**
  * `identity/group-alias`: the name of an external group on an auth mount, whose logins decide who is in it
- * (BEHAVIOR.md#identity-groups).
+ * (docs/vault/system.md#identity-groups).
  */
 
 import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'

@@ -1,4 +1,4 @@
-/** `identity/group`: creates, reads and deletes groups (BEHAVIOR.md#identity-groups). */
+/** `identity/group`: creates, reads and deletes groups (docs/vault/system.md#identity-groups). */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

@@ -1,4 +1,4 @@
-/** `identity/`: who the users are, whatever they log in with (BEHAVIOR.md#identity). */
+/** `identity/`: who the users are, whatever they log in with (docs/vault/system.md#identity). */
 
 import type { Backend } from '../backend/path-table.ts'
 import { compilePaths } from '../backend/path-table.ts'

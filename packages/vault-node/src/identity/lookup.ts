@@ -1,4 +1,4 @@
-/** `identity/lookup`: finds an entity or a group by any of its names (BEHAVIOR.md#identity). */
+/** `identity/lookup`: finds an entity or a group by any of its names (docs/vault/system.md#identity). */
 
 import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'

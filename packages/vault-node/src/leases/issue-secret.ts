@@ -1,6 +1,6 @@
 /**
  * Issues a leased secret. The node that handles the request creates it, and the active node stores its lease
- * (BEHAVIOR.md#lease-owners).
+ * (docs/vault/secrets.md#lease-owners).
  * Invariant: a token owns the secrets that it requested. Those of a batch token belong to its parent, and end with the
  * batch token at the latest.
  */

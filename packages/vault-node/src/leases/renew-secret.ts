@@ -1,5 +1,5 @@
 /**
- * Renews the lease of a secret (BEHAVIOR.md#lease-renewal).
+ * Renews the lease of a secret (docs/vault/secrets.md#lease-renewal).
  * Invariant: one write. An increment replaces the time that is left. The secret itself does not change.
  */
 

@@ -1,13 +1,13 @@
-/** What a standby calls the active node for (BEHAVIOR.md#rpc), and what it gets back. Plain data. */
+/** What a standby calls the active node for (docs/vault/requests.md#rpc), and what it gets back. Plain data. */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import type { ErrorResult, SecretResult, TokenParameters } from '@fourtwelve/vault-sdk'
 import type { LoginAlias } from '../records/entity.ts'
 import type { TokenType } from '../records/token-entry.ts'
 
-/** What only the active node can do for a standby that has checked everything else (BEHAVIOR.md#rpc). */
+/** What only the active node can do for a standby that has checked everything else (docs/vault/requests.md#rpc). */
 export type ActiveCall =
-  /** Mint a child token. The parent is checked again there (BEHAVIOR.md#rpc). */
+  /** Mint a child token. The parent is checked again there (docs/vault/requests.md#rpc). */
   | {
       readonly kind: 'create-token'
       /** Of `create/:role_name`; empty for none. */

@@ -77,7 +77,10 @@ export interface PathTraits extends InputTraits {
   readonly nodeLocal?: true
   /** Answers HEAD like GET, without the body. */
   readonly allowsHead?: true
-  /** Needs no token before version 2.0, and later only if the configuration allows it (BEHAVIOR.md#generate-root). */
+  /**
+   * Needs no token before version 2.0, and later only if the configuration allows it
+   * (docs/vault/system.md#generate-root).
+   */
   readonly openBefore2?: UnauthenticatedAccess
   /** Needs a valid token, but no policy: the handler decides what the token may see. */
   readonly ownPolicy?: true
@@ -85,15 +88,15 @@ export interface PathTraits extends InputTraits {
   readonly sudo?: true
   /** A write enables a plugin of this kind. */
   readonly enables?: MountTable
-  /** Its `data` is at the top level of the response, too (BEHAVIOR.md#envelope). */
+  /** Its `data` is at the top level of the response, too (docs/vault/http.md#envelope). */
   readonly inject?: true
-  /** A body field with another token, which gets the same index check (BEHAVIOR.md#tokens-in-bodies). */
+  /** A body field with another token, which gets the same index check (docs/vault/requests.md#tokens-in-bodies). */
   readonly bodyToken?: string
   /** What a request names that may belong to another namespace, where it needs permission, too. */
   readonly subject?: 'token' | 'accessor' | 'lease' | 'lease-prefix'
   /**
    * It is about a wrapping token: the one in its body, or its own. Without a valid one it is a 400, before permissions
-   * are checked (BEHAVIOR.md#unwrap).
+   * are checked (docs/vault/secrets.md#unwrap).
    */
   readonly wrappingToken?: true
   /** It revokes tokens: its response has X-Vault-Index only with switch `index_on_revoke`. */
@@ -104,7 +107,7 @@ export interface PathTraits extends InputTraits {
   readonly alwaysForward?: true
   /** A standby does not forward it, but sends the client to the active node. */
   readonly redirects?: true
-  /** It is about this node and needs a token, so it is never forwarded (BEHAVIOR.md#local-only-paths). */
+  /** It is about this node and needs a token, so it is never forwarded (docs/vault/requests.md#local-only-paths). */
   readonly neverForward?: true
   /** Also handled in a DR secondary. */
   readonly onDrSecondary?: true

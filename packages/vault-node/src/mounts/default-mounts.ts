@@ -1,4 +1,4 @@
-/** The mounts of a new cluster or namespace (BEHAVIOR.md#mounts). */
+/** The mounts of a new cluster or namespace (docs/vault/system.md#mounts). */
 
 import { hex, randomUuid, type CryptoPort, type JsonObject } from '@fourtwelve/protocol'
 import type { Mount } from './mount.ts'

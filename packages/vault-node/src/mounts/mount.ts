@@ -24,7 +24,7 @@ export interface Mount {
   readonly defaultLeaseTtl: number
   readonly maxLeaseTtl: number
   readonly local: boolean
-  /** For auth mounts: which type of token they issue (BEHAVIOR.md#login-token-type). */
+  /** For auth mounts: which type of token they issue (docs/vault/auth.md#login-token-type). */
   readonly tokenType: 'default-service' | 'default-batch' | 'service' | 'batch'
   readonly config?: JsonObject
 }

@@ -1,6 +1,6 @@
 /**
  * Names what a request needs and only a real Vault has, so that no error of this node is taken for Vault's
- * (BEHAVIOR.md#not-simulated).
+ * (docs/compatibility.md#not-simulated).
  *
  * The tables list what Vault has, simulated or not. A name that is in the catalog, or that has a path, is supported:
  * whoever adds it has nothing to change here.

@@ -1,5 +1,5 @@
 /**
- * Namespaces: each has its own mounts, policies and tokens (BEHAVIOR.md#namespaces).
+ * Namespaces: each has its own mounts, policies and tokens (docs/vault/system.md#namespaces).
  * Invariant: code refers to a namespace by its path, which never changes. Only what clients see has its id.
  */
 

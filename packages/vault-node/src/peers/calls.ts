@@ -1,5 +1,6 @@
 /**
- * What only the active node can do for a standby: a whole request (forwarding), or a part of one (BEHAVIOR.md#rpc).
+ * What only the active node can do for a standby: a whole request (forwarding), or a part of one
+ * (docs/vault/requests.md#rpc).
  * Invariant: every call ends once: by its reply, by the loss of the connection, or after `max_request_duration`.
  * Whether a lost call was executed is unknown.
  */
@@ -147,7 +148,7 @@ const contentOf = (result: ActiveResult): Content =>
 /**
  * Sends a whole request to the active node. A client that forbids it with X-Vault-No-Request-Forwarding gets the active
  * node's address, unless the node notices the write only while it handles the request
- * (BEHAVIOR.md#no-request-forwarding).
+ * (docs/vault/requests.md#no-request-forwarding).
  */
 export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCause): void {
   const active = knownActive(turn.node)
@@ -192,7 +193,7 @@ export function receiveReply(turn: Turn, call: number, peerReply: PeerReply): vo
 /**
  * The whole request was handled on the active node. The response waits until this node has applied the writes of the
  * request, or, if it was forwarded for another reason, the whole log of the active node, without a warning
- * (BEHAVIOR.md#wait-warning).
+ * (docs/vault/replication.md#wait-warning).
  */
 function relay(
   turn: Turn,
@@ -280,7 +281,7 @@ function respondUnanswered(turn: Turn, { request, next }: PendingCall, reply: Va
 
 /**
  * A request that cannot be forwarded is redirected to the active node. A failed RPC is an internal error
- * (BEHAVIOR.md#forwarding-failure).
+ * (docs/vault/requests.md#forwarding-failure).
  */
 function failureReply({ node: { active } }: Turn, next: AfterReply): VaultReply {
   return next.kind === 'relay' && active !== null ? redirectTo(active) : errorReply(500, errorList('internal error'))

@@ -1,6 +1,6 @@
 /**
  * The replication canary, and the echoes that report its age: what operators see of a standby's lag and clock
- * (BEHAVIOR.md#canary).
+ * (docs/vault/system.md#canary).
  *
  * The active node writes its clock to storage again and again. A standby compares the last one that it has applied with
  * its own clock. It sends the result with every echo to the active node, which replies with its clock.

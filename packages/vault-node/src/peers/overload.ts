@@ -1,5 +1,5 @@
 /**
- * Write overload protection: the active node rejects writes of clients beyond a rate (BEHAVIOR.md#overload).
+ * Write overload protection: the active node rejects writes of clients beyond a rate (docs/vault/http.md#overload).
  * Invariant: what the node writes by itself, such as revocations, is never rejected.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The access control list of a token: the rules of its policies, and what they allow (BEHAVIOR.md#policies).
+ * The access control list of a token: the rules of its policies, and what they allow (docs/vault/policies.md#policies).
  * Invariant: the most specific rule alone decides. Rules for the same path are joined, and `deny` wins. Without a rule,
  * nothing is allowed.
  */
@@ -59,7 +59,8 @@ export function compileAcl(policies: readonly Policy[], entity: PolicyEntity | n
 }
 
 /**
- * Whether a request is allowed (BEHAVIOR.md#policies). `path` is without `/v1/`, and leading slashes are ignored.
+ * Whether a request is allowed (docs/vault/policies.md#policies). `path` is without `/v1/`, and leading slashes are
+ * ignored.
  * `data` is the body and the query. `wrapTtl` is the TTL of response wrapping, null for none.
  */
 export function decide(
@@ -80,7 +81,10 @@ export function decide(
   return allowed ? DECISIONS.allowed : DECISIONS.denied
 }
 
-/** As `sys/capabilities` lists them: sorted, `['root']` for root, `['deny']` for none (BEHAVIOR.md#capabilities). */
+/**
+ * As `sys/capabilities` lists them: sorted, `['root']` for root, `['deny']` for none
+ * (docs/vault/system.md#capabilities).
+ */
 export function capabilities(acl: Acl, path: string): readonly (Capability | 'root')[] {
   if (acl.isRoot) return ['root']
   const held = permissionsFor(acl, path, true)?.capabilities

@@ -1,6 +1,6 @@
 /**
- * The policies that every Vault has, and the rules for policy names (BEHAVIOR.md#built-in-policies). An ACL knows
- * `root` by its name.
+ * The policies that every Vault has, and the rules for policy names (docs/vault/policies.md#built-in-policies). An ACL
+ * knows `root` by its name.
  */
 
 import { DEFAULT_POLICY_NAME, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'

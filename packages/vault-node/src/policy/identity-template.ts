@@ -1,4 +1,6 @@
-/** Templates in the paths of policies: `{{identity.entity.id}}` and similar (BEHAVIOR.md#policy-templates). */
+/**
+ * Templates in the paths of policies: `{{identity.entity.id}}` and similar (docs/vault/policies.md#policy-templates).
+ */
 
 /** The fields of an entity that templates can name. */
 export interface PolicyEntity {

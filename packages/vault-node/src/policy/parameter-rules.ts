@@ -1,6 +1,6 @@
 /**
- * Required, allowed and denied parameters of a rule (BEHAVIOR.md#policy-parameters), as in Vault up to 1.20: a list in
- * a request is one value. A value that is both denied and allowed is denied.
+ * Required, allowed and denied parameters of a rule (docs/vault/policies.md#policy-parameters), as in Vault up to 1.20:
+ * a list in a request is one value. A value that is both denied and allowed is denied.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

@@ -5,7 +5,7 @@
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
 
-/** In the order of `sys/capabilities` (BEHAVIOR.md#capabilities). */
+/** In the order of `sys/capabilities` (docs/vault/system.md#capabilities). */
 export const CAPABILITIES = [
   'create',
   'delete',
@@ -47,8 +47,8 @@ export interface Policy {
 }
 
 /**
- * Joins two rules for the same path (BEHAVIOR.md#policies). Capabilities are united, and `deny` wins. Conditions are
- * united, too, so a rule with conditions restricts one without.
+ * Joins two rules for the same path (docs/vault/policies.md#policies). Capabilities are united, and `deny` wins.
+ * Conditions are united, too, so a rule with conditions restricts one without.
  */
 export function joinPermissions(a: Permissions, b: Permissions): Permissions {
   if (a.capabilities.has('deny')) return a

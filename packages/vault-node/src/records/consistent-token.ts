@@ -1,4 +1,4 @@
-/** Server-side consistent tokens: what is in them, and the epoch of their indexes (BEHAVIOR.md#epoch). */
+/** Server-side consistent tokens: what is in them, and the epoch of their indexes (docs/vault/replication.md#epoch). */
 
 import {
   decodeServiceToken,

@@ -1,5 +1,5 @@
 /**
- * An entity stands for a user or a machine, and its aliases name it on auth mounts (BEHAVIOR.md#identity).
+ * An entity stands for a user or a machine, and its aliases name it on auth mounts (docs/vault/system.md#identity).
  * Invariant: each alias is in its entity, and in an index by mount and name. The entity is written first, so a node
  * that knows an alias knows its entity.
  */

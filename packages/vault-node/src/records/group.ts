@@ -1,5 +1,5 @@
 /**
- * Groups give policies to entities, directly or through groups in them (BEHAVIOR.md#identity-groups).
+ * Groups give policies to entities, directly or through groups in them (docs/vault/system.md#identity-groups).
  * Invariant: no group contains itself.
  */
 
@@ -87,7 +87,7 @@ export const withoutDuplicates = (names: readonly string[]): readonly string[] =
 
 /**
  * The names of policies that a token has by its entity and the entity's groups, by the path of their namespace. A group
- * gives them to tokens of its own namespace and of those above it (BEHAVIOR.md#identity-groups).
+ * gives them to tokens of its own namespace and of those above it (docs/vault/system.md#identity-groups).
  */
 export function identityPolicies(
   node: GroupSource,

@@ -1,5 +1,6 @@
 /**
- * Leases: how long a token or a secret is valid (BEHAVIOR.md#leases). Both kinds are stored alike, and expire alike.
+ * Leases: how long a token or a secret is valid (docs/vault/secrets.md#leases). Both kinds are stored alike, and expire
+ * alike.
  * Invariant: a lease belongs to one token, its owner, and ends with it at the latest. TTLs are whole seconds.
  */
 

@@ -1,5 +1,6 @@
 /**
- * The part of a cluster in performance replication: none, primary, or secondary (BEHAVIOR.md#performance-replication).
+ * The part of a cluster in performance replication: none, primary, or secondary
+ * (docs/vault/replication.md#performance-replication).
  *
  * Invariants:
  * - The role and the position are in the cluster's own log, so its standbys know them as far as they have applied it.

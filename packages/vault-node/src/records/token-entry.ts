@@ -32,7 +32,7 @@ export interface TokenEntry {
   readonly explicitMaxTtl: number
   readonly period: number
   readonly entityId: string
-  /** Where the token may be used from; empty for everywhere (BEHAVIOR.md#bound-cidrs). */
+  /** Where the token may be used from; empty for everywhere (docs/vault/auth.md#bound-cidrs). */
   readonly boundCidrs: readonly string[]
   /** Name of the token role that it was created by; empty for none. */
   readonly role: string
@@ -46,7 +46,7 @@ export interface AccessorEntry {
 /** Stored at `childPrefix(parent) + saltedId`: the parent index has keys only. */
 export const CHILD_ENTRY: object = {}
 
-/** Of a token that is being revoked, or has no use left: lookups do not find it (BEHAVIOR.md#token-ttl). */
+/** Of a token that is being revoked, or has no use left: lookups do not find it (docs/vault/tokens.md#token-ttl). */
 export const REVOCATION_PENDING = -1
 
 export const isRoot = (entry: TokenEntry): boolean => entry.policies.includes('root')
@@ -55,7 +55,7 @@ export const isRoot = (entry: TokenEntry): boolean => entry.policies.includes('r
 export const isNonExpiringRoot = (entry: TokenEntry): boolean =>
   entry.ttl === 0 && entry.policies.length === 1 && entry.policies[0] === 'root'
 
-/** Whether a client at this address may use the token (BEHAVIOR.md#bound-cidrs). */
+/** Whether a client at this address may use the token (docs/vault/auth.md#bound-cidrs). */
 export const isUsableFrom = ({ boundCidrs, ttl }: TokenEntry, address: string): boolean =>
   boundCidrs.length === 0 || ttl === 0 || isInBlocks(address, boundCidrs)
 

@@ -1,6 +1,6 @@
 /**
  * Continues in a secondary what its primary has answered, once there is a copy of what the primary wrote
- * (BEHAVIOR.md#wait-warning).
+ * (docs/vault/replication.md#wait-warning).
  * Invariant: every call ends once: with its reply, with the loss of the connection, or at its deadline.
  */
 

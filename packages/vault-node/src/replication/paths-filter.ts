@@ -1,6 +1,6 @@
 /**
  * What a primary hides from a secondary: mounts and namespaces, with everything in them
- * (BEHAVIOR.md#performance-replication).
+ * (docs/vault/replication.md#performance-replication).
  */
 
 import type { ClusterName } from '@fourtwelve/protocol'

@@ -1,5 +1,5 @@
 /**
- * Checks a token's policies, by this node's own state (BEHAVIOR.md#create-or-update).
+ * Checks a token's policies, by this node's own state (docs/vault/policies.md#create-or-update).
  * Invariant: permission is checked before existence, so a 403 reveals nothing about a path.
  */
 
@@ -57,7 +57,7 @@ const fieldErrorOfWrite = ({ route, operation, data }: RoutedRequest): string | 
 
 /**
  * A write creates or updates; without an existence check it updates, as in Vault. Null for HEAD and OPTIONS, which only
- * root may (BEHAVIOR.md#methods).
+ * root may (docs/vault/http.md#methods).
  */
 function capabilityFor(turn: Turn, request: RoutedRequest, token: PresentedToken): AclOperation | null {
   const { route, operation, http, data } = request

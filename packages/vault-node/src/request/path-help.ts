@@ -1,4 +1,7 @@
-/** What `vault path-help` shows: the paths of a mount, or the operations and fields of one path (BEHAVIOR.md#help). */
+/**
+ * What `vault path-help` shows: the paths of a mount, or the operations and fields of one path
+ * (docs/vault/http.md#help).
+ */
 
 import { wrappedErrorOutcome, type Catalog, type Content } from '@fourtwelve/vault-sdk'
 import { findPaths, listSpecs } from '../router/registry.ts'

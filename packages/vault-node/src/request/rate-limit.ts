@@ -1,5 +1,5 @@
 /**
- * Enforces rate limits: each node counts for itself, by quota and client address (BEHAVIOR.md#rate-limits).
+ * Enforces rate limits: each node counts for itself, by quota and client address (docs/vault/system.md#rate-limits).
  * Invariant: the most specific quota alone decides. Without quotas, a request costs one look at an empty list.
  */
 

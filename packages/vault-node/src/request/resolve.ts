@@ -80,7 +80,7 @@ function givenIn({ method, body, query }: VaultRequest): JsonObject {
 
 const NO_DATA: JsonObject = {}
 
-/** From method and query (BEHAVIOR.md#methods). */
+/** From method and query (docs/vault/http.md#methods). */
 function operationOf({ method, query }: VaultRequest): RequestedOperation {
   switch (method) {
     case 'GET':

@@ -1,6 +1,6 @@
 /**
  * The lifecycle of a request on a node: checks in Vault's order, then the handler of its path. The first check that
- * applies decides (BEHAVIOR.md#request-order).
+ * applies decides (docs/vault/requests.md#request-order).
  *
  * Invariants:
  * - The order is the same on every node. Only `serveAuthenticated` and `handle` run after the token's use was counted.
@@ -100,7 +100,7 @@ function carryOut(turn: Turn, request: ResolvedRequest, decision: Decision): voi
 
 /**
  * Forwarding headers are rejected where the configuration does not allow them, also on the active node
- * (BEHAVIOR.md#forwarding-headers).
+ * (docs/vault/requests.md#forwarding-headers).
  */
 function checkForwardingHeaders(node: NodeState, { http, route }: ResolvedRequest): Decision | null {
   if ((http.forward === '' && http.inconsistent !== FORWARD_IF_BEHIND) || route?.spec?.neverForward === true)

@@ -1,4 +1,4 @@
-/** Finds the namespace of the token, accessor or lease that a request names (BEHAVIOR.md#namespaces). */
+/** Finds the namespace of the token, accessor or lease that a request names (docs/vault/system.md#namespaces). */
 
 import { fieldsOf, readString, validateFields } from '@fourtwelve/vault-sdk'
 import { findLease } from '../leases/lease-id.ts'

@@ -1,8 +1,8 @@
 /**
  * From the content of a response to the reply that a client receives: envelope, errors, warnings, X-Vault-Index
- * (BEHAVIOR.md#envelope).
+ * (docs/vault/http.md#envelope).
  * Invariant: envelope keys are in Vault's order; every error is `{"errors": [...]}`; X-Vault-Index is on successful
- * replies to requests that wrote, and nowhere else (BEHAVIOR.md#index-on-responses).
+ * replies to requests that wrote, and nowhere else (docs/vault/replication.md#index-on-responses).
  */
 
 import {
@@ -27,7 +27,7 @@ import type { Turn } from '../state/turn.ts'
 /** `wrote`: the last index that was written for the request; 0 for none. */
 export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
   const reply = injectData(request, plainReplyOf(turn, request, content))
-  // Vault writes plain and text responses before it adds the index (BEHAVIOR.md#index-on-responses).
+  // Vault writes plain and text responses before it adds the index (docs/vault/replication.md#index-on-responses).
   const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)
   return isIndexed ? withIndex(turn, request, reply, wrote) : reply
 }
@@ -155,7 +155,7 @@ const envelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: string, i
 
 /**
  * The content's own warnings, and those about fields that the path does not know or names itself
- * (BEHAVIOR.md#unknown-fields).
+ * (docs/vault/http.md#unknown-fields).
  */
 function warningsOf(
   { route, given }: ResolvedRequest,
@@ -180,7 +180,10 @@ const REPLACED = "Endpoint replaced the value of these parameters with the value
 const WAIT_WARNING =
   "Timeout hit while waiting for local replicated cluster to apply primary's write; this client may encounter stale reads of values written during this operation."
 
-/** Warns that this node has not applied the request's writes yet. A 204 becomes a 200 (BEHAVIOR.md#wait-warning). */
+/**
+ * Warns that this node has not applied the request's writes yet. A 204 becomes a 200
+ * (docs/vault/replication.md#wait-warning).
+ */
 export function withWaitWarning(turn: Turn, reply: VaultReply): VaultReply {
   if (reply.status >= 400 || reply.text !== undefined) return reply
   if (reply.body === null)

@@ -66,7 +66,7 @@ const NAMESPACE_PATHS = compilePaths(IN_NAMESPACES)
 export const system: Backend = { type: 'system', paths: () => PATHS }
 export const namespaceSystem: Backend = { type: 'system', paths: () => NAMESPACE_PATHS }
 
-/** They work in every condition of the node (BEHAVIOR.md#node-local-paths). */
+/** They work in every condition of the node (docs/vault/requests.md#node-local-paths). */
 export const NODE_LOCAL_PATHS: PathTable = compilePaths(
   [HEALTH, LEADER, RAFT_JOIN, ...SEAL_PATHS, ...RECOVERY_TOKEN_PATHS].map((spec) => ({ ...spec, nodeLocal: true })),
 )

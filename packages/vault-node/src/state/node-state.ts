@@ -133,13 +133,15 @@ export class NodeState {
 /** How a node acts towards its clients, apart from its role. See `node-condition.ts`. */
 export type NodeCondition =
   | 'normal'
-  /** It has no keys, and rejects everything with a 503 (BEHAVIOR.md#status-codes). */
+  /** It has no keys, and rejects everything with a 503 (docs/vault/http.md#status-codes). */
   | 'sealed'
   /** As sealed, and `sys/health` and `sys/init` say so. */
   | 'uninitialized'
-  /** Its cluster is a DR secondary, which serves no clients (BEHAVIOR.md#status-codes). */
+  /** Its cluster is a DR secondary, which serves no clients (docs/vault/http.md#status-codes). */
   | 'dr-secondary'
-  /** It forwards everything. An active node acts as if it had stepped down (BEHAVIOR.md#failover-timeline). */
+  /**
+   * It forwards everything. An active node acts as if it had stepped down (docs/vault/failover.md#failover-timeline).
+   */
   | 'plain-standby'
 
 export interface NodeAddress {

@@ -68,10 +68,10 @@ export const SEAL_KEY = 'core/seal-config'
 /** The encryption key of the barrier: its term and age. */
 export const KEYRING_KEY = 'core/keyring'
 
-/** The clock of the active node, written once a second (BEHAVIOR.md#canary). */
+/** The clock of the active node, written once a second (docs/vault/system.md#canary). */
 export const CANARY_KEY = 'core/replication/canary'
 
-/** The generation counter of consistent tokens (BEHAVIOR.md#epoch). */
+/** The generation counter of consistent tokens (docs/vault/replication.md#epoch). */
 export const GENERATION_KEY = 'core/sscGenCounter'
 
 /** What a cluster knows of its own part in performance replication. See `replication/role.ts`. */
@@ -103,7 +103,7 @@ export const lockedUserKey = (mountAccessor: string, name: string): string =>
 
 /**
  * Not replicated to performance secondaries: tokens, leases, cubbyholes, locks, and what a cluster knows of itself
- * (BEHAVIOR.md#performance-replication).
+ * (docs/vault/replication.md#performance-replication).
  */
 const LOCAL_PREFIXES: readonly string[] = [
   'sys/token/id/',

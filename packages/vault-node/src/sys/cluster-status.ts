@@ -1,6 +1,6 @@
 /**
  * What the active node knows of the cluster's nodes: `sys/ha-status`, `sys/storage/raft` and `sys/step-down`
- * (BEHAVIOR.md#step-down).
+ * (docs/vault/failover.md#step-down).
  * Invariant: a node notices a broken connection at once, so a connected one was in contact just now.
  */
 
@@ -129,7 +129,7 @@ function readAutopilot({ turn }: RequestContext): Outcome {
   return { kind: 'data', data }
 }
 
-/** The response leaves first. A cluster of one node keeps its leader (BEHAVIOR.md#election). */
+/** The response leaves first. A cluster of one node keeps its leader (docs/vault/failover.md#election). */
 function stepDown({ turn }: RequestContext): Outcome {
   turn.node.stepsDown = true
   return { kind: 'done' }

@@ -1,5 +1,5 @@
 /**
- * Enables and disables secrets engines and auth methods (BEHAVIOR.md#mounts).
+ * Enables and disables secrets engines and auth methods (docs/vault/system.md#mounts).
  * Invariant: no mount is inside another. A disabled mount is deleted first, so that no request reaches it. Then its
  * keys are deleted and the tokens that it issued are revoked, before the response leaves. Batch tokens stay valid, as
  * in Vault.

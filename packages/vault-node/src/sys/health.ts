@@ -1,5 +1,5 @@
 /**
- * `sys/health`, for load balancers: the status is that of the node's role and condition (BEHAVIOR.md#health).
+ * `sys/health`, for load balancers: the status is that of the node's role and condition (docs/vault/system.md#health).
  * Invariant: every node answers for itself, without a token. An invalid parameter is a 400 in every condition.
  */
 

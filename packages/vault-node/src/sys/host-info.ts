@@ -1,4 +1,6 @@
-/** `sys/host-info`. A node is not a machine: everything that it would measure is 0 (BEHAVIOR.md#server-info). */
+/**
+ * `sys/host-info`. A node is not a machine: everything that it would measure is 0 (docs/vault/system.md#server-info).
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

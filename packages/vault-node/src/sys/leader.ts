@@ -1,4 +1,4 @@
-/** `sys/leader`: who is active, and how far this node's log is (BEHAVIOR.md#leader). */
+/** `sys/leader`: who is active, and how far this node's log is (docs/vault/system.md#leader). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

@@ -1,6 +1,6 @@
 /**
- * `sys/leases/`: looks up, renews and revokes leases, by id or by prefix (BEHAVIOR.md#leases). Older clients leave
- * `leases/` out.
+ * `sys/leases/`: looks up, renews and revokes leases, by id or by prefix (docs/vault/secrets.md#leases). Older clients
+ * leave `leases/` out.
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'

@@ -1,5 +1,6 @@
 /**
- * `sys/metrics`: the gauges of this node under Vault's names, as JSON or as Prometheus text (BEHAVIOR.md#metrics).
+ * `sys/metrics`: the gauges of this node under Vault's names, as JSON or as Prometheus text
+ * (docs/vault/system.md#metrics).
  * Invariant: it needs a token and is never forwarded. What is stored is counted on the active node only, in one pass
  * per request.
  */

@@ -1,5 +1,5 @@
 /**
- * How Vault describes a mount, and who may see it: `sys/internal/ui/mounts` (BEHAVIOR.md#mount-visibility).
+ * How Vault describes a mount, and who may see it: `sys/internal/ui/mounts` (docs/vault/system.md#mount-visibility).
  * Invariant: a mount is visible to a token that may access something in it, or to everybody if its settings say so. A
  * missing mount and a forbidden one give the same response.
  */

@@ -53,7 +53,7 @@ export function readLeaseTtl(raw: JsonValue | undefined): Result<number | undefi
     : seconds
 }
 
-/** With the error texts of `sys/mounts` (BEHAVIOR.md#mounts). */
+/** With the error texts of `sys/mounts` (docs/vault/system.md#mounts). */
 export function readNewTtls(config: JsonObject, server: ServerConfig): Result<MountTtls> {
   const read = { default: readLeaseTtl(config['default_lease_ttl']), max: readLeaseTtl(config['max_lease_ttl']) }
   for (const which of ['default', 'max'] as const) {

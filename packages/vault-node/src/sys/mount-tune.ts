@@ -1,4 +1,6 @@
-/** Reads and changes the settings of a mount: `tune` below `sys/mounts` and `sys/auth` (BEHAVIOR.md#mounts). */
+/**
+ * Reads and changes the settings of a mount: `tune` below `sys/mounts` and `sys/auth` (docs/vault/system.md#mounts).
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { weakInt, type Result } from '@fourtwelve/vault-formats'
@@ -60,7 +62,7 @@ function store(context: RequestContext, tuned: Mount): Outcome {
 
 /**
  * Stores the mount and its converted secrets as one entry, so no node ever has a part of them. In Vault, the mount
- * returns 400 meanwhile (BEHAVIOR.md#kv-upgrade).
+ * returns 400 meanwhile (docs/vault/secrets.md#kv-upgrade).
  */
 function upgrade({ turn, request }: RequestContext, before: Mount, tuned: Mount): Outcome {
   const engine = turn.node.catalog.secret.find(({ type }) => type === tuned.type)

@@ -1,6 +1,6 @@
 /**
  * `sys/mounts` (secrets engines) and `sys/auth` (auth methods): lists, enables, tunes and disables
- * (BEHAVIOR.md#mounts).
+ * (docs/vault/system.md#mounts).
  */
 
 import { errorOutcome } from '@fourtwelve/vault-sdk'

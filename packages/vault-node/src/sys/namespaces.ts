@@ -1,6 +1,6 @@
 /**
  * `sys/namespaces`: creates, lists and deletes the namespaces directly below the one of the request
- * (BEHAVIOR.md#namespaces).
+ * (docs/vault/system.md#namespaces).
  * Invariant: a deleted namespace is unreachable from the response on. What it contained is deleted afterwards.
  */
 

@@ -1,4 +1,4 @@
-/** Rate limit quotas: `sys/quotas` (BEHAVIOR.md#rate-limits). */
+/** Rate limit quotas: `sys/quotas` (docs/vault/system.md#rate-limits). */
 
 import {
   errorOutcome,

@@ -1,5 +1,5 @@
 /**
- * Moves a mount to another path: `sys/remount` (BEHAVIOR.md#remount).
+ * Moves a mount to another path: `sys/remount` (docs/vault/system.md#remount).
  * Invariant: its data and its accessor stay. What it has issued is revoked: tokens and leases name the old path.
  */
 

@@ -1,6 +1,6 @@
 /**
  * `sys/replication/`: the part of this cluster in replication, how far it is, and how that is changed
- * (BEHAVIOR.md#replication-status).
+ * (docs/vault/system.md#replication-status).
  */
 
 import { clusterOf, micros, type ClusterName, type JsonObject, type NodeId } from '@fourtwelve/protocol'

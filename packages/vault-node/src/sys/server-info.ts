@@ -1,4 +1,4 @@
-/** What a server tells about itself: versions, configuration, plugins, counts (BEHAVIOR.md#server-info). */
+/** What a server tells about itself: versions, configuration, plugins, counts (docs/vault/system.md#server-info). */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

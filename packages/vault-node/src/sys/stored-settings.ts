@@ -1,7 +1,7 @@
 /**
  * Settings of Enterprise features that are not simulated: Sentinel policies, automated snapshots, lease count quotas.
  * They are stored and returned as they were written, and each write warns that they have no effect
- * (BEHAVIOR.md#stored-settings).
+ * (docs/compatibility.md#stored-settings).
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'

@@ -1,4 +1,4 @@
-/** `sys/tools`: random bytes and hashes (BEHAVIOR.md#tools). */
+/** `sys/tools`: random bytes and hashes (docs/vault/system.md#tools). */
 
 import { base64, fromBase64, hex } from '@fourtwelve/protocol'
 import { errorOutcome, fieldsOf, readInt, readString } from '@fourtwelve/vault-sdk'

@@ -1,5 +1,5 @@
 /**
- * `sys/wrapping/`: wraps any data, and looks up, opens and renews wrapped responses (BEHAVIOR.md#unwrap).
+ * `sys/wrapping/`: wraps any data, and looks up, opens and renews wrapped responses (docs/vault/secrets.md#unwrap).
  * Invariant: a wrapping token can be used once.
  */
 

@@ -1,5 +1,5 @@
 /**
- * From the entry of a token to a batch token, and back (BEHAVIOR.md#batch-token-format).
+ * From the entry of a token to a batch token, and back (docs/vault/formats.md#batch-token-format).
  * Invariant: times are whole seconds.
  */
 

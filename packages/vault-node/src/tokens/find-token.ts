@@ -1,5 +1,6 @@
 /**
- * From the text that a client sends to the token's entry and lease, on this node's own state (BEHAVIOR.md#stored-ids).
+ * From the text that a client sends to the token's entry and lease, on this node's own state
+ * (docs/vault/formats.md#stored-ids).
  * Invariant: the index in a token is not checked here, but before (`index-checks.ts`). Whether a token has expired
  * depends on this node's clock and its copy of the lease.
  */

@@ -1,6 +1,6 @@
 /**
  * Revokes tokens with their children and their secrets: leaves first, one token at a time, in slices
- * (BEHAVIOR.md#revocation). Also revokes single secrets.
+ * (docs/vault/tokens.md#revocation). Also revokes single secrets.
  * Invariant: the first write of a token's revocation makes it pending, and so invalid. A token is not started while it
  * has children. The response leaves after the last write. At most REVOKE_SLICE_WRITES per turn.
  */

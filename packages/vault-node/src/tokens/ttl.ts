@@ -1,5 +1,6 @@
 /**
- * Vault's one function for the TTL of a token that is created, issued by a login, or renewed (BEHAVIOR.md#token-ttl).
+ * Vault's one function for the TTL of a token that is created, issued by a login, or renewed
+ * (docs/vault/tokens.md#token-ttl).
  * Invariant: no token is valid longer than the maximum after it was issued. Only an explicit maximum limits a periodic
  * token.
  */

@@ -1,6 +1,6 @@
 /**
  * Wraps a response: the active node stores it in the cubbyhole of a new token, and the client gets that token
- * (BEHAVIOR.md#response-wrapping).
+ * (docs/vault/secrets.md#response-wrapping).
  * Invariant: errors are never wrapped, nor is a response without a body.
  */
 

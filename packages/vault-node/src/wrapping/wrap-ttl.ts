@@ -1,4 +1,4 @@
-/** The header X-Vault-Wrap-TTL (BEHAVIOR.md#response-wrapping). */
+/** The header X-Vault-Wrap-TTL (docs/vault/secrets.md#response-wrapping). */
 
 import { micros, MICROS_PER_SECOND, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import { parseMicros, type Result } from '@fourtwelve/vault-formats'

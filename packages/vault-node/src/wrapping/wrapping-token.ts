@@ -1,4 +1,4 @@
-/** Finds the wrapping token that a request is about (BEHAVIOR.md#unwrap). */
+/** Finds the wrapping token that a request is about (docs/vault/secrets.md#unwrap). */
 
 import { reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'

@@ -1,4 +1,4 @@
-/** Tokens are bound to addresses (BEHAVIOR.md#bound-cidrs). */
+/** Tokens are bound to addresses (docs/vault/auth.md#bound-cidrs). */
 
 import { vaultRequest, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-/** Identity tokens: BEHAVIOR.md#identity-tokens. */
+/** Identity tokens: docs/vault/system.md#identity-tokens. */
 
 import { createPublicKey, verify, type JsonWebKey } from 'node:crypto'
 import { seconds, type JsonObject, type VaultReply } from '@fourtwelve/protocol'

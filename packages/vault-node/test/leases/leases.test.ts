@@ -1,4 +1,4 @@
-/** Leases of secrets and tokens (BEHAVIOR.md#leases). */
+/** Leases of secrets and tokens (docs/vault/secrets.md#leases). */
 
 import { seconds, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-/** A leased secret through a performance standby (BEHAVIOR.md#lease-owners). */
+/** A leased secret through a performance standby (docs/vault/secrets.md#lease-owners). */
 
 import { expect, test } from 'vitest'
 import { errorsIn, NodeGroup, post, tokenIn } from '../node-group.ts'

@@ -1,4 +1,6 @@
-/** Elections: when a node campaigns, who votes for it, and what clients see meanwhile (BEHAVIOR.md#election). */
+/**
+ * Elections: when a node campaigns, who votes for it, and what clients see meanwhile (docs/vault/failover.md#election).
+ */
 
 import { micros, nodeId, seconds, term, walIndex, type NodeId } from '@fourtwelve/protocol'
 import type { Effect, PeerMessage } from '@fourtwelve/vault-node'

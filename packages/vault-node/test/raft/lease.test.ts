@@ -1,4 +1,7 @@
-/** Leader leases: when a leader without a quorum steps down, and that its writes are undone (BEHAVIOR.md#election). */
+/**
+ * Leader leases: when a leader without a quorum steps down, and that its writes are undone
+ * (docs/vault/failover.md#election).
+ */
 
 import { micros, milliseconds, seconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'

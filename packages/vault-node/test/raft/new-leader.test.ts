@@ -1,6 +1,6 @@
 /**
  * What a new leader does with entries, commits, tokens and revocations of the former one (Raft thesis, 3.5 and 3.6;
- * BEHAVIOR.md#election).
+ * docs/vault/failover.md#election).
  */
 
 import { milliseconds, nodeId, seconds } from '@fourtwelve/protocol'

@@ -1,6 +1,6 @@
 /**
  * A new log that starts with an existing state, after a DR promotion or a restore: do older tokens work
- * (BEHAVIOR.md#epoch)?
+ * (docs/vault/replication.md#epoch)?
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
  * Log replication: persist, send, acknowledge, commit, apply; lost connections; snapshots
- * (BEHAVIOR.md#replication-lag).
+ * (docs/vault/replication.md#replication-lag).
  */
 
 import { micros, nodeId, seconds, walIndex, type WalIndex } from '@fourtwelve/protocol'

@@ -1,4 +1,7 @@
-/** `sys/step-down` and leadership transfer: permissions, responses, and who leads next (BEHAVIOR.md#step-down). */
+/**
+ * `sys/step-down` and leadership transfer: permissions, responses, and who leads next
+ * (docs/vault/failover.md#step-down).
+ */
 
 import { micros, milliseconds, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

@@ -1,6 +1,6 @@
 /**
  * The index of a token in the body of lookup, renew, revoke and revoke-orphan is checked
- * (BEHAVIOR.md#tokens-in-bodies).
+ * (docs/vault/requests.md#tokens-in-bodies).
  */
 
 import { base64Url, encodeServiceToken, epoch, fromBase64Url, walIndex } from '@fourtwelve/protocol'

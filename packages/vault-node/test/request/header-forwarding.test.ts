@@ -1,5 +1,6 @@
 /**
- * X-Vault-Forward and X-Vault-Inconsistent (BEHAVIOR.md#forwarding-headers): checked before all but node-local paths.
+ * X-Vault-Forward and X-Vault-Inconsistent (docs/vault/requests.md#forwarding-headers): checked before all but
+ * node-local paths.
  */
 
 import { vaultRequest, type VaultRequest } from '@fourtwelve/protocol'

@@ -1,6 +1,6 @@
 /**
- * X-Vault-Index in responses (BEHAVIOR.md#index-on-responses): in every successful response to a write, and in no
- * other.
+ * X-Vault-Index in responses (docs/vault/replication.md#index-on-responses): in every successful response to a write,
+ * and in no other.
  */
 
 import { decodeIndexState, isIndexStateError, type JsonObject, type Method } from '@fourtwelve/protocol'

@@ -1,4 +1,4 @@
-/** X-Vault-No-Request-Forwarding, and `disable_performance_standby` (BEHAVIOR.md#no-request-forwarding). */
+/** X-Vault-No-Request-Forwarding, and `disable_performance_standby` (docs/vault/requests.md#no-request-forwarding). */
 
 import { seconds, type ForwardCause, type VaultRequest } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'

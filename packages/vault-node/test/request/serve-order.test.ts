@@ -1,4 +1,4 @@
-/** The order of a node's checks, and the error of each (BEHAVIOR.md#request-order). */
+/** The order of a node's checks, and the error of each (docs/vault/requests.md#request-order). */
 
 import { vaultRequest, type Method } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

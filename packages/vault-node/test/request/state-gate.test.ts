@@ -1,4 +1,4 @@
-/** X-Vault-Index (BEHAVIOR.md#index-check): an unapplied index returns 412 before any other check. */
+/** X-Vault-Index (docs/vault/requests.md#index-check): an unapplied index returns 412 before any other check. */
 
 import { base64, encodeIndexState, fromBase64, utf8, walIndex, type WalIndex } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'

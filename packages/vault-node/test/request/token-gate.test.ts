@@ -1,4 +1,4 @@
-/** The index in a token (BEHAVIOR.md#token-check): each check, in order, and its response. */
+/** The index in a token (docs/vault/requests.md#token-check): each check, in order, and its response. */
 
 import { base64Url, encodeServiceToken, epoch, fromBase64Url, walIndex } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'

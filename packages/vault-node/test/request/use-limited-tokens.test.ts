@@ -1,4 +1,7 @@
-/** Limited-use tokens (BEHAVIOR.md#use-limit): the active node counts uses before policies, and revokes at zero. */
+/**
+ * Limited-use tokens (docs/vault/tokens.md#use-limit): the active node counts uses before policies, and revokes at
+ * zero.
+ */
 
 import { describe, expect, test } from 'vitest'
 import { dataIn, errorsIn, NodeGroup, tokenIn } from '../node-group.ts'

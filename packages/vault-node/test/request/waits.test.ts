@@ -1,4 +1,4 @@
-/** Responses that wait on a standby (BEHAVIOR.md#wait-warning), and calls without a reply. */
+/** Responses that wait on a standby (docs/vault/replication.md#wait-warning), and calls without a reply. */
 
 import { micros, milliseconds, nodeId, seconds, walIndex } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

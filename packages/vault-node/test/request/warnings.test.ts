@@ -1,4 +1,7 @@
-/** The warning about unknown body fields (BEHAVIOR.md#unknown-fields) is in every successful response with a body. */
+/**
+ * The warning about unknown body fields (docs/vault/http.md#unknown-fields) is in every successful response with a
+ * body.
+ */
 
 import { vaultRequest, type VaultRequest } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-/** Response wrapping through a performance standby (BEHAVIOR.md#wrapping-on-standbys). */
+/** Response wrapping through a performance standby (docs/vault/secrets.md#wrapping-on-standbys). */
 
 import { expect, test } from 'vitest'
 import { errorsIn, NodeGroup, withConfig } from '../node-group.ts'

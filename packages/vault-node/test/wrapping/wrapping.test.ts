@@ -1,4 +1,4 @@
-/** Response wrapping on the active node (BEHAVIOR.md#response-wrapping). */
+/** Response wrapping on the active node (docs/vault/secrets.md#response-wrapping). */
 
 import { seconds, vaultRequest, walIndex, type JsonObject, type Method, type VaultReply } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'

@@ -1,6 +1,6 @@
 /**
  * The token parameters of a role or a user, by their names and by older ones without `token_`
- * (BEHAVIOR.md#token-parameters).
+ * (docs/vault/auth.md#token-parameters).
  * One counts when the newer name is not given, and reads show it again until only the newer name is given.
  */
 

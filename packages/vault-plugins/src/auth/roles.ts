@@ -24,7 +24,7 @@ import {
 } from './older-names.ts'
 
 /**
- * What limits the renewal of a login's token: its role as it is now (BEHAVIOR.md#token-renewal).
+ * What limits the renewal of a login's token: its role as it is now (docs/vault/tokens.md#token-renewal).
  * The error shows `name` as it is given.
  */
 export function renewalTermsOf(

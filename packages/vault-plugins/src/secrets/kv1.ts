@@ -1,4 +1,4 @@
-/** KV version 1: one value per path, stored as it is sent (BEHAVIOR.md#kv1). */
+/** KV version 1: one value per path, stored as it is sent (docs/vault/secrets.md#kv1). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { parseSeconds } from '@fourtwelve/vault-formats'

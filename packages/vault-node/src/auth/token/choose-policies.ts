@@ -1,4 +1,4 @@
-/** Vault's rules for the policies of a new token (BEHAVIOR.md#child-policies). */
+/** Vault's rules for the policies of a new token (docs/vault/tokens.md#child-policies). */
 
 import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
 import { normalizePolicyNames } from '@fourtwelve/vault-sdk'

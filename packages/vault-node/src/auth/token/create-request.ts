@@ -1,5 +1,5 @@
 /**
- * The body of `auth/token/create` (BEHAVIOR.md#token-create).
+ * The body of `auth/token/create` (docs/vault/tokens.md#token-create).
  * Invariant: durations are still text, because each is checked at its own place in the sequence of checks.
  */
 

@@ -1,5 +1,5 @@
 /**
- * `auth/token/create`, `create-orphan` and `create/:role_name` (BEHAVIOR.md#token-create).
+ * `auth/token/create`, `create-orphan` and `create/:role_name` (docs/vault/tokens.md#token-create).
  * Invariant: a standby checks everything on its own state. Then it seals a batch token itself, or calls the active node
  * for a service token, which checks everything again.
  */

@@ -1,6 +1,6 @@
 /**
  * `auth/token/lookup`, by token, accessor or the request's own token, and the list of all accessors
- * (BEHAVIOR.md#token-lookup).
+ * (docs/vault/tokens.md#token-lookup).
  */
 
 import { micros, wholeSeconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'

@@ -1,6 +1,6 @@
 /**
  * What `auth/token/create` decides before it creates a token: Vault's checks, in their order
- * (BEHAVIOR.md#token-create).
+ * (docs/vault/tokens.md#token-create).
  * Invariant: nothing is written, and the first error ends it. The same parent, body and state give the same plan, so a
  * standby can plan before the active node does it again.
  */

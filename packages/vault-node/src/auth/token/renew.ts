@@ -1,5 +1,5 @@
 /**
- * `auth/token/renew`, by token, accessor or the request's own token (BEHAVIOR.md#token-ttl).
+ * `auth/token/renew`, by token, accessor or the request's own token (docs/vault/tokens.md#token-ttl).
  * Invariant: one write, of the lease. An increment replaces the time that is left. The token's text and its index stay
  * the same.
  */
@@ -114,7 +114,7 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
 
 /**
  * Of a token that no login issued, or whose auth method is disabled. Period and maximum of a token role are read again
- * (BEHAVIOR.md#token-roles).
+ * (docs/vault/tokens.md#token-roles).
  */
 function ownTerms(node: NodeState, entry: TokenEntry, lease: Lease): RenewalTerms | Outcome {
   const limits = entry.role === '' ? entry : findTokenRole(node, entry.namespace, entry.role)

@@ -1,6 +1,6 @@
 /**
  * `auth/token/revoke`, by token, accessor or the request's own token: with all its children, or alone
- * (BEHAVIOR.md#revocation). The response leaves when everything is revoked.
+ * (docs/vault/tokens.md#revocation). The response leaves when everything is revoked.
  */
 
 import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'

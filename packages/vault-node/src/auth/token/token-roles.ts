@@ -1,5 +1,5 @@
 /**
- * `auth/token/roles`: what tokens may be created for `create/:role_name` (BEHAVIOR.md#token-roles).
+ * `auth/token/roles`: what tokens may be created for `create/:role_name` (docs/vault/tokens.md#token-roles).
  * Invariant: a stored role does not contradict itself.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Additional claims of an identity token, as a template of a JSON object (BEHAVIOR.md#identity-tokens):
+ * Additional claims of an identity token, as a template of a JSON object (docs/vault/system.md#identity-tokens):
  * `{"groups": {{identity.entity.groups.names}}}`. Each template becomes a value in JSON.
  */
 

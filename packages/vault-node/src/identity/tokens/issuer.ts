@@ -1,4 +1,7 @@
-/** Who signs identity tokens: an address, which clients also find the public keys at (BEHAVIOR.md#identity-tokens). */
+/**
+ * Who signs identity tokens: an address, which clients also find the public keys at
+ * (docs/vault/system.md#identity-tokens).
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'

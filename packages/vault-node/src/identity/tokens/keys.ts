@@ -1,4 +1,4 @@
-/** `oidc/key`: the keys that sign identity tokens (BEHAVIOR.md#identity-tokens). */
+/** `oidc/key`: the keys that sign identity tokens (docs/vault/system.md#identity-tokens). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { goQuote, SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'

@@ -1,5 +1,5 @@
 /**
- * A named key, which signs identity tokens (BEHAVIOR.md#identity-tokens).
+ * A named key, which signs identity tokens (docs/vault/system.md#identity-tokens).
  * Invariant: the next key is public before it signs, and the last one as long as its tokens may be valid.
  */
 

@@ -1,4 +1,4 @@
-/** `oidc/role`: the roles of identity tokens (BEHAVIOR.md#identity-tokens). */
+/** `oidc/role`: the roles of identity tokens (docs/vault/system.md#identity-tokens). */
 
 import { fromBase64, fromUtf8, randomBase62 } from '@fourtwelve/protocol'
 import { goQuote } from '@fourtwelve/vault-formats'

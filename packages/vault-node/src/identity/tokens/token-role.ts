@@ -1,4 +1,4 @@
-/** A role of identity tokens: who signs them, for whom and how long (BEHAVIOR.md#identity-tokens). */
+/** A role of identity tokens: who signs them, for whom and how long (docs/vault/system.md#identity-tokens). */
 
 import type { Micros } from '@fourtwelve/protocol'
 import type { SigningKey } from '@fourtwelve/vault-formats'

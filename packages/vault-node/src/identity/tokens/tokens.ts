@@ -1,6 +1,6 @@
 /**
  * Identity tokens: signed proof of who the holder of a Vault token is, for others than Vault
- * (BEHAVIOR.md#identity-tokens). Any node signs and checks them.
+ * (docs/vault/system.md#identity-tokens). Any node signs and checks them.
  */
 
 import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'

@@ -1,4 +1,4 @@
-/** Audit devices: `sys/audit`, and `sys/audit-hash` to find a value in a log (BEHAVIOR.md#audit). */
+/** Audit devices: `sys/audit`, and `sys/audit-hash` to find a value in a log (docs/vault/system.md#audit). */
 
 import { randomUuid, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
 import { errorOutcome, fieldsOf, readBool, readPairs, readString } from '@fourtwelve/vault-sdk'

@@ -1,4 +1,4 @@
-/** Which request headers are in the audit log: `sys/config/auditing/request-headers` (BEHAVIOR.md#audit). */
+/** Which request headers are in the audit log: `sys/config/auditing/request-headers` (docs/vault/system.md#audit). */
 
 import { errorOutcome, fieldsOf, readBool } from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../../backend/context.ts'

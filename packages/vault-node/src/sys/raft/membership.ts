@@ -1,4 +1,4 @@
-/** Who is in the raft cluster: here, its nodes are fixed (BEHAVIOR.md#raft-membership). */
+/** Who is in the raft cluster: here, its nodes are fixed (docs/vault/system.md#raft-membership). */
 
 import { readBool, readString } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../../backend/context.ts'

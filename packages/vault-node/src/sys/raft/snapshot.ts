@@ -1,5 +1,5 @@
 /**
- * Saves and restores all data: `sys/storage/raft/snapshot` (BEHAVIOR.md#raft-snapshot).
+ * Saves and restores all data: `sys/storage/raft/snapshot` (docs/vault/system.md#raft-snapshot).
  * Invariant: a restored snapshot is one entry of the log, so every node has all of it or nothing.
  */
 

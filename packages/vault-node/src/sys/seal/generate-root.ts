@@ -1,4 +1,4 @@
-/** `sys/generate-root`, `sys/generate-recovery-token`, `sys/decode-token` (BEHAVIOR.md#generate-root). */
+/** `sys/generate-root`, `sys/generate-recovery-token`, `sys/decode-token` (docs/vault/system.md#generate-root). */
 
 import { fromBase64, fromUtf8, randomBase62, utf8 } from '@fourtwelve/protocol'
 import { fieldsOf, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'

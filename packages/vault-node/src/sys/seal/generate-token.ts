@@ -1,5 +1,5 @@
 /**
- * Creates a token from key shares, and encodes it with a one-time password (BEHAVIOR.md#generate-root).
+ * Creates a token from key shares, and encodes it with a one-time password (docs/vault/system.md#generate-root).
  * A sealed node forgets an operation when it is unsealed, and the other way round.
  */
 

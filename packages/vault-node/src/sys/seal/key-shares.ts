@@ -1,5 +1,5 @@
 /**
- * The key shares that unseal a cluster (BEHAVIOR.md#unseal-keys).
+ * The key shares that unseal a cluster (docs/vault/system.md#unseal-keys).
  * Invariant: no share is stored. They are derived from the cluster's signing key and the nonce of its seal.
  */
 

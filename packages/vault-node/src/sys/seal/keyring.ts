@@ -1,4 +1,4 @@
-/** The encryption key of the barrier: `sys/key-status` and `sys/rotate` (BEHAVIOR.md#keyring). */
+/** The encryption key of the barrier: `sys/key-status` and `sys/rotate` (docs/vault/system.md#keyring). */
 
 import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
 import { errorOutcome, fieldsOf, readBool, readInt, readSeconds } from '@fourtwelve/vault-sdk'

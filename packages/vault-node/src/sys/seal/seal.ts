@@ -1,6 +1,6 @@
 /**
  * Seals and unseals a node, and initializes one that plays uninitialized: `sys/init`, `sys/seal`, `sys/unseal`,
- * `sys/seal-status` (BEHAVIOR.md#seal-status).
+ * `sys/seal-status` (docs/vault/system.md#seal-status).
  * Invariant: a sealed node takes part in Raft, but does not become the leader.
  */
 

@@ -1,4 +1,4 @@
-/** Token roles (BEHAVIOR.md#token-roles). The answers are those of OpenBao 2.7.2. */
+/** Token roles (docs/vault/tokens.md#token-roles). The answers are those of OpenBao 2.7.2. */
 
 import type { JsonObject, VaultReply } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'

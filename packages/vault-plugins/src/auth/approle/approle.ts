@@ -1,5 +1,5 @@
 /**
- * The AppRole auth method: programs log in with a role id and a secret id (BEHAVIOR.md#approle).
+ * The AppRole auth method: programs log in with a role id and a secret id (docs/vault/auth.md#approle).
  * Invariant: a login needs no token. A standby checks it on its own copy of role and secret id, and forwards it only if
  * a use of the secret id must be counted.
  */
@@ -53,7 +53,8 @@ function login(context: PluginContext): Outcome {
 function checkSecretId(context: PluginContext, name: string, role: Role, given: string): Outcome {
   const saltedId = saltSecretId(context, role, given)
   const secretId = findSecretId(context, role, saltedId)
-  // On a standby that lags, also when the active node has it: each try counts for the lock (BEHAVIOR.md#new-secret-id).
+  // On a standby that lags, also when the active node has it: each try counts for the lock
+  // (docs/vault/auth.md#new-secret-id).
   if (secretId === undefined) return { kind: 'failed-login', alias: role.roleId, response: INVALID_CREDENTIALS }
   // It is being deleted.
   if (findAccessor(context, role, secretId.accessor) === undefined) return INVALID_CREDENTIALS

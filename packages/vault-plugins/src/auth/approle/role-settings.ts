@@ -1,4 +1,4 @@
-/** `role/:role_name/policies` and similar: each parameter of a role has its own path (BEHAVIOR.md#approle). */
+/** `role/:role_name/policies` and similar: each parameter of a role has its own path (docs/vault/auth.md#approle). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { cidrError, type Result } from '@fourtwelve/vault-formats'

@@ -1,5 +1,5 @@
 /**
- * The roles of an AppRole mount: who may log in, and which token a login gives (BEHAVIOR.md#approle).
+ * The roles of an AppRole mount: who may log in, and which token a login gives (docs/vault/auth.md#approle).
  * Invariant: names are in lower case, and no two roles have the same role id.
  */
 

@@ -1,6 +1,6 @@
 /**
  * `role/:role_name/secret-id` and what is below it: creates, lists, looks up and destroys secret ids
- * (BEHAVIOR.md#secret-ids).
+ * (docs/vault/auth.md#secret-ids).
  */
 
 import { isJsonObject, randomUuid, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

@@ -1,5 +1,5 @@
 /**
- * The secret ids of a role, with what limits each of them (BEHAVIOR.md#secret-ids).
+ * The secret ids of a role, with what limits each of them (docs/vault/auth.md#secret-ids).
  *
  * Invariants:
  * - Only the salted form of a secret id is stored.

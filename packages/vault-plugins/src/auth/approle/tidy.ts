@@ -1,6 +1,6 @@
 /**
  * `tidy/secret-id`: deletes secret ids that have expired, and accessors whose secret id is gone
- * (BEHAVIOR.md#secret-ids).
+ * (docs/vault/auth.md#secret-ids).
  */
 
 import { TIDY_STARTED, type Outcome, type PathSpec, type PluginContext, type StorageKey } from '@fourtwelve/vault-sdk'

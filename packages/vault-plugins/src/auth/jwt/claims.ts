@@ -1,4 +1,4 @@
-/** The claims of a token, and whether they are as a role wants them (BEHAVIOR.md#jwt). */
+/** The claims of a token, and whether they are as a role wants them (docs/vault/auth.md#jwt). */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { goQuote, goText, matchesGlob, type Result } from '@fourtwelve/vault-formats'

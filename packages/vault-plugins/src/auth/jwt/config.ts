@@ -1,5 +1,6 @@
 /**
- * `config` of a jwt mount: the keys that tokens are signed with (BEHAVIOR.md#jwt). A server would fetch those at a URL.
+ * `config` of a jwt mount: the keys that tokens are signed with (docs/vault/auth.md#jwt). A server would fetch those at
+ * a URL.
  * Here the URL must be of the cluster's own identity tokens.
  */
 

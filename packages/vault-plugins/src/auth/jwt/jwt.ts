@@ -1,5 +1,5 @@
 /**
- * The jwt auth method: CI jobs and other programs log in with a signed token (BEHAVIOR.md#jwt).
+ * The jwt auth method: CI jobs and other programs log in with a signed token (docs/vault/auth.md#jwt).
  * Invariant: a login needs no Vault token. Each node checks signature and claims on its own copy of keys and role.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The roles of a jwt mount: which claims a token must have, and what a login gives (BEHAVIOR.md#jwt).
+ * The roles of a jwt mount: which claims a token must have, and what a login gives (docs/vault/auth.md#jwt).
  * Invariant: a role of type `jwt` is bound to something.
  */
 

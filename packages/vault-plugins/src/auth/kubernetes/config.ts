@@ -1,6 +1,6 @@
 /**
- * `config` of a kubernetes mount (BEHAVIOR.md#kubernetes). There is no Kubernetes API to ask, so only the keys and the
- * issuer matter.
+ * `config` of a kubernetes mount (docs/vault/auth.md#kubernetes). There is no Kubernetes API to ask, so only the keys
+ * and the issuer matter.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'

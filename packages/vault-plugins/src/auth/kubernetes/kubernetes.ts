@@ -1,5 +1,5 @@
 /**
- * The kubernetes auth method: pods log in with the token of their service account (BEHAVIOR.md#kubernetes).
+ * The kubernetes auth method: pods log in with the token of their service account (docs/vault/auth.md#kubernetes).
  * Invariant: the token review is not simulated, so every token that the other checks accept counts as reviewed.
  */
 

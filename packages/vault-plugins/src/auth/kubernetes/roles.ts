@@ -1,4 +1,4 @@
-/** The roles of a kubernetes mount: which service accounts may log in (BEHAVIOR.md#kubernetes). */
+/** The roles of a kubernetes mount: which service accounts may log in (docs/vault/auth.md#kubernetes). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { goDuration } from '@fourtwelve/vault-formats'

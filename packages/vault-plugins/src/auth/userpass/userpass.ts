@@ -1,5 +1,5 @@
 /**
- * The userpass auth method: users with a password (BEHAVIOR.md#userpass).
+ * The userpass auth method: users with a password (docs/vault/auth.md#userpass).
  * Invariant: a login needs no token. A standby checks the password on its own copy of the user. An unknown user and a
  * wrong password give the same response.
  */
@@ -53,7 +53,7 @@ function login(context: PluginContext, name: string): Outcome {
   return { kind: 'login', alias: name, displayName: name, meta: { username: name }, parameters: user.token }
 }
 
-/** The user's parameters are read again at each renewal (BEHAVIOR.md#token-ttl). */
+/** The user's parameters are read again at each renewal (docs/vault/tokens.md#token-ttl). */
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {
   const user = USERS.get(storage, token.meta?.['username'] ?? '')
   // Vault renews nothing, and reports no error.

@@ -1,5 +1,5 @@
 /**
- * The users of a userpass mount: who may log in, and which token a login gives (BEHAVIOR.md#userpass).
+ * The users of a userpass mount: who may log in, and which token a login gives (docs/vault/auth.md#userpass).
  * Invariant: only a keyed hash of the password is stored, which differs by mount and user. Names are in lower case.
  */
 

@@ -1,5 +1,6 @@
 /**
- * `config/:name`: how to reach a database (BEHAVIOR.md#database). Nothing is connected to: the details are only kept.
+ * `config/:name`: how to reach a database (docs/vault/secrets.md#database). Nothing is connected to: the details are
+ * only kept.
  * Invariant: responses have no password.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The database secrets engine: a new user for each client, with a lease (BEHAVIOR.md#database).
+ * The database secrets engine: a new user for each client, with a lease (docs/vault/secrets.md#database).
  * Invariant: it knows no database. A user exists only in the response and in its lease, so creating one never fails and
  * revoking one is deleting its lease.
  */

@@ -1,4 +1,7 @@
-/** `roles/:name`: which users a client gets, and for how long (BEHAVIOR.md#database). Statements are only kept. */
+/**
+ * `roles/:name`: which users a client gets, and for how long (docs/vault/secrets.md#database). Statements are only
+ * kept.
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import {

@@ -1,5 +1,5 @@
 /**
- * Static roles: a fixed user, whose password changes after each period (BEHAVIOR.md#database).
+ * Static roles: a fixed user, whose password changes after each period (docs/vault/secrets.md#database).
  * Invariant: no password is stored. It follows from the time of the last rotation, so every node knows it.
  */
 

@@ -1,4 +1,4 @@
-/** `config`: the defaults of a KV version 2 mount for all its secrets (BEHAVIOR.md#kv2). */
+/** `config`: the defaults of a KV version 2 mount for all its secrets (docs/vault/secrets.md#kv2). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { goDuration } from '@fourtwelve/vault-formats'

@@ -1,5 +1,5 @@
 /**
- * `data/:path`: reads, writes, patches and deletes a secret (BEHAVIOR.md#kv2).
+ * `data/:path`: reads, writes, patches and deletes a secret (docs/vault/secrets.md#kv2).
  * Invariant: a version's data is written before the metadata that names it, and old versions are pruned last, so a
  * standby between these writes has the data of every version that its metadata names.
  */

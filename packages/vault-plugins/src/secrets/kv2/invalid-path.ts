@@ -1,6 +1,6 @@
 /**
  * The 404 with a warning for paths that a KV version 2 mount does not have, such as those of version 1
- * (BEHAVIOR.md#kv2-wrong-path).
+ * (docs/vault/secrets.md#kv2-wrong-path).
  */
 
 import type { Outcome, PathSpec, PluginContext } from '@fourtwelve/vault-sdk'

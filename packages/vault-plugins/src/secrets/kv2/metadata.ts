@@ -1,4 +1,7 @@
-/** `metadata/:path`: the versions and settings of a secret, lists of secrets, and their deletion (BEHAVIOR.md#kv2). */
+/**
+ * `metadata/:path`: the versions and settings of a secret, lists of secrets, and their deletion
+ * (docs/vault/secrets.md#kv2).
+ */
 
 import { utf8, type JsonObject } from '@fourtwelve/protocol'
 import { errorList, goDuration, goQuote, rfc3339Nano, weakString, type Result } from '@fourtwelve/vault-formats'

@@ -1,4 +1,7 @@
-/** Reads one version of a secret: with its data, or for `subkeys/:path` with its fields alone (BEHAVIOR.md#kv2). */
+/**
+ * Reads one version of a secret: with its data, or for `subkeys/:path` with its fields alone
+ * (docs/vault/secrets.md#kv2).
+ */
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'

@@ -1,4 +1,7 @@
-/** Converts the secrets of a KV version 1 mount: each becomes version 1 of the same secret (BEHAVIOR.md#kv-upgrade). */
+/**
+ * Converts the secrets of a KV version 1 mount: each becomes version 1 of the same secret
+ * (docs/vault/secrets.md#kv-upgrade).
+ */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import type { Result } from '@fourtwelve/vault-formats'

@@ -1,5 +1,5 @@
 /**
- * `delete`, `undelete` and `destroy`: change versions of a secret that the body names (BEHAVIOR.md#kv2).
+ * `delete`, `undelete` and `destroy`: change versions of a secret that the body names (docs/vault/secrets.md#kv2).
  * After an undelete, `delete_version_after` starts again.
  */
 

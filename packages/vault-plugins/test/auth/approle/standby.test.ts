@@ -1,4 +1,4 @@
-/** A standby checks a login on its own copy (BEHAVIOR.md#new-secret-id). */
+/** A standby checks a login on its own copy (docs/vault/auth.md#new-secret-id). */
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-/** Logins of pods (BEHAVIOR.md#kubernetes). */
+/** Logins of pods (docs/vault/auth.md#kubernetes). */
 
 import type { JsonObject, VaultReply } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'
