@@ -1,8 +1,8 @@
 /** Public keys in PEM: of the form `PUBLIC KEY`, or in a certificate. */
 
-import { fromBase64 } from '@fourtwelve/protocol'
+import { fromBase64, hex } from '@fourtwelve/protocol'
+import { DER } from '@noble/curves/abstract/der.js'
 import { bitLen, bytesToNumberBE } from '@noble/curves/utils.js'
-import { BitString, fromBER, Integer, ObjectIdentifier, Sequence, type AsnType } from 'asn1js'
 
 export type PublicKey =
   | { readonly kind: 'rsa'; readonly modulus: bigint; readonly exponent: bigint; readonly bytes: number }
@@ -11,51 +11,39 @@ export type PublicKey =
 
 const PEM = /-----BEGIN ([A-Z ]+)-----([A-Za-z\d+/=\s]+)-----END \1-----/
 
-/** Every login needs the keys of its auth method, and parsing one takes longer than the rest of the login. */
-const PARSED = new Map<string, PublicKey | null>()
-const PARSED_MAX = 64
-const PARSED_LENGTH_MAX = 16_384
-
 /** Null for anything else, such as a private key or another curve. */
 export function parsePublicKey(pem: string): PublicKey | null {
-  const key = PARSED.get(pem) ?? decodePem(pem)
-  if (PARSED.size >= PARSED_MAX) PARSED.clear()
-  if (pem.length <= PARSED_LENGTH_MAX) PARSED.set(pem, key)
-  return key
-}
-
-function decodePem(pem: string): PublicKey | null {
   const [, label = '', body = ''] = PEM.exec(pem) ?? []
   const bytes = fromBase64(body.replaceAll(/\s/g, ''))
-  const outer = bytes === null ? [] : decodeSequence(bytes)
-  if (label === 'PUBLIC KEY') return readKeyInfo(outer)
-  if (label !== 'CERTIFICATE') return null
-  // The key follows an optional version, the serial number, the algorithm, the issuer, the validity and the subject.
-  const fields = listFields(outer[0])
-  return readKeyInfo(listFields(fields[fields[0] instanceof Integer ? 5 : 6]))
-}
-
-/** Malformed input has no fields. The library reports most of it in its result, but throws for some. */
-function decodeSequence(bytes: Uint8Array): readonly AsnType[] {
+  if (bytes === null) return null
   try {
-    const { offset, result } = fromBER(bytes)
-    return offset === -1 ? [] : listFields(result)
-  } catch {
-    return []
+    if (label === 'PUBLIC KEY') return readKeyInfo(bytes)
+    if (label !== 'CERTIFICATE') return null
+    // The key follows an optional version, the serial number, the algorithm, the issuer, the validity and the subject.
+    let fields = decode(TAG.sequence, decode(TAG.sequence, bytes).v).v
+    if (fields[0] === TAG.version) fields = decode(TAG.version, fields).l
+    for (const tag of [TAG.integer, TAG.sequence, TAG.sequence, TAG.sequence, TAG.sequence])
+      fields = decode(tag, fields).l
+    return readKeyInfo(fields)
+  } catch (error) {
+    if (error instanceof DER.Err) return null
+    throw error
   }
 }
 
-const listFields = (value: AsnType | undefined): readonly AsnType[] =>
-  value instanceof Sequence ? value.valueBlock.value : []
+/** Returns the value `v` of the first element and the bytes `l` that are left. It throws for another tag. */
+const decode = (tag: number, bytes: Uint8Array): { v: Uint8Array; l: Uint8Array } => DER._tlv.decode(tag, bytes)
+const TAG = { integer: 0x02, bitString: 0x03, objectId: 0x06, sequence: 0x30, version: 0xa0 } as const
 
-const RSA = '1.2.840.113549.1.1.1'
-const EC = '1.2.840.10045.2.1'
-const ED25519 = '1.3.101.112'
+// Object identifiers are compared in their encoded form.
+const RSA = '2a864886f70d010101'
+const EC = '2a8648ce3d0201'
+const ED25519 = '2b6570'
 type Curve = Extract<PublicKey, { readonly kind: 'ec' }>['curve']
 const CURVES: ReadonlyMap<string, Curve> = new Map([
-  ['1.2.840.10045.3.1.7', 'P-256'],
-  ['1.3.132.0.34', 'P-384'],
-  ['1.3.132.0.35', 'P-521'],
+  ['2a8648ce3d030107', 'P-256'],
+  ['2b81040022', 'P-384'],
+  ['2b81040023', 'P-521'],
 ])
 
 /** Both coordinates, after a byte for this form. */
@@ -63,20 +51,19 @@ const POINT_BYTES: Readonly<Record<Curve, number>> = { 'P-256': 65, 'P-384': 97,
 const ED25519_POINT_BYTES = 32
 
 /** Algorithm and key (RFC 5280, SubjectPublicKeyInfo). */
-function readKeyInfo([algorithm, key]: readonly AsnType[]): PublicKey | null {
-  if (!(key instanceof BitString)) return null
-  const [name, parameter = ''] = listFields(algorithm).map((id) =>
-    id instanceof ObjectIdentifier ? id.getValue() : '',
-  )
-  const point = key.valueBlock.valueHexView
+function readKeyInfo(info: Uint8Array): PublicKey | null {
+  const { v: algorithm, l: key } = decode(TAG.sequence, decode(TAG.sequence, info).v)
+  const { v: id, l: parameter } = decode(TAG.objectId, algorithm)
+  const name = hex(id)
+  // The first byte counts the unused bits, and a key has none.
+  const point = decode(TAG.bitString, key).v.subarray(1)
   if (name === ED25519) return point.length === ED25519_POINT_BYTES ? { kind: 'ed25519', point } : null
   if (name === EC) {
-    const curve = CURVES.get(parameter)
+    const curve = CURVES.get(hex(decode(TAG.objectId, parameter).v))
     return curve === undefined || point.length !== POINT_BYTES[curve] ? null : { kind: 'ec', curve, point }
   }
-  const [modulus, exponent] = (name === RSA ? decodeSequence(point) : []).map((field) =>
-    field instanceof Integer ? bytesToNumberBE(field.valueBlock.valueHexView) : undefined,
-  )
-  if (modulus === undefined || exponent === undefined) return null
+  if (name !== RSA) return null
+  const { v: first, l: second } = decode(TAG.integer, decode(TAG.sequence, point).v)
+  const [modulus, exponent] = [bytesToNumberBE(first), bytesToNumberBE(decode(TAG.integer, second).v)]
   return { kind: 'rsa', modulus, exponent, bytes: Math.ceil(bitLen(modulus) / 8) }
 }
