@@ -80,7 +80,10 @@ function issue(context: RequestContext): Outcome {
     namespace: shownNamespaceId(node, mount.namespace),
     sub: entityId,
   }
-  return { kind: 'data', data: { client_id: clientId, token: signToken(key.ring.current, claims), ttl } }
+  return {
+    kind: 'data',
+    data: { client_id: clientId, token: signToken(key.ring.current, claims, turn.crypto.rsa), ttl },
+  }
 }
 
 /** Says whether a token is valid, with a 200 in any case. */
@@ -94,7 +97,7 @@ function introspect({ turn, mount, data }: RequestContext): Outcome {
   })
   const token = parseToken(text)
   if (token === null) return answer('error parsing token: go-jose/go-jose: compact JWS format must have three parts')
-  if (!isSignedBy(token, publishedKeys(node, mount, now).map(publicKeyOf)))
+  if (!isSignedBy(token, publishedKeys(node, mount, now).map(publicKeyOf), turn.crypto.rsa))
     return answer('unable to validate the token signature')
   const audiences = clientId === '' ? [] : [clientId]
   const invalid = registeredClaimsError(token.claims, { ...ANY_CLAIMS, issuer: issuerOf(node, mount), audiences }, now)

@@ -54,7 +54,7 @@ function login(context: PluginContext): Outcome {
   if (!mayLogInFrom(context, role.token)) return errorOutcome(403, 'permission denied')
   const token = parseToken(given.jwt)
   const invalid =
-    token === null || !isSignedBy(token, keysOf(config, context))
+    token === null || !isSignedBy(token, keysOf(config, context), context.crypto.rsa)
       ? 'error verifying token signature: no known key successfully validated the token signature'
       : (algorithmError(token, config) ?? registeredClaimsError(token.claims, expectedBy(role, config), now))
   if (token === null || invalid !== null) return errorOutcome(400, `error validating token: ${invalid}`)

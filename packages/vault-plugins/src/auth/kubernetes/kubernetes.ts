@@ -51,7 +51,7 @@ function login(context: PluginContext): Outcome {
   const config = configOf(context)
   if (config === undefined) return errorOutcome(500, 'could not load backend configuration')
   const token = parseToken(jwt)
-  if (token === null || !hasValidSignature(token, config)) return DENIED
+  if (token === null || !hasValidSignature(context, token, config)) return DENIED
   const issuer = config.ignoresIssuer ? '' : config.issuer
   const audiences = role.audience === '' ? [] : [role.audience]
   const expected = { ...ANY_CLAIMS, issuer, audiences, needsNoTime: true } as const
@@ -61,11 +61,12 @@ function login(context: PluginContext): Outcome {
 }
 
 /** Without keys, only the token review would check it. */
-const hasValidSignature = (token: SignedToken, { keys }: KubernetesConfig): boolean =>
+const hasValidSignature = ({ crypto }: PluginContext, token: SignedToken, { keys }: KubernetesConfig): boolean =>
   keys.length === 0 ||
   isSignedBy(
     token,
     keys.flatMap((key) => parsePublicKey(key) ?? []),
+    crypto.rsa,
   )
 
 function grant(name: string, role: KubernetesRole, account: ServiceAccount): Outcome {
