@@ -101,3 +101,25 @@ test.each([
 ])('%s is invalid, and nothing after it is read', (_, sent) => {
   for (const pieces of [[sent + NEXT], (sent + NEXT).split('')]) expect(read(pieces)).toEqual([['invalid']])
 })
+
+test.each([false, true])('a large snapshot is kept only if it is admitted (chunks: %s)', (isChunked) => {
+  const reader = new RequestReader({ headers: 1000, body: 20 }, (_, headers) => headers.includes('good'))
+  const send = (text: string) => {
+    reader.add(Buffer.from(text))
+    return reader.next()
+  }
+  for (const token of ['bad', 'good', 'bad']) {
+    const size = isChunked ? 'Transfer-Encoding: chunked' : 'Content-Length: 81'
+    send(`POST /v1/sys/storage/raft/snapshot HTTP/1.1\r\nHost: a\r\nX-Vault-Token: ${token}\r\n${size}\r\n\r\n`)
+    for (let n = 0; n < 10; n++) send(isChunked ? '8\r\nxxxxxxxx\r\n' : 'xxxxxxxx')
+    expect(reader.length).toBe(token === 'good' && !isChunked ? 80 : 0)
+    const body = Buffer.alloc(token === 'good' ? 81 : 0, 'x')
+    expect(send(isChunked ? '1\r\nx\r\n0\r\n\r\n' : 'x')).toMatchObject({ request: { body } })
+  }
+})
+
+test('a server that cannot check tokens takes no large snapshot', () => {
+  const reader = new RequestReader({ headers: 1000, body: 20 })
+  reader.add(Buffer.from('POST /v1/sys/storage/raft/snapshot HTTP/1.1\r\nHost: a\r\nContent-Length: 21\r\n\r\n'))
+  expect(reader.next()).toEqual({ kind: 'snapshot-needs-node' })
+})

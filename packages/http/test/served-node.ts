@@ -38,6 +38,7 @@ export async function serveWith(
   const server = createVaultServer({
     node: nodeId(0),
     addressOf: (node) => `http://${node}.example:8200`,
+    isPermitted: ({ token }) => token === ROOT,
     hasDebugHeaders: true,
     ...change,
     serve(request, done) {

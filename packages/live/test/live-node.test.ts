@@ -185,3 +185,20 @@ test('a request for RSA keys is lost if too many wait, or if the node stops', as
   a.node.stop('stopped')
   expect(await Promise.all(waiting)).toEqual(waiting.map(() => ({ kind: 'lost', reason: 'stopped' })))
 })
+
+const SNAPSHOT = 'sys/storage/raft/snapshot'
+
+test('only the active node admits a snapshot, for a token that may restore it, and counts no use', async () => {
+  const [a, b] = await twoNodes()
+  for (const value of [
+    { id: 'weak', policies: ['default'] },
+    { id: 'once', num_uses: 1 },
+  ])
+    await ask(a, vaultRequest('POST', 'auth/token/create', { token: 'root', body: { kind: 'json', value } }))
+  const listAdmitted = ({ node }: Host) =>
+    [null, '', 'unknown', 'weak', 'once', 'once', 'root'].filter((token) =>
+      node.isPermitted(vaultRequest('POST', SNAPSHOT, { token })),
+    )
+  expect(listAdmitted(a)).toEqual(['once', 'once', 'root'])
+  expect(listAdmitted(b)).toEqual([])
+})

@@ -20,6 +20,7 @@ export {
   type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
+export { isPermitted } from './is-permitted.ts'
 export { convertLegacyState } from './legacy-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
 export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'

@@ -12,7 +12,7 @@ import type { Socket } from 'node:net'
 import { MICROS_PER_MS, SNAPSHOT_MIB_MAX, type Micros } from '@fourtwelve/protocol'
 import { errorResponse, textResponse, writeResponse, type HttpResponse } from './http-response.ts'
 import { LINGER_MS, type ServerLimits } from './options.ts'
-import { RequestReader, type HttpRequest, type ReadResult } from './request-reader.ts'
+import { RequestReader, type AdmitSnapshot, type HttpRequest, type ReadResult } from './request-reader.ts'
 
 /** Null closes the connection without a response. Only the first call counts. */
 export type Respond = (response: HttpResponse | null) => void
@@ -20,6 +20,8 @@ export type Respond = (response: HttpResponse | null) => void
 export interface ConnectionOptions {
   readonly limits: ServerLimits
   readonly handle: (request: HttpRequest, respond: Respond, remoteAddress: string) => void
+  /** A load balancer cannot check tokens, so it has none. */
+  readonly admitSnapshot?: AdmitSnapshot
   /** For a request that was not handled in time. */
   readonly timedOut: (request: HttpRequest) => HttpResponse
   /** Alternating names and values for every response. */
@@ -37,6 +39,10 @@ const ERRORS: Readonly<
   'headers-too-large': textResponse(431, '431 Request Header Fields Too Large'),
   // Vault's, which reads no more than this of a body.
   'body-too-large': errorResponse(413, 'error parsing JSON'),
+  'snapshot-needs-node': errorResponse(
+    413,
+    'the snapshot is too large for the load balancer: send it to the active node, which sys/leader names',
+  ),
   'snapshot-too-large': errorResponse(
     413,
     `a snapshot has at most ${SNAPSHOT_MIB_MAX} MiB: restore one that fourtwelve has saved`,
@@ -66,7 +72,7 @@ export class Connection {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket
     this.#options = options
-    this.#reader = new RequestReader(options.limits)
+    this.#reader = new RequestReader(options.limits, options.admitSnapshot)
     this.#remoteAddress = socket.remoteAddress ?? ''
     socket.on('data', (bytes: Buffer) => this.#receive(bytes))
     socket.on('end', () => {
@@ -143,6 +149,7 @@ export class Connection {
       case 'no-host':
       case 'headers-too-large':
       case 'body-too-large':
+      case 'snapshot-needs-node':
       case 'snapshot-too-large':
         return this.#endWith(ERRORS[result.kind])
     }

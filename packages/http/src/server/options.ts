@@ -7,6 +7,8 @@ export interface VaultServerOptions {
   readonly node: NodeId
   /** Passes a request to the node. Only the first call of `onResult` counts. */
   serve(request: VaultRequest, onResult: (result: SendResult) => void): void
+  /** Whether this is the active node, and the token permits the request. Only then is a large snapshot kept. */
+  isPermitted(request: VaultRequest): boolean
   /** The address of a node, such as `http://127.0.0.1:8200`, for the Location of a 307; null if it is unknown. */
   addressOf(node: NodeId): string | null
   /** Whether requests and responses may have `X-Fourtwelve-*` headers. */

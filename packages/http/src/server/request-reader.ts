@@ -31,7 +31,13 @@ export type ReadResult =
 
 /** Nothing can be read after it. */
 interface ReadError {
-  readonly kind: 'invalid' | 'no-host' | 'headers-too-large' | 'body-too-large' | 'snapshot-too-large'
+  readonly kind:
+    | 'invalid'
+    | 'no-host'
+    | 'headers-too-large'
+    | 'body-too-large'
+    | 'snapshot-too-large'
+    | 'snapshot-needs-node'
 }
 
 export interface SizeLimits {
@@ -39,6 +45,12 @@ export interface SizeLimits {
   readonly headers: number
   readonly body: number
 }
+
+/** Says from the head of a request whether the node would read its snapshot. */
+export type AdmitSnapshot = (path: string, headers: readonly string[]) => boolean
+
+/** A body that is dropped is read to its end, and its request is handled without it. */
+type BodyUse = 'keep' | 'drop'
 
 interface Head extends Omit<HttpRequest, 'body'> {
   readonly kind: 'head'
@@ -63,8 +75,13 @@ export class RequestReader {
   /** Of a request whose body is incomplete. */
   #head: Head | null = null
   #chunks: ChunkReader | null = null
+  readonly #admitSnapshot: AdmitSnapshot | undefined
+  /** It is decided once for a request, when its body passes the usual limit. */
+  #use: BodyUse | null = null
+  #dropped = 0
 
-  constructor(limits: SizeLimits) {
+  constructor(limits: SizeLimits, admitSnapshot?: AdmitSnapshot) {
+    this.#admitSnapshot = admitSnapshot
     this.#limits = limits
   }
 
@@ -91,6 +108,8 @@ export class RequestReader {
     if ('length' in body) {
       this.#head = null
       this.#chunks = null
+      this.#use = null
+      this.#dropped = 0
       const { method, target, headers, version, isLast } = head
       return { kind: 'request', request: { method, target, headers, body, version, isLast } }
     }
@@ -111,21 +130,31 @@ export class RequestReader {
     return parseHead(this.#received.take(end + HEAD_END.length).toString('latin1'))
   }
 
-  #readBody({ length, target }: Head): Buffer | typeof INCOMPLETE | ReadError {
+  #readBody(head: Head): Buffer | typeof INCOMPLETE | ReadError {
+    const { length } = head
     if (length === 0) return NO_BYTES
-    if (length === 'chunked') return (this.#chunks ??= new ChunkReader(this.#received, this.#limits, target)).read()
-    return (
-      checkBodySize(length, target, this.#limits) ?? (this.length < length ? INCOMPLETE : this.#received.take(length))
-    )
+    if (length === 'chunked') {
+      this.#chunks ??= new ChunkReader(this.#received, this.#limits, (size) => this.#checkSize(head, size))
+      return this.#chunks.read()
+    }
+    const use = this.#checkSize(head, length)
+    if (typeof use !== 'string') return use
+    if (use === 'keep') return this.length < length ? INCOMPLETE : this.#received.take(length)
+    this.#dropped += this.#received.take(length - this.#dropped).length
+    return this.#dropped < length ? INCOMPLETE : NO_BYTES
   }
-}
 
-/** A snapshot has all data of a cluster, so the limit of other requests does not apply to it. */
-function checkBodySize(length: number, target: string, limits: SizeLimits): ReadError | null {
-  if (length <= limits.body) return null
-  const read = readTarget(target)
-  if (read.kind !== 'vault' || !SNAPSHOT_PATHS.has(read.path)) return { kind: 'body-too-large' }
-  return length <= ARCHIVE_BYTES_MAX ? null : { kind: 'snapshot-too-large' }
+  /** A snapshot has all data of a cluster, so a client that may restore it can pass the limit of other requests. */
+  #checkSize({ target, headers }: Head, length: number): BodyUse | ReadError {
+    if (length <= this.#limits.body) return 'keep'
+    if (this.#use === null) {
+      const read = readTarget(target)
+      if (read.kind !== 'vault' || !SNAPSHOT_PATHS.has(read.path)) return { kind: 'body-too-large' }
+      if (this.#admitSnapshot === undefined) return { kind: 'snapshot-needs-node' }
+      this.#use = this.#admitSnapshot(read.path, headers) ? 'keep' : 'drop'
+    }
+    return length <= ARCHIVE_BYTES_MAX ? this.#use : { kind: 'snapshot-too-large' }
+  }
 }
 
 /** An empty line may precede a request. */
@@ -190,15 +219,17 @@ const hasWord = (list: string, word: string): boolean =>
 class ChunkReader {
   readonly #received: ByteQueue
   readonly #limits: SizeLimits
-  readonly #target: string
+  readonly #checkSize: (length: number) => BodyUse | ReadError
+  #use: BodyUse = 'keep'
+  #length = 0
   readonly #body = new ByteQueue()
   /** Bytes that are missing of the current chunk. */
   #missing = 0
   #nextLine: 'size' | 'end of chunk' | 'trailer' = 'size'
   #trailerBytes = 0
 
-  constructor(received: ByteQueue, limits: SizeLimits, target: string) {
-    this.#target = target
+  constructor(received: ByteQueue, limits: SizeLimits, checkSize: (length: number) => BodyUse | ReadError) {
+    this.#checkSize = checkSize
     this.#received = received
     this.#limits = limits
   }
@@ -207,7 +238,7 @@ class ChunkReader {
     for (;;) {
       if (this.#missing > 0) {
         const piece = this.#received.take(this.#missing)
-        this.#body.add(piece)
+        if (this.#use === 'keep') this.#body.add(piece)
         this.#missing -= piece.length
         if (this.#missing > 0) return INCOMPLETE
       }
@@ -218,8 +249,10 @@ class ChunkReader {
           const digits = CHUNK_SIZE.exec(line)?.[1]
           if (digits === undefined) return INVALID
           this.#missing = Number.parseInt(digits, 16)
-          const tooLarge = checkBodySize(this.#body.length + this.#missing, this.#target, this.#limits)
-          if (tooLarge !== null) return tooLarge
+          this.#length += this.#missing
+          const use = this.#checkSize(this.#length)
+          if (typeof use !== 'string') return use
+          this.#use = use
           this.#nextLine = this.#missing === 0 ? 'trailer' : 'end of chunk'
           break
         }
@@ -228,7 +261,7 @@ class ChunkReader {
           this.#nextLine = 'size'
           break
         case 'trailer':
-          if (line === '') return this.#body.take(this.#body.length)
+          if (line === '') return this.#use === 'keep' ? this.#body.take(this.#body.length) : NO_BYTES
           this.#trailerBytes += line.length
           if (this.#trailerBytes > this.#limits.headers) return { kind: 'headers-too-large' }
       }

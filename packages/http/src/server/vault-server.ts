@@ -3,11 +3,13 @@
  * `?help` and requests to upgrade the connection have no effect.
  */
 
+import { vaultRequest } from '@fourtwelve/protocol'
 import { NODE_HEADER } from '../wire/debug-headers.ts'
 import { NO_STORE } from './http-response.ts'
 import { createHttpServer, type HttpServer } from './http-server.ts'
 import { DEFAULT_LIMITS, type VaultServerOptions } from './options.ts'
 import { createRequestHandler, timedOut } from './request-handler.ts'
+import { readVaultHeaders } from './request-headers.ts'
 
 export type VaultServer = HttpServer
 
@@ -15,6 +17,10 @@ export const createVaultServer = (options: VaultServerOptions): VaultServer =>
   createHttpServer({
     limits: { ...DEFAULT_LIMITS, ...options.limits },
     handle: createRequestHandler(options),
+    admitSnapshot(path, headers) {
+      const { token, wrapTtl } = readVaultHeaders(headers)
+      return options.isPermitted(vaultRequest('POST', path, { token, wrapTtl }))
+    },
     timedOut,
     commonHeaders: options.hasDebugHeaders ? [...NO_STORE, NODE_HEADER, options.node] : NO_STORE,
     tls: options.tls,

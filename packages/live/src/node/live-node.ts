@@ -17,6 +17,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import {
+  isPermitted,
   startTogether,
   step,
   type Effect,
@@ -38,6 +39,7 @@ export interface LiveNode {
   readonly state: NodeState
   /** Handles a request of a client. With the `id` 0, the node picks one. */
   serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
+  isPermitted(request: VaultRequest): boolean
   receive(from: NodeId, message: PeerMessage): void
   /** A forwarded request or RPC has failed. */
   loseCall(call: number): void
@@ -255,6 +257,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       pending.set(number, { onResult })
       handle({ kind: 'request', id: number, request })
     },
+    isPermitted: (request) => isPermitted(state, request, nodeClock(), crypto),
     receive(from, message) {
       if (message.kind === 'append') log.rows.remember(message.entries)
       handle({ kind: 'message', from, message })

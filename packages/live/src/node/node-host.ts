@@ -23,6 +23,7 @@ import { clockFrom, type Clock } from '../machine/wall-clock.ts'
 export interface NodeHost {
   /** Without an `id`, the node picks one. */
   serve(request: VaultRequest, onResult: (result: SendResult) => void, id?: number): void
+  isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
   /** Adds to the history. */
   readonly record: Recorder['record']
@@ -134,6 +135,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
 
   return {
     serve: (request, onResult, id = 0) => current().serve(id, request, onResult),
+    isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,
     ready(details) {

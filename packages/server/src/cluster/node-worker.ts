@@ -43,6 +43,7 @@ async function startWorker(): Promise<void> {
   const server = createVaultServer({
     node: setup.id,
     serve: withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls)),
+    isPermitted: (request) => node.isPermitted(request),
     addressOf: (id) => addresses[id] ?? null,
     hasDebugHeaders,
     limits: { response: setup.config.max_request_duration },
