@@ -10,7 +10,8 @@
  */
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/cluster'
-import { term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
+import { createPauseTimes } from './node/snapshot-pause.ts'
+import { clusterOf, term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
 import {
   databaseFile,
   clearClusterDir,
@@ -37,6 +38,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const nodes = nodesOfTopology(options.topology)
   const clockOffset = epochOffset()
   const clock = clockFrom(clockOffset)
+  const pauseTimes = new Map(nodes.map((node) => [clusterOf(node), createPauseTimes()]))
   const startedAt = clock()
   const threads = createNodeThreads(nodes, options.onNodeExit)
   const stored = folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice)
@@ -66,6 +68,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       awaitsStart: isCreating,
       isClusterStart: !isLinked,
       clockOffset,
+      pauseTimes: pauseTimes.get(clusterOf(id)) ?? createPauseTimes(),
     }
   }
   const saveClusters = (): void => {

@@ -19,6 +19,7 @@ import { afterEach, expect, test } from 'vitest'
 import { FIRST_TERM, createClusters } from '../src/create-cluster.ts'
 import { createLiveNode, type LiveNode } from '../src/node/live-node.ts'
 import { createMemoryStorage, type NodeStorage } from '../src/storage/node-storage.ts'
+import { createPauseTimes } from '../src/node/snapshot-pause.ts'
 import { loadNode } from '../src/setup/node-disk.ts'
 import { createNodeLinks, type NodeLinks } from '../src/node/node-links.ts'
 import type { NodeSetup } from '../src/setup/node-setup.ts'
@@ -52,13 +53,17 @@ afterEach(() => {
   }
 })
 
-async function twoNodes(awaitsStart = false): Promise<readonly [Host, Host]> {
+async function twoNodes(
+  awaitsStart = false,
+  election_timeout = config.election_timeout,
+): Promise<readonly [Host, Host]> {
   const [founded] = await createClusters(
     [{ name: ONLY_CLUSTER, nodes: NODES, others: [] }],
     { config, rootToken: 'root', given: [] },
     clock,
   )
   if (founded === undefined) throw new Error('no cluster was created')
+  const pauseTimes = createPauseTimes()
   const made = async (id: NodeId): Promise<Host> => {
     const setup: NodeSetup = {
       id,
@@ -67,7 +72,7 @@ async function twoNodes(awaitsStart = false): Promise<readonly [Host, Host]> {
       active: n0,
       firstRequest: 1,
       term: FIRST_TERM,
-      config,
+      config: { ...config, election_timeout },
       addresses: {},
       identity: founded.identity,
       folder: null,
@@ -80,6 +85,7 @@ async function twoNodes(awaitsStart = false): Promise<readonly [Host, Host]> {
       awaitsStart,
       isClusterStart: true,
       clockOffset,
+      pauseTimes,
       recording: 'off',
     }
     const crypto = await createRealCrypto(founded.identity.keys)
@@ -201,4 +207,20 @@ test('only the active node admits a snapshot, for a token that may restore it, a
     )
   expect(listAdmitted(a)).toEqual(['once', 'once', 'root'])
   expect(listAdmitted(b)).toEqual([])
+})
+
+test('a restore that outlasts the election timeout succeeds, and the timeouts run again afterward', async () => {
+  const [a, b] = await twoNodes(false, seconds(20))
+  const saved = await ask(a, vaultRequest('GET', SNAPSHOT, { token: 'root' }))
+  const unpack = () => {
+    elapsed += seconds(60)
+    b.node.handle({ kind: 'timer' })
+    return JSON.parse(saved.value.reply.text.body)
+  }
+  const restored = await ask(a, vaultRequest('POST', SNAPSHOT, { token: 'root', body: { kind: 'snapshot', unpack } }))
+  expect(restored).toMatchObject({ value: { reply: { status: 204 } } })
+  expect([a.node.state.role, b.node.state.raft.leader, b.node.state.raft.term]).toEqual(['active', n0, FIRST_TERM])
+  elapsed += seconds(120)
+  a.node.handle({ kind: 'timer' })
+  expect(a.node.state.raft.role).toBe('follower')
 })

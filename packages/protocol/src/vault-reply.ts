@@ -6,7 +6,7 @@ import type { Epoch, NodeId, WalIndex } from './wal.ts'
 /** The content type of a snapshot: the text is its JSON, and the HTTP server packs it. */
 export const SNAPSHOT_TYPE = 'application/gzip'
 
-/** The size of that JSON, for saving and restoring alike. It is one string, and those of V8 end just below 512 MiB. */
+/** The size of that JSON, in a restore. It is one string, and those of V8 end just below 512 MiB. */
 export const SNAPSHOT_MIB_MAX = 511
 export const SNAPSHOT_BYTES_MAX: number = SNAPSHOT_MIB_MAX * 1024 * 1024
 

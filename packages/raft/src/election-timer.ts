@@ -37,3 +37,9 @@ export function nextTick({ role, voters, nextHeartbeatAt, leaseEnd, electionDead
   // The lease includes its last microsecond.
   return voters.length === 1 ? null : micros(Math.min(nextHeartbeatAt, leaseEnd + 1))
 }
+
+/** Takes a span of time out of the lease and the timeouts. That is safe only if all voters take out the same span. */
+export function postponeTimeouts(raft: RaftState, by: Micros): void {
+  for (const time of ['leaseEnd', 'lastContactAt', 'electionDeadline', 'noVoteUntil'] as const)
+    raft[time] = micros(raft[time] + by)
+}

@@ -1,7 +1,7 @@
 /** Raft as a synchronous function, which knows nothing of Vault. Pure. */
 
 export { release } from './apply.ts'
-export { nextTick } from './election-timer.ts'
+export { nextTick, postponeTimeouts } from './election-timer.ts'
 export { checkQuorum, transferLeadership } from './leader.ts'
 export { appliedPosition, entriesBetween, knownCommitted, type LogPosition, type Snapshot } from './log.ts'
 export { laneOf, type RaftMessage } from './messages.ts'

@@ -5,6 +5,7 @@ export {
   committedState,
   knownCommitted,
   persistedState,
+  postponeTimeouts,
   type HardState,
   type LogPosition,
   type PersistedState,

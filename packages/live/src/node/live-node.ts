@@ -18,6 +18,7 @@ import {
 } from '@fourtwelve/protocol'
 import {
   isPermitted,
+  postponeTimeouts,
   startTogether,
   step,
   type Effect,
@@ -31,6 +32,7 @@ import { createLogWriter } from '../storage/log-writer.ts'
 import { createNativeRsa } from './native-rsa.ts'
 import type { NodeLinks } from './node-links.ts'
 import type { Recorder } from './recorder.ts'
+import { createSnapshotPause } from './snapshot-pause.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
@@ -71,7 +73,7 @@ export interface LiveNode {
 
 export interface LiveNodeDeps extends Pick<
   NodeSetup,
-  'lag' | 'seed' | 'startedAt' | 'firstRequest' | 'checkpointEvery' | 'awaitsStart' | 'auditDirectory'
+  'lag' | 'seed' | 'startedAt' | 'firstRequest' | 'checkpointEvery' | 'awaitsStart' | 'auditDirectory' | 'pauseTimes'
 > {
   readonly state: NodeState
   readonly crypto: CryptoPort
@@ -83,6 +85,7 @@ export interface LiveNodeDeps extends Pick<
 
 /** Events that may wait for a paused node. After that, requests are lost and links are down until it resumes. */
 const PAUSED_EVENTS_MAX = 100_000
+const SNAPSHOT_PATH = /^sys\/storage\/raft\/snapshot(?:-force)?$/
 /** Requests that may wait for RSA keys. Further ones are lost. */
 const KEY_REQUESTS_MAX = 1_000
 
@@ -110,6 +113,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   })
   const log = createLogWriter(state, storage, deps.checkpointEvery, (through) => handle({ kind: 'persisted', through }))
   const auditLog = createAuditWriter(deps.auditDirectory)
+  const snapshotPause = createSnapshotPause(deps.pauseTimes, clock)
   const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
   let isTurnEnding = false
@@ -127,7 +131,16 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       keyRequests = keyRequests.filter((held) => held.kind !== 'message' || held.from !== event.peer)
     if (paused !== null) return enqueue(paused, event)
     if (state.role === 'active' && rsa.mustWait(event)) return awaitKeys(event)
-    for (const effect of step(state, event, nodeClock(), crypto, auditLog.prepare)) perform(effect)
+    if (event.kind === 'request' && SNAPSHOT_PATH.test(event.request.path) && state.role === 'active')
+      snapshotPause.runPaused(() => takeStep(event))
+    else takeStep(event)
+  }
+
+  function takeStep(event: NodeEvent): void {
+    const now = clock()
+    const pausedFor = snapshotPause.takePausedTime(now)
+    if (pausedFor > 0) postponeTimeouts(state.raft, pausedFor)
+    for (const effect of step(state, event, micros(now + skew), crypto, auditLog.prepare)) perform(effect)
   }
 
   function awaitKeys(event: NodeEvent): void {

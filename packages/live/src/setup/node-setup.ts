@@ -41,6 +41,8 @@ export interface NodeSetup {
   readonly awaitsStart: boolean
   /** See `epochOffset`. */
   readonly clockOffset: number
+  /** The nodes of one cluster share it: see `snapshot-pause.ts`. */
+  readonly pauseTimes: BigInt64Array
   readonly recording: Recording
 }
 

@@ -7,7 +7,6 @@ import {
   DIGEST_START,
   isJsonObject,
   mixText,
-  SNAPSHOT_BYTES_MAX,
   SNAPSHOT_MIB_MAX,
   SNAPSHOT_TYPE,
   type JsonObject,
@@ -61,10 +60,16 @@ const FORMAT = 2
 /** It has the same values, and does not name its format. */
 const FIRST_FORMAT = 1
 
+/** A restore needs several copies on each node. It accepts more, because release 1.0.0 saved without a limit. */
+const SAVED_MIB_MAX = 256
+
 function save({ turn: { node } }: RequestContext): Outcome {
   const text = encodeSnapshot(node)
   if (text !== null) return { kind: 'text', status: 200, type: SNAPSHOT_TYPE, text }
-  return errorOutcome(500, `${SIZE_LIMIT}: delete some data, or stop the cluster and copy its data directory`)
+  return errorOutcome(
+    500,
+    `a new snapshot has at most ${SAVED_MIB_MAX} MiB: delete some data, or stop the cluster and copy its data directory`,
+  )
 }
 
 const SIZE_LIMIT = `a snapshot has at most ${SNAPSHOT_MIB_MAX} MiB`
@@ -76,7 +81,7 @@ function encodeSnapshot(node: NodeState): string | null {
     const head = JSON.stringify({ format: FORMAT, seal: sealIdOf(node), digest: computeDigest(values) })
     // The values are encoded once, because the node sends no heartbeat meanwhile.
     const text = `${head.slice(0, -1)},"values":${values}}`
-    return fitsInBytes(text, SNAPSHOT_BYTES_MAX) ? text : null
+    return fitsInBytes(text, SAVED_MIB_MAX * 1024 * 1024) ? text : null
   } catch (error) {
     // V8 throws this for a string that is too long.
     if (error instanceof RangeError) return null
