@@ -1,16 +1,42 @@
-/** Stops a run before Node would crash. A scenario does not tell in advance how much memory its requests will take. */
+/** Stops a run before Node would crash: at once if its rates show that, and otherwise when the heap is nearly full. */
 
+import { seconds } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/files'
 import { getHeapStatistics } from 'node:v8'
 
+const MIB = 2 ** 20
 const HEAP_PERCENT_MAX = 85
+/** This allows 256 bytes for each flow of a minute. A flow with a single read was measured at about 450. */
+const FLOWS_PER_MIB_MAX = 4_096
+
+/** V8's own limit includes the young generation, which a small heap never gets to fill before Node crashes. */
+function readHeapMib(): number {
+  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ')
+  const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1])
+  return Math.min(given > 0 ? given : Infinity, Math.round(getHeapStatistics().heap_size_limit / MIB))
+}
+
+const createMemoryError = (why: string, neededMib: number): UserError =>
+  new UserError(`${why}: reduce the rates or the duration, or set NODE_OPTIONS=--max-old-space-size=${4 * neededMib}`)
+
+/** Throws UserError if the clients start too many flows for the heap. */
+export function checkPlannedFlows({ clients, duration }: Scenario): void {
+  const span = Math.min(duration ?? 0, seconds(60))
+  let flows = 0
+  for (const { arrival, flowsMax } of clients)
+    if ('per' in arrival) flows += Math.min(flowsMax ?? Infinity, Math.ceil((span * arrival.count) / arrival.per))
+  const limit = readHeapMib() * FLOWS_PER_MIB_MAX
+  if (flows > limit)
+    throw createMemoryError(
+      `the run starts ${flows} flows within a minute, but the limit for Node's memory is ${limit}`,
+      Math.ceil(flows / FLOWS_PER_MIB_MAX),
+    )
+}
 
 /** Throws UserError if the heap is nearly full. */
 export function checkHeap(): void {
-  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics()
-  if (used <= (limit * HEAP_PERCENT_MAX) / 100) return
-  const more = 4 * Math.round(limit / 2 ** 20)
-  throw new UserError(
-    `the run needs more memory than Node has: reduce the rates or the duration, or set NODE_OPTIONS=--max-old-space-size=${more}`,
-  )
+  const limit = readHeapMib()
+  if (getHeapStatistics().used_heap_size / MIB > (limit * HEAP_PERCENT_MAX) / 100)
+    throw createMemoryError('the run needs more memory than Node has', limit)
 }

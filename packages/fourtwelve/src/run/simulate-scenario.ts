@@ -6,7 +6,7 @@ import { micros } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
 import { startRun, type Listeners, type StartedRun } from '@fourtwelve/runner'
 import { evaluateRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
-import { checkHeap } from './check-heap.ts'
+import { checkHeap, checkPlannedFlows } from './check-heap.ts'
 
 /** Simulated time: 10 years. */
 const RUN_MAX = micros(10 * 365 * 86_400 * 1_000_000)
@@ -15,6 +15,7 @@ const CHECKED_RUN_MAX = micros(10 * 60 * 1_000_000)
 
 /** Throws GivenError, UserError without memory, ViolationError after a violation, or another error for a bug. */
 export function simulateScenario(scenario: Scenario, listeners: Listeners): RunReport {
+  checkPlannedFlows(scenario)
   const checks = createHistoryChecker(INVARIANTS)
   const { simulation, runToEnd } = startRun(scenario, {
     ...listeners,
