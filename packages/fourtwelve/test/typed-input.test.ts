@@ -78,6 +78,14 @@ test('an error quotes only a CSV file below the directory of the scenario', () =
   }
 })
 
+test('a trace outside the directory works as in the releases, but only a column of times', () => {
+  writeFileSync(join(folder, 'shared.csv'), 'salary,lag_ms\n9000,2\n')
+  const read = createTraceSource(mkdtempSync(join(folder, 'scenarios-')), readTextFile)
+  expect(read('../shared.csv', 'lag_ms')).toEqual({ values: [2000] })
+  for (const column of ['salary', 'salary_ms', 'salary,lag_ms'])
+    expect(read('../shared.csv', column)).toEqual({ error: expect.not.stringContaining('9000') })
+})
+
 test('a terminal gets our colors, and no control sequence of a scenario', async () => {
   const files = { 'a.yaml': CLEAN.replace('Café?', '"a\\e[31mb\\e]0;c\\a"') }
   const { out } = await command(['run', 'a.yaml'], { files, isTerminal: true })
