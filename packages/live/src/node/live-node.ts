@@ -3,19 +3,8 @@
  * itself. The entries of one turn of the event loop become one row on the disk and one message on each link.
  */
 
-import { ActiveFaults, type ApplyGate, type SendResult } from '@fourtwelve/cluster'
-import {
-  clusterOf,
-  entryRecord,
-  micros,
-  type CryptoPort,
-  type LinkId,
-  type Micros,
-  type NodeId,
-  type VaultRequest,
-  type WalEntry,
-  type WalIndex,
-} from '@fourtwelve/protocol'
+import { ActiveFaults, type SendResult } from '@fourtwelve/cluster'
+import { clusterOf, entryRecord, micros, type CryptoPort, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import {
   isPermitted,
   postponeTimeouts,
@@ -24,52 +13,18 @@ import {
   type Effect,
   type NodeEvent,
   type NodeState,
-  type PeerMessage,
 } from '@fourtwelve/vault-node'
 import { createAuditWriter } from './audit-writer.ts'
 import { createLinkLag } from './link-lag.ts'
 import { createLogWriter } from '../storage/log-writer.ts'
 import { createNativeRsa } from './native-rsa.ts'
 import type { NodeLinks } from './node-links.ts'
+import type { LiveNode } from './node-operations.ts'
 import type { Recorder } from './recorder.ts'
 import { createSnapshotPause } from './snapshot-pause.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
-
-export interface LiveNode {
-  readonly state: NodeState
-  /** Handles a request of a client. With the `id` 0, the node picks one. */
-  serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
-  isPermitted(request: VaultRequest): boolean
-  receive(from: NodeId, message: PeerMessage): void
-  /** A forwarded request or RPC has failed. */
-  loseCall(call: number): void
-  connected(peer: NodeId): void
-  disconnected(peer: NodeId): void
-  /** To be called by the storage. */
-  flushed(through: WalIndex): void
-  /** The faults of this node and of its links. */
-  readonly faults: ActiveFaults
-  /** Changes the apply gate, if the node follows the log over this link now. */
-  changeGate(link: LinkId, change: (gate: ApplyGate, now: Micros) => void): void
-  /** Delays every flush. */
-  slowDisk(by: Micros): void
-  /** Delays every apply. */
-  slowApply(by: Micros): void
-  /** Positive: its clock is ahead. */
-  setSkew(by: Micros): void
-  handle(event: NodeEvent): void
-  /** Call it once the node is linked. */
-  begin(): void
-  /** Ends `awaitsStart`. The timeouts of all nodes count from the same time. */
-  start(at: Micros): void
-  /** Events wait until `resume`. */
-  pause(): void
-  resume(): void
-  /** Ignores all further events. Pending and later requests are lost, with this reason. */
-  stop(reason: string): void
-}
 
 export interface LiveNodeDeps extends Pick<
   NodeSetup,

@@ -4,7 +4,7 @@
 
 import { handleFault, type Fault, type FaultHandlers, type FaultName } from '@fourtwelve/cluster'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import type { LiveNode } from './live-node.ts'
+import type { LiveNode } from './node-operations.ts'
 import type { NodeLinks } from './node-links.ts'
 
 /** Faults that need more than one thread, or end one. */
