@@ -27,7 +27,7 @@ import {
   type LegacyRun,
   type LegacyScenario,
 } from '@fourtwelve/scenario/legacy-objects'
-import { registerLines as writeRegisterLines, type RegisterRun } from '@fourtwelve/history'
+import { registerLines as writeRegisterLines, type RegisterRun } from '@fourtwelve/history/register-lines'
 import { EXIT as CODES } from './terminal/exit-codes.ts'
 import { expectedFile as findExpectedFile } from './run/expected-file.ts'
 import { loadScenario as load } from './inputs/load-scenario.ts'
