@@ -52,6 +52,8 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'page',
   ],
 }
+/** The folders of these packages still import each other. */
+const FOLDER_CYCLES_PENDING = new Set(['page'])
 const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'history', 'server', 'fourtwelve'])
 const FILE_LINES_MAX = 300
 /** The formatter wraps code; this is for comments. */
@@ -88,9 +90,16 @@ const localImports = (source: Source): readonly string[] =>
     .filter((from) => from.startsWith('.'))
     .map((from) => resolve(dirname(source.path), from))
 
-/** The first cycle found, as a path from a file to itself; empty when there is none. */
-function importCycle(files: readonly Source[]): readonly string[] {
-  const imported = new Map(files.map((source) => [source.path, localImports(source)]))
+/** The first cycle found, as a path from a file or its `unit` to itself; empty when there is none. */
+function importCycle(files: readonly Source[], unit = (path: string) => path): readonly string[] {
+  const imported = new Map<string, string[]>()
+  for (const source of files) {
+    const from = unit(source.path)
+    const others = localImports(source)
+      .map(unit)
+      .filter((to) => to !== from)
+    imported.set(from, [...(imported.get(from) ?? []), ...others])
+  }
   const finished = new Set<string>()
   const follow = (path: string, trail: readonly string[]): readonly string[] => {
     if (trail.includes(path)) return [...trail.slice(trail.indexOf(path)), path].map((file) => file.slice(ROOT.length))
@@ -102,7 +111,7 @@ function importCycle(files: readonly Source[]): readonly string[] {
     finished.add(path)
     return []
   }
-  return files.map(({ path }) => follow(path, [])).find((cycle) => cycle.length > 0) ?? []
+  return files.map(({ path }) => follow(unit(path), [])).find((cycle) => cycle.length > 0) ?? []
 }
 
 test('every package has its place in the layers', () => {
@@ -126,6 +135,13 @@ describe.each(names)('package %s', (name) => {
     expect(importCycle(own)).toEqual([])
   })
 
+  if (!FOLDER_CYCLES_PENDING.has(name))
+    test('has no import cycle between its folders; `src` and each nested folder count as one each', () => {
+      // The entry point exports from every folder, and no folder imports it.
+      const inner = own.filter(({ path }) => !path.endsWith('/src/index.ts'))
+      expect(importCycle(inner, dirname)).toEqual([])
+    })
+
   if (IMPURE.has(name)) return
   test('is pure: no node: import, no clock, no chance, nothing asynchronous', () => {
     const wrong = own
@@ -147,6 +163,23 @@ describe.each(names)('package %s', (name) => {
       })
     expect(wrong).toEqual([])
   })
+})
+
+test('a folder of the node imports only those before it', () => {
+  const order = `storage namespaces mounts records policy messages state audit response backend tokens leases wrapping
+    auth peers replication identity cubbyhole sys router request .`.split(/\s+/)
+  const rank = (path: string) =>
+    order.indexOf(dirname(relative(join(PACKAGES, 'vault-node/src'), path)).split('/')[0] ?? '')
+  const wrong = sources
+    .filter((source) => source.package === 'vault-node')
+    .filter((source) => rank(source.path) < 0 || localImports(source).some((to) => rank(to) > rank(source.path)))
+  expect(wrong.map(short)).toEqual([])
+})
+
+test('no source reaches into another package by a relative path', () => {
+  const leaves = (source: Source) =>
+    localImports(source).some((to) => !to.startsWith(join(PACKAGES, source.package, '/')))
+  expect(sources.filter(leaves).map(short)).toEqual([])
 })
 
 test('every file opens with a comment that says what it owns', () => {

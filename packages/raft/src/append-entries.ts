@@ -6,6 +6,7 @@
 
 import { walIndex, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
 import { applyReleased, catchUp } from './apply.ts'
+import { assert } from './assert.ts'
 import { append, installSnapshot, termAt, truncate, type Log, type Snapshot } from './log.ts'
 import type { RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
@@ -48,6 +49,7 @@ export function receiveSnapshot(turn: RaftTurn, snapshot: Snapshot): void {
 }
 
 function matchThrough(raft: RaftState, index: WalIndex): void {
+  assert(index <= raft.log.lastIndex, 'a follower acknowledges only entries that it has')
   raft.log.matched = walIndex(Math.max(raft.log.matched, index))
   raft.matchedInTerm = raft.term
 }

@@ -7,6 +7,7 @@
  */
 
 import { walIndex, type Micros, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 import { compact, entriesBetween, extendChain, knownCommitted, termAt } from './log.ts'
 import type { RaftTurn } from './turn.ts'
 
@@ -76,6 +77,10 @@ function apply(turn: RaftTurn, target: WalIndex): readonly WalEntry[] {
   const { log } = raft
   const from = log.applied
   if (target <= from) return []
+  assert(
+    raft.role === 'leader' || target <= Math.min(log.persisted, knownCommitted(log)),
+    'a follower applies only what is persisted, committed and matched',
+  )
   const { pendingSnapshot } = log
   if (pendingSnapshot !== null) {
     if (target < pendingSnapshot.index) return []
@@ -88,6 +93,7 @@ function apply(turn: RaftTurn, target: WalIndex): readonly WalEntry[] {
   const entries = entriesBetween(log, log.applied, target)
   if (entries === null)
     throw new Error(`${raft.id}: entries after ${log.applied} were compacted before they were applied`)
+  assert(entries.length === target - log.applied, 'entries are applied without a gap')
   for (const entry of entries) applyEntry(turn, entry)
   log.applied = target
   log.appliedTerm = entries.at(-1)?.term ?? log.appliedTerm

@@ -8,6 +8,7 @@
  */
 
 import type { Micros, WalIndex } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 
 interface CommitTime {
   readonly through: WalIndex
@@ -25,6 +26,7 @@ export class CommitTimes {
   #times: CommitTime[] = []
 
   add(time: CommitTime): void {
+    assert(time.through > (this.#times.at(-1)?.through ?? 0), 'the commit index only rises')
     this.#times.push(time)
     if (this.#times.length > COMMIT_TIMES_MAX) this.#merge()
   }

@@ -5,6 +5,7 @@
  */
 
 import { walIndex, type NodeId, type Term } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 import { heardFromLeader, resetElectionTimer } from './election-timer.ts'
 import { stepDown } from './leader.ts'
 import { knownCommitted, termAt } from './log.ts'
@@ -14,6 +15,7 @@ import { persistHardState, type RaftTurn } from './turn.ts'
 /** Enters a new term as a follower without a leader, with a vote for `votedFor` or none yet. */
 export function enterTerm(turn: RaftTurn, term: Term, votedFor: NodeId | null): void {
   const { raft } = turn
+  assert(term > raft.term, 'terms only rise')
   if (raft.role === 'leader') stepDown(turn)
   loseLeader(turn)
   raft.role = 'follower'
@@ -53,6 +55,7 @@ export function acceptFromFollower(turn: RaftTurn, term: Term): boolean {
 function follow(turn: RaftTurn, leader: NodeId): void {
   const { raft, machine, effects } = turn
   const { log } = raft
+  assert(log.undoLog.rollback() === null, 'a former leader has undone its uncommitted entries')
   raft.leader = leader
   raft.role = 'follower'
   resetElectionTimer(turn)

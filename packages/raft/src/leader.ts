@@ -10,6 +10,7 @@
 
 import { micros, NO_INDEX, walIndex, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { applyAll } from './apply.ts'
+import { assert } from './assert.ts'
 import { resetElectionTimer, setElectionDeadline } from './election-timer.ts'
 import { termAt } from './log.ts'
 import { nthHighest, quorum, type RaftConfig } from './state.ts'
@@ -18,6 +19,7 @@ import { emitAppend, type RaftTurn } from './turn.ts'
 export function becomeLeader(turn: RaftTurn): void {
   const { raft, machine, effects } = turn
   const { log, term, campaignStartedAt } = raft
+  assert(raft.votes.size >= quorum(raft), 'a quorum elects a leader')
   raft.role = 'leader'
   raft.leader = raft.id
   raft.isCatchingUp = false
@@ -108,6 +110,7 @@ function rollBack(turn: RaftTurn): void {
   const rollback = log.undoLog.rollback()
   log.undoLog.clear()
   if (rollback !== null) {
+    assert(rollback.index >= log.committed, 'a committed entry is never undone')
     for (const change of rollback.changes) machine.apply(turn, change)
     log.applied = rollback.index
     log.appliedTerm = termAt(log, rollback.index) ?? log.prevTerm

@@ -21,6 +21,7 @@ import {
   type WalEntry,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 import { CommitTimes } from './commit-times.ts'
 import { UndoLog } from './undo-log.ts'
 
@@ -92,6 +93,7 @@ export const createLog = (): Log => ({
 export function append(log: Log, entry: WalEntry): void {
   if (entry.index !== log.lastIndex + 1)
     throw new Error(`entry ${entry.index} does not follow ${log.lastIndex}: the leader must send from there`)
+  assert(log.entries.length - log.start === entry.index - log.firstIndex, 'the log has no gap')
   log.entries.push(entry)
   log.lastIndex = entry.index
 }

@@ -15,6 +15,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { applyEntry } from './apply.ts'
+import { assert } from './assert.ts'
 import { append } from './log.ts'
 import type { RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
@@ -36,6 +37,7 @@ export function propose(turn: RaftTurn, { format, cluster, time, request, change
   const { raft } = turn
   const { log, term } = raft
   if (raft.role !== 'leader') throw new Error(`${raft.id} is a ${raft.role}: only the leader proposes entries`)
+  assert(log.applied === log.lastIndex, 'a leader has applied its whole log')
   const index = walIndex(log.lastIndex + 1)
   let digest = mixNumber(mixNumber(mixNumber(DIGEST_START, index), term), time)
   for (const { key, value } of changes) digest = mixValue(mixText(digest, key), value)

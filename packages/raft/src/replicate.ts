@@ -8,6 +8,7 @@
  */
 
 import { walIndex, type NodeId, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 import { compact, entriesBetween, termAt, type Log } from './log.ts'
 import type { MessageOf } from './messages.ts'
 import { committedState } from './snapshot.ts'
@@ -97,6 +98,8 @@ function sendEntries({ raft, effects }: RaftTurn, peer: Progress, entries: reado
   const { committed: commit, committedAt: commitTime } = raft.log
   const prevIndex = peer.sentIndex
   peer.sentIndex = entries.at(-1)?.index ?? prevIndex
+  assert(peer.sentIndex === prevIndex + entries.length, 'a follower gets every entry in order')
+  assert(entries.length === 0 || peer.sentIndex <= raft.log.persisted, 'only persisted entries are sent')
   const message = { kind: 'append', term: raft.term, prevIndex, entries, commit, commitTime } as const
   effects.push({ kind: 'send', to: peer.id, message })
 }
@@ -109,6 +112,7 @@ function advanceCommit(turn: RaftTurn): void {
   for (const { matchIndex } of peers.values()) persisted.push(matchIndex)
   const commit = nthHighest(quorum(raft), persisted) ?? log.committed
   if (commit <= log.committed || commit < raft.firstIndexOfTerm) return
+  assert(termAt(log, commit) === term, 'only an entry of its own term lets a leader commit')
   log.committed = commit
   log.committedAt = commitTime
   log.undoLog.commit(commit)

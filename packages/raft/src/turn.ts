@@ -5,6 +5,7 @@
  */
 
 import { walIndex, type Micros, type NodeId, type Term, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
+import { assert } from './assert.ts'
 import type { Snapshot } from './log.ts'
 import type { RaftMessage } from './messages.ts'
 import type { StateMachine } from './state-machine.ts'
@@ -63,6 +64,7 @@ export function emitAppend(turn: RaftTurn, place: number): void {
   const entries = written.slice(turn.emitted)
   const { lastIndex, chain } = raft.log
   const from = walIndex(lastIndex - entries.length)
+  assert(entries[0]?.index === from + 1, 'the entries of a turn are persisted together')
   const at = Math.max(place, turn.emittedThrough)
   turn.emitted = written.length
   turn.emittedThrough = at + 2
