@@ -6,27 +6,35 @@ import { basename, dirname, join, normalize } from 'node:path'
 import { expect, test } from 'vitest'
 
 const ROOT = new URL('..', import.meta.url).pathname
-const RULES = 'docs/'
+/** These paths are examples of a user's own files. */
+const EXAMPLES = new Set(['scenarios/my-question.yaml', 'scenarios/a.yaml', 'scenarios/expected/a.txt'])
 
 interface Text {
   readonly path: string
   readonly text: string
 }
 
-const texts: readonly Text[] = execFileSync('git', ['ls-files'], { cwd: ROOT, encoding: 'utf8' })
+const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
+  cwd: ROOT,
+  encoding: 'utf8',
+})
   .split('\n')
-  .filter((path) => /\.(ts|js|mjs|md|yaml|txt|py|go|rs|java)$/.test(path) && existsSync(join(ROOT, path)))
+  .filter((path) => path !== '' && existsSync(join(ROOT, path)))
+const texts: readonly Text[] = files
+  .filter((path) => /\.(tsx?|[cm]?js|css|md|yaml|txt|py|go|rb|rs|java)$/.test(path))
+  // What an earlier release wrote is never edited.
+  .filter((path) => !/^test\/releases\/.+\//.test(path))
   .filter((path) => basename(path) !== basename(import.meta.url))
   .map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }))
 const documents = new Map(texts.filter(({ path }) => path.endsWith('.md')).map(({ path, text }) => [path, prose(text)]))
 
-test('every citation of a rule of Vault names one that is written down', () => {
-  for (const file of ['BEHAVIOR.md', '412.md']) {
-    const rules = [...documents.keys()].filter((path) => path.startsWith(RULES)).flatMap(anchorsOf)
-    const citations = found(texts, new RegExp(`\\b${file}#([\\w-]*)`, 'g'))
-    expect(citations).not.toEqual([])
-    expect(citations.filter(({ match }) => !rules.includes(match))).toEqual([])
-  }
+test('every page and anchor that the code cites exists', () => {
+  const code = texts.filter(({ path }) => !path.endsWith('.md'))
+  const citations = found(code, /(?<![\w./-])((?:docs\/[\w/-]+|(?:\w[\w/-]*\/)?[A-Z\d]+)\.md(?:#[\w-]+)?)/g)
+  expect(citations).not.toEqual([])
+  expect(
+    citations.filter(({ match }) => !leadsSomewhere('README.md', match.replace('node_modules/fourtwelve/', ''))),
+  ).toEqual([])
 })
 
 test.each([...documents.keys()])('%s has unique anchors, and its links lead somewhere', (path) => {
@@ -34,6 +42,54 @@ test.each([...documents.keys()])('%s has unique anchors, and its links lead some
   expect(anchors.filter((anchor, at) => anchors.indexOf(anchor) !== at)).toEqual([])
   expect(linksIn(documents.get(path) ?? '').filter((link) => !leadsSomewhere(path, link))).toEqual([])
 })
+
+test('every link by label has a definition, and every definition is used', () => {
+  for (const [path, text] of documents) {
+    const plain = text.replaceAll(/`[^`]*`/g, '').toLowerCase()
+    const defined = [...plain.matchAll(/^\[([^\]]+)\]: /gm)].map(([, label]) => label)
+    const used = [...plain.matchAll(/\[([^\]]+)\](?![([]|: http)/g)].map(([, label = '']) =>
+      label.replaceAll(/\s+/g, ' '),
+    )
+    // Generated tables quote lists in YAML, whose brackets are not links.
+    if (defined.length > 0 || path.startsWith('docs/vault/')) expect(new Set(used), path).toEqual(new Set(defined))
+  }
+})
+
+test('every page is listed in the README, or in that of its directory', () => {
+  const listed = [...documents]
+    .filter(([path]) => basename(path) === 'README.md')
+    .flatMap(([path, text]) => linksIn(text).map((link) => join(dirname(path), link)))
+  const pages = [...documents.keys()].filter((path) => path !== 'README.md' && !path.startsWith('.github/'))
+  expect(pages.filter((path) => !listed.includes(path))).toEqual([])
+})
+
+test('every path of the repository that a page or a comment cites exists', () => {
+  const written = texts.map(({ path, text }) => ({
+    path,
+    text: path.endsWith('.md') ? text : text.replaceAll(/^(?!\s*(?:\/[/*]|\*|#)).*$/gm, ''),
+  }))
+  const cited = found(written, /(?<![\w./-])((?:packages|test|bench|docs|scenarios|\.ci)\/[\w./*<>-]*[\w/*>])/g)
+  expect(cited).not.toEqual([])
+  expect(cited.filter(({ match }) => !EXAMPLES.has(match) && !isInRepository(match))).toEqual([])
+})
+
+test('every source file that a page names exists', () => {
+  const pages = texts.filter(({ path }) => path.startsWith('docs/'))
+  const named = found(pages, /`(?:\.\.\/)?(\w[\w./*-]*\.(?:tsx?|js)|[\w/-]*src\/[\w/-]*)`/g)
+  expect(named).not.toEqual([])
+  expect(named.filter(({ match }) => !isInRepository(match))).toEqual([])
+})
+
+/** A citation may leave out leading directories, and may have a `*` or a `<placeholder>`. */
+function isInRepository(cited: string): boolean {
+  if (cited.includes('/dist/')) return existsSync(join(ROOT, cited))
+  const path = cited
+    .replace(/\/$/, '')
+    .replaceAll('.', '\\.')
+    .replaceAll(/\*|<\w+>|COMMIT/g, '[^/]*')
+  const pattern = new RegExp(`(^|/)${path}($|[/.])`)
+  return files.some((file) => pattern.test(file))
+}
 
 /** The first group of every match, with its place. */
 function found(where: readonly Text[], pattern: RegExp): { readonly place: string; readonly match: string }[] {
@@ -73,10 +129,10 @@ function slugOf(heading: string): string {
     .replaceAll(' ', '-')
 }
 
-/** Targets inside the repository, of `[text](target)` and of `[label]: target`. */
+/** Targets inside the repository, of `[text](target)`, of `[label]: target` and of pictures. */
 function linksIn(text: string): readonly string[] {
   const links = text.replaceAll(/`[^`\n]*`/g, '').matchAll(/\]\(([^()\s]+)[^()]*\)|^ *\[[^\]]+\]: +(\S+)/gm)
-  return [...links]
+  return [...links, ...text.matchAll(/ src(?:set)?="([^"]+)"/g)]
     .map(([, inline, defined]) => inline ?? defined ?? '')
     .filter((target) => !/^[a-z][a-z+.-]*:/i.test(target))
 }
