@@ -6,8 +6,13 @@ import { basename, dirname, join, normalize } from 'node:path'
 import { expect, test } from 'vitest'
 
 const ROOT = new URL('..', import.meta.url).pathname
-/** These paths are examples of a user's own files. */
-const EXAMPLES = new Set(['scenarios/my-question.yaml', 'scenarios/a.yaml', 'scenarios/expected/a.txt'])
+/** These look like paths of the repository, but name a library or a user's own files. */
+const FOREIGN_NAMES = new Set([
+  'ipaddr.js',
+  'scenarios/my-question.yaml',
+  'scenarios/a.yaml',
+  'scenarios/expected/a.txt',
+])
 
 interface Text {
   readonly path: string
@@ -70,14 +75,14 @@ test('every path of the repository that a page or a comment cites exists', () =>
   }))
   const cited = found(written, /(?<![\w./-])((?:packages|test|bench|docs|scenarios|\.ci)\/[\w./*<>-]*[\w/*>])/g)
   expect(cited).not.toEqual([])
-  expect(cited.filter(({ match }) => !EXAMPLES.has(match) && !isInRepository(match))).toEqual([])
+  expect(cited.filter(({ match }) => !FOREIGN_NAMES.has(match) && !isInRepository(match))).toEqual([])
 })
 
 test('every source file that a page names exists', () => {
   const pages = texts.filter(({ path }) => path.startsWith('docs/'))
   const named = found(pages, /`(?:\.\.\/)?(\w[\w./*-]*\.(?:tsx?|js)|[\w/-]*src\/[\w/-]*)`/g)
   expect(named).not.toEqual([])
-  expect(named.filter(({ match }) => !isInRepository(match))).toEqual([])
+  expect(named.filter(({ match }) => !FOREIGN_NAMES.has(match) && !isInRepository(match))).toEqual([])
 })
 
 /** A citation may leave out leading directories, and may have a `*` or a `<placeholder>`. */
