@@ -89,7 +89,7 @@ export function tableText(sections: readonly Section[], columns: number = WIDTH)
 }
 
 /** Name, value, ratio, its spread, CPU time, factor over OpenBao, target, and whether that is met. */
-export function cellsOf(row: Row): readonly string[] {
+function cellsOf(row: Row): readonly string[] {
   const { name, value, unit, ratio, cpuMicros, overOpenBao } = row
   const met = isMet(row)
   return [
