@@ -12,7 +12,7 @@ const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 const SLOW = '**/*.slow.test.ts'
 /** Slow tests that do not depend on real time run on all cores. Each of the others has the machine to itself. */
 const PARALLEL = [
-  'packages/page/test/**/*.slow.test.ts',
+  'packages/{comparison,page}/test/**/*.slow.test.ts',
   'packages/fourtwelve/test/{command-fuzz,fuzz,installation,mutants,sweep}.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
   'test/clients/build.slow.test.ts',

@@ -1,6 +1,6 @@
 /** Estimates how busy the jobs of a run keep the active node. */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { clusterOf, micros, type ClusterName, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Measurements, Scenario, ServiceTimes } from '@fourtwelve/scenario'
 import { classifyStep, type JobStep } from './job-steps.ts'
 import { SERVICE_TIMES } from './service-times.ts'
@@ -27,12 +27,13 @@ export const hasOwnServiceTimes = (times: ServiceTimes): boolean =>
     ({ read, write, login }) => read !== times.read || write !== times.write || login !== times.login,
   )
 
-/** Returns the share of its time that the active node needs. With several clusters, it adds up their active nodes. */
+/** Returns the share of its time that the active node needs. With several clusters, it is that of the busiest. */
 export function estimateActiveLoad(measurements: Measurements, scenario: Scenario): number {
-  const { clients, given, serviceTime, duration } = scenario
-  const estimate = ({ name, flow, arrival }: ClientLoad): number => {
+  const { clients, given, serviceTime, duration, topology } = scenario
+  const estimate = ({ name, flow, arrival }: ClientLoad, cluster: ClusterName): number => {
     const work = flow.reduce((sum, _, at) => {
       const { example, onActive, calls } = measurements.flowSteps.find(name, at)
+      if ((example === null ? topology[0].name : clusterOf(example.served.servedBy)) !== cluster) return sum
       const whole = findServiceTime(classifyStep(example, given), serviceTime)
       return sum + onActive * whole + calls * Math.min(whole, findServiceTime({ kind: 'write' }, serviceTime))
     }, 0)
@@ -40,7 +41,7 @@ export function estimateActiveLoad(measurements: Measurements, scenario: Scenari
     const time = 'per' in arrival ? (jobs * arrival.per) / arrival.count : (duration ?? 0)
     return time === 0 ? 0 : work / time
   }
-  return clients.reduce((sum, client) => sum + estimate(client), 0)
+  return Math.max(...topology.map(({ name }) => clients.reduce((sum, client) => sum + estimate(client, name), 0)))
 }
 
 function findServiceTime(step: JobStep, stated: ServiceTimes): number {

@@ -53,7 +53,7 @@ export const AXES: Readonly<Record<AxisName, AxisSpec>> = {
 const isAxisName = (text: string): text is AxisName => Object.hasOwn(AXES, text)
 
 const RANGE = '..'
-export const VALUES_MAX = 100
+const VALUES_MAX = 100
 
 /** `name=a..b` or `name=a,b,c` */
 export function parseAxis(text: string): Axis | { readonly error: string } {

@@ -118,7 +118,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     code: writeBatchLines,
     price: (scenario) =>
       [
-        `A batch token cannot be revoked or renewed: ${chooseBatchTtl(scenario)} must cover a whole job, and revoke-self fails.`,
+        `A batch token cannot be revoked or renewed: its new TTL of ${chooseBatchTtl(scenario)} must cover a whole job, and revoke-self fails.`,
         'To stop a leaked one, disable its entity.',
         hasStep(scenario, 'lease')
           ? "The leases of these jobs are cut to the token's TTL, and must be revoked one by one."

@@ -69,7 +69,7 @@ function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): 
     code: () => [writeSidecarLines(kind, when)],
     price: () =>
       isShared
-        ? 'The Proxy waits for the newest write of all its jobs, not only of the one that reads.'
+        ? 'All jobs depend on the Proxy, and each waits for the newest write of any of them.'
         : 'Each job needs one more process.',
     apply: (workload) =>
       eachClient(workload, (client) => setPreset(isShared ? routeThroughProxy(client, workload) : client, preset)),

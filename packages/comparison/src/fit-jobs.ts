@@ -27,7 +27,7 @@ const SPARE_TIME = 1.5
 
 const isChanging = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist !== 'constant'
 
-const findStalls = (plan: LagPlan): Spikes | null =>
+export const findStalls = (plan: LagPlan): Spikes | null =>
   listLags(plan).flatMap((model) => (model.kind === 'sampled' ? (model.spikes ?? []) : []))[0] ?? null
 
 /** Returns the time in which the lag of every link takes all its values. It is 0 if no lag changes. */
@@ -50,10 +50,27 @@ const countJobs = ({ clients, duration }: Scenario): number =>
 
 /** Says why the workload cannot be played in bounded memory. Null if it can. */
 export function checkSize(workload: Workload): string | null {
-  const [rate, jobs] = [rateOf(workload) ?? 0, Math.floor(countJobs(workload))]
-  if (rate > RATE_MAX) return `the clients start ${rate} jobs a second, but the limit is ${RATE_MAX}/s: lower the rate`
-  if (jobs <= RUN_JOBS_MAX + workload.clients.length) return null
-  return `a run has ${jobs} jobs, but the limit is ${RUN_JOBS_MAX}: shorten it with --set duration=..., and add --runs`
+  const rate = rateOf(workload) ?? 0
+  return rate > RATE_MAX
+    ? `the clients start ${rate} jobs a second, but the limit is ${RATE_MAX}/s: lower the rate`
+    : null
+}
+
+/** Lowers the rate of a run that has too many jobs and must keep its length. */
+export function thinJobs(scenario: Scenario): Workload {
+  const factor = countJobs(scenario) / RUN_JOBS_MAX
+  const rate = rateOf(scenario)
+  if (factor <= 1 || rate === null) return scenario
+  const thin = (client: ClientLoad): ClientLoad => {
+    const { arrival, flowsMax } = client
+    if (!('per' in arrival)) return client
+    return {
+      ...client,
+      arrival: { ...arrival, per: micros(Math.ceil(arrival.per * factor)) },
+      flowsMax: flowsMax === null ? null : Math.ceil(flowsMax / factor),
+    }
+  }
+  return { ...scenario, clients: scenario.clients.map(thin), stated: { rate, lag: scenario.lag, weight: 1 } }
 }
 
 /** A file keeps its length if that is a fair sample, or if something in it depends on the length. */

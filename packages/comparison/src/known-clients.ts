@@ -37,7 +37,7 @@ const KNOWN_CLIENTS: readonly KnownClient[] = [
   {
     name: 'Python (hvac)',
     asItComes: 'none',
-    better: { setting: 'a session with 5 retries', mitigation: 'hvac-retry-5' },
+    better: { setting: '5 retries on 412', mitigation: 'hvac-retry-5' },
   },
   { name: 'GitLab secrets', asItComes: 'none', better: null },
 ]

@@ -7,7 +7,7 @@
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag, statedLag, TAIL_END, type LagModel } from '@fourtwelve/cluster'
 import { clusterOf, micros, milliseconds, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
-import { withRetry, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { withRetry, type ClientLoad, type FlowRequest, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { playOnce, removeFaults } from './rehearsal.ts'
 import type { JobTotals } from './results.ts'
 import type { RunWorkload } from './sample.ts'
@@ -126,6 +126,17 @@ export function findHighLag(model: LagModel, share: number): Micros {
   return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
 }
 
-/** Returns the longest lag that the user has stated, on any link. */
-export const findWorstLag = (workload: Workload): Micros =>
-  micros(Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END))))
+/** Returns the longest lag that the user has stated, on any link, with the worst of her faults on top. */
+export function findWorstLag(workload: Workload): Micros {
+  const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
+  const measure = (fault: TimedFault['fault'], lasts: Micros | null): number => {
+    if (fault.kind === 'lag') return findHighLag(fault.lag, TAIL_END)
+    if (fault.kind === 'spike') return usual + fault.add
+    return fault.kind === 'hold' ? usual + (lasts ?? workload.duration ?? 0) : 0
+  }
+  const injected = [...workload.faults, ...workload.steps].flatMap((row) => {
+    if (row.kind === 'repeated') return row.faults.map((fault) => measure(fault, row.for?.max ?? null))
+    return 'fault' in row ? [measure(row.fault, row.for)] : []
+  })
+  return micros(Math.max(usual, ...injected))
+}

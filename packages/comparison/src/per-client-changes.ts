@@ -54,7 +54,7 @@ export const PER_CLIENT_CHANGES: Readonly<Record<'retry-per-client' | 'index-per
     effort: EFFORT.retryCode,
   }),
   'index-per-client': changeEachClient(INDEXES, {
-    phrase: 'make each client retry, and send X-Vault-Index if it can',
+    phrase: 'make each client retry, and hvac and Go send X-Vault-Index',
     line: 'index in each client',
     effort: EFFORT.indexCode,
     coversOneCluster: true,

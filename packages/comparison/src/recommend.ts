@@ -98,7 +98,13 @@ export function recommend(results: Results, workload: Workload): Recommendation 
     best,
     verdict,
     equal,
-    whenBusy: isLoading(best) ? chooseSafe(offered.filter((result) => !isLoading(result))) : null,
+    whenBusy: isLoading(best)
+      ? chooseSafe(
+          offered.filter(
+            (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
+          ),
+        )
+      : null,
     outOfReach:
       verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload))),
     alternatives: PARTS.flatMap((only) => {

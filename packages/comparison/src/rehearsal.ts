@@ -21,10 +21,10 @@ const INSTANT = { dist: 'constant', value: micros(0) } as const
 /** Even without lag, an entry needs a few events to reach a standby. */
 const SETTLING_TIME: Micros = milliseconds(1)
 
-/** Removes the faults. Steps up to the first wait or fault stay, because they may write what the jobs need. */
+/** Removes the faults. Requests and waits stay, because the steps may write what the jobs need. */
 export function removeFaults(scenario: Scenario): Scenario {
-  const end = scenario.steps.findIndex(({ kind }) => kind !== 'request')
-  return { ...scenario, faults: [], steps: scenario.steps.slice(0, end < 0 ? undefined : end), cooldown: micros(0) }
+  const steps = scenario.steps.filter(({ kind }) => kind === 'request' || kind === 'wait')
+  return { ...scenario, faults: [], steps, cooldown: micros(0) }
 }
 
 /** Returns the same jobs on a cluster where every node has every write at once, and none is ever too busy. */
@@ -63,7 +63,7 @@ export function rehearse(scenario: Scenario): Rehearsal {
     jobs: scenario.clients.map(({ name, flow }) =>
       flow.map((_, at) => classifyStep(run.measurements.flowSteps.find(name, at).example, scenario.given)),
     ),
-    time: run.ended,
+    time: totals.times.at(-1) ?? run.ended,
     error: totals.failed === 0 ? null : findMainError(totals),
   }
   REHEARSALS.set(scenario, rehearsal)

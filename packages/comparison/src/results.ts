@@ -155,7 +155,9 @@ export const selectClients = (totals: JobTotals, names: readonly string[]): JobT
 
 /** Says why most failed jobs failed, apart from 412s. */
 export const findMainError = ({ rejections }: JobTotals): string =>
-  Object.entries(rejections).toSorted(([, a], [, b]) => b - a)[0]?.[0] ?? 'a response that their flow does not expect'
+  Object.entries(rejections)
+    .toSorted(([, a], [, b]) => b - a)[0]?.[0]
+    .trim() ?? 'a response that their flow does not expect'
 
 const sorted = (times: Micros[]): readonly Micros[] => times.sort((one, other) => one - other)
 

@@ -1,7 +1,7 @@
 /** Plays the runs that make up the sample of a workload. */
 
 import { micros } from '@fourtwelve/protocol'
-import { measureRound } from './fit-jobs.ts'
+import { findStalls, measureRound } from './fit-jobs.ts'
 import { weighTotals, type JobTotals } from './results.ts'
 import { changeLags, type Workload } from './workload.ts'
 
@@ -13,7 +13,7 @@ const ROUND_RUNS_MAX = 40
 /** Counts the runs that cover a round of the lag together. A fitted workload needs one. */
 export function countRunsInRound({ stated, lag, clients, duration }: Workload): number {
   const round = measureRound(lag)
-  if (stated !== undefined || round === 0) return 1
+  if (round === 0 || (stated !== undefined && round <= (duration ?? 0))) return 1
   const lasts = clients.every(({ arrival, flowsMax }) => arrival.kind !== 'once' && flowsMax === null)
   return Math.min(ROUND_RUNS_MAX, lasts ? Math.ceil(round / (duration ?? round)) : Infinity)
 }
@@ -26,9 +26,22 @@ export async function playRun(workload: Workload, nth: number, run: RunWorkload)
       ? micros(0)
       : micros(Math.ceil((nth === 0 ? 0 : ((nth % runs) + 0.5) / runs) * measureRound(workload.lag)))
   const lag = startsAt === 0 ? workload.lag : changeLags(workload.lag, (model) => ({ ...model, startsAt }))
-  const played = { ...workload, lag, seed: workload.seed + nth }
-  const weight = workload.stated?.weight ?? 1
+  const { played, weight } = includeStall({ ...workload, lag, seed: workload.seed + nth })
   if (weight === 1) return run(played)
   const calm = { ...played, lag: changeLags(lag, (model) => ({ ...model, spikes: null })) }
   return weighTotals(...(await Promise.all([run(played), run(calm)])), weight)
+}
+
+/** A run that would end before the first stall begins with one instead, and stands for that part of the time. */
+function includeStall(workload: Workload): { readonly played: Workload; readonly weight: number } {
+  const stalls = findStalls(workload.lag)
+  const duration = workload.duration ?? 0
+  if (stalls === null || stalls.every < duration) return { played: workload, weight: workload.stated?.weight ?? 1 }
+  const round = measureRound(workload.lag) || 1
+  const lag = changeLags(workload.lag, (model) => {
+    const every = micros(Math.ceil(stalls.every / round) * round + (model.startsAt ?? 0))
+    return model.spikes === null ? model : { ...model, startsAt: every, spikes: { ...model.spikes, every, jitter: 0 } }
+  })
+  const lasts = workload.clients.some(({ arrival }) => arrival.kind !== 'once') ? duration : 0
+  return { played: { ...workload, lag }, weight: Math.min(1, Math.max(lasts, stalls.for + stalls.add) / stalls.every) }
 }

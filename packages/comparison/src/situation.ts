@@ -33,7 +33,15 @@ function guessProgram({ name, mitigation }: ClientLoad, stated: readonly Program
   return guess !== undefined && (stated.length === 0 || stated.includes(guess)) ? guess : undefined
 }
 
-/** Each program runs an equal share of the jobs. A mitigation that the file states stays. */
+/** A flow that the file describes for Go must not lend its retries to hvac. A sidecar serves any program. */
+function canBehave(program: ProgramName, { program: stated, name, mitigation }: ClientLoad): boolean {
+  if (stated === program || name === program || /^(agent|proxy)-/.test(mitigation)) return true
+  const isBuiltOnGo = program === 'go' || (program === 'terraform' && mitigation.startsWith('read-your-writes'))
+  const owner = PROGRAM_OF_PRESET[mitigation]
+  return stated === undefined && (owner === undefined ? isBuiltOnGo : owner === program)
+}
+
+/** Each program runs an equal share of the jobs. A mitigation that the file states stays where the program has it. */
 function shareFlow(client: ClientLoad, programs: readonly ProgramName[]): readonly ClientLoad[] {
   if (programs.length === 0) return [client]
   const { name, arrival, mitigation } = client
@@ -42,8 +50,7 @@ function shareFlow(client: ClientLoad, programs: readonly ProgramName[]): readon
     name: at === 0 ? name : `${name}-${program}`,
     sessionName: name,
     program,
-    mitigation:
-      mitigation === 'none' || (client.program ?? program) !== program ? PROGRAMS[program].preset : mitigation,
+    mitigation: mitigation !== 'none' && canBehave(program, client) ? mitigation : PROGRAMS[program].preset,
     arrival: 'per' in arrival ? { ...arrival, count: arrival.count / programs.length } : arrival,
   }))
 }

@@ -4,7 +4,7 @@ import type { Spikes } from '@fourtwelve/cluster'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
 import { scaleServiceTimes } from './active-load.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
-import { checkSize, fitJobs, needsFitting } from './fit-jobs.ts'
+import { checkSize, fitJobs, needsFitting, thinJobs } from './fit-jobs.ts'
 import { applySituation } from './situation.ts'
 import { addStalls } from './stalls.ts'
 import type { Workload } from './workload.ts'
@@ -118,7 +118,7 @@ export function prepareWorkload(written: Workload, settings: readonly Setting[],
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
   const situated = applySituation({ ...written, lag, crypto: 'fake' })
   const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(situated))
-  const scenario = isFitted ? fitJobs(situated) : situated
+  const scenario = isFitted ? fitJobs(situated) : thinJobs(situated)
   const problem = checkSize(scenario)
   return problem === null ? { scenario } : { problems: [problem] }
 }

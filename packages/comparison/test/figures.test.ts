@@ -1,4 +1,4 @@
-import { estimateBusy, failedShare, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
+import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { SERVICE_TIMES } from '../src/service-times.ts'
@@ -33,14 +33,15 @@ describe('the sample', () => {
     expect(best).toBe('active-only')
   })
 
-  it('is not trusted where it has missed a failure', async () => {
-    const { rows, best } = await compare('job', {
-      only: 'none,active-only',
-      lag: '1ms',
-      stalls: '5s/1h',
-      duration: '2s',
-    })
-    expect([rows.none.totals.failed, best]).toEqual([0, 'active-only'])
+  it('plays a stall in a run that would end before the first', async () => {
+    const { rows } = await compare('job', { only: 'none', lag: '1ms', stalls: '5s/1h', duration: '10s' })
+    expect(failedShare(rows.none.totals)).toBeGreaterThan(2 / 3600)
+    expect(failedShare(rows.none.totals)).toBeLessThan(7 / 3600)
+  })
+
+  it('plays a long file with too many jobs at a lower rate', () => {
+    const workload = load('job', { rate: '500/s', duration: '100s' })
+    expect([rateOf(workload), rateOf({ clients: workload.clients })]).toEqual([500, 250])
   })
 })
 
@@ -126,4 +127,20 @@ describe('the situation', () => {
 it('does not call forwarding safe because the lag outlasts the job: a shorter lag gives old values', async () => {
   const { rows, verdict } = await compare('job', { only: 'new-token-forwarding', lag: '10s', duration: '2s' })
   expect([rows['new-token-forwarding'].totals.oldValue, verdict]).toEqual([0, 'by-luck'])
+})
+
+it('does not lend the retries of Go to hvac', () => {
+  const { clients } = load(jobs([READ], { client: { mitigation: 'go' } }), { client: 'hvac,go' })
+  expect(clients.map(({ program, mitigation }) => `${program} ${mitigation}`)).toEqual(['go go', 'hvac none'])
+})
+
+it('counts the faults of a file toward its worst lag', () => {
+  const faults = [{ at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }]
+  expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(5))
+})
+
+it('keeps the steps that write what jobs read', async () => {
+  const steps = [{ wait: '1ms' }, { post: 'secret/data/late', node: 'n0', body: { data: { a: 'b' } } }]
+  const file = jobs([{ get: 'secret/data/late', token: 'tok', pause: '100ms' }], { steps, duration: '1s' })
+  expect(await compare(file, { only: 'active-only' })).toMatchObject({ failsWithoutLag: null, verdict: 'safe' })
 })

@@ -150,10 +150,10 @@ describe('compare', () => {
     expect(wide.out).toMatch(/^mitigation +failed +old +up to +p95 +busy +needs +active +writes +change$/m)
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')
     expect(csv[0]).toBe(
-      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag',
+      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag,verdict,obstacle,recommended',
     )
     expect(csv[1]).toMatch(
-      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true,[\d.]+,role jobs,35000,false$/,
+      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true,[\d.]+,role jobs,35000,false,safe,,true$/,
     )
     expect((await compare(...argv, '--markdown')).out).toContain('| none (today) | ')
   })

@@ -22,7 +22,7 @@ const SHARES: readonly Column[] = [
 
 /** The shares are those of the client as it comes, and those with the setting before them. */
 export const CLIENT_COLUMNS: readonly Column[] = [
-  { title: 'your client', align: 'left' },
+  { title: 'client', align: 'left' },
   ...SHARES,
   { title: 'what helps', align: 'left' },
   ...SHARES.map((column, at) => ({ ...column, importance: SHARES.length - at })),
@@ -33,7 +33,7 @@ export const clientCells = ({ results, scenario }: ComparisonReport): readonly (
   clientResults(results, scenario).map((result) => [result.client, ...shares(result.asItComes), ...helpCells(result)])
 
 const shares = (totals: JobTotals): readonly string[] =>
-  [failedShare(totals), oldValueShare(totals)].map((share) => (share === 0 ? 'none' : percent(share)))
+  [failedShare(totals), oldValueShare(totals)].map((share) => (share === 0 ? `0/${totals.jobs}` : percent(share)))
 
 function helpCells(result: ClientResult): readonly string[] {
   const { asItComes, setting, withSetting } = result
@@ -59,7 +59,8 @@ export function clientLines(report: ComparisonReport, style: TextStyle): readonl
 export function describeOwnClients({ scenario, results, recommendation }: ComparisonReport): string {
   const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
   const labels = scenario.clients.map(({ program, name }) => program ?? name)
-  if (new Set(labels).size < 2 || recommendation === null || baseline === undefined) return ''
+  if (new Set(labels).size < 2 || recommendation === null || baseline === undefined || baseline === recommendation.best)
+    return ''
   const describe = (label: string): string => {
     const names = scenario.clients.flatMap(({ name }, at) => (labels[at] === label ? [name] : []))
     const [today, then] = [baseline, recommendation.best].map((result) => {

@@ -52,7 +52,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
         : 'Not enough, but the best here'
   return {
     headline: isStuck
-      ? 'Not safe as it is, and nothing here helps'
+      ? `Not safe as it is${report.results.length > 1 ? ', and nothing here helps' : ''}`
       : `${headline}: ${isBaseline(mitigation) ? 'no change' : mitigation.name}`,
     text: [
       isStuck ? `${lag},` : `${lag}: ${mitigation.changes.map(({ phrase }) => phrase).join('; ')}. Then`,
@@ -95,14 +95,14 @@ function describeLimit({ best: { limit, totals }, verdict }: Recommendation): re
   const lag = formatDuration(limit)
   return [
     verdict === 'by-luck'
-      ? `But an unlucky job goes wrong above a lag of ${lag}.`
+      ? `But an unlucky job may go wrong above a lag of ${lag}.`
       : `${subject} up to a lag of ${lag}.`,
   ]
 }
 
 /** True of all mitigations that leave reads to standbys. No workload of one job shows it. */
 const NOT_COVERED =
-  'A standby that lags still misses what other jobs wrote, accepts revoked tokens and applies old policies.'
+  'A standby that lags still misses what others wrote, accepts revoked tokens and applies old policies.'
 
 function describePrice({ scenario }: ComparisonReport, { best, whenBusy }: Recommendation): string {
   const usesStandbys = activeShare(best.totals) < 1 || best.mitigation.name.includes('new-token-forwarding')
@@ -115,15 +115,26 @@ function describePrice({ scenario }: ComparisonReport, { best, whenBusy }: Recom
     .join(' ')
 }
 
-function listWarnings({ scenario }: ComparisonReport, { best, outOfReach }: Recommendation): readonly string[] {
+function listWarnings(
+  { scenario }: ComparisonReport,
+  { best, verdict, outOfReach }: Recommendation,
+): readonly string[] {
+  const isFragile = isBaseline(best.mitigation) && verdict === 'safe' && best.limit !== 'any'
+  const losesSecretIds = Object.keys(best.totals.rejections).some((error) => /invalid role or secret id/i.test(error))
   const busy = estimateBusy(best, scenario)
   const obstacle = findObstacle(best.mitigation, scenario)
   return [
     obstacle === null ? '' : `You may not be able to follow this: ${obstacle}.`,
+    isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
+    losesSecretIds
+      ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'
+      : '',
     busy > 1
       ? 'The active node is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.'
       : '',
-    busy > BUSY_MAX && busy <= 1 ? 'The active node has little room for a peak.' : '',
+    busy > BUSY_MAX && busy <= 1
+      ? `The active node is above ${percent(BUSY_MAX)}, so mitigations that send it every request came last.`
+      : '',
     outOfReach === null
       ? ''
       : `${outOfReach.mitigation.name} would be safe, with a change of the ${listParts(outOfReach.mitigation).join(' and the ')}.`,

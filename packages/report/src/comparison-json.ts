@@ -150,10 +150,16 @@ const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boo
   parts: (row) => row.parts.join(' '),
   holds_up_to_ms: (row) => row.holds_up_to_ms,
   holds_at_any_lag: (row) => row.holds_at_any_lag,
+  verdict: (row) => row.verdict,
+  obstacle: (row) => row.obstacle,
 }
 
 /** RFC 4180, with a header. An empty field is a time that never comes. */
 export function comparisonCsv(report: ComparisonReport): string {
   const rows = report.results.map((result) => comparisonRow(result, report))
-  return formatCsv([Object.keys(CSV), ...rows.map((row) => Object.values(CSV).map((read) => read(row)))])
+  const best = report.recommendation?.best.mitigation.name
+  return formatCsv([
+    [...Object.keys(CSV), 'recommended'],
+    ...rows.map((row) => [...Object.values(CSV).map((read) => read(row)), row.mitigation === best]),
+  ])
 }

@@ -125,10 +125,12 @@ export function listAssumptions(scenario: Workload): readonly string[] {
 }
 
 /** Says where the sample is not simply what the user described. */
-export function describeSample({ scenario, runs }: ComparisonReport): readonly string[] {
+export function describeSample({ scenario, runs, results }: ComparisonReport): readonly string[] {
   const inRound = countRunsInRound(scenario)
   return [
-    ...((scenario.stated?.weight ?? 1) < 1 ? ['Stalls were played more often, and the shares scaled back.'] : []),
+    ...(results.some(({ totals }) => totals.strata !== undefined)
+      ? ['Stalls were played more often, and the shares scaled back.']
+      : []),
     ...(runs < inRound ? [`The runs cover only a part of the lag; --runs ${inRound} covers all.`] : []),
   ]
 }

@@ -66,7 +66,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, shows
         ...listExclusions(report, shown).flatMap(wrap),
       ],
       ...(showsAll && report.results.length > 1 && report.recommendation !== null
-        ? [clientLines(report, style), wrap(acrossClustersText(report))]
+        ? [clientCells(report).length > 1 ? clientLines(report, style) : [], wrap(acrossClustersText(report))]
         : []),
       [
         ...wrap(

@@ -134,10 +134,28 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
         standbys: first.standbys,
         jobs_per_second: first.jobs_per_second,
         [key]: value,
-        text: BREAK_POINT_TEXTS[kind](AXIS_TEXTS[head.axis](value)),
+        text: describeBreakPoint(kind, value, measured, head.axis),
       }
     })
   })
+}
+
+/** Points that differ by more than this factor do not show where between them a curve breaks. */
+const WIDE_GAP = 1.25
+
+function describeBreakPoint(
+  kind: BreakPointKind,
+  value: number,
+  points: readonly { readonly x: number }[],
+  axis: AxisName,
+): string {
+  const format = AXIS_TEXTS[axis]
+  const below = points.findLast(({ x }) => x <= value)?.x ?? value
+  const above = points.find(({ x }) => x > value)?.x ?? value
+  const text = BREAK_POINT_TEXTS[kind](format(value))
+  if (axis === 'standbys' || above <= below * WIDE_GAP) return text
+  if (kind === 'stops-being-enough') return `jobs begin to fail between ${format(below)} and ${format(above)}`
+  return kind === 'half-of-jobs-fail' && value > below ? `${text} (interpolated)` : text
 }
 
 const BREAK_POINT_TEXTS: Readonly<Record<BreakPointKind, (value: string) => string>> = {

@@ -164,6 +164,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     axis: axis.name,
   }
   const saved = openSavedPart(save, head, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, head.command, written))
+  if (saved.earlier?.version === 1)
+    io.stderr.write(`${save} keeps the points that release 1.0.0 played: name a new file to get today's figures\n`)
   const page = openReport(options.report, io)
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
