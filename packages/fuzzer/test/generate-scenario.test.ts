@@ -79,7 +79,8 @@ describe('over many seeds', () => {
     expect(turned).toBeLessThan(MANY.length / 2)
   })
 
-  it.each(MITIGATIONS)('some client behaves as %s', (mitigation) => {
+  // The fuzzer leaves this preset out, so that the seeds of earlier releases keep their scenarios.
+  it.each(MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes'))('some client behaves as %s', (mitigation) => {
     expect(all).toMatch(new RegExp(`"(as|mitigation)":"${mitigation}"`))
   })
 
