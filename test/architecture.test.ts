@@ -52,8 +52,6 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'page',
   ],
 }
-/** The folders of these packages still import each other. */
-const FOLDER_CYCLES_PENDING = new Set(['page'])
 const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'history', 'server', 'fourtwelve'])
 const FILE_LINES_MAX = 300
 /** The formatter wraps code; this is for comments. */
@@ -135,12 +133,11 @@ describe.each(names)('package %s', (name) => {
     expect(importCycle(own)).toEqual([])
   })
 
-  if (!FOLDER_CYCLES_PENDING.has(name))
-    test('has no import cycle between its folders; `src` and each nested folder count as one each', () => {
-      // The entry point exports from every folder, and no folder imports it.
-      const inner = own.filter(({ path }) => !path.endsWith('/src/index.ts'))
-      expect(importCycle(inner, dirname)).toEqual([])
-    })
+  test('has no import cycle between its folders; `src` and each nested folder count as one each', () => {
+    // The entry point exports from every folder, and no folder imports it.
+    const inner = own.filter(({ path }) => !path.endsWith('/src/index.ts'))
+    expect(importCycle(inner, dirname)).toEqual([])
+  })
 
   if (IMPURE.has(name)) return
   test('is pure: no node: import, no clock, no chance, nothing asynchronous', () => {

@@ -1,7 +1,7 @@
 /** What a page shows that works offline, and how it comes alive. */
 
 import { effect } from '@preact/signals'
-import type { JSX } from 'preact'
+import type { App } from './frame/come-alive.ts'
 import { keepAddress, openAddress } from './playground/address.ts'
 import { showOnFirstVisit } from './playground/first-visit.ts'
 import { listenForJobKeys } from './playground/job-keys.ts'
@@ -22,12 +22,6 @@ import type { RunData } from './report/run-data.ts'
 import { RunReportView } from './report/run-report.tsx'
 import { createRunState, type RunState } from './report/run-store.ts'
 import type { AdvisingClient } from './simulator/client.ts'
-
-export interface App {
-  readonly view: JSX.Element
-  /** After the view is in the page. */
-  readonly start: () => void
-}
 
 export type OfflineData = PlaygroundData | RunData | ComparisonData
 

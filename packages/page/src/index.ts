@@ -7,7 +7,7 @@ export { createRecorder, type Recorder } from './recording/recorder.ts'
 export { cutRecording, type Recording } from './recording/recording.ts'
 export { simulate } from './simulator/simulate.ts'
 export { encodeScenario } from './playground/scenario-link.ts'
-export { ANSWERS } from './playground/answers.ts'
+export { ANSWERS } from './simulator/answers.ts'
 export { computePlayground } from './playground/compute.ts'
 export {
   drawJob,
@@ -18,7 +18,8 @@ export {
   type ComparisonData,
   type PointRun,
 } from './report/comparison-data.ts'
-export { withOperations, zoneKindsOf, type RunData } from './report/run-data.ts'
+export { withOperations, type RunData } from './report/run-data.ts'
+export { zoneKindsOf } from './simulator/zone-kinds.ts'
 export type { PlaygroundData } from './playground/store.ts'
 export { clampLag, LAG_MAX, lagsUpTo, RAFT_LAG_MS } from './lag/lag-steps.ts'
 export type { SweepData, SweepResult } from './lag/sweep-data.ts'

@@ -1,6 +1,6 @@
 /** Entry of the console. */
 
-import { comeAlive } from '../come-alive.ts'
+import { comeAlive } from '../frame/come-alive.ts'
 import { createConsoleApp } from './app.tsx'
 import type { ConsoleData } from './store.ts'
 

@@ -1,7 +1,7 @@
 /** What tables of mitigations have in common: a strip over the lag, and four figures at one lag. */
 
 import type { JSX } from 'preact'
-import { formatShare, formatTime } from '../format.ts'
+import { formatShare, formatTime } from '../frame/format.ts'
 import type { LagControl } from './lag-control.ts'
 import { Strip, type StripProps } from './strip.tsx'
 

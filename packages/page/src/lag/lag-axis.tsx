@@ -1,7 +1,7 @@
 /** The axis of the strips, with the lag as a knob that can be dragged. */
 
 import type { JSX } from 'preact'
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import { dragLag, type LagControl } from './lag-control.ts'
 import { lagAfterKey } from './lag-steps.ts'
 

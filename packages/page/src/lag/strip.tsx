@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import { OutcomeAreas, withStepsBetween } from './outcome-areas.tsx'
 import { figuresAt, type Limit, type SweepData } from './sweep-data.ts'
 

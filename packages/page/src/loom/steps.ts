@@ -1,6 +1,6 @@
 /** What a job does, step by step, in words. */
 
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import { appliedTime, requestsOf, type RecordedRequest, type Recording } from '../recording/recording.ts'
 
 type StepKind = 'ok' | 'bad' | 'old' | 'fwd'

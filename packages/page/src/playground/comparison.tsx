@@ -1,10 +1,10 @@
 /** The answers side by side at one lag, which can be dragged. */
 
 import type { JSX } from 'preact'
-import { Badge } from '../advice.tsx'
-import { formatShare } from '../format.ts'
-import { useWidth } from '../use-width.ts'
-import { ANSWERS, type Answer } from './answers.ts'
+import { Badge } from './advice.tsx'
+import { formatShare } from '../frame/format.ts'
+import { useWidth } from '../frame/use-width.ts'
+import { ANSWERS, type Answer } from '../simulator/answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
 import { findFlow, type Playground } from './store.ts'

@@ -1,6 +1,6 @@
 /** On the first visit the lag runs once from 0 to where it starts. It shows what can be dragged, and what that does. */
 
-import { readStored, store } from '../stored.ts'
+import { readStored, store } from '../frame/stored.ts'
 import type { Playground } from './store.ts'
 
 const KEY = 'visited'

@@ -1,7 +1,7 @@
 /** Names the shapes of the jobs and the fills of the strips. In deuteranopia, their colors look alike. */
 
 import type { JSX } from 'preact'
-import { JobShape } from '../jobs-grid.tsx'
+import { JobShape } from '../frame/jobs-grid.tsx'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { FATES } from '../lag/sweep-data.ts'
 

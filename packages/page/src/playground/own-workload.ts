@@ -8,7 +8,7 @@ import { missingRun, nextRun, startSweep, SWEEP_MS_MAX, withResult } from '../la
 import type { AdvisingClient, SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
 import type { WorkloadSource } from '../simulator/read-workload.ts'
-import { ANSWERS } from './answers.ts'
+import { ANSWERS } from '../simulator/answers.ts'
 
 export interface OwnWorkload {
   /** The scenario file, or the name of a built-in workload. */

@@ -2,8 +2,8 @@
 
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import { formatTime } from '../format.ts'
-import type { Answer } from './answers.ts'
+import { formatTime } from '../frame/format.ts'
+import type { Answer } from '../simulator/answers.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import type { Playground } from './store.ts'
 import type { Figures } from '../lag/sweep-data.ts'

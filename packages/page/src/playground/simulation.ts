@@ -3,7 +3,7 @@
 import { batch, effect } from '@preact/signals'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
-import { answerOf } from './answers.ts'
+import { answerOf } from '../simulator/answers.ts'
 import { sweepWorkload } from './own-workload.ts'
 import { isSameRun, showUsualJob, type Playground, type Wanted } from './store.ts'
 import { sweepResult } from '../lag/sweep-data.ts'

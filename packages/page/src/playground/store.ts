@@ -5,7 +5,7 @@ import { batch, computed, signal, type ReadonlySignal, type Signal } from '@prea
 import { firstProblem, type RecordedJob, type RecordedRequest, type Recording } from '../recording/recording.ts'
 import type { Facts, PageAdvice } from '../simulator/advise.ts'
 import type { RunIdentity } from '../simulator/simulate.ts'
-import { answerOf, type Answer, type AnswerKey } from './answers.ts'
+import { answerOf, type Answer, type AnswerKey } from '../simulator/answers.ts'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
 import type { OwnWorkload, ParsedFile } from './own-workload.ts'
 import { figuresAt, figuresOf, hasResult, type Figures, type SweepData } from '../lag/sweep-data.ts'

@@ -1,7 +1,7 @@
 /** The state of the playground in its address: `#lag=1.5s&with=retry&job=44&at=0.0s&scenario=eJx...`. */
 
 import { clampLag } from '../lag/lag-steps.ts'
-import { ANSWERS, type AnswerKey } from './answers.ts'
+import { ANSWERS, type AnswerKey } from '../simulator/answers.ts'
 
 export interface UrlState {
   /** In milliseconds, as `clampLag` returns it. */

@@ -2,7 +2,7 @@
 
 import { batch, computed } from '@preact/signals'
 import { keepHash } from '../playground/address.ts'
-import { ANSWERS } from '../playground/answers.ts'
+import { ANSWERS } from '../simulator/answers.ts'
 import type { LagControl } from '../lag/lag-control.ts'
 import { parseSeconds } from '../playground/url-state.ts'
 import type { ComparisonState, RunChoice } from './comparison-store.ts'

@@ -2,7 +2,7 @@
 
 import { effect } from '@preact/signals'
 import { stepOf } from '../lag/lag-steps.ts'
-import { ANSWERS } from '../playground/answers.ts'
+import { ANSWERS } from '../simulator/answers.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { Handle } from './cause.ts'
 import { clientJobs, withSteps } from './run-data.ts'

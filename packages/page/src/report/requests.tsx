@@ -1,7 +1,7 @@
 /** The requests of a job, and the one at the time cursor as text. */
 
 import type { JSX } from 'preact'
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import type { RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
 import type { JobPart } from './job-part.ts'

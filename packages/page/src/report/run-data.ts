@@ -1,6 +1,5 @@
 /** The report of one run: what happened, and the scenario to run it again. */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../loom/marks.ts'
 import type { RecordedJob, Recording } from '../recording/recording.ts'
@@ -31,17 +30,6 @@ export interface RunData {
   readonly recording: Recording
   /** Repeats the run. Null if no option can express its lag. */
   readonly command: string | null
-}
-
-/** What happens where something is missing: the servers and the first client decide. */
-export function zoneKindsOf({ server, clients }: Scenario): ZoneKinds {
-  const preset = CLIENT_PRESETS[clients[0]?.mitigation ?? 'none']
-  const forwards = preset.forward !== 'never'
-  const remembers = preset.index.kind === 'remember'
-  return {
-    token: server.replication.allow_forwarding_via_token === 'new_token' || forwards ? 'fwd' : 'bad',
-    write: forwards ? 'fwd' : remembers ? 'bad' : 'old',
-  }
 }
 
 /** For a history: each operation is a job of its own. */

@@ -1,7 +1,7 @@
 /** The result of a run as a sentence: the cause, which can be dragged, and what became of the jobs. */
 
 import type { JSX } from 'preact'
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { stepOf } from '../lag/lag-steps.ts'
 import type { Handle } from './cause.ts'

@@ -4,7 +4,7 @@ import { batch, computed, effect, signal, type ReadonlySignal, type Signal } fro
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/lag-steps.ts'
 import type { ZoneKinds } from '../loom/marks.ts'
-import { ANSWERS, type Answer, type AnswerKey } from '../playground/answers.ts'
+import { ANSWERS, type Answer, type AnswerKey } from '../simulator/answers.ts'
 import { firstProblem, hasFailed, requestsOf, type RecordedJob, type RecordedRequest } from '../recording/recording.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult, SimulationTask } from '../simulator/simulate.ts'

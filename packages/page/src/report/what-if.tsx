@@ -2,7 +2,7 @@
 
 import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
-import { formatTime } from '../format.ts'
+import { formatTime } from '../frame/format.ts'
 import { MarkIcon } from '../loom/shapes.tsx'
 import { resultText } from './result-text.ts'
 import { clientJobs } from './run-data.ts'

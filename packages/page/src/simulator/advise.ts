@@ -16,7 +16,7 @@ import {
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { writeAdvice, type Advice } from '@fourtwelve/report'
 import type { Limit } from '../lag/sweep-data.ts'
-import { ANSWERS, type AnswerKey } from '../playground/answers.ts'
+import { ANSWERS, type AnswerKey } from './answers.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
 import { playWorkload } from './simulate.ts'
 

@@ -15,7 +15,7 @@ import { runWorkload } from '@fourtwelve/runner'
 import type { ZoneKinds } from '../loom/marks.ts'
 import { createRecorder } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
-import { zoneKindsOf } from '../report/run-data.ts'
+import { zoneKindsOf } from './zone-kinds.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
 
 export interface SimulationTask extends WorkloadSource {

@@ -2,7 +2,7 @@
 
 import type { Snippet } from '@fourtwelve/comparison'
 import type { JSX } from 'preact'
-import type { PageAdvice } from './simulator/advise.ts'
+import type { PageAdvice } from '../simulator/advise.ts'
 
 export const Badge = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
   <span class={advice.isSafe ? 'badge ok' : 'badge old'}>{advice.isSafe ? 'recommended' : 'best here'}</span>

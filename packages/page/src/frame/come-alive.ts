@@ -1,8 +1,13 @@
 /** Makes what is already in the page interactive. */
 
-import { hydrate } from 'preact'
-import type { App } from './app.tsx'
+import { hydrate, type JSX } from 'preact'
 import { startTheme } from './theme.ts'
+
+export interface App {
+  readonly view: JSX.Element
+  /** After the view is in the page. */
+  readonly start: () => void
+}
 
 /** The simulator is at the end of the page, after what is shown first. */
 export function comeAlive(createApp: (data: unknown) => App): void {
