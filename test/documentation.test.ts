@@ -77,6 +77,7 @@ const faultRows = FAULT_NAMES.map((name) => {
   const on = target === 'process' ? 'node' : target === 'leader' ? 'active node' : target
   const given = Object.keys(parameters).map((key) => {
     const value = examples.find((example) => Object.hasOwn(example, key))?.[key]
+    if (value === undefined) return code(key)
     return code(`${key}: ${typeof value === 'string' ? value : JSON.stringify(value)}`)
   })
   return [code(name), on, given.join(', '), endedBy === null ? '' : code(endedBy), help]

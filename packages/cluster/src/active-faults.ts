@@ -3,7 +3,16 @@
  * replaces it, and a restart of a node ends what was done to its process.
  */
 
-import { clusterOf, ONLY_CLUSTER, type ClusterName, type LinkId, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  ONLY_CLUSTER,
+  type ClusterName,
+  type FaultRecord,
+  type LinkId,
+  type Micros,
+  type NodeId,
+  type ServedReply,
+} from '@fourtwelve/protocol'
 import { FAULT_NAMES, faultSpec, type FaultName } from './fault-catalog.ts'
 import { faultTarget, hasNoEffect, type Fault, type FaultOf } from './fault.ts'
 
@@ -20,6 +29,8 @@ export class ActiveFaults {
   /** The cluster that starts again when a DR secondary is promoted, or a backup is restored. */
   readonly #first: ClusterName
   #hasBackup = false
+  /** How many requests were rejected under each hold that counts them. */
+  readonly #rejections = new WeakMap<Fault, number>()
 
   constructor(nodes: readonly NodeId[]) {
     this.#first = nodes[0] === undefined ? ONLY_CLUSTER : clusterOf(nodes[0])
@@ -35,7 +46,22 @@ export class ActiveFaults {
     if (kind === undefined) return
     const key = keyOf(kind, faultTarget(fault))
     this.#faults.delete(key)
+    this.#rejections.delete(fault)
     if (kind === fault.kind && !hasNoEffect(fault)) this.#faults.set(key, fault)
+  }
+
+  /**
+   * Counts a 412 of a node against the holds with `rejections` on the links that it follows. Returns those that end.
+   */
+  countRejection(isFollowed: (link: LinkId) => boolean): readonly LinkId[] {
+    return this.all().flatMap((fault) => {
+      if (fault.kind !== 'hold' || fault.rejections === null || !isFollowed(fault.link)) return []
+      const count = (this.#rejections.get(fault) ?? 0) + 1
+      this.#rejections.set(fault, count)
+      if (count < fault.rejections) return []
+      this.remove(fault)
+      return [fault.link]
+    })
   }
 
   /** Forgets a fault that was ended by one that does not show it, such as a `lag` that is the usual one. */
@@ -72,6 +98,19 @@ export class ActiveFaults {
     return [...this.#faults.values()]
   }
 }
+
+/** Whether a node has returned a 412 of its own, and not that of a node to which it forwarded. */
+export const isOwnRejection = ({ reply, served }: ServedReply): boolean =>
+  reply.status === 412 && served.servedBy === served.node
+
+/** The record of a hold that has ended by its `rejections`. */
+export const releaseRecord = (t: Micros, link: LinkId): FaultRecord => ({
+  kind: 'fault',
+  t,
+  fault: 'release',
+  target: link,
+  note: 'after its last rejection',
+})
 
 /** A cut has one name from both ends, because `heal` restores both directions. */
 const keyOf = (kind: FaultName, target: string): string =>

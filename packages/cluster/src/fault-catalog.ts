@@ -28,7 +28,14 @@ export const FAULTS = {
   hold: {
     help: 'stop applying entries on a standby; replication continues',
     target: 'link',
-    parameters: { after: { type: 'count', required: false, help: 'apply as many more entries first; default: none' } },
+    parameters: {
+      after: { type: 'count', required: false, help: 'apply as many more entries first; default: none' },
+      rejections: {
+        type: 'count',
+        required: false,
+        help: 'catch up after returning 412 as many times; default: wait for release',
+      },
+    },
     endedBy: 'release',
     examples: [{}, { after: 2 }],
   },

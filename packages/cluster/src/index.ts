@@ -19,7 +19,7 @@ export type {
   NodeStatusJson,
   ReplicatedClusterJson,
 } from './cluster-status.ts'
-export { ActiveFaults } from './active-faults.ts'
+export { ActiveFaults, isOwnRejection, releaseRecord } from './active-faults.ts'
 export {
   COUNT_MAX,
   DURATION_MAX,

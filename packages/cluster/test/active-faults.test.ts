@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 const [N0, N1] = [nodeId(0), nodeId(1)]
 const there = linkId(N0, N1)
 const back = linkId(N1, N0)
-const hold: Fault = { kind: 'hold', link: there, after: null }
+const hold: Fault = { kind: 'hold', link: there, after: null, rejections: null }
 const slowDisk: Fault = { kind: 'slow-disk', node: N1, by: milliseconds(20) }
 const forwarding: Fault = { kind: 'forwarding', node: N1, delay: milliseconds(0), fails: true }
 

@@ -171,7 +171,7 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
   }),
 
   caseOf('a standby on hold applies nothing until it is released', { lag: NO_LAG }, function* (cluster) {
-    yield* inject({ kind: 'hold', link: linkId(N0, N1), after: null })
+    yield* inject({ kind: 'hold', link: linkId(N0, N1), after: null, rejections: null })
     yield* wait(milliseconds(100))
     const token = yield* createToken(cluster)
     yield* wait(milliseconds(500))
@@ -180,6 +180,21 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
     yield* wait(milliseconds(200))
     expect(yield* lookupStatus(N1, token)).toBe(200)
   }),
+
+  caseOf(
+    'a hold with rejections ends after as many, whatever the lag',
+    { lag: milliseconds(60_000) },
+    function* (cluster) {
+      yield* inject({ kind: 'hold', link: linkId(N0, N1), after: null, rejections: 2 })
+      yield* wait(milliseconds(100))
+      const token = yield* createToken(cluster)
+      yield* wait(milliseconds(300))
+      const statuses: number[] = []
+      for (const node of [N0, N1, N0, N1, N1, N1]) statuses.push(yield* lookupStatus(node, token))
+      expect(statuses).toEqual([200, 412, 200, 412, 200, 200])
+      expect(yield* lookupStatus(N1, yield* createToken(cluster))).toBe(412)
+    },
+  ),
 
   caseOf('a standby forwards a write, and can read it when it responds', {}, function* ({ rootToken: token }) {
     const write = yield* send(N1, 'PUT', 'secret/data/a', { token, body: body({ data: { v: 7 } }) })

@@ -5,7 +5,7 @@
 
 export { DEFAULT_LIMITS, type ServerLimits, type VaultServerOptions } from './server/options.ts'
 export { createVaultServer, type VaultServer } from './server/vault-server.ts'
-export { createBalancer, type Backend, type Balancer } from './balancer.ts'
+export { createBalancer, createWorstCaseBalancer, type Balancer } from './balancer.ts'
 export { parseCommands } from './control/commands.ts'
 export { createControlServer, formatRejection, type ControlServer } from './control/server.ts'
 export { explainNoActiveNode, statusJson } from './control/status.ts'

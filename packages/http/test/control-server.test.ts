@@ -47,7 +47,7 @@ const state: ClusterState = {
     forwarding: { delay: milliseconds(at), fails: false },
   })),
   links: [{ link: linkId(nodeId(0), nodeId(1)), lag: lag(400).lag, held: true, cut: false }],
-  faults: [{ kind: 'hold', link: linkId(nodeId(0), nodeId(1)), after: null }],
+  faults: [{ kind: 'hold', link: linkId(nodeId(0), nodeId(1)), after: null, rejections: null }],
 }
 const records = Array.from({ length: 5_001 }, (_, at): HistoryRecord => ({
   kind: 'commit',
@@ -152,7 +152,7 @@ describe('the control API', () => {
   test.each<[verb: string, body: JsonObject, wanted: readonly ControlCommand[]]>([
     ['lag', { link: 'n1', lag: '300ms' }, [lag(300)]],
     ['lag', { link: 'n0->n1', lag: 'raft' }, [{ ...lag(0), lag: { kind: 'raft' } }]],
-    ['hold', { link: 'n2' }, [{ kind: 'hold', link: 'n0->n2', after: null }]],
+    ['hold', { link: 'n2' }, [{ kind: 'hold', link: 'n0->n2', after: null, rejections: null }]],
     [
       'release',
       {},
@@ -252,7 +252,7 @@ describe('the control API', () => {
     expect(commands).toEqual([
       { kind: 'kill', node: nodeId(1), loses: 'unflushed' },
       { kind: 'step-down', node: nodeId(1) },
-      { kind: 'hold', link: 'n1->n2', after: null },
+      { kind: 'hold', link: 'n1->n2', after: null, rejections: null },
       { kind: 'cut', link: 'n1->n0', one_way: false },
       { kind: 'release', link: 'n1->n0' },
       { kind: 'release', link: 'n1->n2' },
@@ -278,7 +278,7 @@ describe('the control API', () => {
     expect(commands).toEqual([
       { kind: 'heal', link: 'n0->n1' },
       { kind: 'heal', link: 'n0->n1' },
-      { kind: 'hold', link: 'n2->n1', after: null },
+      { kind: 'hold', link: 'n2->n1', after: null, rejections: null },
     ])
   })
 

@@ -106,10 +106,17 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     requireRunning()
   }
 
+  let onRelease: ((link: LinkId) => void) | null = null
   const start = async (id: NodeId): Promise<void> => {
     requireRunning()
     await threads.start(id, (onExit) =>
-      startNodeThread(options.entry, { setup: setupOf(id), extra: options.extra(id) }, options.observe, onExit),
+      startNodeThread(
+        options.entry,
+        { setup: setupOf(id), extra: options.extra(id) },
+        options.observe,
+        (link) => onRelease?.(link),
+        onExit,
+      ),
     )
   }
 
@@ -222,6 +229,9 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),
+    watchReleases(listener) {
+      onRelease = listener
+    },
     collectRecords: () => threads.broadcast(nodes, { kind: 'history' }),
     async cut(link, oneWay) {
       if (!oneWay) return sendToBoth(link, 'cut')

@@ -23,6 +23,8 @@ export interface LiveCluster {
   /** Null for a node that does not run, or exits before it replies. */
   status(node: NodeId): Promise<LiveStatus | null>
   command(node: NodeId, command: NodeCommand): Promise<LiveStatus>
+  /** Sets the function that is called when a hold has ended by its `rejections`. */
+  watchReleases(listener: (link: LinkId) => void): void
   /** The nodes send the history records that they kept until somebody asks. */
   collectRecords(): Promise<void>
   /** The active node of each cluster. Waits for elections, and throws if one does not succeed. */

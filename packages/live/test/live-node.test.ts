@@ -102,6 +102,7 @@ async function twoNodes(
     const links = createNodeLinks(() => node)
     const { state } = await loadNode(storage, setup, clock, crypto)
     const node: LiveNode = createLiveNode({
+      onRelease: () => undefined,
       ...setup,
       state,
       crypto,

@@ -3,5 +3,5 @@
 export { createDataDir, lockDataDir, requireUnlockedDir } from './cluster/data-dir.ts'
 export { freePorts, wantedPorts, type Listening } from './cluster/free-ports.ts'
 export { chooseTls, type TlsChoice, type TlsFiles } from './cluster/tls-files.ts'
-export { BALANCER_CHECKS, PORT_MAX, STORAGE_MODES, validateChoices, type BalancerCheck } from './cluster/validation.ts'
+export { BALANCER_MODES, PORT_MAX, STORAGE_MODES, validateChoices, type BalancerMode } from './cluster/validation.ts'
 export { WORKER_ENTRY } from './cluster/worker-entry.ts'

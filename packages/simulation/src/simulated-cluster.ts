@@ -5,6 +5,8 @@
 
 import {
   ActiveFaults,
+  isOwnRejection,
+  releaseRecord,
   createApplyGate,
   lagOfLink,
   linkSeed,
@@ -145,7 +147,7 @@ export function createSimulation(options: SimulationOptions): Simulation {
 
   function startNode(state: NodeState): void {
     const { id } = state
-    const node = createSimulatedNode(state, {
+    const node: SimulatedNode = createSimulatedNode(state, {
       ordinal: ordinalOf(id),
       kernel,
       crypto,
@@ -155,7 +157,10 @@ export function createSimulation(options: SimulationOptions): Simulation {
       flushTime: delayOf(`flush ${id}`, options.flush),
       recorder,
       send: (to, message) => links.send(id, to, message),
-      reply: (request, value) => requests.end(request, { kind: 'reply', value }),
+      reply(request, value) {
+        requests.end(request, { kind: 'reply', value })
+        if (isOwnRejection(value)) countRejection(node)
+      },
       rejectRequest: (request) => requests.end(request, { kind: 'lost', reason: `${id} is overloaded` }),
       rejectCall: (from, call) => links.send(id, from, { kind: 'decline', call }),
       onFollow(active) {
@@ -165,6 +170,19 @@ export function createSimulation(options: SimulationOptions): Simulation {
     })
     nodes.set(id, node)
     killed.delete(id)
+  }
+
+  function countRejection(node: SimulatedNode): void {
+    const isFollowed = (link: LinkId): boolean => {
+      const timer = gateTimerOf(link)
+      return timer === node.applying || timer === node.copying()?.timer
+    }
+    for (const link of faults.countRejection(isFollowed)) {
+      observe(releaseRecord(kernel.now(), link))
+      const timer = gateTimerOf(link)
+      timer?.gate().catchUp()
+      timer?.poll()
+    }
   }
 
   /** `released`: what has passed the gate before. */

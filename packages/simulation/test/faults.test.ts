@@ -434,7 +434,7 @@ test('a fault of an unknown node throws', () => {
   const { simulation } = new TestCluster()
   for (const link of ['n0->n9', 'n9->n0'] as const) {
     for (const fault of [
-      { kind: 'hold', link, after: null },
+      { kind: 'hold', link, after: null, rejections: null },
       { kind: 'cut', link, one_way: false },
     ] satisfies Fault[]) {
       expect(() => simulation.inject(fault)).toThrow(`there is no link ${link}`)

@@ -109,7 +109,9 @@ function nodeFaultOf({ target, nodeFault }: NodeFault, nodes: number): Fault {
 function linkFaultOf({ link: ordinal, fault }: LinkFault, standbys: number): Fault {
   const link = linkId(nodeId(0), nodeId(1 + (ordinal % standbys)))
   if (typeof fault === 'string') return fault === 'cut' ? { kind: fault, link, one_way: false } : { kind: fault, link }
-  return 'lag' in fault ? { kind: 'lag', link, lag: lagOf(fault.lag) } : { kind: 'hold', link, after: fault.holdAfter }
+  return 'lag' in fault
+    ? { kind: 'lag', link, lag: lagOf(fault.lag) }
+    : { kind: 'hold', link, after: fault.holdAfter, rejections: null }
 }
 
 function localOf(index: string): number {

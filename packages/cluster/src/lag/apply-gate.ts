@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - What may be applied never decreases, and entries are never reordered.
- * - Nothing is due before this standby knows of it, nor before its commit time plus its lag.
+ * - Nothing is due before this standby knows of it, nor before its commit time plus its lag, except by `catchUp`.
  */
 
 import { micros, milliseconds, mixNumber, NO_INDEX, walIndex, type Micros, type WalIndex } from '@fourtwelve/protocol'
@@ -31,6 +31,8 @@ export interface ApplyGate {
   hold(after?: number): void
   /** Ends `hold`: everything that became due meanwhile is due at once. */
   release(): void
+  /** Ends `hold`, and the lag of every commit that was learned: all of them are due at once. */
+  catchUp(): void
   /**
    * Changes the lag. Commits that wait get a new lag, counted from their commit time: with a lag of 0, all of them are
    * due.
@@ -85,6 +87,11 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
     },
     release() {
       limit = Infinity
+    },
+    catchUp() {
+      limit = Infinity
+      pending.drain()
+      ready = known
     },
     setLag(changed, now) {
       rule = dueRule(changed, seed)

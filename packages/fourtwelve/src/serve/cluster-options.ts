@@ -1,6 +1,6 @@
 /** The options of `serve` and `exec` that describe the cluster. */
 
-import { BALANCER_CHECKS } from '@fourtwelve/server/preflight'
+import { BALANCER_MODES } from '@fourtwelve/server/preflight'
 import type { Command } from 'commander'
 import { readSetting } from '../inputs/run-options.ts'
 import { oneOf, readClusters, readStandbys } from './options.ts'
@@ -13,8 +13,8 @@ export const addClusterOptions = (command: Command): Command =>
     .option('--config <file>', 'configuration file in YAML')
     .option('--set <path=value>', 'override a value of the configuration (repeatable)', readSetting)
     .option(
-      '--balancer [check]',
-      'add a load balancer; plain removes performance standbys, perfstandbyok keeps them',
-      oneOf(BALANCER_CHECKS),
+      '--balancer [mode]',
+      'add a load balancer; plain removes performance standbys, perfstandbyok keeps them, worst-case sends every read to the one that is furthest behind',
+      oneOf(BALANCER_MODES),
     )
     .option('--tls', 'serve HTTPS with a new self-signed certificate')

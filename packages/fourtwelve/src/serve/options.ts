@@ -17,7 +17,7 @@ import {
 } from '@fourtwelve/scenario'
 import { UserError, INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
-import { validateChoices, PORT_MAX, type BalancerCheck, type TlsChoice } from '@fourtwelve/server/preflight'
+import { validateChoices, PORT_MAX, type BalancerMode, type TlsChoice } from '@fourtwelve/server/preflight'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
 import type { Io } from '../terminal/io.ts'
@@ -37,7 +37,7 @@ export interface ServeFlags extends TlsChoice {
   readonly defaults?: readonly Setting[]
   readonly dataDir?: string
   readonly storage?: StorageMode
-  readonly balancer?: true | BalancerCheck
+  readonly balancer?: true | BalancerMode
   readonly balancerPort?: number
   readonly readyFile?: string
   readonly debugHeaders: boolean

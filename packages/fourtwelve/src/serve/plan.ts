@@ -44,7 +44,7 @@ export async function planServe(flags: ServeFlags, io: Io): Promise<ServePlan> {
     balancer:
       balancer === undefined
         ? null
-        : { port: derivedPort(flags.balancerPort, port, -1), perfStandbyOk: balancer === 'perfstandbyok' },
+        : { port: derivedPort(flags.balancerPort, port, -1), mode: balancer === true ? 'plain' : balancer },
   }
   await freePorts(wantedPorts(listening, nodesOfTopology(served.topology)))
   return { flags, served, listening, ownTls }

@@ -5,8 +5,15 @@ import { clusterLink, clusterOf, linkId, type NodeId } from '@fourtwelve/protoco
 import { textWidth, wrapText, type TextStyle } from '@fourtwelve/report/text'
 import { type ServeConfig } from '@fourtwelve/scenario'
 import type { RunningCluster } from '@fourtwelve/server'
+import type { BalancerMode } from '@fourtwelve/server/preflight'
 import { hasGiven, storageOf, type ServeFlags } from './options.ts'
 import { VERSION } from '../terminal/version.ts'
+
+const BALANCING: Readonly<Record<BalancerMode, string>> = {
+  plain: 'round-robin, checks /v1/sys/health, which removes standbys',
+  perfstandbyok: 'round-robin, checks /v1/sys/health?perfstandbyok=true',
+  'worst-case': 'writes go to the active node, reads to the standby that is furthest behind',
+}
 
 export interface ServeTextOptions {
   readonly flags: ServeFlags
@@ -30,8 +37,7 @@ export function serveBanner(
     const lag = describeLag(lagOfLink(served.lag, linkId(leader, node as NodeId)))
     return row(node, address, node === leader ? 'active' : `performance standby, lag ${lag}`)
   })
-  const check =
-    flags.balancer === 'perfstandbyok' ? '/v1/sys/health?perfstandbyok=true' : '/v1/sys/health, which removes standbys'
+  const balancing = BALANCING[flags.balancer === true || flags.balancer === undefined ? 'plain' : flags.balancer]
   return [
     '',
     style.bold(`fourtwelve ${VERSION}: a simulated Vault Enterprise cluster`),
@@ -40,7 +46,7 @@ export function serveBanner(
     ...[
       ...nodes,
       ...linkRows(running, served),
-      ...(balancerAddress === null ? [] : [row('balancer', balancerAddress, `round-robin, checks ${check}`)]),
+      ...(balancerAddress === null ? [] : [row('balancer', balancerAddress, balancing)]),
       row('console', controlAddress, 'watch the cluster in a browser'),
       row('control', controlAddress, 'fourtwelve ctl --help'),
       row('data', flags.dataDir ?? 'temporary', `storage ${storageOf(flags)}`),

@@ -16,6 +16,7 @@ export interface LinkLag {
   appended(): void
   /** Changes the gate, if it is that of this link now. */
   changeGate(link: LinkId, change: (gate: ApplyGate, now: Micros) => void): void
+  follows(link: LinkId): boolean
   /** Delays every apply. */
   slow(by: Micros): void
   /** Checks the gate again. */
@@ -79,6 +80,7 @@ export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...option
       change(followed.gate, clock())
       poll()
     },
+    follows: (link) => followed?.link === link,
     slow(by) {
       applyDelay = by
       poll()

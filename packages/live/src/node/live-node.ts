@@ -3,8 +3,16 @@
  * itself. The entries of one turn of the event loop become one row on the disk and one message on each link.
  */
 
-import { ActiveFaults, type SendResult } from '@fourtwelve/cluster'
-import { clusterOf, entryRecord, micros, type CryptoPort, type Micros, type WalEntry } from '@fourtwelve/protocol'
+import { ActiveFaults, isOwnRejection, releaseRecord, type SendResult } from '@fourtwelve/cluster'
+import {
+  clusterOf,
+  entryRecord,
+  micros,
+  type CryptoPort,
+  type LinkId,
+  type Micros,
+  type WalEntry,
+} from '@fourtwelve/protocol'
 import {
   isPermitted,
   postponeTimeouts,
@@ -36,6 +44,8 @@ export interface LiveNodeDeps extends Pick<
   readonly links: NodeLinks
   readonly clock: Clock
   readonly record: Recorder['record']
+  /** A hold has ended by its `rejections`. */
+  readonly onRelease: (link: LinkId) => void
 }
 
 /** Events that may wait for a paused node. After that, requests are lost and links are down until it resumes. */
@@ -131,7 +141,9 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   function perform(effect: Effect): void {
     switch (effect.kind) {
       case 'reply':
-        return finish(effect.id, { kind: 'reply', value: effect.response })
+        finish(effect.id, { kind: 'reply', value: effect.response })
+        if (isOwnRejection(effect.response)) countRejection()
+        return
       case 'append':
         if (effect.origin === 'written') recordEntries(effect.entries)
         log.append(effect.entries)
@@ -180,6 +192,15 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
           isContinuing = false
           handle({ kind: 'continue' })
         })
+    }
+  }
+
+  /** It catches up in this turn of the event loop, so the quickest retry finds the entries applied. */
+  function countRejection(): void {
+    for (const link of faults.countRejection((held) => lag.follows(held) || primaryLag.follows(held))) {
+      record?.(releaseRecord(clock(), link))
+      deps.onRelease(link)
+      for (const each of [lag, primaryLag]) each.changeGate(link, (gate) => gate.catchUp())
     }
   }
 

@@ -2,7 +2,7 @@
 
 import type { MessagePort } from 'node:worker_threads'
 import type { NodeStatus } from '@fourtwelve/cluster'
-import type { Epoch, HistoryRecord, Micros, NodeId } from '@fourtwelve/protocol'
+import type { Epoch, HistoryRecord, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
 import type { ReplicationRole } from '@fourtwelve/vault-node'
 import type { NodeFault } from './node-faults.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
@@ -44,5 +44,7 @@ export type NodeReport =
   | { readonly kind: 'ready'; readonly details: unknown }
   | { readonly kind: 'done'; readonly order: number; readonly status: LiveStatus }
   | { readonly kind: 'failed'; readonly order: number; readonly why: string }
+  /** A hold has ended by its `rejections`. */
+  | { readonly kind: 'released'; readonly link: LinkId }
   /** `isCut`: earlier records of this node are gone. */
   | { readonly kind: 'records'; readonly records: readonly HistoryRecord[]; readonly isCut: boolean }

@@ -65,7 +65,16 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       const { term, log } = state.raft
       recorder.record?.({ kind: 'recover', t: clock(), node: own.id, term, index: log.applied, chain: log.chain })
     }
-    const created = createLiveNode({ ...own, state, crypto, storage, links, clock, record: recorder.record })
+    const created = createLiveNode({
+      ...own,
+      state,
+      crypto,
+      storage,
+      links,
+      clock,
+      record: recorder.record,
+      onRelease: (link) => report({ kind: 'released', link }),
+    })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)
     return created
   }

@@ -1,7 +1,7 @@
 /** The thread of one node, from outside: starts it, sends commands, and receives replies and history records. */
 
 import type { TransferListItem } from 'node:worker_threads'
-import type { HistoryRecord } from '@fourtwelve/protocol'
+import type { HistoryRecord, LinkId } from '@fourtwelve/protocol'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { takeThread } from './spare-threads.ts'
@@ -31,6 +31,7 @@ export async function startNodeThread(
   entry: URL,
   data: NodeThreadData,
   observe: (records: readonly HistoryRecord[], isCut: boolean) => void,
+  onRelease: (link: LinkId) => void,
   onExit: (reason: string) => void,
 ): Promise<NodeThread> {
   const worker = takeThread(entry)
@@ -71,6 +72,8 @@ export async function startNodeThread(
           return resolve(report.details)
         case 'records':
           return observe(report.records, report.isCut)
+        case 'released':
+          return onRelease(report.link)
         case 'done':
           pending.get(report.order)?.resolve(report.status)
           return void pending.delete(report.order)

@@ -10,7 +10,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/cluster'
-import { createBalancer, createControlServer } from '@fourtwelve/http'
+import { createBalancer, createControlServer, createWorstCaseBalancer } from '@fourtwelve/http'
 import { startLiveCluster, type LiveCluster, type StorageMode } from '@fourtwelve/live'
 import { clusterOf, type ClusterName, type HistoryRecord, type NodeId } from '@fourtwelve/protocol'
 import { historyLine } from '@fourtwelve/report'
@@ -152,11 +152,14 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   undo.push(() => controlServer.close())
 
   if (balancer !== null) {
-    const server = createBalancer({
-      backends: nodes.map((node) => ({ node, address: addresses[node] ?? '' })),
-      perfStandbyOk: balancer.perfStandbyOk,
-      ...(tls === null ? {} : { tls }),
-    })
+    const server =
+      balancer.mode === 'worst-case'
+        ? createWorstCaseBalancer(control, tls ?? undefined)
+        : createBalancer({
+            backends: nodes.map((node) => ({ node, address: addresses[node] ?? '' })),
+            perfStandbyOk: balancer.mode === 'perfstandbyok',
+            tls: tls ?? undefined,
+          })
     undo.push(() => server.close())
     balancerAddress = addressAt(await server.listen(ports[nodes.length + 1] ?? 0, host))
   }

@@ -7,6 +7,7 @@ import { UserError } from '@fourtwelve/files'
 import { createServer, type Server } from 'node:net'
 import { CONTROL_HOST } from '@fourtwelve/cluster'
 import type { NodeId } from '@fourtwelve/protocol'
+import type { BalancerMode } from './validation.ts'
 
 export interface WantedPort {
   /** What will listen there, for messages. */
@@ -22,7 +23,7 @@ export interface Listening {
   /** Of the first node; the other nodes use the next ones. 0: any free ports. */
   readonly port: number
   readonly controlPort: number
-  readonly balancer: { readonly port: number; readonly perfStandbyOk: boolean } | null
+  readonly balancer: { readonly port: number; readonly mode: BalancerMode } | null
 }
 
 /** Nodes first, then the control API, then the load balancer. */

@@ -155,6 +155,13 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     active.add(fault)
   }
 
+  cluster.watchReleases((link) => {
+    const fault = { kind: 'release', link } as const
+    active.add(fault)
+    // All nodes of a secondary know of a hold on its link, because any of them may become active.
+    if (nodesOf(fault).length > 1) injectIntoNode(fault).catch(() => undefined)
+  })
+
   /** The links from an active node or a primary, and those with a fault. */
   const linksNow = (
     states: readonly NodeControlState[],

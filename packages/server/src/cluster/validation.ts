@@ -6,8 +6,8 @@
 import type { StorageMode } from '@fourtwelve/live'
 import { closestMatch } from '@fourtwelve/scenario'
 
-export type BalancerCheck = 'plain' | 'perfstandbyok'
-export const BALANCER_CHECKS: readonly BalancerCheck[] = ['plain', 'perfstandbyok']
+export type BalancerMode = 'plain' | 'perfstandbyok' | 'worst-case'
+export const BALANCER_MODES: readonly BalancerMode[] = ['plain', 'perfstandbyok', 'worst-case']
 export const STORAGE_MODES: readonly StorageMode[] = ['durable', 'nosync', 'memory']
 export const PORT_MAX = 65_535
 
@@ -32,8 +32,8 @@ export function validateChoices(
   if (rootToken !== undefined && !(typeof rootToken === 'string' && ROOT_TOKEN.test(rootToken)))
     fail('rootToken', 'must have 1 to 128 characters, without spaces or dots')
   if (storage !== undefined && !isOneOf(STORAGE_MODES, storage)) fail('storage', oneOfText(storage, STORAGE_MODES))
-  if (balancer !== undefined && balancer !== true && !isOneOf(BALANCER_CHECKS, balancer))
-    fail('balancer', oneOfText(balancer, BALANCER_CHECKS))
+  if (balancer !== undefined && balancer !== true && !isOneOf(BALANCER_MODES, balancer))
+    fail('balancer', oneOfText(balancer, BALANCER_MODES))
   if (dataDir !== undefined && (typeof dataDir !== 'string' || dataDir === '')) fail('dataDir', 'must be a directory')
   if (dataDir !== undefined && storage === 'memory')
     fail('storage', `memory stores nothing on disk: remove it or ${nameOf('dataDir')}`)

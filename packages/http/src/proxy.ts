@@ -1,0 +1,124 @@
+/**
+ * A reverse proxy in front of the nodes. Its handler chooses the node of each request, and sees the response before the
+ * client does.
+ */
+
+import { Agent as PlainAgent, request as plainRequest, type IncomingMessage, type RequestOptions } from 'node:http'
+import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
+import type { NodeId } from '@fourtwelve/protocol'
+import type { Respond } from './server/connection.ts'
+import { errorResponse, type HttpResponse } from './server/http-response.ts'
+import { createHttpServer, type HttpServer } from './server/http-server.ts'
+import { DEFAULT_LIMITS } from './server/options.ts'
+import type { HttpRequest } from './server/request-reader.ts'
+
+export interface Backend {
+  readonly node: NodeId
+  /** `http://127.0.0.1:8200` or `https://...`. */
+  readonly address: string
+}
+
+/** Sends the request to a node. Without a response, the result is 502 or 504; null if the response broke off. */
+export type Forward = (backend: Backend) => Promise<HttpResponse | null>
+
+export interface ProxyOptions {
+  /** Null closes the connection. */
+  readonly handle: (request: HttpRequest, forward: Forward) => Promise<HttpResponse | null>
+  /** PEM. Without it, the proxy speaks plain HTTP. */
+  readonly tls?: { readonly key: string; readonly cert: string } | undefined
+}
+
+/** Without the start of a response by then, the client gets 504. */
+const RESPONSE_TIMEOUT_MS = 60_000
+
+export function createProxy({ handle, tls }: ProxyOptions): HttpServer {
+  const agents: Agents = {
+    'http:': { agent: new PlainAgent({ keepAlive: true }), request: plainRequest },
+    // The nodes are on this machine, and their certificate may have another name.
+    'https:': { agent: new TlsAgent({ keepAlive: true, rejectUnauthorized: false }), request: tlsRequest },
+  }
+  const server = createHttpServer({
+    limits: DEFAULT_LIMITS,
+    handle(request, respond, remoteAddress) {
+      const send: Forward = (backend) => new Promise((done) => forward(request, remoteAddress, done, backend, agents))
+      handle(request, send).then(respond, (error: unknown) =>
+        respond(errorResponse(502, `the request cannot be forwarded: ${String(error)}`)),
+      )
+    },
+    timedOut: () => errorResponse(504, 'no response in time'),
+    commonHeaders: [],
+    tls,
+  })
+  return {
+    listen: (port, host) => server.listen(port, host),
+    async close() {
+      await server.close()
+      for (const { agent } of Object.values(agents)) agent.destroy()
+    },
+  }
+}
+
+type Agents = Readonly<
+  Record<'http:' | 'https:', { readonly agent: PlainAgent; readonly request: typeof plainRequest }>
+>
+
+/** Headers that are not forwarded: those of a connection (RFC 9110 7.6.1), and those that each sender sets itself. */
+const NOT_FORWARDED: ReadonlySet<string> = new Set([
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'upgrade',
+  'expect',
+  'transfer-encoding',
+  'content-length',
+  'date',
+])
+
+function forward(
+  { method, target, headers, body }: HttpRequest,
+  remoteAddress: string,
+  respond: Respond,
+  { node, address }: Backend,
+  agents: Agents,
+): void {
+  const { hostname, port, protocol } = new URL(address)
+  const { agent, request: send } = agents[protocol === 'https:' ? 'https:' : 'http:']
+  const options: RequestOptions = {
+    agent,
+    hostname,
+    port,
+    method,
+    path: target,
+    headers: [...endToEnd(headers), 'Content-Length', String(body.length), 'X-Forwarded-For', remoteAddress],
+    timeout: RESPONSE_TIMEOUT_MS,
+  }
+  const forwarded = send(options, (reply: IncomingMessage) => {
+    const parts: Buffer[] = []
+    reply.on('data', (part: Buffer) => parts.push(part))
+    reply.on('end', () =>
+      respond({ status: reply.statusCode ?? 502, headers: endToEnd(reply.rawHeaders), body: Buffer.concat(parts) }),
+    )
+    reply.on('error', () => respond(null))
+  })
+  let isTimeout = false
+  forwarded.on('timeout', () => {
+    isTimeout = true
+    forwarded.destroy(new Error('timeout'))
+  })
+  forwarded.on('error', (error: Error) =>
+    respond(errorResponse(isTimeout ? 504 : 502, `no response from ${node}: ${error.message}`)),
+  )
+  forwarded.end(body)
+}
+
+/** Alternating names and values, without those that are not forwarded. */
+function endToEnd(raw: readonly string[]): string[] {
+  const named = new Set(NOT_FORWARDED)
+  for (let at = 0; at < raw.length; at += 2) {
+    if (raw[at]?.toLowerCase() !== 'connection') continue
+    for (const name of (raw[at + 1] ?? '').split(',')) named.add(name.trim().toLowerCase())
+  }
+  return raw.flatMap((name, at) => (at % 2 === 0 && !named.has(name.toLowerCase()) ? [name, raw[at + 1] ?? ''] : []))
+}
