@@ -6,7 +6,7 @@
  * reads a line, so that the test decides what happens between two attempts.
  */
 
-import { CLIENT_PRESETS, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
+import { CLIENT_PRESETS, decide, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
 import type { TestCluster } from 'fourtwelve'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
@@ -131,6 +131,20 @@ export function checkClient(
     expect(code).not.toBe(0)
     expect(received).toBe(attempts)
   })
+
+  if (retry.kind !== 'none' && retry.retryAfter !== undefined)
+    test.each([412, 429, 500, 503, 504])('waits as the preset does after a %i with Retry-After', async (status) => {
+      let received = 0
+      const server = createServer((_, response) =>
+        response.writeHead(received++ === 0 ? status : 403, { 'Retry-After': 7 }).end('{"errors":[]}'),
+      )
+      await once(server.listen(0, '127.0.0.1'), 'listening')
+      onTestFinished(() => void server.close())
+      const { waits } = await run(READ, { VAULT_ADDR: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+      const decision = decide(CLIENT_PRESETS[preset], { number: 1, elapsed: 0, status, retryAfter: '7' }, 0)
+      expect(received).toBe(decision.kind === 'retry' ? 2 : 1)
+      expect(waits[0] === 7e6).toBe(decision.kind === 'retry' && decision.after === 7e6)
+    })
 }
 
 function listWaits(retry: RetryPolicy): readonly { min: number; max: number }[] {

@@ -40,11 +40,19 @@ export type RetryPolicy =
   | (RetriedErrors & { readonly kind: 'listed'; readonly waits: readonly Wait[] })
 
 interface RetriedErrors {
-  /** Statuses to retry after, in addition to server errors. */
-  readonly statuses: readonly number[]
+  /** Statuses to retry after, in addition to server errors. `lost` is an attempt without a response. */
+  readonly statuses: readonly (number | 'lost')[]
   /** Retry after 429, after 500 and above except 501, and without a response: the default of go-retryablehttp. */
   readonly retryServerErrors: boolean
+  /** Without it, the client ignores the header Retry-After. */
+  readonly retryAfter?: RetryAfterRule
 }
+
+/**
+ * What a client does with Retry-After (docs/clients.md#retry-after). `go`: after a 429 or a 503, it waits that long.
+ * `urllib3`: it waits that long before any retry, unless that is 0, and also retries a 413, 429 or 503 that has it.
+ */
+type RetryAfterRule = 'go' | 'urllib3'
 
 /** A random time between the two. */
 export interface Wait {

@@ -30,8 +30,8 @@ export type ClientPreset =
   | 'proxy-retry'
   | 'proxy-forward'
 
-/** DefaultConfig of the Go client: 2 retries after 412 and server errors, with waits of n times 1.0 to 1.5 s. */
-const GO_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
+/** The Go client before api 1.21: 2 retries after 412 and server errors, with waits of n times 1.0 to 1.5 s. */
+const LINEAR_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
   kind: 'linear-jitter',
   statuses: [412],
   retryServerErrors: true,
@@ -39,6 +39,9 @@ const GO_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
   minWait: milliseconds(1000),
   maxWait: milliseconds(1500),
 }
+
+/** DefaultConfig of the Go client follows Retry-After since api 1.21 (docs/clients.md#retry-after). */
+const GO_RETRY: typeof LINEAR_RETRY = { ...LINEAR_RETRY, retryAfter: 'go' }
 
 /** DefaultConfig of the Go client. */
 const GO_TIMEOUT: Micros = seconds(60)
@@ -82,9 +85,10 @@ const FAST_RETRY: RetryPolicy = {
 
 /**
  * Agent and Proxy with `enforce_consistency = "always"`: a Go client with 12 retries that sends the index of all
- * responses so far (docs/412.md#agent-consistency). Their own clients do not retry.
+ * responses so far (docs/412.md#agent-consistency). Their own clients do not retry. Those of Vault 1.19 ignore
+ * Retry-After.
  */
-const AGENT: ClientPolicy = { ...GO, retry: { ...GO_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
+const AGENT: ClientPolicy = { ...GO, retry: { ...LINEAR_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
 
 /** The policies by name, with a line of help for each. */
@@ -103,12 +107,12 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     ...GO,
   },
 
-  // `&Config{Address: ...}`, as in GitLab Runner: MaxRetries and Timeout are 0, and NewClient sets the waits only
-  // (docs/clients.md#go-client-bare-config).
+  // `&Config{Address: ...}`, as GitLab Runner passes to OpenBao's fork of the client: MaxRetries and Timeout are 0, and
+  // NewClient sets the waits only (docs/clients.md#go-client-bare-config).
   'go-no-retry': {
-    help: 'The Go client without DefaultConfig: no retries, like GitLab Runner.',
+    help: 'A Go client without DefaultConfig: no retries, like GitLab Runner.',
     ...GO,
-    retry: { ...GO_RETRY, max: 0 },
+    retry: { ...LINEAR_RETRY, max: 0 },
     timeout: NO_TIMEOUT,
   },
 
@@ -149,11 +153,17 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
   },
 
   // `Retry(total=3, backoff_factor=0.1)` of urllib3, from the documentation of hvac. It retries neither POST nor LIST
-  // (docs/clients.md#other-clients).
+  // (docs/clients.md#hvac-recipe).
   'hvac-retry': {
     help: 'hvac with the retries of its documentation: three within 0.6 s, not for POST.',
     ...LIBRARY,
-    retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(0), wait(200), wait(400)] },
+    retry: {
+      kind: 'listed',
+      statuses: [412, 500, 502, 503, 'lost'],
+      retryServerErrors: false,
+      retryAfter: 'urllib3',
+      waits: [wait(0), wait(200), wait(400)],
+    },
     neverRetries: { methods: ['POST', 'LIST', 'PATCH'] },
   },
 

@@ -3,7 +3,7 @@
  * Invariant: a call has at most one attempt more than retries, for the first node and for each redirect.
  */
 
-import { micros, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { micros, seconds, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { NO_TIMEOUT, type ClientPolicy, type RetryPolicy } from './client-policy.ts'
 
 /** A finished attempt. */
@@ -14,6 +14,8 @@ export interface Attempt {
   readonly elapsed: Micros
   /** `lost`: no response, and the request may have been executed. */
   readonly status: number | 'lost'
+  /** The header Retry-After of the response, as it was sent. */
+  readonly retryAfter?: string | undefined
   /** The target of a 301, 302 or 307, and how many redirects this call has followed before. */
   readonly redirect?: { readonly to: NodeId; readonly followed: number }
 }
@@ -34,7 +36,7 @@ const DONE: Decision = { kind: 'done' }
 
 /**
  * Decides in the order of `Do` in go-retryablehttp (docs/clients.md#go-client-retry): deadline, redirect, final
- * response, retries used up, wait. Retry-After is ignored, as the Go client does on a 412.
+ * response, retries used up, wait.
  * @param unit a random number for this attempt, at least 0 and below 1.
  */
 export function decide(policy: ClientPolicy, attempt: Attempt, unit: number): Decision {
@@ -64,11 +66,26 @@ export function timeLeft(policy: ClientPolicy, elapsed: Micros): Micros | null {
 }
 
 /** The wait before the next attempt; null for no retry. */
-function retryWait(retry: RetryPolicy, { number, status }: Attempt, unit: number): Micros | null {
+function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, unit: number): Micros | null {
   if (retry.kind === 'none') return null
+  const asked = readRetryAfter(retryAfter)
+  const isThrottled = status === 429 || status === 503
   const isRetried =
-    retry.statuses.some((listed) => listed === status) || (retry.retryServerErrors && isServerError(status))
-  if (!isRetried) return null
+    retry.statuses.includes(status) ||
+    (retry.retryServerErrors && isServerError(status)) ||
+    (retry.retryAfter === 'urllib3' && asked !== null && (isThrottled || status === 413))
+  const own = isRetried ? ownWait(retry, number, unit) : null
+  if (own === null || asked === null) return own
+  const obeys = retry.retryAfter === 'go' ? isThrottled : retry.retryAfter === 'urllib3' && asked > 0
+  return obeys ? asked : own
+}
+
+/** Vault sends whole seconds, never a date. */
+const readRetryAfter = (header: string | undefined): Micros | null =>
+  header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
+
+/** The wait that the client chooses itself after an attempt; null if it has no retries left. */
+function ownWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, unit: number): Micros | null {
   switch (retry.kind) {
     case 'linear-jitter': {
       if (number > retry.max) return null

@@ -80,10 +80,12 @@ async function sendHttp(pool: Pool, node: NodeId, request: VaultRequest): Promis
     return typeof value === 'object' ? value[0] : value
   }
   const redirectTo = header(REDIRECT_HEADER.toLowerCase())
+  const retryAfter = header('retry-after')
   const reply = {
     status: statusCode,
     index: header('x-vault-index') ?? null,
     ...bodyOf(await body.text(), header('content-type') ?? ''),
+    ...(retryAfter === undefined ? {} : { headers: { 'Retry-After': retryAfter } }),
     ...(redirectTo === undefined ? {} : { redirectTo: redirectTo as NodeId }),
   }
   return { kind: 'reply', value: { reply, served: parseDebugHeaders(node, header) } }

@@ -34,7 +34,11 @@ ${retryOn412('total=40, backoff_factor=0.05, backoff_max=1, allowed_methods=None
 type Name = 'hvacRetry' | 'hvacRetry5' | 'hvacReadYourWrites' | 'rubyRetry' | 'curlRetry' | 'sleep'
 
 export const SCRIPT_LINES: Readonly<Record<Name, Snippet>> = {
-  hvacRetry: changeHvac(`import urllib3\n${retryOn412('total=3, backoff_factor=0.1')}`),
+  hvacRetry: changeHvac(`import urllib3
+for adapter in client.session.adapters.values():
+    adapter.max_retries = urllib3.Retry(
+        total=3, backoff_factor=0.1,
+        status_forcelist=[412, 500, 502, 503], raise_on_status=False)`),
   hvacRetry5: changeHvac(`import urllib3\n${retryOn412('total=5, backoff_factor=0.5, allowed_methods=None')}`),
   hvacReadYourWrites: {
     ...changeHvac(HVAC_READ_YOUR_WRITES),

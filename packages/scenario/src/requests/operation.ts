@@ -153,7 +153,8 @@ export function runOperation(
     const elapsed = micros(cluster.now() - began)
     const to = reply?.redirectTo
     const redirect = to === undefined ? {} : { redirect: { to, followed: redirects } }
-    const decision = decide(policy, { number: tries, elapsed, status, ...redirect }, session.random.unit())
+    const retryAfter = reply?.headers?.['Retry-After']
+    const decision = decide(policy, { number: tries, elapsed, status, retryAfter, ...redirect }, session.random.unit())
     switch (decision.kind) {
       case 'done':
         return end(result)
