@@ -1,6 +1,10 @@
 /** The task of one thread of the fuzzer, and its results. Plain data, because it crosses threads. */
 
+import type { Switches } from '@fourtwelve/protocol'
+
 export interface FuzzTask {
+  /** The switch of every scenario. Default: `quick`. */
+  readonly failover?: Switches['failover']
   /** Null for the unmodified node. */
   readonly mutant: string | null
   /** At most `count` seeds: `first`, `first + step`, ... */

@@ -77,6 +77,8 @@ const OFTEN_ENOUGH = 0.1
 function generateServer(dice: Dice): JsonObject {
   const switches = Object.fromEntries(
     Object.entries(SWITCHES)
+      // It is not drawn: see `withFailover`.
+      .filter(([name]) => name !== 'failover')
       .filter(([name]) => dice.happens(RARELY[name] ?? OFTEN_ENOUGH))
       .map(([name, { values }]) => [name, dice.pick<string>(values)]),
   )

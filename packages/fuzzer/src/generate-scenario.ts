@@ -3,6 +3,7 @@
  * Invariant: the same seed gives the same scenario on every machine, and every scenario is valid.
  */
 
+import { isJsonObject, type Switches } from '@fourtwelve/protocol'
 import { MITIGATIONS } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from './dice.ts'
 import { generateCluster } from './generate-cluster.ts'
@@ -32,6 +33,13 @@ const COOLDOWN = '20s'
  * fails after a minute of retries.
  */
 const COOLDOWN_AFTER_RENUMBERING = '6m'
+
+/** The timing is chosen and not drawn, so that a seed that a release has printed plays as it did, with `quick`. */
+export function withFailover({ file, forgeries }: Draft, failover: Switches['failover']): Draft {
+  const drawn = file.server?.['switches']
+  const switches = { ...(isJsonObject(drawn) ? drawn : {}), failover }
+  return { file: { ...file, server: { ...file.server, switches } }, forgeries }
+}
 
 /** `streams` are those of the seed. `kind` null: a script or a load. */
 export function generateScenario(streams: Streams, seed: number, kind: DraftKind | null = null): Draft {

@@ -1,6 +1,6 @@
 /** Generates scenarios from seeds, runs them, and shrinks those that violate an invariant. Pure. */
 
-export { generateScenario, DRAFT_KINDS, type Draft, type DraftKind } from './generate-scenario.ts'
+export { generateScenario, withFailover, DRAFT_KINDS, type Draft, type DraftKind } from './generate-scenario.ts'
 export type { Streams } from './dice.ts'
 export type { Forgery } from './forge.ts'
 export { addTotals, NO_TOTALS, type FuzzFinding, type FuzzTask, type FuzzTotals, type SeedRun } from './fuzz-task.ts'

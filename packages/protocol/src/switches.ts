@@ -71,6 +71,11 @@ export const SWITCHES = {
     values: ['on', 'off'],
     help: 'New service tokens carry an index (hvs.); not before 1.10.',
   },
+  // Quick: elections without Vault's pauses, and no setup (docs/vault/failover.md#quick-failover).
+  failover: {
+    values: ['real', 'quick'],
+    help: 'A failover takes as long as in Vault, or only an election.',
+  },
   // Unknown: reads fail with 412 on an idle cluster until the first write
   // (docs/vault/failover.md#index-after-election).
   index_after_election: {

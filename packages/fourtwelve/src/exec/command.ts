@@ -26,13 +26,11 @@ The command gets these environment variables:
 
 VAULT_NAMESPACE, VAULT_AGENT_ADDR and VAULT_PROXY_ADDR are removed: they belong to another Vault.
 The cluster listens on free ports, so several can run at the same time.
-After a crash of the active node, another one takes over within two seconds, unless --config says otherwise.
+After a crash of the active node, another one takes over within two seconds.
+With --set switches.failover=real, a failover takes as long as in Vault.
 
 Exit codes: that of the command, or 128 + the signal that ended it. 4 invalid input, 5 internal error.
 `
-
-/** Less than Vault's 5 s, so that a test with a failover is quick. */
-const ELECTION_TIMEOUT = ['election_timeout', '1s'] as const
 
 type ExecFlags = Pick<ServeFlags, 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'>
 
@@ -52,7 +50,7 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
     .action(async (words: readonly [string, ...string[]], given: ExecFlags) => {
       const flags: ServeFlags = {
         ...given,
-        defaults: [ELECTION_TIMEOUT],
+        isForTests: true,
         port: 0,
         host: '127.0.0.1',
         readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),

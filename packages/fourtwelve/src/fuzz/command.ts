@@ -1,6 +1,6 @@
 /** `fourtwelve fuzz` */
 
-import { parseTypedDuration, type Micros } from '@fourtwelve/protocol'
+import { parseTypedDuration, SWITCHES, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError, Option, type Command } from 'commander'
@@ -14,6 +14,7 @@ import { jobsOption } from '../terminal/jobs-option.ts'
 import { outOption } from './finding-file.ts'
 import { readMutant } from '../inputs/mutant-option.ts'
 import { fuzzSeedRange, type Seeds } from './seed-range.ts'
+import type { Failover } from './shrink-finding.ts'
 import { fuzzUntilViolation } from './until-violation.ts'
 
 const EXAMPLES = `
@@ -37,6 +38,7 @@ interface FuzzOptions {
   readonly shard?: Shard
   readonly save?: string
   readonly mutant?: string
+  readonly failover: Failover
   readonly out: string
   readonly json?: true
 }
@@ -61,6 +63,9 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
     .addOption(shardOption(io.env))
     .addOption(saveOption())
     .option('--mutant <name>', 'inject a known bug (see `fourtwelve mutants --list`)')
+    .addOption(
+      new Option('--failover <timing>', 'how long a failover takes').choices(SWITCHES.failover.values).default('quick'),
+    )
     .addOption(outOption())
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)

@@ -10,7 +10,8 @@ import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { writeFinding } from './finding-file.ts'
 import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from './seed-range-json.ts'
-import { generateDraft } from './shrink-finding.ts'
+import { generateDraft, type Failover } from './shrink-finding.ts'
+import { flagsOf } from './task-flags.ts'
 import { seedRangeText } from './text.ts'
 import { runFuzzThread, startFuzzThread } from './threads.ts'
 
@@ -23,6 +24,7 @@ interface SeedRangeOptions extends PrintOptions {
   readonly shard: Shard | null
   readonly save?: string
   readonly mutant: string | null
+  readonly failover: Failover
 }
 
 interface PrintOptions {
@@ -32,11 +34,11 @@ interface PrintOptions {
 }
 
 export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {
-  const { jobs, mutant, save, seeds, shard } = options
+  const { mutant, save, seeds, shard } = options
   const start: SeedRangeJson = {
     kind: 'fuzz',
     version: 1,
-    command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${mutant === null ? '' : ` --mutant ${mutant}`}`,
+    command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${flagsOf(options)}`,
     digest: digestOf(generateDraft(seeds.from, null)),
     shard,
     finished: false,
@@ -54,13 +56,13 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
   if (!range.finished) {
     const line = startProgressLine(io)
     try {
-      range = await runSeeds(range, jobs, (now, all) => {
+      range = await runSeeds(range, options, (now, all) => {
         saved.update(() => now)
         line.update(() => `${progressBar(now.scenarios / all)} ${now.scenarios} of ${all} seeds`)
       })
       const seed = lowestViolatingSeed(range)
       if (seed !== null) line.update(() => `shrinking the scenario of seed ${seed}`)
-      range = { ...range, finished: true, finding: seed === null ? null : await findingOf(seed, mutant) }
+      range = { ...range, finished: true, finding: seed === null ? null : await findingOf(seed, options) }
     } finally {
       line.end()
     }
@@ -82,9 +84,10 @@ export function printSeedRange(range: SeedRangeJson, { json, out }: PrintOptions
 /** Continues after the seeds that are done. `onSeed` also gets the number of seeds of the shard. */
 async function runSeeds(
   start: SeedRangeJson,
-  jobs: number,
+  options: SeedRangeOptions,
   onSeed: (range: SeedRangeJson, all: number) => void,
 ): Promise<SeedRangeJson> {
+  const { jobs } = options
   const { place, of } = start.shard ?? WHOLE
   const { from, to } = start.seeds
   const seedAt = (nth: number): number => from + place - 1 + nth * of
@@ -106,7 +109,7 @@ async function runSeeds(
   const threads = Array.from({ length: Math.min(jobs, left) }, (_, nth) =>
     startFuzzThread(
       {
-        ...taskOf(start.mutant),
+        ...taskOf(options),
         first: seedAt(start.scenarios + nth),
         step: of * jobs,
         count: Math.ceil((left - nth) / jobs),
@@ -124,17 +127,18 @@ async function runSeeds(
   return range
 }
 
-const taskOf = (mutant: string | null): Omit<FuzzTask, 'first' | 'endsAt'> => ({
+const taskOf = ({ mutant, failover }: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
   mutant,
+  failover,
   step: 1,
   count: 1,
   milliseconds: null,
   shrinks: true,
 })
 
-async function findingOf(seed: number, mutant: string | null): Promise<SeedRangeJson['finding']> {
+async function findingOf(seed: number, options: SeedRangeOptions): Promise<SeedRangeJson['finding']> {
   const found: FuzzFinding | null = await runFuzzThread(
-    { ...taskOf(mutant), first: seed, endsAt: 'any' },
+    { ...taskOf(options), first: seed, endsAt: 'any' },
     () => undefined,
   )
   if (found === null) throw new Error(`seed ${seed} violated an invariant, and does not violate it again`)

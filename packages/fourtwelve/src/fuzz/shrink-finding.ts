@@ -6,12 +6,14 @@ import {
   shrink,
   stepsOf,
   violationsIn,
+  withFailover,
   type Draft,
   type DraftKind,
   type DraftRun,
   type RunScenario,
   type Shrunk,
 } from '@fourtwelve/fuzzer'
+import type { Switches } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { runAndCheck } from '../run/simulate-scenario.ts'
 
@@ -50,14 +52,25 @@ export function startBudget(end: number | null): Budget {
   return { run: runAndCheck, max: Math.max(end - start, SHRINK_MS), spent: () => performance.now() - start }
 }
 
+export type Failover = Switches['failover']
+
 export const generateDraft = (seed: number, kind: DraftKind | null): Draft =>
   generateScenario((name) => createRandomStreams(seed).stream(`explore ${name}`), seed, kind)
 
-export const runSeed = (seed: number, kind: DraftKind | null, run: RunScenario = runAndCheck): DraftRun =>
-  runDraft(generateDraft(seed, kind), run)
+export const runSeed = (
+  seed: number,
+  kind: DraftKind | null,
+  failover: Failover,
+  run: RunScenario = runAndCheck,
+): DraftRun => runDraft(withFailover(generateDraft(seed, kind), failover), run)
 
 /** If the scenario stays large, looks for a smaller one: a script of one of the next seeds. */
-export function shrinkOrReplace(first: DraftRun, invariant: string, { run, max, spent }: Budget): Shrunk {
+export function shrinkOrReplace(
+  first: DraftRun,
+  invariant: string,
+  failover: Failover,
+  { run, max, spent }: Budget,
+): Shrunk {
   const shrinkUntil = (draftRun: DraftRun, end: number): Shrunk =>
     shrink(draftRun, { invariant, run, triesMax: SHRINK_TRIES, shouldContinue: () => spent() < end })
   const isLoad = first.draft.file.clients !== undefined
@@ -68,7 +81,7 @@ export function shrinkOrReplace(first: DraftRun, invariant: string, { run, max, 
     other <= seed + SCRIPTS_TRIED && spent() < max && sizeOf(best) > STEPS_WANTED;
     other += 1
   ) {
-    const script = runSeed(other, 'script', run)
+    const script = runSeed(other, 'script', failover, run)
     if (!violationsIn(script.outcome).includes(invariant)) continue
     const shrunk = shrinkUntil(script, max)
     if (sizeOf(shrunk) < sizeOf(best)) best = shrunk

@@ -10,14 +10,16 @@ import {
   type Shrunk,
 } from '@fourtwelve/fuzzer'
 import { runSeed, shrinkOrReplace, startBudget } from './shrink-finding.ts'
+import { flagsOf } from './task-flags.ts'
 import type { FuzzMessage } from './threads.ts'
 
 /** The scenario of a seed depends only on the seed. */
 export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void): void {
   const end = task.milliseconds === null ? Number.POSITIVE_INFINITY : performance.now() + task.milliseconds
+  const { failover = 'quick' } = task
   for (let nth = 0; nth < task.count && performance.now() < end; nth += 1) {
     const seed = task.first + nth * task.step
-    const draftRun = runSeed(seed, null)
+    const draftRun = runSeed(seed, null, failover)
     const { events, operations, run } = draftRun.outcome
     const violated = violationsIn(draftRun.outcome)
     post({
@@ -28,9 +30,9 @@ export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void):
     const invariant = lastInvariant(task, violated)
     if (invariant === undefined) continue
     const shrunk = task.shrinks
-      ? shrinkOrReplace(draftRun, invariant, startBudget(task.milliseconds === null ? null : end))
+      ? shrinkOrReplace(draftRun, invariant, failover, startBudget(task.milliseconds === null ? null : end))
       : { draftRun, tries: 0 }
-    return post(toFinding(seed, invariant, violated, shrunk, task.mutant))
+    return post(toFinding(seed, invariant, violated, shrunk, task))
   }
 }
 
@@ -45,10 +47,10 @@ function toFinding(
   invariant: string,
   violated: readonly string[],
   { draftRun, tries }: Shrunk,
-  mutant: string | null,
+  task: FuzzTask,
 ): FuzzFinding {
   const file = { ...draftRun.file, question: `Does this violate ${invariant}?` }
-  const command = `npx fourtwelve fuzz --seed ${seed}${mutant === null ? '' : ` --mutant ${mutant}`}`
+  const command = `npx fourtwelve fuzz --seed ${seed}${flagsOf(task)}`
   return {
     kind: 'found',
     seed,

@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
 import { writeFinding } from './finding-file.ts'
+import type { Failover } from './shrink-finding.ts'
 import { formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from './text.ts'
 import { startFuzzThread } from './threads.ts'
 import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
@@ -18,6 +19,7 @@ interface TimedFuzzOptions {
   readonly jobs: number
   readonly shard: Shard
   readonly mutant: string | null
+  readonly failover: Failover
   readonly out: string
   readonly json?: true
 }
@@ -38,6 +40,7 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
     startFuzzThread(
       {
         mutant,
+        failover: options.failover,
         first: thread.first,
         step,
         count: Number.MAX_SAFE_INTEGER,

@@ -33,8 +33,8 @@ export interface ServeFlags extends TlsChoice {
   readonly uninitialized?: true
   readonly config?: string
   readonly set?: readonly Setting[]
-  /** Of the command, for keys that neither `config` nor `set` has. */
-  readonly defaults?: readonly Setting[]
+  /** A failover is quick, unless `config` or `set` asks for the real one. */
+  readonly isForTests?: boolean
   readonly dataDir?: string
   readonly storage?: StorageMode
   readonly balancer?: true | BalancerMode
@@ -50,7 +50,7 @@ export const CONTROL_PORT_OFFSET = 100
 
 /** Throws UserError, with one line for each error. */
 export function readServeConfig(
-  { config: path, set = [], defaults = [], clusters, standbys, lag, uninitialized }: ServeFlags,
+  { config: path, set = [], isForTests = false, clusters, standbys, lag, uninitialized }: ServeFlags,
   readText: Io['readText'],
   warn?: (warning: string) => void,
 ): ServeConfig {
@@ -61,7 +61,7 @@ export function readServeConfig(
     file,
     traces: createTraceSource(dirname(path ?? '.'), readText),
     set,
-    defaults,
+    isForTests,
     warn,
     standbys: standbys ?? null,
     clusters: clusters ?? null,

@@ -4,9 +4,15 @@ import { DIGEST_START, mixText } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { Part } from '../shards/part.ts'
 
+/** That release had no switch `failover`. */
+function asReleased(written: Scenario): object {
+  const { failover: _, ...switches } = written.server.switches
+  return { ...written, server: { ...written.server, switches }, crypto: 'fake' }
+}
+
 /** `written` is null for a built-in workload, which the command alone determines. */
 export const isSameLegacyWork = (earlier: Part, command: string, written: Scenario | null): boolean =>
   earlier.version === 1 &&
   earlier.command === command &&
   (written === null ||
-    earlier.digest === mixText(DIGEST_START, `1.0.0 ${JSON.stringify({ ...written, crypto: 'fake' })}`).toString(16))
+    earlier.digest === mixText(DIGEST_START, `1.0.0 ${JSON.stringify(asReleased(written))}`).toString(16))

@@ -39,8 +39,8 @@ export interface ServeConfigOptions {
   readonly set?: readonly Setting[]
   /** Gets a line for each deprecated key that does not work as it did. */
   readonly warn?: ((warning: string) => void) | undefined
-  /** Values for keys at the top level that the file lacks. */
-  readonly defaults?: readonly Setting[]
+  /** A failover is quick, unless the configuration has the switch `failover: real`. */
+  readonly isForTests?: boolean
   /** These replace the numbers in the file. */
   readonly standbys?: number | null
   readonly clusters?: number | null
@@ -49,27 +49,18 @@ export interface ServeConfigOptions {
 /** `{}` is valid: all keys are optional. */
 export function parseServeConfig(
   text: string,
-  { file, traces, warn, set = [], defaults = [], standbys = null, clusters = null }: ServeConfigOptions,
+  { file, traces, warn, set = [], isForTests = false, standbys = null, clusters = null }: ServeConfigOptions,
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
-    set: [
-      ...defaults.filter(([key]) => !hasKey(text, key)),
-      ...set,
-      ...Object.entries({ standbys, clusters }).flatMap(given),
-    ],
+    set: [...set, ...Object.entries({ standbys, clusters }).flatMap(given)],
     shortNames: SERVER_SHORT_NAMES,
     legacy: LEGACY_SERVE_CONFIG,
     warn,
-    schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), traces), placeOf }),
+    schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), traces), placeOf }, isForTests),
     check: () => [],
   })
   return 'problems' in read ? read : { cluster: read.value }
-}
-
-function hasKey(text: string, key: string): boolean {
-  const source = readYaml(text)
-  return 'value' in source && isMapping(source.value) && Object.hasOwn(source.value, key)
 }
 
 const given = ([key, value]: readonly [string, number | null]): readonly Setting[] =>

@@ -4,13 +4,13 @@
  */
 
 import { oneCluster, type Topology, type LagPlan } from '@fourtwelve/cluster'
-import { clusterName, type ServerConfig } from '@fourtwelve/protocol'
+import { clusterName, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { SchemaContext } from './context.ts'
 import type { Given } from '../model/scenario.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { lagPlan, unlistedClusterLinks } from './lag.ts'
-import { serverConfig, serverShape } from './server.ts'
+import { serverConfig, type GivenServerConfig, serverShape } from './server.ts'
 import { strictObject } from './strict-object.ts'
 import { STANDBYS_MAX } from './topology.ts'
 
@@ -42,7 +42,18 @@ const raftLag = (topology: Topology): LagPlan => ({
 /** As in Vault. Scenarios have none, so that nothing happens in a cluster that no client uses. */
 const WITH_CANARY = { replication_canary_write_interval_seconds: 1 }
 
-export function serveConfigSchema(context: SchemaContext): z.ZodType<ServeConfig> {
+/** Less than Vault's 5 s, so that a test with a failover ends within the default timeout of vitest and jest. */
+const QUICK_ELECTION_TIMEOUT = seconds(1)
+
+/** A configuration that asks for the real failover also gets Vault's election timeout. */
+function withQuickFailover(server: GivenServerConfig): GivenServerConfig {
+  if (server.switches?.failover === 'real') return server
+  const { election_timeout = QUICK_ELECTION_TIMEOUT, switches } = server
+  return { ...server, election_timeout, switches: { ...switches, failover: 'quick' } }
+}
+
+/** `isForTests`: a failover is quick, unless the configuration says otherwise. */
+export function serveConfigSchema(context: SchemaContext, isForTests = false): z.ZodType<ServeConfig> {
   return strictObject({
     standbys: z.int().min(0).max(STANDBYS_MAX).optional().describe('Performance standbys n1, n2, ... Default 2.'),
     clusters: z.int().min(1).max(SERVE_CLUSTERS_MAX).optional().describe(CLUSTERS_HELP),
@@ -53,7 +64,10 @@ export function serveConfigSchema(context: SchemaContext): z.ZodType<ServeConfig
     ...serverShape,
   }).transform(({ standbys, clusters, lag, given: data, ...server }): ServeConfig => ({
     topology: serveTopology(clusters ?? 1, standbys ?? DEFAULT_SERVE_STANDBYS),
-    config: serverConfig({ ...server, replication: { ...WITH_CANARY, ...server.replication } }),
+    config: serverConfig({
+      ...(isForTests ? withQuickFailover(server) : server),
+      replication: { ...WITH_CANARY, ...server.replication },
+    }),
     lag: lag ?? raftLag(context.topology),
     given: data ?? NOTHING_GIVEN,
   }))

@@ -1,0 +1,7 @@
+/** The flags of `fourtwelve fuzz` that decide what a seed does. */
+
+import type { FuzzTask } from '@fourtwelve/fuzzer'
+
+/** Empty, or with a space before each flag. */
+export const flagsOf = ({ mutant, failover }: Pick<FuzzTask, 'mutant' | 'failover'>): string =>
+  `${mutant === null ? '' : ` --mutant ${mutant}`}${failover === 'real' ? ' --failover real' : ''}`
