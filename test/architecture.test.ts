@@ -28,10 +28,12 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   page: ['protocol', 'cluster', 'client', 'scenario', 'runner', 'comparison', 'report'],
   report: ['protocol', 'cluster', 'client', 'checker', 'scenario', 'fuzzer', 'comparison'],
   mutants: ['protocol', 'vault-node', 'scenario', 'fuzzer', 'report'],
+  explain: ['protocol'],
   files: ['cluster', 'protocol', 'scenario'],
   history: ['checker', 'cluster', 'files', 'protocol', 'report', 'scenario'],
   server: ['cluster', 'files', 'http', 'live', 'page', 'protocol', 'report', 'runner', 'scenario', 'simulation'],
   fourtwelve: [
+    'explain',
     'files',
     'history',
     'server',
@@ -148,7 +150,7 @@ describe.each(names)('package %s', (name) => {
         const found = [
           /'node:/,
           // A comparison waits for the runs that its caller performs, in threads or in a browser.
-          ...(name === 'comparison' ? [] : [/\basync\b/, /\bawait\b/, /\bPromise\b/]),
+          ...(name === 'comparison' ? [] : [/\basync\b/, /\bawait\b(?!-state)/, /\bPromise\b/]),
           /\bMath\.random\b/,
           // Engines differ in their last bits: packages/cluster/src/math/exact-math.ts has what is needed.
           /\bMath\.(a?(cos|sin|tan)h?|atan2|cbrt|exp|expm1|hypot|log|log10|log1p|log2|pow)\b/,

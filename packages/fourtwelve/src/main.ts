@@ -55,7 +55,7 @@ Start here:
   $ fourtwelve compare --lag 2s                  which mitigation, at my lag?
   $ fourtwelve serve --standbys 2 --lag 400ms    does my client survive a 412?
   $ fourtwelve exec --lag 400ms -- pytest        does my test suite?
-  $ fourtwelve token decode TOKEN                which index does it require?
+  $ fourtwelve explain job.log                   what does this error mean?
 
 Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.
 `
@@ -114,8 +114,9 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   serve: async () => (await import('./serve/command.ts')).addServeCommand,
   exec: async () => (await import('./exec/command.ts')).addExecCommand,
   ctl: async () => (await import('./ctl/command.ts')).addCtlCommand,
-  token: async () => (await import('./decode/commands.ts')).addTokenCommand,
-  index: async () => (await import('./decode/commands.ts')).addIndexCommand,
+  explain: async () => (await import('./explain/command.ts')).addExplainCommand,
+  token: async () => (await import('./explain/decode-commands.ts')).addTokenCommand,
+  index: async () => (await import('./explain/decode-commands.ts')).addIndexCommand,
   schema: async () => (await import('./scenario-files/commands.ts')).addSchemaCommand,
   init: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
 }

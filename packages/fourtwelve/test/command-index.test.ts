@@ -2,7 +2,7 @@ import { createRandomStreams, createFakeCrypto } from '@fourtwelve/simulation'
 import { encodeIndexState, walIndex } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { decodeIndex } from '../dist/decode/decode-index.js'
+import { decodeIndex } from '@fourtwelve/explain'
 import { command } from './memory-io.ts'
 
 const crypto = createFakeCrypto('indexes', createRandomStreams(1).stream('indexes'))
@@ -18,6 +18,7 @@ describe('fourtwelve index decode', () => {
     const { code, out } = await decode(HEADER, '--json')
     expect(code).toBe(0)
     expect(JSON.parse(out)).toEqual({
+      product: 'vault',
       version: 'v1',
       cluster_id: CLUSTER,
       local_index: 1000,
@@ -30,6 +31,7 @@ describe('fourtwelve index decode', () => {
     const vaultHeader =
       'djE6OWY4MmUwM2ItNzFmYi05N2E2LTljNWEtNDZmYTY3MTVkNmU0OjEwMDA6MDo2NTI0MjhkZTY3MjM2YWExMzRjODY4MjM4MzllMWUzMjA5MTkwYmNlZTNlOGIwOGNmMWIwM2E0NGUzMGRiODJh'
     expect(JSON.parse((await decode(vaultHeader, '--json')).out)).toEqual({
+      product: 'vault',
       version: 'v1',
       cluster_id: CLUSTER,
       local_index: 1000,
@@ -58,7 +60,8 @@ describe('fourtwelve index decode', () => {
   it.each([
     ['an empty text', '', /empty/],
     ['a token', 'hvs.ABCDEFGHIJKLMNOPQRSTUVWX', /token decode/],
-    ['text that is not base64', 'a b c', /invalid full state header format/],
+    ['a sentence', 'a b c', /has no X-Vault-Index header.*fourtwelve explain/],
+    ['text that is not base64', 'a!c', /invalid full state header format/],
     ['a version that Vault does not write', header(`v2:c:1:0:${'00'.repeat(32)}`), /invalid state header format/],
     ['an index that is not a number', header(`v1:c:x:0:${'00'.repeat(32)}`), /invalid local index/],
   ])('rejects %s with the reason', async (_, value, why) => {

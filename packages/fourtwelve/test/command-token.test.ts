@@ -3,7 +3,7 @@ import { encodeServiceToken, epoch, randomBase62, sealBatchToken, walIndex } fro
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { batchEntry } from '../../../test/batch-entry.ts'
-import { decodeToken } from '../dist/decode/decode-token.js'
+import { decodeToken } from '@fourtwelve/explain'
 import { command } from './memory-io.ts'
 
 const crypto = createFakeCrypto('tokens', createRandomStreams(1).stream('tokens'))
@@ -18,6 +18,7 @@ const facts = async (token: string): Promise<unknown> => JSON.parse((await decod
 describe('fourtwelve token decode', () => {
   it('decodes a server-side consistent token without a key', async () => {
     expect(await facts(VECTOR)).toEqual({
+      product: 'vault',
       type: 'service',
       format: 'server-side consistent',
       version: 1,
@@ -87,7 +88,7 @@ describe('fourtwelve token decode', () => {
 
   it.each([
     ['an empty text', '', /empty/],
-    ['a sentence', 'not a token', /not a token: it contains spaces/],
+    ['a sentence', 'not a token', /has no token.*fourtwelve explain/],
     ['a token that was cut off', VECTOR.slice(0, 60), /cut off/],
     ['a token cut off at its beginning', VECTOR.slice(0, 20), /cut off/],
     ['a damaged token', `${VECTOR.slice(0, 50)}!${VECTOR.slice(51)}`, /damaged/],

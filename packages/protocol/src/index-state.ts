@@ -32,7 +32,7 @@ const UINT64_MAX = (1n << 64n) - 1n
 /** Every number with so many digits is exact without a BigInt, which costs ten times as much. */
 const SAFE_DIGITS = 15
 
-function parseUint64(text: string): Uint64 | null {
+export function parseUint64(text: string): Uint64 | null {
   if (!/^\d{1,20}$/.test(text)) return null
   if (text.length <= SAFE_DIGITS) return Number(text)
   const value = BigInt(text)

@@ -68,6 +68,7 @@ export {
   wholeSeconds,
   type Micros,
 } from './micros.ts'
+export { decodeOpenBaoIndex, readOpenBaoTokenIndex, type OpenBaoIndex } from './openbao-index.ts'
 export { parseTypedDuration } from './typed-duration.ts'
 export type { Uint64 } from './protobuf.ts'
 export { callRecord, hasBodyToken, completeReply, replyDraft, replyRecord, type ReplyDraft } from './request-records.ts'

@@ -5,10 +5,12 @@
 
 import {
   decodeIndexState,
+  decodeOpenBaoIndex,
   hex,
   isIndexStateError,
   MAC_BYTES,
   namespaceOf,
+  readOpenBaoTokenIndex,
   tokenKind,
   type ServiceToken,
   type TokenError,
@@ -16,7 +18,9 @@ import {
 } from '@fourtwelve/protocol'
 
 /** The output of `--json`. Fields that a format does not have are null. */
-interface TokenFields {
+export interface TokenFields {
+  /** Null if the format is one that both write. */
+  readonly product: 'vault' | 'openbao' | null
   readonly type: 'service' | 'batch' | 'recovery'
   readonly format: 'server-side consistent' | 'short' | 'batch' | 'legacy'
   /** Of the format. */
@@ -25,7 +29,7 @@ interface TokenFields {
   readonly inner: string | null
   /** ID of the namespace, or `root`. */
   readonly namespace: string
-  /** The WAL index that a node must have applied. */
+  /** The index that a node must have applied: of the WAL in Vault, and of the Raft log in OpenBao. */
   readonly local_index: Uint64 | null
   readonly index_epoch: Uint64 | null
   /** Characters. */
@@ -74,6 +78,7 @@ const NO_INDEX = 'It contains no index. A standby that has not applied it yet re
 
 function fieldsOf(token: string, known: Partial<TokenFields> & Pick<TokenFields, 'type' | 'format'>): TokenFields {
   return {
+    product: null,
     version: null,
     inner: null,
     namespace: namespaceOfToken(token),
@@ -93,16 +98,19 @@ function title(type: string, form: string, namespace: string, token: string): st
   return `${type} token (${[form, place, `${token.length} characters`].filter((part) => part !== '').join(', ')})`
 }
 
-function consistentToken(token: string, { version, mac, inner, localIndex, indexEpoch }: ServiceToken): DecodedToken {
+function consistentToken(token: string, decoded: ServiceToken): DecodedToken {
+  const { version, mac, inner, localIndex, indexEpoch } = decoded
   const namespace = namespaceOfToken(inner)
+  const raftIndex = readOpenBaoTokenIndex(decoded)
   return {
     fields: {
+      product: raftIndex === null ? (Number(localIndex) === 0 ? null : 'vault') : 'openbao',
       type: 'service',
       format: 'server-side consistent',
       version,
       inner,
       namespace,
-      local_index: localIndex,
+      local_index: raftIndex ?? localIndex,
       index_epoch: indexEpoch,
       length: token.length,
       hmac: hex(mac),
@@ -114,15 +122,26 @@ function consistentToken(token: string, { version, mac, inner, localIndex, index
         ? []
         : [`Its HMAC has ${mac.length} bytes instead of ${MAC_BYTES}, so every node returns 403.`]),
       '',
-      `  WAL index    ${localIndex}`,
-      `  index epoch  ${indexEpoch}`,
-      '',
-      ...(Number(localIndex) === 0 ? WITHOUT_LOG : requirement(localIndex, indexEpoch)),
+      ...(raftIndex === null ? explainWalIndex(decoded) : explainRaftIndex(raftIndex)),
       '',
       'The HMAC is not verified, because that needs the key of the cluster.',
     ],
   }
 }
+
+const explainWalIndex = ({ localIndex, indexEpoch }: ServiceToken): readonly string[] => [
+  `  WAL index    ${localIndex}`,
+  `  index epoch  ${indexEpoch}`,
+  '',
+  ...(Number(localIndex) === 0 ? WITHOUT_LOG : requirement(localIndex, indexEpoch)),
+]
+
+const explainRaftIndex = (index: Uint64): readonly string[] => [
+  `  Raft index  ${index}`,
+  '',
+  'OpenBao created it, with disable_ssct_tokens = false. ' +
+    `A standby that has not applied Raft index ${index} returns 403 "permission denied", which clients do not retry.`,
+]
 
 const WITHOUT_LOG: readonly string[] = [
   'It requires no index: a server without performance standbys created it, such as Vault Community.',
@@ -190,9 +209,9 @@ function legacyToken(token: string, type: 'service' | 'batch' | 'recovery'): Dec
     fields: fieldsOf(token, { type, format: 'legacy' }),
     lines: [
       title(`${type.slice(0, 1).toUpperCase()}${type.slice(1)}`, 'legacy', namespaceOfToken(token), token),
-      'Vault before 1.10 created it, or a server without server-side consistent tokens.',
+      'Vault before 1.10 created it, or OpenBao, or a server without server-side consistent tokens.',
       '',
-      NO_INDEX,
+      `${NO_INDEX} A standby of OpenBao forwards most such requests instead.`,
     ],
   }
 }
@@ -212,20 +231,17 @@ const DAMAGED: Readonly<Record<'service' | 'batch', Readonly<Record<TokenError, 
 
 /** How audit logs show tokens and accessors. */
 const AUDIT_HASH = /^hmac-sha256:[0-9a-f]*$/
+export const AUDIT_HASH_ERROR: string =
+  'this is a hash from an audit log, not a token: the token cannot be recovered from it. ' +
+  'To compare it with a token that you have: vault write sys/audit-hash/DEVICE input=TOKEN'
 const JWT = /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/
 const ACCESSOR = SHORT_BODY
 
 function otherToken(token: string): { readonly error: string } {
-  if (!isIndexStateError(decodeIndexState(token))) {
+  if (!isIndexStateError(decodeIndexState(token)) || decodeOpenBaoIndex(token) !== null) {
     return { error: 'this is an X-Vault-Index header, not a token: use `fourtwelve index decode`' }
   }
-  if (AUDIT_HASH.test(token)) {
-    return {
-      error:
-        'this is a hash from an audit log, not a token: the token cannot be recovered from it. ' +
-        'To compare it with a token that you have: vault write sys/audit-hash/DEVICE input=TOKEN',
-    }
-  }
+  if (AUDIT_HASH.test(token)) return { error: AUDIT_HASH_ERROR }
   if (JWT.test(token)) {
     return { error: 'this is a JWT, not a Vault token: clients log in with it, or unwrap a response. It has no index' }
   }

@@ -1,27 +1,48 @@
 /** Decodes and explains an X-Vault-Index header. */
 
-import { decodeIndexState, hex, isIndexStateError, type IndexState, type Uint64 } from '@fourtwelve/protocol'
+import {
+  decodeIndexState,
+  decodeOpenBaoIndex,
+  fromBase64,
+  fromUtf8,
+  hex,
+  isIndexStateError,
+  type IndexState,
+  type OpenBaoIndex,
+  type Uint64,
+} from '@fourtwelve/protocol'
 
 /** The output of `--json`. */
-interface IndexFields {
-  readonly version: string
+export interface IndexFields {
+  readonly product: 'vault' | 'openbao'
+  /** Null for OpenBao, as are the replicated index and the HMAC. */
+  readonly version: string | null
   readonly cluster_id: string
-  /** The WAL index that a node must have applied. */
+  /** The index that a node must have applied: of the WAL in Vault, and of the Raft log in OpenBao. */
   readonly local_index: Uint64
   /** The same for the log of the primary cluster. 0 on a primary. */
-  readonly replicated_index: Uint64
+  readonly replicated_index: Uint64 | null
   /** Hexadecimal. */
-  readonly hmac: string
+  readonly hmac: string | null
 }
 
 export type DecodedIndex =
   | { readonly fields: IndexFields; readonly lines: readonly string[] }
   | { readonly error: string }
 
+/** The base64 of `v1:` and of `{"cluster":"`. */
+export const VAULT_START: string = 'djE6'
+export const OPENBAO_START: string = 'eyJjbHVzdGVyIjoi'
+
 export function decodeIndex(header: string): DecodedIndex {
   if (header === '') return { error: 'the header is empty' }
   if (/^hv[sbr]\./.test(header)) {
     return { error: 'this is a token, not an X-Vault-Index header: use `fourtwelve token decode`' }
+  }
+  const ofOpenBao = decodeOpenBaoIndex(header)
+  if (ofOpenBao !== null) return explainOpenBao(ofOpenBao)
+  if (header.startsWith(OPENBAO_START)) {
+    return { error: 'damaged X-Vault-Index header of OpenBao: it is cut off or changed. Send it as it was received' }
   }
   if (isDamaged(header)) {
     return {
@@ -34,6 +55,7 @@ export function decodeIndex(header: string): DecodedIndex {
   const { version, clusterId, localIndex, replicatedIndex, mac } = state
   return {
     fields: {
+      product: 'vault',
       version,
       cluster_id: clusterId,
       local_index: localIndex,
@@ -46,9 +68,31 @@ export function decodeIndex(header: string): DecodedIndex {
 
 /** It starts like a header, but does not end with an HMAC of 32 bytes and the padding of base64. */
 function isDamaged(header: string): boolean {
-  const text = Buffer.from(header, 'base64').toString()
-  return text.startsWith('v1:') && !(header.length % 4 === 0 && /:[0-9a-f]{64}$/.test(text))
+  const bytes = header.length % 4 === 0 ? fromBase64(header) : null
+  return header.startsWith(VAULT_START) && !/:[0-9a-f]{64}$/.test((bytes === null ? null : fromUtf8(bytes)) ?? '')
 }
+
+const explainOpenBao = ({ clusterId, index }: OpenBaoIndex): DecodedIndex => ({
+  fields: {
+    product: 'openbao',
+    version: null,
+    cluster_id: clusterId,
+    local_index: index,
+    replicated_index: null,
+    hmac: null,
+  },
+  lines: [
+    'X-Vault-Index header (OpenBao)',
+    '',
+    `  cluster     ${clusterId}`,
+    `  Raft index  ${index}`,
+    '',
+    `A standby of this cluster serves a request with this header if it has applied Raft index ${index}.`,
+    '- Otherwise, it returns 429 with Retry-After: 1, not 412.',
+    '- With X-Vault-Inconsistent: forward-active-node, it forwards the request. With await-state, it waits first.',
+    '- Another cluster ignores the header, so its reads can be stale.',
+  ],
+})
 
 function explain({ version, clusterId, localIndex, replicatedIndex }: IndexState): string[] {
   const isCovered = Number(replicatedIndex) <= Number(localIndex)

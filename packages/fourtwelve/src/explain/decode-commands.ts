@@ -1,5 +1,6 @@
 /** `fourtwelve token decode TOKEN` and `fourtwelve index decode HEADER` */
 
+import { findAndDecodeIndex, findAndDecodeToken } from '@fourtwelve/explain'
 import { exactJson } from '@fourtwelve/report'
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
 import { UserError } from '@fourtwelve/files'
@@ -7,8 +8,6 @@ import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
-import { decodeIndex } from './decode-index.ts'
-import { decodeToken } from './decode-token.ts'
 
 const TOKEN_EXAMPLES = `
 Examples:
@@ -23,7 +22,7 @@ Works offline and needs no key. Exit codes: 0 decoded, 4 not a Vault token.
 const INDEX_EXAMPLES = `
 Examples:
   $ fourtwelve index decode djE6OWY4MmUwM2It...
-  $ curl -si ... | grep -i x-vault-index | fourtwelve index decode - --json
+  $ curl -si ... | fourtwelve index decode - --json
 
 Works offline and needs no key. Exit codes: 0 decoded, 4 not a value of X-Vault-Index.
 `
@@ -38,14 +37,14 @@ export function addTokenCommand(program: Command, context: CommandContext): void
     .command('decode')
     .summary('decode a Vault token')
     .description('Prints the type of a token, and the WAL index that a node must have applied to accept it.')
-    .argument('<token>', 'token, or - for standard input')
+    .argument('<token>', 'a token, a text that contains one, or - for standard input')
     .option(
       '--json',
-      'print one JSON object: type, format, version, inner, namespace, local_index, index_epoch, length, hmac',
+      'print one JSON object: product, type, format, version, inner, namespace, local_index, index_epoch, length, hmac',
     )
     .addHelpText('after', TOKEN_EXAMPLES)
     .action(async (token: string, { json }: Options) =>
-      print(decodeToken(await readSecret(token, 'X-Vault-Token', context.io)), json, context),
+      print(findAndDecodeToken(await readArgument(token, context.io)), json, context),
     )
 }
 
@@ -58,12 +57,12 @@ export function addIndexCommand(program: Command, context: CommandContext): void
   index
     .command('decode')
     .summary('decode an X-Vault-Index header')
-    .description('Prints the cluster and the WAL index of an X-Vault-Index header.')
-    .argument('<header>', 'value of the header, or - for standard input')
-    .option('--json', 'print one JSON object: version, cluster_id, local_index, replicated_index, hmac')
+    .description('Prints the cluster and the index of an X-Vault-Index header, of Vault or OpenBao.')
+    .argument('<header>', 'the value, a text that contains it, or - for standard input')
+    .option('--json', 'print one JSON object: product, version, cluster_id, local_index, replicated_index, hmac')
     .addHelpText('after', INDEX_EXAMPLES)
     .action(async (header: string, { json }: Options) =>
-      print(decodeIndex(await readSecret(header, 'X-Vault-Index', context.io)), json, context),
+      print(findAndDecodeIndex(await readArgument(header, context.io)), json, context),
     )
 }
 
@@ -81,9 +80,5 @@ function print(decoded: Decoded, json: true | undefined, { io, finish }: Command
   finish(EXIT.pass)
 }
 
-/** `-` reads standard input. Removes the name of the header, if there is one, and whitespace. */
-async function readSecret(argument: string, header: string, { readInput }: Io): Promise<string> {
-  const text = (argument === '-' ? await readInput() : argument).trim()
-  const name = `${header}:`
-  return text.toLowerCase().startsWith(name.toLowerCase()) ? text.slice(name.length).trim() : text
-}
+const readArgument = async (argument: string, { readInput }: Io): Promise<string> =>
+  argument === '-' ? readInput() : argument

@@ -1,0 +1,166 @@
+/** An explanation as text: how far a standby was behind, then the errors, then what else the text has. */
+
+import type { ExplainedError, ExplainedIndex, ExplainedToken, Explanation, Finding } from './explain.ts'
+import type { NodeStatus } from './find-nodes.ts'
+import { VALUES_MAX } from './find-values.ts'
+import type { LagRole, RetryAdvice } from './known-error.ts'
+import type { Distance } from './measure-distances.ts'
+
+/** A log has thousands of tokens, and they all say the same. */
+const SHOWN_MAX = 3
+/** The active node writes the canary this often, so its age is the lag plus up to this time. */
+const CANARY_INTERVAL_MS = 1_000
+/** A smaller difference of the clocks does not matter beside the canary's interval. */
+const SKEW_MIN_MS = 100
+
+type Paragraph = readonly string[]
+
+/** The lines are not wrapped. */
+export function formatExplanation(explanation: Explanation, bold: (text: string) => string): string {
+  const { distances, errors, nodes, tokens, indexes, has_audit_hashes } = explanation
+  const paragraphs: readonly Paragraph[] = [
+    ...listFirst(distances, (distance) => describeDistance(distance, nodes), 'distances'),
+    ...errors.map(describeError),
+    ...listFirst(nodes, (node, at) => describeNode(node, at, explanation), 'nodes'),
+    ...listFirst(tokens, describeToken, 'tokens'),
+    ...listFirst(indexes, describeIndex, 'index headers'),
+    ...(has_audit_hashes ? [AUDIT_LOG] : []),
+  ]
+  const blocks = paragraphs.map(([title = '', ...lines]) => [bold(title), ...lines].join('\n'))
+  return [...blocks, ...suggestNext(explanation)].join('\n\n')
+}
+
+function listFirst<T>(all: readonly T[], describe: (one: T, at: number) => Paragraph, plural: string): Paragraph[] {
+  const shown = all.length > SHOWN_MAX + 1 ? SHOWN_MAX : all.length
+  const more = `${all.length === VALUES_MAX ? 'at least ' : ''}${all.length - shown}`
+  return [
+    ...all.slice(0, shown).map(describe),
+    ...(shown < all.length ? [[`And ${more} more ${plural}: see --json.`]] : []),
+  ]
+}
+
+const SOURCES: Readonly<Record<Distance['from'], string>> = {
+  token: 'the token',
+  header: 'the index header',
+  'active-node': 'the active node',
+}
+
+function describeDistance(distance: Distance, nodes: readonly NodeStatus[]): Paragraph {
+  const { node, from, log, required_index, applied_index, behind, beyond_active_node } = distance
+  const isOnly = nodes.filter(({ role }) => role !== 'active').length === 1
+  const standby = isOnly ? 'The standby' : `The standby (node ${node + 1})`
+  const index = `${log === 'wal' ? 'WAL' : 'Raft'} index`
+  const entries = `${behind.toLocaleString('en-US')} ${behind === 1 ? 'entry' : 'entries'}`
+  return [
+    behind === 0
+      ? `${standby} had caught up with ${SOURCES[from]}`
+      : `${standby} was ${entries} behind ${SOURCES[from]}`,
+    `  It had applied ${index} ${applied_index}, and ${SOURCES[from]} ${from === 'active-node' ? 'was at' : 'requires'} ${required_index}.` +
+      (behind === 0 && from !== 'active-node'
+        ? ' If it refused the request before its status was taken, the lag has passed.'
+        : '') +
+      (beyond_active_node
+        ? ` The active node was not there, either. Unless its status is the older one, ${SOURCES[from]} is from ` +
+          'another cluster or from before a restore, and retries do not help.'
+        : ''),
+  ]
+}
+
+const LAG_WORDS: Readonly<Record<LagRole, string>> = { yes: 'Yes.', possibly: 'Possibly.', no: 'No.' }
+const RETRY_WORDS: Readonly<Record<RetryAdvice, string>> = {
+  safe: 'Safe.',
+  'reads-only': 'Safe for reads only.',
+  unsafe: 'Not safe.',
+  useless: 'Does not help.',
+}
+
+const describeFinding = ({ meaning, lag, lag_reason, retry, retry_reason, scenario }: Finding): Paragraph => [
+  `  ${meaning}`,
+  `  Lag?    ${LAG_WORDS[lag]} ${lag_reason}`,
+  `  Retry?  ${RETRY_WORDS[retry]} ${retry_reason}`,
+  ...(scenario === null ? [] : [`  $ npx fourtwelve run ${scenario}`]),
+]
+
+function describeError(error: ExplainedError): Paragraph {
+  const { title, status, count, status_only, page } = error
+  const name = status_only ? `Status ${status}, probably "${title}"` : `"${title}"`
+  return [
+    count > 1 && !status_only ? `${name} (${count.toLocaleString('en-US')} times)` : name,
+    ...describeFinding(error),
+    `  Manual: ${page}`,
+  ]
+}
+
+const describeToken = (token: ExplainedToken): Paragraph =>
+  'error' in token
+    ? [
+        `Token ${token.token}`,
+        `  It cannot be decoded, perhaps because the text has only a part of it (${token.error}).`,
+      ]
+    : [
+        `${token.type.charAt(0).toUpperCase()}${token.type.slice(1)} token ${token.token}${token.namespace === 'root' ? '' : ` of namespace ${token.namespace}`}`,
+        ...describeFinding(token),
+      ]
+
+const describeIndex = (index: ExplainedIndex): Paragraph => [
+  'X-Vault-Index header',
+  ...('error' in index
+    ? [`  It cannot be decoded, perhaps because the text has only a part of it (${index.error}).`]
+    : describeFinding(index)),
+]
+
+const ROLES: Readonly<Record<NodeStatus['role'], readonly [name: string, meaning: string]>> = {
+  active: ['the active node', 'It has every write, so lag does not affect its reads.'],
+  'performance-standby': ['a performance standby', 'It serves reads itself, so lag causes 412s and stale reads here.'],
+  standby: ['a standby', 'In Vault it forwards every request. In OpenBao it can serve reads, which may be stale.'],
+  sealed: ['a sealed node', 'It serves nothing until it is unsealed. That is not lag.'],
+}
+
+function describeNode(node: NodeStatus, at: number, { nodes, distances }: Explanation): Paragraph {
+  const [name, meaning] = ROLES[node.role]
+  const isMeasured = distances.some((distance) => distance.node === at)
+  const position =
+    node.wal_index === null
+      ? node.raft_applied_index === null
+        ? ''
+        : ` It had applied Raft index ${node.raft_applied_index}.`
+      : ` It was at WAL index ${node.wal_index}.`
+  return [
+    `${nodes.length > 1 ? `Node ${at + 1}:` : 'Status of'} ${name}${node.address === null ? '' : ` at ${node.address}`}`,
+    `  ${meaning}${isMeasured ? '' : position}`,
+    ...describeCanary(node),
+  ]
+}
+
+function describeCanary({ canary_age_ms: age, clock_skew_ms: skew }: NodeStatus): Paragraph {
+  if (age === null || age < 0) return []
+  const least = age - CANARY_INTERVAL_MS
+  const lag = least > 0 ? `between ${least} and ${age} ms` : `at most ${age} ms`
+  return [
+    `  It was ${lag} behind: its canary was ${age} ms old, and is written once a second by default.` +
+      (Math.abs(skew ?? 0) < SKEW_MIN_MS
+        ? ''
+        : ` Its clock differs by ${skew} ms, which shifts that figure by as much.`),
+    '  $ npx fourtwelve run scenarios/34-lag-in-sys-health.yaml',
+  ]
+}
+
+const AUDIT_LOG: Paragraph = [
+  'Hashes from an audit log',
+  '  A token cannot be recovered from its hash. A 412 is never in an audit log, so look for it in the logs of clients ' +
+    'and load balancers. To turn an audit log into a workload for compare:',
+  '  $ npx fourtwelve import audit.log --output mine.yaml',
+]
+
+function suggestNext({ distances, errors, nodes, tokens, indexes }: Explanation): readonly string[] {
+  const hasIndex = [...tokens, ...indexes].some((found) => !('error' in found) && Number(found.local_index) > 0)
+  const isAboutLag = errors.some(({ lag }) => lag === 'yes') || nodes.some(({ role }) => role === 'performance-standby')
+  return [
+    ...(hasIndex && distances.length === 0
+      ? [
+          `To see how far a standby is behind it, add that standby's answer to this text:\n  $ curl -s "$STANDBY/v1/sys/leader"`,
+        ]
+      : []),
+    ...(isAboutLag ? ['To measure the lag of your cluster:\n  $ npx fourtwelve probe "$NODE1" "$NODE2" "$NODE3"'] : []),
+  ]
+}

@@ -1,0 +1,95 @@
+/** Finds what nodes say of themselves: in sys/health, sys/leader, sys/ha-status, and the table of `vault status`. */
+
+export interface NodeStatus {
+  readonly role: 'active' | 'performance-standby' | 'standby' | 'sealed'
+  /** Only sys/ha-status names the node that it describes. */
+  readonly address: string | null
+  /** The newest WAL index that the node has. Only Vault Enterprise reports one. */
+  readonly wal_index: number | null
+  readonly raft_applied_index: number | null
+  readonly canary_age_ms: number | null
+  readonly clock_skew_ms: number | null
+}
+
+/** Of a text with more statuses, only the first are read. */
+const NODES_MAX = 100
+/** A brace that is never closed, as in a cut line of a log, would otherwise keep its fields forever. */
+const DEPTH_MAX = 32
+
+/** The labels of `vault status`, with the names that the same values have in JSON. */
+const LABELS: Readonly<Record<string, string>> = {
+  'Performance Standby Last Remote WAL': 'performance_standby_last_remote_wal',
+  'Performance Standby Node': 'performance_standby',
+  'Raft Applied Index': 'raft_applied_index',
+  'Last WAL': 'last_wal',
+  'HA Mode': 'ha_mode',
+  Sealed: 'sealed',
+}
+const KEYS = [
+  ...Object.values(LABELS),
+  'replication_primary_canary_age_ms',
+  'clock_skew_ms',
+  'api_address',
+  'active_node',
+  'is_self',
+  'standby',
+]
+/** JSON, YAML, and the dictionaries of Python and Ruby differ only in their quotes and separators. */
+const FIELD_OR_BRACE = new RegExp(
+  String.raw`[{}]|\b(?:(${KEYS.join('|')})["']? ?(?::|=>?) {0,40}["']?|(${Object.keys(LABELS).join('|')}) {2,40})([\w.:/-]{1,200})`,
+  'g',
+)
+
+type Fields = Map<string, string>
+
+/** The text must be unquoted. */
+export function findNodes(text: string): readonly NodeStatus[] {
+  const nodes: NodeStatus[] = []
+  const finish = (fields: Fields | undefined): void => {
+    const node = fields === undefined ? null : readNode(fields)
+    if (node !== null && nodes.length < NODES_MAX) nodes.push(node)
+  }
+  const open: Fields[] = []
+  for (const [match, name, label = '', value = ''] of text.matchAll(FIELD_OR_BRACE)) {
+    const key = name ?? LABELS[label]
+    // Tables have no braces, so there the next node begins when a key comes again.
+    if (match === '}' || (key !== undefined && open.at(-1)?.has(key) === true)) finish(open.pop())
+    if (match === '{' || open.length === 0) open.push(new Map())
+    if (open.length > DEPTH_MAX) finish(open.shift())
+    if (key !== undefined) open.at(-1)?.set(key, value)
+  }
+  for (const fields of open) finish(fields)
+  return nodes
+}
+
+function readNode(fields: Fields): NodeStatus | null {
+  const readNumber = (key: string): number | null => {
+    const value = fields.get(key) ?? ''
+    // Servers report 0 for what they do not measure.
+    return /^-?\d{1,15}$/.test(value) && Number(value) !== 0 ? Number(value) : null
+  }
+  const role = readRole(fields)
+  if (role === null) return null
+  return {
+    role,
+    address: /^https?:\/\/[\w.:-]+/.exec(fields.get('api_address') ?? '')?.[0] ?? null,
+    wal_index: readNumber(role === 'active' ? 'last_wal' : 'performance_standby_last_remote_wal'),
+    raft_applied_index: readNumber('raft_applied_index'),
+    canary_age_ms: role === 'active' ? null : readNumber('replication_primary_canary_age_ms'),
+    clock_skew_ms: readNumber('clock_skew_ms'),
+  }
+}
+
+function readRole(fields: Fields): NodeStatus['role'] | null {
+  const has = (key: string, value: string): boolean => fields.get(key)?.toLowerCase() === value
+  const isPositive = (key: string): boolean => Number(fields.get(key)) > 0
+  if (has('sealed', 'true')) return 'sealed'
+  if (has('performance_standby', 'true') || isPositive('performance_standby_last_remote_wal')) {
+    return 'performance-standby'
+  }
+  const isActive = has('is_self', 'true') || has('active_node', 'true') || has('ha_mode', 'active')
+  if (isActive || has('standby', 'false') || isPositive('last_wal')) return 'active'
+  if (isPositive('replication_primary_canary_age_ms')) return 'performance-standby'
+  const isStandby = has('is_self', 'false') || has('active_node', 'false') || has('ha_mode', 'standby')
+  return isStandby || has('standby', 'true') ? 'standby' : null
+}

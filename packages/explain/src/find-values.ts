@@ -1,0 +1,74 @@
+/** Finds tokens and index headers in text, also where a terminal has colored or wrapped them. */
+
+import { decodeIndex, OPENBAO_START, VAULT_START } from './decode-index.ts'
+import { decodeToken } from './decode-token.ts'
+
+/** Of a log with more different tokens or headers, only the first are decoded. */
+export const VALUES_MAX: number = 1_000
+/** A narrow pane wraps a header of 150 characters into this many lines at most. */
+const WRAPPED_LINES_MAX = 8
+/** Vault's longest batch tokens are far shorter, and a bound keeps the search linear. */
+const VALUE_LENGTH_MAX = 8_192
+
+const ESCAPE = String.fromCodePoint(0x1b)
+const COLORS = new RegExp(`(?:${ESCAPE}|\\\\u001b|\\\\x1b)\\[[\\d;]{0,20}[mK]`, 'gi')
+
+/** Removes colors, and undoes the quoting that a log applies to a message inside JSON. */
+export const unquote = (text: string): string =>
+  text
+    .replaceAll(COLORS, '')
+    .replaceAll(/\r\n?|\\{1,4}[nr]/g, '\n')
+    .replaceAll(/\\{1,4}t|\u00A0/g, ' ')
+    .replaceAll(/\\{1,7}(["'/])/g, '$1')
+    .replaceAll(/%3D|\\u003d/gi, '=')
+
+/** A namespace's ID has five characters, so the next sentence after a missing space is rarely taken for one. */
+const NAMESPACE = String.raw`(?:\.[0-9A-Za-z]{5}(?![\w-]))?`
+const TOKEN = new RegExp(
+  String.raw`(?<![0-9A-Za-z])hv[sbr]\.[\w-]{8,${VALUE_LENGTH_MAX}}${NAMESPACE}|` +
+    // `s.` also begins a method call in a stack trace, which has lower-case words and rarely a digit.
+    String.raw`(?<![\w.])(?:[sr]\.(?!(?:[A-Z]?[a-z]{2,})+\b)[0-9A-Za-z]{24}(?![\w(-])|b\.AAAA[\w-]{40,${VALUE_LENGTH_MAX}})${NAMESPACE}`,
+  'g',
+)
+const INDEX = new RegExp(
+  String.raw`(?<![\w+/])(?:${VAULT_START}|${OPENBAO_START})[0-9A-Za-z+/]{8,${VALUE_LENGTH_MAX}}={0,2}`,
+  'g',
+)
+
+/** A line break, with the indentation and the borders that a table or Terraform puts around it. */
+const BREAK = String.raw`[ \t|│\\]{0,200}\n[ \t|│>]{0,200}`
+const TOKEN_REST = new RegExp(String.raw`${BREAK}([\w-]{1,${VALUE_LENGTH_MAX}})`, 'y')
+const INDEX_REST = new RegExp(String.raw`${BREAK}([0-9A-Za-z+/]{1,${VALUE_LENGTH_MAX}}={0,2}|={1,2})`, 'y')
+
+/** The different tokens in their order, damaged ones included. The text must be unquoted. */
+export const findTokens = (text: string): readonly string[] =>
+  findValues(text, TOKEN, TOKEN_REST, (token) => !('error' in decodeToken(token)) && !isWrappedAtRootLength(token))
+
+/** The first line of a wrapped token can be exactly as long as a root token. */
+const isWrappedAtRootLength = (token: string): boolean => /^hvs\.CAES[0-9A-Za-z]{20}$/.test(token)
+
+/** The different index headers in their order, damaged ones included. The text must be unquoted. */
+export const findIndexes = (text: string): readonly string[] =>
+  findValues(text, INDEX, INDEX_REST, (header) => !('error' in decodeIndex(header)))
+
+function findValues(text: string, start: RegExp, rest: RegExp, isWhole: (value: string) => boolean): readonly string[] {
+  const found = new Set<string>()
+  for (const { 0: first, index } of text.matchAll(start)) {
+    if (found.size === VALUES_MAX) break
+    if (found.has(first)) continue
+    found.add(listUnwrapped(text, first, index + first.length, rest).find(isWhole) ?? first)
+  }
+  return [...found]
+}
+
+/** The value alone, then joined with one, two or more of the lines that follow. */
+function listUnwrapped(text: string, first: string, end: number, rest: RegExp): readonly string[] {
+  const joined = [first]
+  rest.lastIndex = end
+  while (joined.length < WRAPPED_LINES_MAX) {
+    const part = rest.exec(text)?.[1]
+    if (part === undefined) break
+    joined.push(`${joined.at(-1)}${part}`)
+  }
+  return joined
+}

@@ -1,0 +1,8 @@
+/** What an error, a token, an index header or the status of a node means. Pure. */
+
+export { findAndDecodeIndex, findAndDecodeToken } from './decode-in-text.ts'
+export { decodeIndex } from './decode-index.ts'
+export { decodeToken } from './decode-token.ts'
+export { explain, isEmpty } from './explain.ts'
+export { formatExplanation } from './explanation-text.ts'
+export { KNOWN_ERRORS } from './find-errors.ts'

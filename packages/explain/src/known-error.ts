@@ -1,0 +1,28 @@
+/** What is known about one error of Vault or of its clients. */
+
+/** Whether lag causes the error: usually, as one of several causes, or never. */
+export type LagRole = 'yes' | 'possibly' | 'no'
+/** `useless` does no harm, but does not help. `reads-only` means that a write may have been executed. */
+export type RetryAdvice = 'safe' | 'reads-only' | 'unsafe' | 'useless'
+
+export interface KnownError {
+  readonly name: string
+  /** As Vault words it. */
+  readonly title: string
+  readonly status: number | null
+  /** Matches text in which every run of whitespace is one space. It must have no capturing group. */
+  readonly pattern?: RegExp
+  /** Whether it also explains its status when the text has no message, as with clients that drop the body. */
+  readonly explainsStatus?: true
+  readonly meaning: string
+  readonly lag: readonly [LagRole, string]
+  readonly retry: readonly [RetryAdvice, string]
+  /** A file in scenarios/, without its ending. */
+  readonly scenario: string | null
+  /** The page of the manual that says more. */
+  readonly page: string
+}
+
+export const NOT_EXECUTED: string = 'Nothing was executed'
+export const MAYBE_EXECUTED: string =
+  'A write may have been executed, so repeat it only if it is idempotent or has a cas.'

@@ -1,0 +1,62 @@
+/** `fourtwelve explain [TEXT|FILE|-]...` */
+
+import { explain, formatExplanation, isEmpty } from '@fourtwelve/explain'
+import { describeExcess, INPUT_BYTES_MAX, UserError } from '@fourtwelve/files'
+import { exactJson } from '@fourtwelve/report'
+import { textWidth, wrapLines } from '@fourtwelve/report/text'
+import type { Command } from 'commander'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
+import type { Io } from '../terminal/io.ts'
+import { textStyle } from '../terminal/output.ts'
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve explain 'required index state not present'
+  $ fourtwelve explain job.log
+  $ curl -s "$STANDBY/v1/sys/leader" | fourtwelve explain job.log -
+
+Standard input keeps a token out of the shell history. The output has no whole token.
+Works offline. Exit codes: 0 explained, 2 nothing recognized, 4 a file cannot be read.
+`
+
+const NOTHING =
+  'The text has no Vault token, X-Vault-Index header, status of a node, or known error. ' +
+  'Paste the whole message of the client, with its HTTP status, or the output of curl -v.'
+
+export function addExplainCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('explain')
+    .summary('explain an error, a token or a status that you paste')
+    .description(
+      "Finds errors, tokens, index headers and the status of nodes in a client's error, a log, curl -v or JSON. " +
+        'Says what each means, whether lag can cause it, and whether a retry is safe.',
+    )
+    .argument('[input...]', 'text, a file, or - for standard input (default: -)')
+    .option('--json', 'print one JSON object: distances, errors, nodes, tokens, indexes, has_audit_hashes')
+    .addHelpText('after', EXAMPLES)
+    .action(async (inputs: readonly string[], { json }: { readonly json?: true }) => {
+      const explanation = explain(await readInputs(inputs.length === 0 ? ['-'] : inputs, io))
+      const text = isEmpty(explanation) ? NOTHING : formatExplanation(explanation, textStyle(io.stdout, io.env).bold)
+      io.stdout.write(`${json === true ? exactJson(explanation) : wrapLines(text, textWidth(io.stdout))}\n`)
+      finish(isEmpty(explanation) ? EXIT.inconclusive : EXIT.pass)
+    })
+}
+
+/** A misspelled file name must not be explained as a text in which nothing is found. */
+const FILE_NAME = /^\S+\.(?:log|txt|json|ndjson|out|err|hcl|ya?ml)$/i
+
+async function readInputs(inputs: readonly string[], io: Io): Promise<string> {
+  const piped = inputs.includes('-') ? await io.readInput() : ''
+  return inputs.map((input) => (input === '-' ? `\n${piped}\n` : readFileOrText(input, io))).join(' ')
+}
+
+function readFileOrText(input: string, io: Io): string {
+  const read = io.readText(input, INPUT_BYTES_MAX)
+  if ('text' in read) return `\n${read.text}\n`
+  if (read.error === describeExcess(INPUT_BYTES_MAX)) {
+    throw new UserError(`${input} ${read.error}: pipe a part of it into explain, for example with tail or grep`)
+  }
+  if (FILE_NAME.test(input)) throw new UserError(`${input} cannot be read: ${read.error}`)
+  return input
+}

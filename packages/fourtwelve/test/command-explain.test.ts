@@ -1,0 +1,48 @@
+import { startCluster } from 'fourtwelve'
+import { expect, it } from 'vitest'
+import { command } from './memory-io.ts'
+
+it('explains the 412 of a live standby, and how far that standby was behind', async () => {
+  const cluster = await startCluster({ standbys: 1 })
+  try {
+    await cluster.hold('n1')
+    const [active, standby] = [cluster.address('n0'), cluster.address('n1')]
+    const headers = { 'X-Vault-Token': cluster.rootToken }
+    const created = await fetch(`${active}/v1/auth/token/create`, {
+      method: 'POST',
+      headers,
+      body: '{"policies":["default"]}',
+    })
+    const token = (await created.json()).auth.client_token
+    const refused = await fetch(`${standby}/v1/auth/token/lookup-self`, { headers: { 'X-Vault-Token': token } })
+    const files = { 'job.log': `token ${token}: ${await refused.text()}` }
+    const explainNow = async (...flags) => {
+      const input = await (await fetch(`${standby}/v1/sys/leader`)).text()
+      return command(['explain', 'job.log', '-', ...flags], { files, input, isTerminal: true, env: { NO_COLOR: '1' } })
+    }
+
+    const { code, out } = await explainNow()
+    expect(code).toBe(0)
+    expect(out).toMatch(/^The standby was \d+ entries behind the token\n[^]*"required index state not present"/)
+    expect(out).not.toContain(token.slice(20, 40))
+    expect(out.split('\n').filter((line) => line.length > 80)).toEqual([])
+
+    await cluster.release('n1')
+    await expect
+      .poll(async () => JSON.parse((await explainNow('--json')).out).distances, { timeout: 30_000 })
+      .toMatchObject([{ from: 'token', behind: 0 }])
+  } finally {
+    await cluster.stop()
+  }
+})
+
+it('takes words without quotes, and standard input without an argument', async () => {
+  expect((await command(['explain', 'permission', 'denied'])).out).toMatch(/^"permission denied"/)
+  expect((await command(['explain'], { input: 'Code: 412.' })).out).toMatch(/^Status 412/)
+})
+
+it('exits with 2 if it recognizes nothing, and with 4 for a missing file', async () => {
+  expect(await command(['explain', 'hello world'])).toMatchObject({ code: 2, out: expect.stringContaining('Paste') })
+  expect(JSON.parse((await command(['explain', 'hello', '--json'])).out)).toMatchObject({ errors: [], tokens: [] })
+  expect(await command(['explain', 'jbo.log'])).toMatchObject({ code: 4, err: expect.stringContaining('jbo.log') })
+})
