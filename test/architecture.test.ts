@@ -30,11 +30,13 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   mutants: ['protocol', 'vault-node', 'scenario', 'fuzzer', 'report'],
   explain: ['protocol'],
   files: ['cluster', 'protocol', 'scenario'],
+  probe: ['cluster', 'comparison', 'files', 'protocol', 'report', 'scenario'],
   history: ['checker', 'cluster', 'files', 'protocol', 'report', 'scenario'],
   server: ['cluster', 'files', 'http', 'live', 'page', 'protocol', 'report', 'runner', 'scenario', 'simulation'],
   fourtwelve: [
     'explain',
     'files',
+    'probe',
     'history',
     'server',
     'protocol',
@@ -54,7 +56,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'page',
   ],
 }
-const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'history', 'server', 'fourtwelve'])
+const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'probe', 'history', 'server', 'fourtwelve'])
 const FILE_LINES_MAX = 300
 /** The formatter wraps code; this is for comments. */
 const LINE_LENGTH_MAX = 120
