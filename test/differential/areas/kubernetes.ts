@@ -1,0 +1,67 @@
+/** Configuration and roles for pods. Logins need a Kubernetes API, which OpenBao would ask and fourtwelve does not. */
+
+import type { JsonObject } from '@fourtwelve/protocol'
+import * as fc from 'fast-check'
+import { CERTIFICATE } from '../../../packages/vault-formats/test/jose/certificate.ts'
+import { DURATION, fields, FLAG, oneOf, step, type Area } from './area.ts'
+
+/** Outside of a pod, OpenBao has no certificate of its own. */
+const CONFIG: JsonObject = { kubernetes_host: 'http://${peer}', kubernetes_ca_cert: CERTIFICATE }
+
+const MOUNT = 'auth/${run}-kubernetes'
+const ROLE = fc.constantFrom('app', 'App', 'none')
+const NAMES = fc.constantFrom<JsonObject[string]>('*', 'app-*,web', ['app', '*'], [])
+
+const SETTINGS = fields({
+  bound_service_account_names: NAMES,
+  bound_service_account_namespaces: NAMES,
+  audience: fc.constantFrom('vault', ''),
+  alias_name_source: fc.constantFrom('serviceaccount_uid', 'serviceaccount_name', '', 'other'),
+  ttl: DURATION,
+  token_ttl: DURATION,
+  max_ttl: DURATION,
+  period: DURATION,
+  num_uses: fc.constantFrom(0, 2),
+  policies: fc.constantFrom('b,a'),
+  token_policies: fc.constantFrom('c'),
+  bound_cidrs: fc.constantFrom('127.0.0.1/32'),
+})
+const FEW = SETTINGS.map((all): JsonObject => Object.fromEntries(Object.entries(all).slice(0, 4)))
+const BOUND: JsonObject = { bound_service_account_names: 'app', bound_service_account_namespaces: '*' }
+
+export const kubernetes: Area = {
+  name: 'kubernetes',
+  paths: { 'auth/kubernetes': MOUNT },
+  parameters: { ':name': ['app', 'none'] },
+  bodies: { config: CONFIG, ':name': BOUND },
+  opening: [
+    step('POST', 'sys/auth/${run}-kubernetes', { type: 'kubernetes' }),
+    step('POST', `${MOUNT}/config`, CONFIG),
+    step('POST', `${MOUNT}/role/app`, BOUND),
+  ],
+  steps: oneOf(
+    [6, fc.tuple(ROLE, FEW).map(([role, body]) => step('POST', `${MOUNT}/role/${role}`, { ...BOUND, ...body }))],
+    [2, fc.tuple(ROLE, SETTINGS).map(([role, body]) => step('POST', `${MOUNT}/role/${role}`, body))],
+    [6, ROLE.map((role) => step('GET', `${MOUNT}/role/${role}`))],
+    [1, ROLE.map((role) => step('DELETE', `${MOUNT}/role/${role}`))],
+    [1, fc.constant(step('LIST', `${MOUNT}/role`))],
+    [
+      2,
+      fields({
+        kubernetes_host: fc.constantFrom('http://${peer}', ''),
+        pem_keys: fc.constantFrom<JsonObject[string]>([], 'x'),
+        issuer: fc.constantFrom('k8s'),
+        disable_iss_validation: FLAG,
+        disable_local_ca_jwt: FLAG,
+        token_reviewer_jwt: fc.constantFrom('x'),
+      }).map((body) => step('POST', `${MOUNT}/config`, { ...CONFIG, ...body })),
+    ],
+    [2, fc.constant(step('GET', `${MOUNT}/config`))],
+    [
+      2,
+      fc
+        .constantFrom<JsonObject>({}, { role: 'app' }, { role: 'other', jwt: 'x' })
+        .map((body) => step('POST', `${MOUNT}/login`, body, { token: null })),
+    ],
+  ),
+}

@@ -1,0 +1,70 @@
+/**
+ * Random requests get the same answers from a real Vault and from fourtwelve, except for the listed differences.
+ * docs/testing.md#comparison-with-vault explains the variables and the output.
+ */
+
+import { randomInt } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { IS_LONG, runs } from '../random-runs.ts'
+import { lacks } from '../skip.ts'
+import { AREAS } from './areas/all-areas.ts'
+import { startPeer } from './peer.ts'
+import { play, type Servers } from './play.ts'
+import { findReferee } from './referees.ts'
+import { operationsOf } from './registry.ts'
+import { comparisonText, playedText } from './report.ts'
+import { search } from './search.ts'
+import { parseSequence } from './sequence.ts'
+import { startFourtwelve, startReal } from './server.ts'
+
+const { DIFFERENTIAL_AREA, DIFFERENTIAL_REQUESTS, DIFFERENTIAL_SEED, DIFFERENTIAL_SEQUENCE, DIFFERENTIAL_SERVER } =
+  process.env
+
+const referee = findReferee(DIFFERENTIAL_SERVER)
+const seed = Number(DIFFERENTIAL_SEED ?? (IS_LONG ? randomInt(2, 1e9) : 1))
+const requests = Number(DIFFERENTIAL_REQUESTS ?? runs(5_000, 30_000))
+const names = DIFFERENTIAL_AREA?.split(',')
+const areas = AREAS.filter(({ name }) => !referee.lacks.includes(name) && (names?.includes(name) ?? true))
+
+describe.skipIf(lacks(referee.program, 'version'))(`compared with ${referee.name}`, { timeout: 3_600_000 }, () => {
+  const started: { stop(): Promise<void> }[] = []
+  let servers: Servers
+  beforeAll(async () => {
+    const [peer, real] = [await startPeer(), await startReal(referee)]
+    started.push(peer, real)
+    const ours = await startFourtwelve(referee, real.version)
+    started.push(ours)
+    // Some times are in whole seconds, so the first request waits for the next one.
+    const startedAt = Math.ceil(Date.now() / 1_000) * 1_000
+    await sleep(startedAt + 1 - Date.now())
+    servers = { referee, peer: peer.host, real, ours, startedAt }
+  })
+  afterAll(() => Promise.all(started.map((server) => server.stop())))
+
+  if (DIFFERENTIAL_SEQUENCE !== undefined)
+    test('a given sequence gets the same answers', async () => {
+      const played = await play(servers, parseSequence(readFileSync(DIFFERENTIAL_SEQUENCE, 'utf8')))
+      console.info(playedText(played))
+      expect(played.filter(({ differences }) => differences.length > 0).length).toBe(0)
+    })
+  else
+    test('random requests get the same answers', async () => {
+      expect(areas, `DIFFERENTIAL_AREA is one of ${AREAS.map(({ name }) => name).join(', ')}`).not.toEqual([])
+      const found = await search(servers, { areas, seed, requests })
+      const variables = Object.entries({ DIFFERENTIAL_SERVER, DIFFERENTIAL_AREA, DIFFERENTIAL_SEED: seed })
+        .filter(([, value]) => value !== undefined)
+        .map(([name, value]) => `${name}=${value}`)
+      const repeat = `${variables.join(' ')} DIFFERENTIAL_REQUESTS=${requests} npx vitest run test/differential/differential`
+      console.info(comparisonText(found, { ...referee, name: `${referee.name} ${servers.real.version}` }, repeat))
+      expect([...found.kinds.keys()], 'differences that no row in listed/ explains').toEqual([])
+      expect(found.total.succeeded / found.total.requests, 'both succeed').toBeGreaterThan(0.5)
+      if (DIFFERENTIAL_REQUESTS !== undefined) return
+      const unsent = areas.flatMap(operationsOf).filter(({ name }) => !found.operations.has(name))
+      expect(
+        unsent.map(({ name }) => name),
+        'registered operations that were never sent',
+      ).toEqual([])
+    })
+})

@@ -1,0 +1,23 @@
+/** What the registry has and the comparison does not send, each with its reason. */
+
+interface NotDrawn {
+  /** Matches `Operation.name`. */
+  readonly operations: RegExp
+  readonly reason: string
+}
+
+export const NOT_DRAWN: readonly NotDrawn[] = [
+  {
+    operations:
+      / sys\/(?:namespaces|license\/|policies\/[er]gp|quotas\/lease-count|storage\/raft\/snapshot-auto\/|replication\/(?:performance|dr)\/)/,
+    reason: 'The Community edition has no such path.',
+  },
+  {
+    operations: /^POST sys\/(?:seal|step-down|storage\/raft\/snapshot(?:-force)?)$/,
+    reason: 'It would seal the server, end its term or replace its state.',
+  },
+]
+
+/** fourtwelve rejects these as not simulated (docs/compatibility.md#options-that-are-rejected). */
+export const FIELDS_NOT_DRAWN =
+  /^(?:password_hash|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?)$/

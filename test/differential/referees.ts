@@ -1,0 +1,32 @@
+/** The real servers that fourtwelve can be compared with. */
+
+import type { ListedDifference } from './listed/row.ts'
+import { OPENBAO_ROWS } from './listed/openbao/all-rows.ts'
+import { VAULT_ROWS } from './listed/vault.ts'
+
+export interface Referee {
+  readonly name: string
+  readonly program: string
+  readonly rows: readonly ListedDifference[]
+  /** What fourtwelve plays beside it. */
+  readonly edition: 'community' | 'enterprise'
+  /** The names of the areas that it does not have. */
+  readonly lacks: readonly string[]
+}
+
+const REFEREES: Readonly<Record<string, Referee>> = {
+  vault: { name: 'Vault', program: 'vault', rows: VAULT_ROWS, edition: 'community', lacks: ['namespaces'] },
+  openbao: {
+    name: 'OpenBao',
+    program: process.env['BAO'] ?? 'bao',
+    rows: OPENBAO_ROWS,
+    edition: 'enterprise',
+    lacks: [],
+  },
+}
+
+export function findReferee(name = 'vault'): Referee {
+  const referee = REFEREES[name]
+  if (referee === undefined) throw new Error(`no real server "${name}": use ${Object.keys(REFEREES).join(' or ')}`)
+  return referee
+}

@@ -1,0 +1,151 @@
+/** The two servers: one real node with Raft storage, and one node of fourtwelve. Both are sent real HTTP requests. */
+
+import { spawn } from 'node:child_process'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { Agent, request as httpRequest } from 'node:http'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import type { Referee } from './referees.ts'
+import { textAt, type StepRequest } from './sequence.ts'
+
+export interface Answer {
+  readonly status: number
+  /** Parsed; the text itself if it is not JSON; null if there is none. */
+  readonly body: JsonValue
+}
+
+interface Connection {
+  /** `request` has its values filled in. */
+  send(request: StepRequest): Promise<Answer>
+  stop(): Promise<void>
+}
+
+export interface Server extends Connection {
+  readonly version: string
+  /** What every sequence may name: `root`, `unsealKey` and `address`. */
+  readonly given: Readonly<Record<string, string>>
+}
+
+const LAUNCH = fileURLToPath(new URL('../../packages/fourtwelve/launch.js', import.meta.url))
+const START_MS_MAX = 120_000
+const ANSWER_MS_MAX = 60_000
+const POLL_MS = 50
+
+/** A file system in memory spares the real server a flush for every write. */
+const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'differential-'))
+
+/** Dev mode has no Raft, so its status paths would not be comparable. */
+export async function startReal({ program }: Referee): Promise<Server> {
+  const folder = newFolder()
+  const [host, clusterHost] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
+  const config = {
+    storage: { raft: { path: folder, node_id: 'n0', performance_multiplier: '1' } },
+    listener: [{ tcp: { address: host, cluster_address: clusterHost, tls_disable: true } }],
+    api_addr: `http://${host}`,
+    cluster_addr: `https://${clusterHost}`,
+    disable_mlock: true,
+  }
+  writeFileSync(join(folder, 'config.json'), JSON.stringify(config))
+  return start(program, ['server', '-config=config.json'], folder, config.api_addr)
+}
+
+export async function startFourtwelve({ edition }: Referee, version: string): Promise<Server> {
+  const port = await freePort()
+  const settings = [`--set=switches.edition=${edition}`, `--set=version=${version}`]
+  const options = ['--uninitialized', '--standbys=0', '--storage=memory', '--no-history', ...settings]
+  const ports = [`--port=${port}`, `--control-port=${await freePort()}`]
+  return start(process.execPath, [LAUNCH, 'serve', ...options, ...ports], newFolder(), `http://127.0.0.1:${port}`)
+}
+
+function start(program: string, words: readonly string[], folder: string, address: string): Promise<Server> {
+  const env = { PATH: process.env['PATH'], HOME: folder, TMPDIR: folder }
+  const child = spawn(program, words, { cwd: folder, env, stdio: 'ignore' })
+  const exited = new Promise<void>((done) => child.once('close', () => done()))
+  const stop = async (): Promise<void> => {
+    child.kill('SIGKILL')
+    await exited
+    rmSync(folder, { recursive: true, force: true })
+  }
+  return setUp(connect(address, stop), address)
+}
+
+/** Initializes and unseals a server, and mounts `secret/`. Stops it if that fails. */
+async function setUp(connection: Connection, address: string): Promise<Server> {
+  const end = Date.now() + START_MS_MAX
+  const repeat = async (method: string, path: string, token: string | null, body?: JsonObject): Promise<JsonValue> => {
+    for (;;) {
+      const answer = await connection.send({ method, path, token, ...(body && { body }) }).catch(String)
+      if (typeof answer !== 'string' && answer.status < 300) return answer.body
+      if (Date.now() > end) {
+        await connection.stop()
+        throw new Error(`${method} ${path} at ${address} fails after ${START_MS_MAX} ms: ${JSON.stringify(answer)}`)
+      }
+      await sleep(POLL_MS)
+    }
+  }
+  const keys = await repeat('POST', 'sys/init', null, { secret_shares: 1, secret_threshold: 1 })
+  const [root, unsealKey] = [textAt(keys, 'root_token') ?? '', textAt(keys, 'keys.0') ?? '']
+  await repeat('POST', 'sys/unseal', null, { key: unsealKey })
+  const health = await repeat('GET', 'sys/health', null)
+  await repeat('POST', 'sys/mounts/secret', root, { type: 'kv', options: { version: '2' } })
+  await repeat('GET', 'secret/config', root)
+  return { ...connection, version: textAt(health, 'version') ?? '', given: { root, unsealKey, address } }
+}
+
+function connect(address: string, stop: () => Promise<void>): Connection {
+  const agent = new Agent({ keepAlive: true })
+  return {
+    send: (request) => send(address, agent, request),
+    async stop() {
+      agent.destroy()
+      await stop()
+    },
+  }
+}
+
+function send(
+  address: string,
+  agent: Agent,
+  { method, path, token, headers, body, raw }: StepRequest,
+): Promise<Answer> {
+  const text = raw ?? (body === undefined ? undefined : JSON.stringify(body))
+  const length = text === undefined ? {} : { 'content-length': String(Buffer.byteLength(text)) }
+  const sent = { ...(token === null ? {} : { 'x-vault-token': token }), ...length, ...headers }
+  return new Promise((done, fail) => {
+    const options = { method, agent, headers: sent, timeout: ANSWER_MS_MAX }
+    const call = httpRequest(`${address}/v1/${path}`, options, (response) => {
+      const chunks: Buffer[] = []
+      response.on('data', (chunk: Buffer) => chunks.push(chunk))
+      response.on('error', fail)
+      response.on('end', () =>
+        done({ status: response.statusCode ?? 0, body: parseBody(Buffer.concat(chunks).toString()) }),
+      )
+    })
+    call.on('timeout', () => call.destroy(new Error(`${method} ${path}: no response after ${ANSWER_MS_MAX} ms`)))
+    call.on('error', fail)
+    call.end(text)
+  })
+}
+
+function parseBody(text: string): JsonValue {
+  if (text === '') return null
+  try {
+    return JSON.parse(text) as JsonValue
+  } catch {
+    return text
+  }
+}
+
+const freePort = (): Promise<number> =>
+  new Promise((done, fail) => {
+    const server = createServer()
+    server.once('error', fail)
+    server.listen(0, '127.0.0.1', () => {
+      const address = server.address()
+      server.close(() => done(typeof address === 'object' && address !== null ? address.port : 0))
+    })
+  })
