@@ -71,4 +71,6 @@ describe.skipIf(lacks('go', 'version'))('the Go client', () => {
   const getCluster = useTlsCluster()
 
   describe.each(CASES)('%s', (preset) => checkClient(getCluster, preset, () => [`${FOLDER}client`, preset]))
+  describe('with the variable for an operator', () =>
+    checkClient(getCluster, 'go-retry-5', () => ['env', LINES.operatorRetry5.text, `${FOLDER}client`, 'unchanged']))
 })

@@ -124,7 +124,7 @@ export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
   'go-retry-5': changeJobs('go-retry-5', {
     phrase: 'retry five times, as the Go client does',
     line: 'VAULT_MAX_RETRIES=5',
-    lines: { cli: LINES.envRetry5, go: LINES.goRetry5 },
+    lines: { cli: LINES.envRetry5, go: LINES.goRetry5, operator: LINES.operatorRetry5 },
     effort: EFFORT.variable,
     price: FIVE_RETRIES,
   }),

@@ -21,6 +21,8 @@ export interface Comparison {
   readonly runs: number
   /** The totals without lag and faults, if jobs fail even then. */
   readonly failsWithoutLag: JobTotals | null
+  /** The totals with the faults of the file as the only trouble, if jobs fail then. */
+  readonly failsFromFaults?: JobTotals
   /** Null if jobs fail without lag, or if the user can follow none of the results. */
   readonly recommendation: Recommendation | null
 }
@@ -63,8 +65,12 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
     return { mitigation, totals, limit: totals.failed > 0 ? null : await findLagLimit(changed, time, holds, simulate) }
   }
   const baseline = played.find(({ mitigation }) => isBaseline(mitigation))
-  const [control, results] = await Promise.all([
-    baseline?.totals.failed === 0 ? NO_JOBS : simulate(removeLag(workload)),
+  const { faults, steps } = workload
+  const isFailing = baseline?.totals.failed !== 0
+  const hasFaults = faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
+  const [control, withFaults, results] = await Promise.all([
+    isFailing ? simulate(removeLag(workload)) : NO_JOBS,
+    isFailing && hasFaults ? simulate({ ...removeLag(workload), faults, steps }) : NO_JOBS,
     Promise.all(rank(played).map(addLimit)),
   ])
   return {
@@ -74,6 +80,7 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
     ),
     runs,
     failsWithoutLag: control.failed > 0 ? control : null,
+    ...(withFaults.failed > 0 ? { failsFromFaults: withFaults } : {}),
     recommendation: control.failed > 0 ? null : recommend(results, workload),
   }
 }

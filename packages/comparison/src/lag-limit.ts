@@ -8,7 +8,8 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag, statedLag, TAIL_END, type LagModel } from '@fourtwelve/cluster'
 import { clusterOf, micros, milliseconds, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
 import { withRetry, type ClientLoad, type FlowRequest, type Scenario, type TimedFault } from '@fourtwelve/scenario'
-import { playOnce, removeFaults } from './rehearsal.ts'
+import type { JobStep } from './job-steps.ts'
+import { playOnce, rehearse, removeFaults } from './rehearsal.ts'
 import type { JobTotals } from './results.ts'
 import type { RunWorkload } from './sample.ts'
 import { changeLags, getStatedLag, listLags, type Workload } from './workload.ts'
@@ -59,7 +60,10 @@ interface BadLuck {
 
 /** One job of each client runs before the lag begins: standbys forward for a user whom they have never seen. */
 function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scenario {
-  const cases = scenario.clients.flatMap((client) => listBadLuck(client).map((luck) => ({ client, ...luck })))
+  const { jobs } = rehearse(scenario)
+  const cases = scenario.clients.flatMap((client, at) =>
+    listBadLuck(client, jobs[at] ?? []).map((luck) => ({ client, ...luck })),
+  )
   const spread = (cases.length + 1) * APART
   const begins = micros(jobTime + spread)
   const unlucky = cases.map(({ client, lagsFrom, movesAt }, nth): ClientLoad => {
@@ -84,7 +88,7 @@ function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scen
 }
 
 /** A standby that has the token but lacks a later write can do more harm than one that lacks both, and forwards. */
-function listBadLuck({ routing, flow }: ClientLoad): readonly BadLuck[] {
+function listBadLuck({ routing, flow }: ClientLoad, steps: readonly JobStep[]): readonly BadLuck[] {
   const listMoves = (written: string, from: number): readonly number[] => {
     if (routing.kind === 'active-only') return [flow.length]
     if (routing.kind === 'sticky' || routing.kind === 'node') return [0]
@@ -92,8 +96,10 @@ function listBadLuck({ routing, flow }: ClientLoad): readonly BadLuck[] {
       .flatMap(({ path }, at) => (from === 0 || at === from + 1 || (at > from && path === written) ? [at] : []))
       .slice(0, from === 0 ? undefined : 2)
   }
-  return flow.flatMap(({ method, path }, lagsFrom) =>
-    lagsFrom > 0 && method === 'GET' ? [] : listMoves(path, lagsFrom).map((movesAt) => ({ lagsFrom, movesAt })),
+  return flow.flatMap(({ path }, lagsFrom) =>
+    lagsFrom > 0 && steps[lagsFrom]?.kind === 'read'
+      ? []
+      : listMoves(path, lagsFrom).map((movesAt) => ({ lagsFrom, movesAt })),
   )
 }
 

@@ -14,6 +14,7 @@ const RETRIES: Presets = {
   curl: 'hvac-retry-5',
   cli: 'go-retry-5',
   go: 'go-retry-5',
+  operator: 'go-retry-5',
   terraform: 'read-your-writes-retry-5',
   ruby: 'vault-ruby-retry',
 }

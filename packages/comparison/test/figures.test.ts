@@ -2,7 +2,7 @@ import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, ra
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { SERVICE_TIMES } from '../src/service-times.ts'
-import { acrossClusters, compare, jobs, load, READ, run, WRITE } from './play.ts'
+import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './play.ts'
 
 describe('the sample', () => {
   it.each([
@@ -143,4 +143,27 @@ it('keeps the steps that write what jobs read', async () => {
   const steps = [{ wait: '1ms' }, { post: 'secret/data/late', node: 'n0', body: { data: { a: 'b' } } }]
   const file = jobs([{ get: 'secret/data/late', token: 'tok', pause: '100ms' }], { steps, duration: '1s' })
   expect(await compare(file, { only: 'active-only' })).toMatchObject({ failsWithoutLag: null, verdict: 'safe' })
+})
+
+it('does not promise any lag for a job that uses the lease of a GET', async () => {
+  const [client] = DATABASE_JOBS.clients
+  const [login, credentials] = client.flow
+  const lookup = { put: 'sys/leases/lookup', token: 'tok', body: { lease_id: '${lease}' } }
+  const flow = [login, { ...credentials, save: { lease: 'lease_id' } }, lookup]
+  const file = { ...DATABASE_JOBS, clients: [{ ...client, flow }] }
+  const { rows } = await compare(file, { only: 'new-token-forwarding', lag: '1ms' })
+  expect(rows['new-token-forwarding'].limit).toBeLessThan(seconds(0.1))
+})
+
+it('tells failures that the faults of a file cause from those of its lag', async () => {
+  const faults = [{ at: '1s', do: 'kill', target: 'n0' }]
+  const { failsFromFaults, failsWithoutLag } = await compare(jobs([READ], { faults }), { only: 'none' })
+  expect(failsWithoutLag).toBeNull()
+  expect(failsFromFaults.failed).toBeGreaterThan(0)
+  expect((await compare(jobs([READ]), { only: 'none' })).failsFromFaults).toBeUndefined()
+})
+
+it('has lines for an operator', async () => {
+  const flags = { only: 'none,retry-per-client', client: 'operator', can_change: 'jobs', lag: '5s' }
+  expect((await compare('login-and-read', flags)).best).toBe('retry-per-client')
 })

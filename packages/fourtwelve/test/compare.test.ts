@@ -52,7 +52,7 @@ describe('compare', () => {
     const argv = ['--client', 'hvac', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s']
     const { out } = await compare(...argv)
     expect(out).toMatch(
-      /^Recommended: hvac-read-your-writes\n.*\nPython.*\nPrice: .*needs repair.*\nnone \(today\).*Assumed:/s,
+      /^Recommended: hvac-read-your-writes\n.*\nIn Python.*\nPrice: .*needs repair.*\nnone \(today\).*Assumed:/s,
     )
     expect(out).not.toContain('vault.hcl')
     const lines = out.trimEnd().split('\n')
@@ -66,6 +66,12 @@ describe('compare', () => {
       obstacle: 'it needs a change of the servers',
       holds_at_any_lag: true,
     })
+  })
+
+  it('fits the lines of two clients into 45 lines, and keeps the assumptions', async () => {
+    const { out } = await compare('--client', 'hvac,go', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s')
+    expect(out).toMatch(/\nIn Python.*\nIn Go.*Assumed:/s)
+    expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(45)
   })
 
   it('never says to change nothing while jobs fail, and states the whole lag', async () => {

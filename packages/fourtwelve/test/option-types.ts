@@ -24,6 +24,8 @@ export const misspelled: readonly StartOptions[] = [
   { config: { switches: { editon: 'community' } } },
 ]
 
+export const plainStandbys: StartOptions = { config: { disable_performance_standby: true } }
+
 /** In a variable, each word has the type `string`. */
 const inVariable = {
   lag: { default: { dist: 'normal', mean: '1s', stddev: 0 }, spikes: { every: '9s', add: '1s', for: '1s' } },

@@ -116,7 +116,7 @@ function describePrice({ scenario }: ComparisonReport, { best, whenBusy }: Recom
 }
 
 function listWarnings(
-  { scenario }: ComparisonReport,
+  { scenario, failsFromFaults }: ComparisonReport,
   { best, verdict, outOfReach }: Recommendation,
 ): readonly string[] {
   const isFragile = isBaseline(best.mitigation) && verdict === 'safe' && best.limit !== 'any'
@@ -125,6 +125,9 @@ function listWarnings(
   const obstacle = findObstacle(best.mitigation, scenario)
   return [
     obstacle === null ? '' : `You may not be able to follow this: ${obstacle}.`,
+    failsFromFaults === undefined || best.totals.failed === 0
+      ? ''
+      : `Without the usual lag, the faults of the file alone fail ${percent(failedShare(failsFromFaults))} of today's jobs.`,
     isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
     losesSecretIds
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'

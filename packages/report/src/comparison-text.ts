@@ -16,17 +16,18 @@ import { escapeMarkdown, formatCodeSpan } from './escape.ts'
 import { textWidth, wrapText, type TextStyle } from './text.ts'
 import { shownColumns, textTable } from './text-table.ts'
 
-/** Alternatives give way until the output fits. Lines to paste are never cut. */
+/** Alternatives give way until the output fits, and then the explanations. Lines to paste are never cut. */
 const LINES_MAX = 45
 const ROWS_MIN = 2
 
-const introduce = ({ where, tested }: Snippet): string => `${where} (tested ${tested}):`
+const introduce = ({ where, tested }: Snippet): string => `In ${where} (tested ${tested}):`
+
+const describeAssumptions = (report: ComparisonReport): string =>
+  [`Assumed: ${listAssumptions(report.scenario).join('; ')}.`, ...describeSample(report)].join(' ')
 
 /** Says what was played, and under which assumptions. */
 export const describeSetup = (report: ComparisonReport): string =>
-  [workloadText(report), `Assumed: ${listAssumptions(report.scenario).join('; ')}.`, ...describeSample(report)].join(
-    ' ',
-  )
+  `${workloadText(report)} ${describeAssumptions(report)}`
 
 /** Writes one sentence for each reason. */
 export function groupByReason(title: string, rows: ComparisonReport['notApplicable']): readonly string[] {
@@ -55,14 +56,14 @@ export function listExclusions(
 export function comparisonText(report: ComparisonReport, style: TextStyle, showsAll: boolean): string {
   const { headline, text, code, price, warnings } = writeAdvice(report)
   const wrap = (words: string): readonly string[] => (words === '' ? [] : wrapText(words, textWidth(style)))
-  const layOut = (shown: readonly ComparedMitigation[]): string =>
+  const layOut = (shown: readonly ComparedMitigation[], isTerse = false): string =>
     [
       [style.bold(headline), ...wrap(text), ...wrap(describeOwnClients(report))],
       // The lines start in the first column, because Python would not take them indented.
       ...code.map((snippet) => [...wrap(introduce(snippet)).map(style.dim), snippet.text]),
       [...wrap(price === '' ? '' : `Price: ${price}`), ...wrap(warnings.join(' ')).map(style.yellow)],
       [
-        ...writeTable(report, shown, showsAll ? ALL_FIGURES : MAIN_FIGURES, style),
+        ...writeTable(report, shown, showsAll ? ALL_FIGURES : MAIN_FIGURES, style, !isTerse),
         ...listExclusions(report, shown).flatMap(wrap),
       ],
       ...(showsAll && report.results.length > 1 && report.recommendation !== null
@@ -70,7 +71,9 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, shows
         : []),
       [
         ...wrap(
-          `${describeSetup(report)}${showsAll ? '' : ' For every row, add --all; for the lines of one, --only NAME.'}`,
+          isTerse
+            ? `${describeAssumptions(report)} For more, add --all.`
+            : `${describeSetup(report)}${showsAll ? '' : ' For every row, add --all; for the lines of one, --only NAME.'}`,
         ),
         `Repeat it: ${report.command}`,
       ].map(style.dim),
@@ -79,8 +82,9 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, shows
       .join('\n\n')
   if (showsAll) return `${layOut(report.results)}\n`
   let shown = listMainResults(report)
-  while (shown.length > ROWS_MIN && layOut(shown).split('\n').length > LINES_MAX) shown = shown.slice(0, -1)
-  return `${layOut(shown)}\n`
+  const isTooLong = (): boolean => layOut(shown).split('\n').length > LINES_MAX
+  while (shown.length > ROWS_MIN && isTooLong()) shown = shown.slice(0, -1)
+  return `${layOut(shown, isTooLong())}\n`
 }
 
 function formatCells(
@@ -97,6 +101,7 @@ function writeTable(
   results: readonly ComparedMitigation[],
   figures: readonly Figure[],
   style: TextStyle,
+  hasLegend: boolean,
 ): readonly string[] {
   if (results.length === 0) return []
   const rows = results.map((result) => ({
@@ -114,7 +119,7 @@ function writeTable(
       : ''
   return [
     ...textTable(figures, rows, { style }),
-    ...wrapText(writeLegend(shown) + more, textWidth(style)).map(style.dim),
+    ...(hasLegend ? wrapText(writeLegend(shown) + more, textWidth(style)).map(style.dim) : []),
   ]
 }
 

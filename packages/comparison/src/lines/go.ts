@@ -45,6 +45,7 @@ type Name =
   | 'goUnconditionalForward'
   | 'envRetry2'
   | 'envRetry5'
+  | 'operatorRetry5'
 
 export const GO_LINES: Readonly<Record<Name, Snippet>> = {
   goRetry2: configure('cfg.MaxRetries = 2'),
@@ -60,4 +61,9 @@ export const GO_LINES: Readonly<Record<Name, Snippet>> = {
   goUnconditionalForward: changeClient('client = client.WithRequestCallbacks(api.ForwardAlways())'),
   envRetry2: exportRetries(2),
   envRetry5: exportRetries(5),
+  operatorRetry5: {
+    where: "the environment of the operator's container",
+    text: 'VAULT_MAX_RETRIES=5',
+    tested: 'with the Go client 1.23, not with the operator itself',
+  },
 }

@@ -37,7 +37,7 @@ Examples:
   $ fourtwelve compare workload.yaml --only none,go,batch+read-your-writes
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
-It exits with 2, and recommends nothing, if the jobs fail without lag too.
+It exits with 2, and recommends nothing, if the jobs fail without lag and faults too.
 
 Mitigations:
 ${ALL_MITIGATIONS.map(({ name, changes }) => `  ${name.padEnd(29)}${changes.map(({ phrase }) => phrase).join(', and ')}`).join('\n')}

@@ -19,7 +19,7 @@ export const LinesAndPrice = ({
     {code.map(({ where, tested, text }) => (
       <figure key={text}>
         <figcaption>
-          {where} (tested {tested})
+          In {where} (tested {tested})
         </figcaption>
         <pre tabIndex={0}>{text}</pre>
       </figure>
