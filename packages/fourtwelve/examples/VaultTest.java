@@ -1,5 +1,5 @@
 // Install fourtwelve in this folder first: npm install git+file:///path/to/clone
-// Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- mvn test
+// Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- mvn test
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

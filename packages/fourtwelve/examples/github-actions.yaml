@@ -18,4 +18,4 @@ jobs:
       - run: npm install --global ./fourtwelve-1.0.0.tgz
       # Replace this with what your tests need.
       - run: pip install hvac pytest
-      - run: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- pytest
+      - run: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, beforeEach, test } from 'node:test'
 import { startCluster } from 'fourtwelve'
 
-const cluster = await startCluster({ lag: '300ms', balancer: 'perfstandbyok' })
+const cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
 beforeEach(() => cluster.reset())
 after(() => cluster.stop())
 

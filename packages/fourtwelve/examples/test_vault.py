@@ -1,5 +1,5 @@
 """Needs hvac, pytest, and in this folder: npm install git+file:///path/to/clone
-Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- pytest"""
+Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest"""
 
 import os
 import time

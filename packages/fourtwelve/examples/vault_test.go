@@ -1,5 +1,5 @@
 // Install fourtwelve in this folder first: npm install git+file:///path/to/clone
-// Run it with: npx fourtwelve exec --lag 300ms --balancer perfstandbyok -- go test
+// Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- go test
 package vault_test
 
 import (

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 
 let cluster
 beforeAll(async () => {
-  cluster = await startCluster({ lag: '300ms', balancer: 'perfstandbyok' })
+  cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
 }, 30_000)
 beforeEach(() => cluster.reset())
 afterAll(() => cluster.stop())

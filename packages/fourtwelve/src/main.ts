@@ -54,7 +54,6 @@ const EXAMPLES = `
 Start here:
   $ fourtwelve compare --lag 2s                  which mitigation, at my lag?
   $ fourtwelve serve --standbys 2 --lag 400ms    does my client survive a 412?
-  $ fourtwelve exec --lag 400ms -- pytest        does my test suite?
   $ fourtwelve explain job.log                   what does this error mean?
 
 Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.

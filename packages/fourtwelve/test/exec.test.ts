@@ -25,7 +25,11 @@ test('runs a command with the address and token of a cluster, and ends with its 
       process.exit(7)`),
   )
   const [readyFile = '', ...statuses] = out.trim().split('\n').toReversed()
-  expect([code, err, statuses]).toEqual([7, '', ['200', '412', '412', '200']])
+  expect([code, err, statuses]).toEqual([
+    7,
+    'fourtwelve: 4 requests, 2 got a 412, 0 stale reads\n',
+    ['200', '412', '412', '200'],
+  ])
   expect(existsSync(readyFile)).toBe(false)
 })
 
@@ -54,4 +58,38 @@ test('does not pass on the namespace of another Vault', () => {
   expect(execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8' })).toBe(
     'undefined\n',
   )
+})
+
+const SEND = `const send = (address, path, body, token = process.env.VAULT_TOKEN) =>
+  fetch(address + '/v1/' + path, { method: body ? 'POST' : 'GET', body: JSON.stringify(body), headers: { 'X-Vault-Token': token } })
+  const { VAULT_ADDR: active, FOURTWELVE_STANDBYS: standby, FOURTWELVE_CONTROL: control } = process.env;`
+
+test('warns if no request met any lag, and fails for that with --require-412', () => {
+  const read = script(`${SEND} await send(active, 'sys/mounts')`)
+  const { code, err } = exec('--standbys', '0', '--balancer', 'plain', ...read)
+  expect(code).toBe(0)
+  expect(err).toMatch(
+    /^fourtwelve: warning: no request met any lag.*worst-case.*\nfourtwelve: 1 request, 0 got a 412, 0 stale reads\n$/s,
+  )
+  expect(exec('--standbys', '0', '--require-412', ...read)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('error: no request got a 412'),
+  })
+})
+
+test('counts stale reads of any path, also before a reset, but not what the reset has removed', () => {
+  const { code, err } = exec(
+    '--standbys',
+    '1',
+    '--lag',
+    '1m',
+    ...script(`${SEND}
+    await send(active, 'secret/data/a', { data: { color: 'red' } })
+    await send(active, 'sys/policies/acl/a', { policy: '# none' })
+    for (const path of ['secret/data/a', 'sys/policies/acl/a', 'secret/data/other']) await send(standby, path)
+    await send(active, 'secret/data/a')
+    await fetch(control + '/reset', { method: 'POST' })
+    await send(standby, 'secret/data/a')`),
+  )
+  expect([code, err]).toEqual([0, 'fourtwelve: 7 requests, 0 got a 412, 2 stale reads\n'])
 })

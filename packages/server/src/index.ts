@@ -3,4 +3,5 @@
 export { serveCluster, type RunningCluster } from './cluster/cluster.ts'
 export { adaptLiveCluster } from './cluster/live-adapter.ts'
 export { clusterFields } from './cluster/live-history.ts'
+export { createRequestTally, type RequestCounts } from './cluster/request-tally.ts'
 export { startScenarioCluster } from './cluster/scenario-cluster.ts'

@@ -13,8 +13,10 @@ import { planServe } from '../serve/plan.ts'
 
 const HELP = `
 Examples:
-  $ fourtwelve exec --lag 300ms -- pytest
-  $ fourtwelve exec --balancer perfstandbyok -- go test ./...
+  $ fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
+  $ fourtwelve exec --lag 1s --balancer worst-case -- go test ./...
+
+Without --balancer, the command meets only the active node, which never lags. At its end, exec prints how many requests arrived, how many got a 412, and how many reads were stale. It warns if none met any lag.
 
 The command gets these environment variables:
   VAULT_ADDR             the address of n0, the active node; with --balancer, of the load balancer
@@ -29,7 +31,7 @@ The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
 With --set switches.failover=real, a failover takes as long as in Vault.
 
-Exit codes: that of the command, or 128 + the signal that ended it. 4 invalid input, 5 internal error.
+Exit codes: that of the command, or 128 + the signal that ended it. 1 if it succeeds without the 412 of --require-412, 4 invalid input, 5 internal error.
 `
 
 type ExecFlags = Pick<ServeFlags, 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'>
@@ -46,20 +48,26 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
   addClusterOptions(command)
     // A reset keeps it, because the command has got it already.
     .option('--root-token <token>', 'root token to use', 'root')
+    .option('--require-412', 'fail if no request got a 412')
     .addHelpText('after', HELP)
-    .action(async (words: readonly [string, ...string[]], given: ExecFlags) => {
-      const flags: ServeFlags = {
-        ...given,
-        isForTests: true,
-        port: 0,
-        host: '127.0.0.1',
-        readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
-        debugHeaders: true,
-        history: true,
-      }
-      const plan = await planServe(flags, io)
-      prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
-      const { runWithCluster } = await import('./run-with-cluster.ts')
-      finish(await runWithCluster(words, plan, io))
-    })
+    .action(
+      async (
+        words: readonly [string, ...string[]],
+        { require412, ...given }: ExecFlags & { readonly require412?: true },
+      ) => {
+        const flags: ServeFlags = {
+          ...given,
+          isForTests: true,
+          port: 0,
+          host: '127.0.0.1',
+          readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
+          debugHeaders: true,
+          history: true,
+        }
+        const plan = await planServe(flags, io)
+        prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
+        const { runWithCluster } = await import('./run-with-cluster.ts')
+        finish(await runWithCluster(words, plan, io, require412 === true))
+      },
+    )
 }

@@ -3,23 +3,36 @@
 import { clusterOf } from '@fourtwelve/protocol'
 import spawn from 'cross-spawn'
 import { UserError, systemError } from '@fourtwelve/files'
-import type { RunningCluster } from '@fourtwelve/server'
+import { textWidth, wrapText } from '@fourtwelve/report/text'
+import { createRequestTally, type RunningCluster } from '@fourtwelve/server'
 import { constants } from 'node:os'
 import type { ServePlan } from '../serve/plan.ts'
 import { withCluster } from '../serve/with-cluster.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
+import { summarizeRequests } from './summary.ts'
 
 type Words = readonly [file: string, ...rest: string[]]
 
-/** Returns the exit code of the command. */
-export function runWithCluster(words: Words, plan: ServePlan, io: Io): Promise<number> {
+/** Returns the exit code of the command, unless it succeeds without the 412 that is required. */
+export function runWithCluster(words: Words, plan: ServePlan, io: Io, requires412: boolean): Promise<number> {
   const signal = io.untilSignal()
+  const tally = createRequestTally(plan.served.config.switches.storage === 'consul')
   return withCluster(plan, io, {
-    onReset: () => undefined,
+    onReset: () => tally.forgetWrites(),
+    watchRecords: (records) => tally.add(records),
     async use(running, caFile) {
       const early = await Promise.race([signal, Promise.resolve(null)])
       if (early !== null) return codeOfSignal(early)
-      return runCommand(words, { ...io.env, ...variablesOf(running, caFile, plan.flags.readyFile) }, signal)
+      const code = await runCommand(words, { ...io.env, ...variablesOf(running, caFile, plan.flags.readyFile) }, signal)
+      await running.cluster.collectRecords()
+      const counts = tally.count()
+      const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
+      const lines = summarizeRequests(counts, requires412, isHard).flatMap((line) =>
+        wrapText(line, textWidth(io.stderr)),
+      )
+      io.stderr.write(`${lines.join('\n')}\n`)
+      return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
     },
   })
 }

@@ -5,6 +5,7 @@
 
 import { DataDirError } from '@fourtwelve/live'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
+import type { HistoryRecord } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/runner'
 import { UserError, removeOnExit } from '@fourtwelve/files'
 import { serveCluster, type RunningCluster } from '@fourtwelve/server'
@@ -19,6 +20,7 @@ import { toReady, writeReadyFile } from './ready-file.ts'
 
 export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void
+  readonly watchRecords?: (records: readonly HistoryRecord[]) => void
   /** The cluster stops when it resolves. `caFile` has the CA certificate, or is null without TLS. */
   readonly use: (running: RunningCluster, caFile: string | null) => Promise<Result>
 }
@@ -26,7 +28,7 @@ export interface ClusterUse<Result> {
 export async function withCluster<Result>(
   { flags, served, listening, ownTls }: ServePlan,
   io: Io,
-  { onReset, use }: ClusterUse<Result>,
+  { onReset, watchRecords, use }: ClusterUse<Result>,
 ): Promise<Result> {
   const { host, dataDir } = flags
   const undo: (() => void | Promise<void>)[] = []
@@ -48,6 +50,7 @@ export async function withCluster<Result>(
       data: dataDir ?? null,
       hasDebugHeaders: flags.debugHeaders,
       keepsHistory: flags.history,
+      watchRecords,
       onNodeExit: (node, why) =>
         io.stderr.write(
           `fourtwelve: ${node} stopped unexpectedly: ${why}. To restart it: fourtwelve ctl restart ${node}\n`,

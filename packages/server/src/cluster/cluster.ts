@@ -43,6 +43,8 @@ export interface ServeOptions extends Listening {
   readonly keepsHistory: boolean
   /** Receives the records of the nodes instead of the history. The caller records its clients itself. */
   readonly onRecords?: (records: readonly HistoryRecord[]) => void
+  /** Receives every record as it is made, in addition to the history, which keeps only the newest. */
+  readonly watchRecords?: ((records: readonly HistoryRecord[]) => void) | undefined
   /** Called when a node exits unexpectedly. */
   readonly onNodeExit: (node: NodeId, why: string) => void
   readonly onReset: (running: RunningCluster) => void
@@ -245,8 +247,14 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     onGivenReplies: (replies) => checkGivenReplies(given, replies).forEach(options.onWarning),
     entry: WORKER_ENTRY,
     extra,
-    recording: options.onRecords !== undefined ? 'always' : options.keepsHistory ? 'asked' : 'off',
-    observe: options.onRecords ?? ((records, isCut) => history.add(records, isCut)),
+    recording:
+      (options.onRecords ?? options.watchRecords) !== undefined ? 'always' : options.keepsHistory ? 'asked' : 'off',
+    observe:
+      options.onRecords ??
+      ((records, isCut) => {
+        history.add(records, isCut)
+        options.watchRecords?.(records)
+      }),
     onNodeExit: options.onNodeExit,
   })
 }

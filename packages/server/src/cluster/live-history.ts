@@ -19,6 +19,8 @@ import {
 
 /** About a hundred megabytes. */
 const HISTORY_RECORDS_MAX = 200_000
+/** Nodes whose records are watched send them without being asked, so they must not pile up until a reader comes. */
+const ARRIVED_MAX = 50_000
 /** What a reader that follows the history gets at the start, and at a time. */
 const PART_RECORDS_MAX = 5_000
 
@@ -81,6 +83,7 @@ export function createLiveHistory(config: ServerConfig, isKept: boolean): LiveHi
       if (!isKept) return
       if (isCut) completeSince = Math.max(completeSince, records[0]?.t ?? 0)
       for (const record of records) arrived.push(record)
+      if (arrived.length > ARRIVED_MAX) keepArrived()
     },
     begin(cluster) {
       const { clock, bootstrapRecords } = cluster

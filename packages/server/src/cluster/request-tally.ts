@@ -1,0 +1,90 @@
+/** Counts the requests of a live cluster, and those that met a lag, from the records of its nodes. */
+
+import { clusterOf, seconds, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+
+export interface RequestCounts {
+  /** Without sys/health, which a load balancer asks all the time. */
+  readonly requests: number
+  /** Responses with the status 412. */
+  readonly rejected: number
+  /** Reads of a path on a node that lacked an acknowledged write to that path. */
+  readonly stale: number
+  /** Requests that a standby forwarded because it lacked their index. */
+  readonly forwarded: number
+}
+
+export interface RequestTally {
+  add(records: readonly HistoryRecord[]): void
+  /** A new cluster has none of the earlier writes. */
+  forgetWrites(): void
+  count(): RequestCounts
+}
+
+/** Each node sends its own records, so a write can arrive after a read that followed it, by less than this. */
+const REORDER_TIME = seconds(2)
+/** The oldest are forgotten first: a write that every standby has by now, or a call that never got a response. */
+const REMEMBERED_MAX = 100_000
+const SORTED_AT_ONCE = 20_000
+
+/** With shared storage, as in Consul, the index of a standby lags but its reads do not. */
+export function createRequestTally(isStorageShared: boolean): RequestTally {
+  const counts = { requests: 0, rejected: 0, stale: 0, forwarded: 0 }
+  const calls = new Map<number, { readonly call: CallRecord; readonly write: ReplyRecord | undefined }>()
+  const writes = new Map<string, ReplyRecord>()
+  let pending: HistoryRecord[] = []
+  let sortAt = SORTED_AT_ONCE
+
+  const countReply = (reply: ReplyRecord): void => {
+    const { call, write } = calls.get(reply.id) ?? {}
+    if (call === undefined) return
+    calls.delete(reply.id)
+    if (reply.status === 412) counts.rejected += 1
+    if (reply.forwarded === 'new-token' || reply.forwarded === 'inconsistent-header') counts.forwarded += 1
+    if (call.method === 'GET') counts.stale += Number(write !== undefined && isStale(reply, write, isStorageShared))
+    else if (reply.status < 300 && (reply.lastWritten ?? 0) > 0) remember(writes, call.path, reply)
+  }
+  const countRecord = (record: HistoryRecord): void => {
+    if (record.kind === 'renumber') writes.clear()
+    if (record.kind === 'reply') countReply(record)
+    if (record.kind !== 'call' || record.path === 'sys/health') return
+    counts.requests += 1
+    remember(calls, record.id, { call: record, write: writes.get(record.path) })
+  }
+  const countSettled = (margin: number): void => {
+    const sorted = pending.toSorted((a, b) => a.t - b.t)
+    const settled = (sorted.at(-1)?.t ?? 0) - margin
+    for (const record of sorted) if (record.t <= settled) countRecord(record)
+    pending = sorted.filter(({ t }) => t > settled)
+    sortAt = pending.length + SORTED_AT_ONCE
+  }
+
+  return {
+    add(records) {
+      for (const record of records) pending.push(record)
+      if (pending.length >= sortAt) countSettled(REORDER_TIME)
+    },
+    forgetWrites() {
+      countSettled(0)
+      writes.clear()
+    },
+    count() {
+      countSettled(0)
+      return { ...counts }
+    },
+  }
+}
+
+function isStale(read: ReplyRecord, write: ReplyRecord, isStorageShared: boolean): boolean {
+  if ((read.status !== 200 && read.status !== 404) || read.servedBy === undefined || write.servedBy === undefined)
+    return false
+  // Each cluster has a log of its own, so only the version of a secret compares between them.
+  if (clusterOf(read.servedBy) !== clusterOf(write.servedBy)) return (read.version ?? Infinity) < (write.version ?? 0)
+  return !isStorageShared && (read.applied ?? Infinity) < (write.lastWritten ?? 0)
+}
+
+function remember<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {
+  map.delete(key)
+  map.set(key, value)
+  const [oldest] = map.size > REMEMBERED_MAX ? map.keys() : []
+  if (oldest !== undefined) map.delete(oldest)
+}
