@@ -66,12 +66,21 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
     'is accessible, and no label is covered or cut off: %s',
     async (colorScheme) => {
       const { page, problems } = await openPage(browser, cluster.controlAddress, { colorScheme })
-      await see(page, /^has #\d+/)
+      await see(page, /^(has #\d+|up to date)/)
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       expect(problems).toEqual([])
     },
   )
+
+  test.each([1366, 390])('shows VAULT_ADDR, and keeps its buttons inside their table at %i pixels', async (width) => {
+    const { page } = await openPage(browser, cluster.controlAddress)
+    await page.setViewportSize({ width, height: 900 })
+    await see(page, `export VAULT_ADDR=${cluster.url}`)
+    const table = await page.locator('.nodes').boundingBox()
+    const button = await page.getByRole('button', { name: 'Kill n0' }).boundingBox()
+    expect(button.x + button.width).toBeLessThanOrEqual(table.x + table.width + 1)
+  })
 
   test('saves a history that opens as a report', async () => {
     // A report opens at its first problem, which on the shared cluster is that of another test.

@@ -27,7 +27,7 @@ const NAMESPACE = String.raw`(?:\.[0-9A-Za-z]{5}(?![\w-]))?`
 const TOKEN = new RegExp(
   String.raw`(?<![0-9A-Za-z])hv[sbr]\.[\w-]{8,${VALUE_LENGTH_MAX}}${NAMESPACE}|` +
     // `s.` also begins a method call in a stack trace, which has lower-case words and rarely a digit.
-    String.raw`(?<![\w.])(?:[sr]\.(?!(?:[A-Z]?[a-z]{2,})+\b)[0-9A-Za-z]{24}(?![\w(-])|b\.AAAA[\w-]{40,${VALUE_LENGTH_MAX}})${NAMESPACE}`,
+    String.raw`(?<![\w.])(?:[sr]\.(?![A-Z]?[a-z]{2,24}(?:[A-Z][a-z]{2,24}){0,8}\b)[0-9A-Za-z]{24}(?![\w(-])|b\.AAAA[\w-]{40,${VALUE_LENGTH_MAX}})${NAMESPACE}`,
   'g',
 )
 const INDEX = new RegExp(

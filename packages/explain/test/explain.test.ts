@@ -126,6 +126,7 @@ describe('errors', () => {
   it.each([
     'took 412 ms, read 412 bytes at 10:00:00.412 from /v1/412/a in line 412',
     'error: 412 ms',
+    `s.${'a'.repeat(100)}1`,
     'open /etc/vault.hcl: permission denied',
     "EACCES: permission denied, open 'a'",
     'at this.getAuthenticationManagers(a.js) s.getAuthenticationManager',
