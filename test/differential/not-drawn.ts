@@ -20,4 +20,4 @@ export const NOT_DRAWN: readonly NotDrawn[] = [
 
 /** fourtwelve rejects these as not simulated (docs/compatibility.md#options-that-are-rejected). */
 export const FIELDS_NOT_DRAWN =
-  /^(?:password_hash|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?)$/
+  /^(?:password_hash|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?|cmac)$/

@@ -9,6 +9,8 @@ const OWN_VALUES: readonly (readonly [path: RegExp, at: RegExp])[] = [
   [/^sys\/generate-root\//, /\.(?:otp|encoded_token|encoded_root_token)$/],
   [/^identity\/oidc\//, /\.(?:x|y|n)$/],
   [/\/(?:static-)?creds\//, /\.password$/],
+  [/-transit\/(?!decrypt|hash)/, /\.(?:ciphertext|plaintext|signature|hmac|public_?key|random_bytes|backup)$/],
+  [/-transit\/export\//, /\.keys\.\d+$/],
   // The machine and its measurements.
   [/^sys\/host-info/, /\.(?:cpu|cpu_times|disk|host\.\w+|memory\.\w+)$/],
   [/^sys\/metrics/, /\.(?:Timestamp|Gauges|Counters|Samples)$/],

@@ -21,7 +21,8 @@ const REFEREES: Readonly<Record<string, Referee>> = {
     program: process.env['BAO'] ?? 'bao',
     rows: OPENBAO_ROWS,
     edition: 'enterprise',
-    lacks: [],
+    // Its transit engine has changed too much since Vault 1.14.
+    lacks: ['transit'],
   },
 }
 

@@ -20,13 +20,16 @@ export interface CryptoPort {
 
 /** Keys are JSON Web Keys, and algorithms have the names of RFC 7518, such as `RS256` and `PS512`. */
 export interface RsaPort {
-  /** Returns a new random prime of RSA_PRIME_BITS bits. */
-  takePrime(): bigint
+  /** Returns a new random prime. */
+  takePrime(bits: number): bigint
+  /** Decrypts or signs a block without adding or removing any padding. The block must be below the modulus. */
+  applyPrivate(key: Readonly<Record<string, string>>, block: Uint8Array): Uint8Array
   sign(algorithm: string, key: Readonly<Record<string, string>>, data: Uint8Array): Uint8Array
   verify(algorithm: string, key: Readonly<Record<string, string>>, data: Uint8Array, signature: Uint8Array): boolean
 }
 
 export const SEAL_NONCE_BYTES = 12
+/** Of the keys that sign identity tokens. */
 export const RSA_PRIME_BITS = 1024
 export const MAC_BYTES = 32
 

@@ -62,7 +62,7 @@ export interface ServeInfo {
   /** Whether `node` responded before it had applied the writes (`best_effort_wal_wait_duration`). */
   readonly waitTimedOut: boolean
   /**
-   * The error is none of Vault's: the request needs this, which is not simulated. `transit`, `auth/ldap`, `sys/audit`.
+   * The error is none of Vault's: the request needs this, which is not simulated. `pki`, `auth/ldap`, `sys/audit`.
    */
   readonly unsupported?: string
 }

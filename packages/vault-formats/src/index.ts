@@ -1,6 +1,7 @@
-/** The formats that Vault reads and writes: Go's values, HCL and JOSE. Pure. */
+/** The formats that Vault reads and writes: Go's values, HCL, JOSE and RSA. Pure. */
 
 export { areWithin, boundAddresses, cidrError, isInBlocks } from './go/addresses.ts'
+export { decodeGoBase64 } from './go/base64.ts'
 export {
   parseMicros,
   parseSeconds,
@@ -17,6 +18,7 @@ export {
 } from './go/decode.ts'
 export { matchesGlob } from './go/glob.ts'
 export { errorList, goDuration, goQuote, goText, goTime, rfc3339Nano } from './go/text.ts'
+export { HASHES, type Hash } from './hashes.ts'
 export { goTypeOf, HclDecoder, withoutFirstKey } from './hcl/decode.ts'
 export { parseHcl } from './hcl/parse-hcl.ts'
 export { parseHclJson } from './hcl/parse-json.ts'
@@ -34,3 +36,12 @@ export {
 } from './jose/signing-key.ts'
 export { isSignedBy, parseToken, type SignedToken } from './jose/token.ts'
 export { isAlgorithm } from './jose/verify-signature.ts'
+export {
+  applyRsaPrivate,
+  applyRsaPublic,
+  completeRsaKey,
+  generateRsaKey,
+  readRsaNumber,
+  type RsaJwk,
+} from './rsa/keys.ts'
+export { findPssSalt, padOaep, padPkcs1, padPkcs1Signature, padPss, unpadOaep, unpadPkcs1 } from './rsa/padding.ts'

@@ -35,6 +35,7 @@ export {
 } from './records/replication-role.ts'
 export { recoverNode } from './recover.ts'
 export { workKind } from './request/resolve.ts'
+export { findNewRsaBits } from './router/new-rsa-bits.ts'
 export { listApiPaths } from './router/registry.ts'
 export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './state/node-state.ts'
 export type { Effect } from './state/turn.ts'

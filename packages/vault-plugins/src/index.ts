@@ -7,5 +7,6 @@ import { kubernetes } from './auth/kubernetes/kubernetes.ts'
 import { userpass } from './auth/userpass/userpass.ts'
 import { database } from './secrets/database/database.ts'
 import { kv } from './secrets/kv.ts'
+import { transit } from './secrets/transit/transit.ts'
 
-export const CATALOG: Catalog = { secret: [database, kv], auth: [approle, jwt, kubernetes, oidc, userpass] }
+export const CATALOG: Catalog = { secret: [database, kv, transit], auth: [approle, jwt, kubernetes, oidc, userpass] }

@@ -47,6 +47,7 @@ export {
   type OperationSpec,
   type PathOperation,
   type PathSpec,
+  type RequestPreview,
 } from './path-spec.ts'
 export type {
   AuthMethod,
@@ -68,3 +69,4 @@ export {
   TOKEN_PARAMETER_FIELDS,
   type TokenParameters,
 } from './token-parameters.ts'
+export { defineToolPaths } from './tools.ts'

@@ -19,12 +19,13 @@ export type Outcome =
 
 /** Of a response, before it has an envelope. */
 export type Content =
-  /** 200 with an envelope. `leaseDuration` in seconds, for KV version 1. */
+  /** 200 with an envelope. `leaseDuration` in seconds, for KV version 1. `status` replaces the 200. */
   | {
       readonly kind: 'data'
       readonly data: JsonObject
       readonly warnings?: readonly string[]
       readonly leaseDuration?: number
+      readonly status?: number
     }
   /** 200 with names, or 404 when there are none. */
   | { readonly kind: 'keys'; readonly keys: readonly string[] }

@@ -3,7 +3,8 @@
  * (docs/vault/requests.md#where-handled).
  */
 
-import type { PluginContext } from './context.ts'
+import type { JsonObject } from '@fourtwelve/protocol'
+import type { PluginContext, StorageReader } from './context.ts'
 import type { FieldTable } from './fields.ts'
 import type { Outcome } from './outcome.ts'
 
@@ -13,6 +14,8 @@ export interface OperationSpec<Context, Result> {
    * checks the request, and a standby calls the active node for what is to be written.
    */
   readonly on: 'any' | 'active' | 'shared'
+  /** Makes an operation `active` for a request that has to write, such as the one that creates a missing key. */
+  readonly writesIf?: (context: Context) => boolean
   readonly handle: (context: Context) => Result
 }
 
@@ -25,6 +28,15 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
   readonly operations: Partial<Readonly<Record<PathOperation, OperationSpec<Context, Result>>>>
   /** Whether a write updates something that exists on this node. Without it, every write is an update. */
   readonly exists?: (context: Context) => boolean
+  /** The size of the RSA key that a request will generate, or 0. A live node finds the primes beforehand. */
+  readonly newRsaBits?: (request: RequestPreview) => number
+}
+
+/** A request that has not been checked yet: neither its token nor its fields. */
+export interface RequestPreview extends Pick<PluginContext, 'now' | 'params'> {
+  readonly storage: StorageReader
+  /** Null unless the request is a write. */
+  readonly body: JsonObject | null
 }
 
 /** What a path asks of its requests. */

@@ -21,12 +21,12 @@ const OWN_FAILURES: ReadonlyMap<string, string> = new Map([
 ])
 
 /** Other tests need these engines, too. */
-const NOT_SIMULATED = /not simulated: (?:pki|transit|auth\/gcp|auth\/github) /
+const NOT_SIMULATED = /not simulated: (?:pki|auth\/gcp|auth\/github) /
 
 /** Files about engines that are not simulated at all. */
 const IGNORED = [
   ...['aws', 'azure', 'cert', 'gcp', 'github', 'ldap', 'oidc', 'okta'].map((name) => `auth_methods/test_${name}.py`),
-  ...['aws', 'azure', 'gcp', 'pki', 'ssh', 'transform', 'transit'].map((name) => `secrets_engines/test_${name}.py`),
+  ...['aws', 'azure', 'gcp', 'pki', 'ssh', 'transform'].map((name) => `secrets_engines/test_${name}.py`),
 ]
 
 const version = versionOf(HVAC)

@@ -16,6 +16,7 @@ import { policies } from './policies.ts'
 import { server } from './server.ts'
 import { tokenRoles } from './token-roles.ts'
 import { tokens } from './tokens.ts'
+import { transit } from './transit.ts'
 import { userpass } from './userpass.ts'
 import { wrapping } from './wrapping.ts'
 
@@ -39,4 +40,5 @@ export const AREAS: readonly Area[] = [
   mountTables,
   server,
   identityTokens,
+  transit,
 ]

@@ -14,6 +14,7 @@ import {
   type WalEntry,
 } from '@fourtwelve/protocol'
 import {
+  findNewRsaBits,
   isPermitted,
   postponeTimeouts,
   startTogether,
@@ -57,7 +58,10 @@ const KEY_REQUESTS_MAX = 1_000
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   const { state, storage, links, clock, record } = deps
   let keyRequests: NodeEvent[] = []
-  const rsa = createNativeRsa(() => keyRequests.splice(0).forEach(handle))
+  const rsa = createNativeRsa(
+    (request) => findNewRsaBits(state, request, micros(clock() + skew)),
+    () => keyRequests.splice(0).forEach(handle),
+  )
   const crypto = { ...deps.crypto, rsa }
   const faults = new ActiveFaults([state.id])
   const lag = createLinkLag({

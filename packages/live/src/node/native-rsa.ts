@@ -3,8 +3,16 @@
  * that may create keys waits for it before the node sees the request, as if the network were slow.
  */
 
-import { constants, generatePrime, generatePrimeSync, sign, verify } from 'node:crypto'
-import { RSA_PRIME_BITS, type RsaPort } from '@fourtwelve/protocol'
+import {
+  constants,
+  createPrivateKey,
+  generatePrime,
+  generatePrimeSync,
+  privateDecrypt,
+  sign,
+  verify,
+} from 'node:crypto'
+import { RSA_PRIME_BITS, type RsaPort, type VaultRequest } from '@fourtwelve/protocol'
 import type { NodeEvent } from '@fourtwelve/vault-node'
 
 export interface NativeRsa extends RsaPort {
@@ -12,38 +20,52 @@ export interface NativeRsa extends RsaPort {
   mustWait(event: NodeEvent): boolean
 }
 
-/** One request creates at most three keys: it rotates a named key that has none yet. */
-const PRIMES_MAX = 6
+/** One request creates at most three identity keys: it rotates a named key that has none yet. */
+const IDENTITY_PRIMES_MAX = 6
 /** Writes to these paths may create keys. On a path that is missing here, the node's own thread would search. */
-const KEY_PATHS = /(?:^|\/)identity\/oidc\/(?:key|role)\//
+const IDENTITY_KEY_PATHS = /(?:^|\/)identity\/oidc\/(?:key|role)\//
 
-function mayCreateKeys(event: NodeEvent): boolean {
-  const carrier = event.kind === 'message' ? event.message : event
-  if (carrier.kind !== 'request' && carrier.kind !== 'forward' && carrier.kind !== 'handle') return false
-  const { method, path } = carrier.request
-  return (method === 'POST' || method === 'PUT') && KEY_PATHS.test(path)
-}
+const mayCreateIdentityKeys = ({ method, path }: VaultRequest): boolean =>
+  (method === 'POST' || method === 'PUT') && IDENTITY_KEY_PATHS.test(path)
 
-export function createNativeRsa(onStocked: () => void): NativeRsa {
-  const primes: bigint[] = []
-  let isSearching = false
+/** `findKeyBits` returns the size of the key that a plugin would generate for a request, or 0. */
+export function createNativeRsa(findKeyBits: (request: VaultRequest) => number, onStocked: () => void): NativeRsa {
+  /** By their bits. */
+  const stock = new Map<number, bigint[]>()
+  /** How many primes of a size should be in stock, in the order of the requests. The first entry is being filled. */
+  const wanted = new Map<number, number>()
+  const countPrimes = (bits: number): number => stock.get(bits)?.length ?? 0
   // One search at a time leaves the other threads of the pool to the disk.
   function search(): void {
-    isSearching = primes.length < PRIMES_MAX
-    if (!isSearching) return onStocked()
-    generatePrime(RSA_PRIME_BITS, { bigint: true }, (error, prime) => {
+    const [bits] = wanted.keys()
+    if (bits === undefined) return
+    generatePrime(bits, { bigint: true }, (error, prime) => {
       if (error) throw error
-      primes.push(prime)
+      stock.set(bits, [...(stock.get(bits) ?? []), prime])
+      const isStocked = countPrimes(bits) >= (wanted.get(bits) ?? 0)
+      if (isStocked) wanted.delete(bits)
       search()
+      if (isStocked) onStocked()
     })
+  }
+  function order(bits: number, count: number): boolean {
+    if (countPrimes(bits) >= count) return false
+    const isSearching = wanted.size > 0
+    wanted.set(bits, Math.max(count, wanted.get(bits) ?? 0))
+    if (!isSearching) search()
+    return true
   }
   return {
     mustWait(event) {
-      if (primes.length === PRIMES_MAX || !mayCreateKeys(event)) return false
-      if (!isSearching) search()
-      return true
+      const carrier = event.kind === 'message' ? event.message : event
+      if (carrier.kind !== 'request' && carrier.kind !== 'forward' && carrier.kind !== 'handle') return false
+      if (mayCreateIdentityKeys(carrier.request)) return order(RSA_PRIME_BITS, IDENTITY_PRIMES_MAX)
+      const bits = findKeyBits(carrier.request)
+      return bits > 0 && order(bits / 2, 2)
     },
-    takePrime: () => primes.pop() ?? generatePrimeSync(RSA_PRIME_BITS, { bigint: true }),
+    takePrime: (bits) => stock.get(bits)?.pop() ?? generatePrimeSync(bits, { bigint: true }),
+    applyPrivate: (key, block) =>
+      privateDecrypt({ key: createPrivateKey({ key, format: 'jwk' }), padding: constants.RSA_NO_PADDING }, block),
     sign: (algorithm, key, data) => sign(`sha${algorithm.slice(2)}`, data, { key, format: 'jwk' }),
     verify(algorithm, key, data, signature) {
       const padding = algorithm.startsWith('PS') ? constants.RSA_PKCS1_PSS_PADDING : constants.RSA_PKCS1_PADDING

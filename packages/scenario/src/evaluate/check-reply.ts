@@ -50,7 +50,7 @@ export function rejectionReason(reply: VaultReply, { unsupported, required, appl
   return joinErrors(errors)
 }
 
-/** Names what requests need and only a real Vault has: `not simulated: transit, auth/ldap`. */
+/** Names what requests need and only a real Vault has: `not simulated: pki, auth/ldap`. */
 export const notSimulated = (unsupported: readonly string[]): string => `not simulated: ${unsupported.join(', ')}`
 
 function checkStatus({ status }: ReplyExpectation, reply: VaultReply, served: ServeInfo): readonly string[] {

@@ -172,7 +172,7 @@ export class Measurements {
     counts.storage_writes += record.keys
   }
 
-  /** What requests needed that is not simulated: `transit`, `auth/ldap`. */
+  /** What requests needed that is not simulated: `pki`, `auth/ldap`. */
   unsupported(): readonly string[] {
     return [...this.#unsupported].sort()
   }

@@ -12,8 +12,9 @@ import {
 } from '@fourtwelve/protocol'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256, p384, p521 } from '@noble/curves/nist.js'
+import { encodeRsaJwk, PUBLIC_EXPONENT } from '../rsa/keys.ts'
 import type { PublicKey } from './public-key.ts'
-import { encodeRsaJwk, newRsaKey, PUBLIC_EXPONENT, signRsa } from './rsa.ts'
+import { newRsaKey, signRsa } from './rsa.ts'
 
 export const SIGNING_ALGORITHMS = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'EdDSA'] as const
 export type SigningAlgorithm = (typeof SIGNING_ALGORITHMS)[number]

@@ -8,8 +8,10 @@ import { pow } from '@noble/curves/abstract/modular.js'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256, p384, p521 } from '@noble/curves/nist.js'
 import { bytesToNumberBE, numberToBytesBE } from '@noble/curves/utils.js'
+import { encodeRsaJwk } from '../rsa/keys.ts'
+import { findPssSalt, padPkcs1Signature } from '../rsa/padding.ts'
 import type { PublicKey } from './public-key.ts'
-import { encodeRsaJwk, hashOf, pad, type RsaHash } from './rsa.ts'
+import { hashOf } from './rsa.ts'
 
 export const ALGORITHMS = [
   'RS256',
@@ -63,40 +65,10 @@ export function verifySignature(
       if (rsa !== undefined) return rsa.verify(algorithm, encodeRsaJwk({ n, e }), signed, signature)
       const encoded = numberToBytesBE(pow(value, e, n), key.bytes)
       const hash = hashOf(algorithm)
-      return algorithm.startsWith('RS') ? isPkcs1(encoded, signed, hash) : isPss(encoded, signed, hash)
+      if (algorithm.startsWith('PS')) return findPssSalt(encoded, hash(signed), hash) !== null
+      return padPkcs1Signature(hash(signed), hash, key.bytes)?.every((byte, at) => byte === encoded[at]) === true
     }
   }
 }
 
 const ED25519_BYTES = 64
-
-function isPkcs1(encoded: Uint8Array, signed: Uint8Array, hash: RsaHash): boolean {
-  const expected = pad(signed, hash, encoded.length)
-  return expected?.every((byte, at) => byte === encoded[at]) === true
-}
-
-const PSS_END = 0xbc
-
-/** RFC 8017, 9.1.2, for any length of the salt. */
-function isPss(encoded: Uint8Array, signed: Uint8Array, { hash }: RsaHash): boolean {
-  const digest = hash(signed)
-  const split = encoded.length - digest.length - 1
-  if (split < 1 || encoded.at(-1) !== PSS_END) return false
-  const hashed = encoded.subarray(split, -1)
-  const mask = maskOf(hashed, split, hash)
-  const block = encoded.subarray(0, split).map((byte, at) => byte ^ (mask[at] ?? 0))
-  // The first bit is above the modulus.
-  block[0] = (block[0] ?? 0) & 0x7f
-  const one = block.findIndex((byte) => byte !== 0)
-  if (block[one] !== 1) return false
-  const again = hash(Uint8Array.from([0, 0, 0, 0, 0, 0, 0, 0, ...digest, ...block.subarray(one + 1)]))
-  return again.every((byte, at) => byte === hashed[at])
-}
-
-/** MGF1. */
-function maskOf(seed: Uint8Array, length: number, hash: RsaHash['hash']): Uint8Array {
-  const mask: number[] = []
-  for (let counter = 0; mask.length < length; counter += 1)
-    mask.push(...hash(Uint8Array.from([...seed, 0, 0, 0, counter])))
-  return Uint8Array.from(mask.slice(0, length))
-}

@@ -40,7 +40,7 @@ export interface ResolvedRequest {
 
 /** What a request needs and is not simulated. */
 export interface Unsupported {
-  /** `transit`, `auth/ldap`, `sys/pprof`. */
+  /** `pki`, `auth/ldap`, `sys/pprof`. */
   readonly name: string
   /** For the client. */
   readonly error: string

@@ -27,7 +27,7 @@ const PLUGINS: Readonly<Record<MountTable, readonly string[]>> = {
   `),
 }
 
-/** Paths of the mounts that every Vault has, by type of mount, without what is below them. */
+/** Paths that Vault has, by type of mount, without what is below them. `*` is any name. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {
   system: words(`
     audit audit-hash config/auditing config/control-group config/cors config/group-policy-application
@@ -48,9 +48,12 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   token: words(`
     accessors roles tidy
   `),
+  transit: words(`
+    byok-export cmac keys/*/csr keys/*/import keys/*/import_version keys/*/set-certificate wrapping_key
+  `),
 }
 
-/** `transit`, `auth/ldap`. Null for a type that can be enabled, and for one that Vault does not have either. */
+/** `pki`, `auth/ldap`. Null for a type that can be enabled, and for one that Vault does not have either. */
 export function unsupportedPlugin(catalog: Catalog, table: MountTable, type: JsonValue | undefined): string | null {
   if (typeof type !== 'string' || !PLUGINS[table].includes(type)) return null
   const plugins: readonly Pick<SecretsEngine, 'type' | 'aliases'>[] = catalog[table]
@@ -75,7 +78,7 @@ export interface UnsupportedMount {
 }
 
 /**
- * What serves a path in a real Vault, if nothing does here: `transit`, `auth/ldap`, `sys/audit`. Null if Vault has no
+ * What serves a path in a real Vault, if nothing does here: `pki`, `auth/ldap`, `sys/audit`. Null if Vault has no
  * such path either. `mount`: the one that the path is below.
  */
 export function unsupportedPath(
@@ -85,9 +88,9 @@ export function unsupportedPath(
   mount: Mount | null,
 ): string | null {
   if (mount !== null) {
-    const below = pathWithin(mount.path, path)
+    const below = pathWithin(mount.path, path).split('/')
     const paths = PATHS[mount.type] ?? PATHS[mount.type.replace(NAMESPACE_TYPE_PREFIX, '')]
-    const known = paths?.find((name) => below === name || below.startsWith(`${name}/`))
+    const known = paths?.find((name) => name.split('/').every((part, at) => part === '*' || part === below[at]))
     return known === undefined ? null : pathWithin(mount.namespace, mount.path) + known
   }
   for (const name of node.store.list(UNSUPPORTED_MOUNT_PREFIX)) {

@@ -119,5 +119,8 @@ const CHANGES: ReadonlySet<RequestedOperation> = new Set(['write', 'delete', 'pa
 /** What kind of work a request is, for a runtime that simulates how long each kind takes. A login checks a password. */
 export function workKind(node: NodeState, http: VaultRequest): 'read' | 'write' | 'login' {
   if (!CHANGES.has(operationOf(http))) return 'read'
-  return route(node, http.path)?.spec?.unauthenticated === true ? 'login' : 'write'
+  const spec = route(node, http.path)?.spec
+  // Such an operation, like encrypting, rarely writes.
+  if (spec?.operations.write?.writesIf !== undefined) return 'read'
+  return spec?.unauthenticated === true ? 'login' : 'write'
 }

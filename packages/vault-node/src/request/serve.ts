@@ -160,15 +160,17 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
     return respondWith(turn, request, spec.nodeLocal === true ? errorOutcome(405, '') : UNSUPPORTED_OPERATION)
   const invalid = spec.fields === undefined ? null : validateFields(spec.fields, data)
   if (invalid !== null) return respondWith(turn, request, errorOutcome(400, `Field validation failed: ${invalid}`))
-  if (operation.on === 'active' && node.role !== 'active') return forward(turn, received, 'write')
-  const tooLong = operation.on === 'any' ? null : pathSizeError(path)
+  const context = { turn, request, mount, path, params, data, token, sudo }
+  const on = operation.writesIf?.(context) === true ? 'active' : operation.on
+  if (on === 'active' && node.role !== 'active') return forward(turn, received, 'write')
+  const tooLong = on === 'any' ? null : pathSizeError(path)
   if (tooLong !== null) return respondWith(turn, request, wrappedErrorOutcome(500, tooLong))
-  if (operation.on === 'active' && !admitWrite(turn)) return respondWith(turn, request, OVERLOADED)
-  if (operation.on !== 'any' && isAtUncommittedLimit(turn.raft)) {
+  if (on === 'active' && !admitWrite(turn)) return respondWith(turn, request, OVERLOADED)
+  if (on !== 'any' && isAtUncommittedLimit(turn.raft)) {
     const { status, error } = UNCOMMITTED_LIMIT_REACHED
     return respond(turn, request, errorReply(status, error), 'nothing')
   }
-  const outcome = unlessReadOnly(() => operation.handle({ turn, request, mount, path, params, data, token, sudo }))
+  const outcome = unlessReadOnly(() => operation.handle(context))
   if (outcome !== null) return complete(turn, request, outcome)
   const { id } = request
   const error = callPrimary(turn, { kind: 'request', request }, (call) => ({

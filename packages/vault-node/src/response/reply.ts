@@ -71,7 +71,14 @@ export function plainReplyOf(turn: Turn, request: ResolvedRequest, content: Cont
   switch (content.kind) {
     // Written out, because V8 is slow at an object that is spread and then gets more properties.
     case 'data': {
-      const { data, leaseDuration } = content
+      const { data, leaseDuration, status } = content
+      // Vault writes out a response with its own status before it adds the type of the mount and its own warnings.
+      if (status !== undefined)
+        return {
+          status,
+          index: null,
+          body: envelope(turn.crypto, { data, warnings: content.warnings }, '', request.audit?.id),
+        }
       return enveloped(turn, request, 200, { data, leaseDuration, warnings: warningsOf(request, content.warnings) })
     }
     case 'auth':

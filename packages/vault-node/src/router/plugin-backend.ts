@@ -1,10 +1,16 @@
 /** Runs a plugin as a backend: narrows the context of each request, and does what the plugin's outcome asks for. */
 
-import type { Outcome as PluginOutcome, PathSpec as PluginPath, Plugin, PluginContext } from '@fourtwelve/vault-sdk'
+import type {
+  OperationSpec as PluginOperation,
+  Outcome as PluginOutcome,
+  PathSpec as PluginPath,
+  Plugin,
+  PluginContext,
+} from '@fourtwelve/vault-sdk'
 import { failedLogin, isLocked, isLockoutEnabled } from '../auth/lockout.ts'
 import { loginOutcome } from '../auth/login.ts'
 import { bodyOf, pathBelowMount, put, type RequestContext } from '../backend/context.ts'
-import type { PathSpec } from '../backend/path-spec.ts'
+import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
 import { compilePaths, type Backend, type PathTable } from '../backend/path-table.ts'
 import { WritableView } from '../backend/storage-view.ts'
 import { keysPublishedAt } from '../identity/tokens/own-keys.ts'
@@ -26,12 +32,14 @@ export function adaptPlugin({ type, paths }: Plugin): Backend {
 }
 
 function adaptPath({ operations, exists, ...traits }: PluginPath): PathSpec {
-  const adapted = Object.entries(operations).map(
-    ([name, { on, handle }]) =>
-      [name, { on, handle: (context: RequestContext) => callPlugin(context, handle) }] as const,
-  )
+  const adapted = Object.entries(operations).map(([name, operation]) => [name, adaptOperation(operation)] as const)
   const spec = { ...traits, operations: Object.fromEntries(adapted) }
   return exists === undefined ? spec : { ...spec, exists: (context) => exists(narrow(context)) }
+}
+
+function adaptOperation({ on, writesIf, handle }: PluginOperation<PluginContext, PluginOutcome>): OperationSpec {
+  const operation = { on, handle: (context: RequestContext) => callPlugin(context, handle) }
+  return writesIf === undefined ? operation : { ...operation, writesIf: (context) => writesIf(narrow(context)) }
 }
 
 function narrow(context: RequestContext): PluginContext {

@@ -1,5 +1,7 @@
 /** `sys/`: the paths that need a token, and those that every node answers about itself. */
 
+import { defineToolPaths } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
 import type { Backend } from '../backend/path-table.ts'
 import { compilePaths, type PathTable } from '../backend/path-table.ts'
 import { AUDIT_PATHS } from '../sys/audit/devices.ts'
@@ -27,7 +29,6 @@ import { REKEY_PATHS } from '../sys/seal/rekey.ts'
 import { SEAL_PATHS } from '../sys/seal/seal.ts'
 import { SERVER_INFO_PATHS } from '../sys/server-info.ts'
 import { STORED_SETTINGS_PATHS } from '../sys/stored-settings.ts'
-import { TOOLS_PATHS } from '../sys/tools.ts'
 import { WRAPPING_PATHS } from '../sys/wrapping.ts'
 
 /** Every namespace has them. */
@@ -40,7 +41,7 @@ const IN_NAMESPACES = [
   ...NAMESPACES_PATHS,
   ...LEASES_PATHS,
   ...WRAPPING_PATHS,
-  ...TOOLS_PATHS,
+  ...defineToolPaths<RequestContext>('tools/', ({ turn }) => turn.crypto),
 ]
 
 const PATHS = compilePaths([

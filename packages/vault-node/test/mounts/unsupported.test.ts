@@ -10,9 +10,9 @@ describe('a request that needs what only a real Vault has', () => {
   it('gets an error that says so, in addition to the error for an unknown path', () => {
     const node = oneNode()
     expect(errorsOf(node, 'GET', 'sys/pprof/heap')).toEqual([expect.any(String), 'not simulated: sys/pprof'])
-    expect(errorsOf(node, 'POST', 'transit/encrypt/key')).toEqual([
+    expect(errorsOf(node, 'POST', 'pki/issue/web')).toEqual([
       expect.any(String),
-      expect.stringMatching(/^not simulated: transit \(available: .*\bkv\b.*\)$/),
+      expect.stringMatching(/^not simulated: pki \(available: .*\bkv\b.*\)$/),
     ])
   })
 
@@ -39,7 +39,7 @@ describe('a request that needs what only a real Vault has', () => {
   })
 
   it.each([
-    ['sys/mounts/vault-of-keys', 'transit', 'vault-of-keys/keys/a'],
+    ['sys/mounts/authority', 'pki', 'authority/roles/a'],
     ['sys/auth/corp', 'ldap', 'auth/corp/login/bob'],
   ])('may be below a mount that could not be enabled: %s', (mount, type, path) => {
     const node = oneNode()
