@@ -33,7 +33,9 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   probe: ['cluster', 'comparison', 'files', 'protocol', 'report', 'scenario'],
   history: ['checker', 'cluster', 'files', 'protocol', 'report', 'scenario'],
   server: ['cluster', 'files', 'http', 'live', 'page', 'protocol', 'report', 'runner', 'scenario', 'simulation'],
+  grader: ['client', 'cluster', 'comparison', 'files', 'http', 'protocol', 'report', 'server'],
   fourtwelve: [
+    'grader',
     'explain',
     'files',
     'probe',
@@ -56,7 +58,18 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'page',
   ],
 }
-const IMPURE = new Set(['page', 'live', 'http', 'mutants', 'files', 'probe', 'history', 'server', 'fourtwelve'])
+const IMPURE = new Set([
+  'grader',
+  'page',
+  'live',
+  'http',
+  'mutants',
+  'files',
+  'probe',
+  'history',
+  'server',
+  'fourtwelve',
+])
 const FILE_LINES_MAX = 300
 /** The formatter wraps code; this is for comments. */
 const LINE_LENGTH_MAX = 120

@@ -149,7 +149,7 @@ export const FAULTS = {
     parameters: {
       condition: {
         type: 'choice',
-        values: ['normal', 'sealed', 'uninitialized', 'dr-secondary', 'plain-standby'],
+        values: ['normal', 'sealed', 'uninitialized', 'dr-secondary', 'plain-standby', 'overloaded'],
         required: true,
         help: 'what the node reports',
       },

@@ -112,6 +112,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   mutants: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
   serve: async () => (await import('./serve/command.ts')).addServeCommand,
   exec: async () => (await import('./exec/command.ts')).addExecCommand,
+  grade: async () => (await import('./grade/command.ts')).addGradeCommand,
   ctl: async () => (await import('./ctl/command.ts')).addCtlCommand,
   explain: async () => (await import('./explain/command.ts')).addExplainCommand,
   token: async () => (await import('./explain/decode-commands.ts')).addTokenCommand,

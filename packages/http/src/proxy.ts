@@ -18,8 +18,11 @@ export interface Backend {
   readonly address: string
 }
 
-/** Sends the request to a node. Without a response, the result is 502 or 504; null if the response broke off. */
-export type Forward = (backend: Backend) => Promise<HttpResponse | null>
+/**
+ * Sends the request to a node, with another body if one is given. Without a response, the result is 502 or 504; null if
+ * the response broke off.
+ */
+type Forward = (backend: Backend, body?: Buffer) => Promise<HttpResponse | null>
 
 export interface ProxyOptions {
   /** Null closes the connection. */
@@ -40,7 +43,8 @@ export function createProxy({ handle, tls }: ProxyOptions): HttpServer {
   const server = createHttpServer({
     limits: DEFAULT_LIMITS,
     handle(request, respond, remoteAddress) {
-      const send: Forward = (backend) => new Promise((done) => forward(request, remoteAddress, done, backend, agents))
+      const send: Forward = (backend, body = request.body) =>
+        new Promise((done) => forward({ ...request, body }, remoteAddress, done, backend, agents))
       handle(request, send).then(respond, (error: unknown) =>
         respond(errorResponse(502, `the request cannot be forwarded: ${String(error)}`)),
       )

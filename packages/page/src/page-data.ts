@@ -2,5 +2,6 @@
 
 import type { OfflineData } from './app.tsx'
 import type { ConsoleData } from './console/store.ts'
+import type { GradeData } from './grade/grade-view.tsx'
 
-export type PageData = OfflineData | ConsoleData
+export type PageData = OfflineData | ConsoleData | GradeData

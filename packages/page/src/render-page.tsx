@@ -3,15 +3,21 @@
 import { renderToString } from 'preact-render-to-string'
 import { createApp } from './app.tsx'
 import { createConsoleApp } from './console/app.tsx'
+import { createGradeApp } from './grade/grade-view.tsx'
 import type { PageData } from './page-data.ts'
 
 /** In the template that the build makes. */
 export const APP_MARK = '<!-- app -->'
 export const DATA_MARK = '<!-- data -->'
 
-/** The template of the console is another one. */
+/** The console and the report of `grade` have templates of their own. */
 export function renderPage(template: string, data: PageData): string {
-  const { view } = data.view === 'console' ? createConsoleApp(data) : createApp(data, null)
+  const { view } =
+    data.view === 'console'
+      ? createConsoleApp(data)
+      : data.view === 'grade'
+        ? createGradeApp(data)
+        : createApp(data, null)
   const app = renderToString(view)
   // A function, because a text would be searched for `$&`.
   return template.replace(APP_MARK, () => app).replace(DATA_MARK, () => escapeScript(JSON.stringify(data)))

@@ -40,3 +40,25 @@ export { verdictReason } from './verdict-text.ts'
 export { textTable, type Column, type Row } from './text-table.ts'
 export { LEGACY_CHECK_JSON } from './legacy-json.ts'
 export { CLIENT_COLUMNS, clientCells, describeOwnClients } from './client-lines.ts'
+export { gradeMarkdown } from './grade/grade-markdown.ts'
+export {
+  LONG_LAG_MS,
+  TRIAL_NAMES,
+  TRIALS,
+  type GradedRequest,
+  type GradedTrial,
+  type GradeFix,
+  type GradeReport,
+  type LagSurvived,
+  type TrialName,
+  type TrialResult,
+} from './grade/grade-report.ts'
+export {
+  describeOmitted,
+  formatWait,
+  listGradeNotes,
+  listRequestCells,
+  REQUEST_TITLES,
+  writeGradeHeadline,
+} from './grade/grade-sentences.ts'
+export { gradeJunit, gradeText } from './grade/grade-text.ts'

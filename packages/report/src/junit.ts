@@ -10,8 +10,9 @@ import type { RunReport } from './run-report.ts'
 export type JunitSuite =
   | { readonly kind: 'run'; readonly report: RunReport; readonly repro: string }
   | { readonly kind: 'not-run'; readonly file: string; readonly why: string }
+  | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[] }
 
-interface Case {
+export interface Case {
   readonly name: string
   readonly outcome: 'passed' | 'failed' | 'skipped' | 'error'
   readonly seconds: number
@@ -40,6 +41,8 @@ export function junitXml(suites: readonly JunitSuite[]): string {
 }
 
 function suiteOf(suite: JunitSuite): Suite {
+  if (suite.kind === 'cases')
+    return { ...suite, seconds: suite.cases.reduce((sum, { seconds }) => sum + seconds, 0), hint: '' }
   if (suite.kind === 'not-run') {
     const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
     return { name: suite.file, seconds: 0, cases, hint: '' }

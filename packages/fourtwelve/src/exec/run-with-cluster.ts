@@ -1,11 +1,11 @@
 /** Runs a command while a cluster is running, and passes signals on to it. */
 
-import { clusterOf } from '@fourtwelve/protocol'
 import spawn from 'cross-spawn'
 import { UserError, systemError } from '@fourtwelve/files'
 import { textWidth, wrapText } from '@fourtwelve/report/text'
-import { createRequestTally, type RunningCluster } from '@fourtwelve/server'
+import { createRequestTally } from '@fourtwelve/server'
 import { constants } from 'node:os'
+import { listClientVariables } from '../serve/client-variables.ts'
 import type { ServePlan } from '../serve/plan.ts'
 import { withCluster } from '../serve/with-cluster.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
@@ -24,7 +24,11 @@ export function runWithCluster(words: Words, plan: ServePlan, io: Io, requires41
     async use(running, caFile) {
       const early = await Promise.race([signal, Promise.resolve(null)])
       if (early !== null) return codeOfSignal(early)
-      const code = await runCommand(words, { ...io.env, ...variablesOf(running, caFile, plan.flags.readyFile) }, signal)
+      const code = await runCommand(
+        words,
+        { ...io.env, ...listClientVariables(running, caFile, plan.flags.readyFile) },
+        signal,
+      )
       await running.cluster.collectRecords()
       const counts = tally.count()
       const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
@@ -36,29 +40,6 @@ export function runWithCluster(words: Words, plan: ServePlan, io: Io, requires41
     },
   })
 }
-
-/** Undefined ones are not passed on: they would lead to another Vault. */
-const variablesOf = (
-  running: RunningCluster,
-  caFile: string | null,
-  readyFile: string | undefined,
-): Readonly<Record<string, string | undefined>> => ({
-  VAULT_ADDR: running.vaultAddress,
-  VAULT_TOKEN: running.rootToken() ?? undefined,
-  VAULT_CACERT: caFile ?? undefined,
-  VAULT_NAMESPACE: undefined,
-  VAULT_AGENT_ADDR: undefined,
-  VAULT_PROXY_ADDR: undefined,
-  FOURTWELVE_STANDBYS: standbysOf(running).join(','),
-  FOURTWELVE_CONTROL: running.controlAddress,
-  FOURTWELVE_READY_FILE: readyFile,
-})
-
-/** Those of the first cluster. */
-const standbysOf = ({ active: [first], addresses, control }: RunningCluster): readonly string[] =>
-  control.nodes.flatMap((node) =>
-    node !== first && clusterOf(node) === clusterOf(first) ? [addresses[node] ?? ''] : [],
-  )
 
 const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]
 

@@ -9,7 +9,9 @@ const templateOf = ({ view }: PageData): string =>
   fileURLToPath(
     view === 'console'
       ? import.meta.resolve('@fourtwelve/page/console')
-      : import.meta.resolve('@fourtwelve/page/template'),
+      : view === 'grade'
+        ? import.meta.resolve('@fourtwelve/page/grade')
+        : import.meta.resolve('@fourtwelve/page/template'),
   )
 
 export const pageText = (data: PageData): string => renderPage(readFileSync(templateOf(data), 'utf8'), data)

@@ -2,7 +2,7 @@
  * Makes the page from the compiled sources: one HTML file with script, styles, fonts and the simulator in it, because a
  * file in a browser cannot load others.
  *
- * `npm run build` runs it. It writes dist/template.html and dist/console.html if a source is newer.
+ * `npm run build` runs it. It writes the templates in dist/ if a source is newer.
  */
 
 import { createHash } from 'node:crypto'
@@ -16,6 +16,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** In the order of their names. */
 const STYLES = join(ROOT, 'src/style')
 const isOfConsole = (style: string): boolean => style.includes('console')
+const isOfGrade = (style: string): boolean => style.includes('grade')
 /** The last one that is written. */
 const NEWEST = join(ROOT, 'dist/console.html')
 const require = createRequire(import.meta.url)
@@ -74,9 +75,15 @@ async function make(): Promise<void> {
   const simulator = await bundle(join(ROOT, 'dist/simulator/worker.js'))
   await write('template.html', {
     script: await bundle(join(ROOT, 'dist/main.js')),
-    style: style(styles.filter((name) => !isOfConsole(name))),
+    style: style(styles.filter((name) => !isOfConsole(name) && !isOfGrade(name))),
     simulator,
     // The page works offline.
+    connect: "'none'",
+  })
+  await write('grade.html', {
+    script: await bundle(join(ROOT, 'dist/grade/main.js')),
+    style: style(styles.filter((name) => !isOfConsole(name))),
+    simulator: '',
     connect: "'none'",
   })
   await write('console.html', {

@@ -8,6 +8,7 @@ import type { Turn } from '../state/turn.ts'
 
 /** Counts a write. False: reject it. */
 export function admitWrite({ node, monotonicNow }: Turn): boolean {
+  if (node.condition === 'overloaded') return false
   const limit = node.config.max_writes_per_second
   return limit === null || node.writeBudget.take(limit, monotonicNow)
 }

@@ -21,6 +21,7 @@ export const firstCondition = ({ config, store }: NodeState): NodeCondition =>
 export function effectiveRole({ role, condition }: NodeState): Role {
   switch (condition) {
     case 'normal':
+    case 'overloaded':
     case 'dr-secondary':
       return role
     case 'sealed':
@@ -36,7 +37,7 @@ export const knownActive = (node: NodeState): NodeId | null =>
 
 /** Whether the node revokes expired leases. */
 export const isActiveAndNormal = ({ role, condition }: NodeState): boolean =>
-  role === 'active' && condition === 'normal'
+  role === 'active' && (condition === 'normal' || condition === 'overloaded')
 
 export const isSealed = ({ condition }: NodeState): boolean => condition === 'sealed' || condition === 'uninitialized'
 

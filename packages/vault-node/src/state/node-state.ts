@@ -143,6 +143,8 @@ export type NodeCondition =
    * It forwards everything. An active node acts as if it had stepped down (docs/vault/failover.md#failover-timeline).
    */
   | 'plain-standby'
+  /** As the active node, it rejects every write of a client with a 503 (docs/vault/http.md#overload). */
+  | 'overloaded'
 
 export interface NodeAddress {
   /** For clients (Vault's `api_addr`): `http://n0:8200`. */

@@ -1,0 +1,85 @@
+/** `fourtwelve grade -- COMMAND` */
+
+import { PROGRAM_NAMES } from '@fourtwelve/client'
+import { nodesOfTopology } from '@fourtwelve/cluster'
+import { prepareThreads } from '@fourtwelve/live/spare-threads'
+import { MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
+import { TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
+import { closestMatch } from '@fourtwelve/scenario'
+import { WORKER_ENTRY } from '@fourtwelve/server/preflight'
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import { addClusterOptions } from '../serve/cluster-options.ts'
+import { oneOf } from '../serve/options.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { planGrade, TIMEOUT_DEFAULT, type GradeFlags } from './plan.ts'
+
+const HELP = `
+Examples:
+  $ fourtwelve grade --config vault.yaml -- python client.py
+  $ fourtwelve grade --config vault.yaml --only own-write -- ./deploy.sh
+  $ fourtwelve grade --junit grade.xml --report grade.html -- go run .
+
+A client passes a trial if it:
+${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
+
+A trial whose fault the client never meets is not-exercised, for example new-token if it only uses VAULT_TOKEN.
+The command runs once for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
+Its users, roles and secrets come from the key given of --config:
+  given:
+    policies: { app: 'path "secret/*" { capabilities = ["read"] }' }
+    users: { ci: { password: pw, token_policies: [app] } }
+    secrets: { secret/data/app: { color: blue } }
+
+Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults or sends no request, 4 invalid input, 5 internal error.
+`
+
+const TIMEOUT_HOURS_MAX = 24
+
+export function addGradeCommand(program: Command, { io, finish }: CommandContext): void {
+  const command = program
+    .command('grade')
+    .summary('test whether a client survives lag, failovers and overload')
+    .description('Runs a program that uses Vault through trials with faults, and says which of them it survives.')
+    .argument('<command...>', 'the command with its arguments, after --; it must exit with 0 on success')
+    .passThroughOptions()
+    .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
+    .option('--timeout <time>', `end a client that runs longer in one trial (default: ${TIMEOUT_DEFAULT})`, readTimeout)
+    .option(
+      '--failover <timing>',
+      'quick: a failover fails one request; real: it takes as long as in Vault (default: quick)',
+      oneOf(['quick', 'real']),
+    )
+    .option('--client <name>', `show the fixes for this client: ${PROGRAM_NAMES.join(', ')}`, oneOf(PROGRAM_NAMES))
+    .addOption(new Option('--json', 'print JSON').conflicts('markdown'))
+    .option('--markdown', 'print Markdown, for a ticket or a pull request')
+    .option('--junit <file>', 'write JUnit XML')
+    .option('--report <file>', 'write an HTML report')
+  addClusterOptions(command)
+    .option('--root-token <token>', 'root token to use (default: root)')
+    .addHelpText('after', HELP)
+    .action(async (words: readonly [string, ...string[]], flags: GradeFlags) => {
+      const plan = await planGrade(flags, io)
+      prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
+      const { runGrade } = await import('./run-grade.ts')
+      finish(await runGrade(words, flags, plan, io))
+    })
+  // They are accepted, so that `grade` can replace `exec` in a command line.
+  for (const option of command.options) if (option.long === '--lag' || option.long === '--balancer') option.hideHelp()
+}
+
+function readTrials(text: string, before: readonly TrialName[] = []): readonly TrialName[] {
+  const named = text.split(',').map((word) => {
+    const name = TRIAL_NAMES.find((each) => each === word.trim())
+    if (name !== undefined) return name
+    const similar = closestMatch(word, TRIAL_NAMES)
+    throw new InvalidArgumentError(similar === null ? `Use ${TRIAL_NAMES.join(', ')}.` : `Did you mean ${similar}?`)
+  })
+  return [...before, ...named]
+}
+
+/** Returns milliseconds. A number without a unit is in seconds. */
+function readTimeout(text: string): number {
+  const ms = Math.round((parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / MICROS_PER_MS)
+  if (ms > 0 && ms <= TIMEOUT_HOURS_MAX * 3_600_000) return ms
+  throw new InvalidArgumentError(`Use a time such as 30s or 5m, up to ${TIMEOUT_HOURS_MAX}h.`)
+}

@@ -1,0 +1,81 @@
+/** The flags of `grade`, the cluster that they ask for, and the command that repeats a trial. */
+
+import type { ProgramName } from '@fourtwelve/client'
+import { formatDuration, milliseconds, seconds } from '@fourtwelve/protocol'
+import { shellQuote, type TrialName } from '@fourtwelve/report'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { ServeFlags } from '../serve/options.ts'
+import { planServe, type ServePlan } from '../serve/plan.ts'
+import type { Io } from '../terminal/io.ts'
+
+export interface GradeFlags extends Pick<
+  ServeFlags,
+  'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'
+> {
+  readonly only?: readonly TrialName[]
+  /** Milliseconds. */
+  readonly timeout?: number
+  readonly failover?: 'quick' | 'real'
+  readonly client?: ProgramName
+  readonly json?: true
+  readonly markdown?: true
+  readonly junit?: string
+  readonly report?: string
+}
+
+export const TIMEOUT_MS_DEFAULT = 60_000
+export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
+
+/** No quick failover waits for it, and a busy machine must not cause an election in the middle of another trial. */
+const QUIET_ELECTION_TIMEOUT = seconds(60)
+
+/** Throws UserError for a flag or a file that cannot be used. */
+export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
+  const { standbys, clusters, config, tls, set = [], failover, rootToken = 'root' } = flags
+  for (const name of ['lag', 'balancer'] as const)
+    if (flags[name] !== undefined)
+      io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
+  const plan = await planServe(
+    {
+      ...(standbys === undefined ? {} : { standbys }),
+      ...(clusters === undefined ? {} : { clusters }),
+      ...(config === undefined ? {} : { config }),
+      ...(tls === undefined ? {} : { tls }),
+      set: failover === undefined ? set : [...set, ['switches.failover', failover]],
+      rootToken,
+      lag: '0s',
+      storage: 'memory',
+      isForTests: true,
+      port: 0,
+      host: '127.0.0.1',
+      readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
+      debugHeaders: true,
+      history: true,
+    },
+    io,
+  )
+  const { served } = plan
+  if (served.config.switches.failover === 'real') return plan
+  return { ...plan, served: { ...served, config: { ...served.config, election_timeout: QUIET_ELECTION_TIMEOUT } } }
+}
+
+export function writeRepeatCommand(words: readonly string[], flags: GradeFlags, trial: TrialName): string {
+  const { config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
+  const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
+  const valued = Object.entries({
+    config,
+    standbys,
+    clusters,
+    'root-token': rootToken,
+    failover,
+    client,
+    timeout: time,
+  })
+  const options = [
+    ...valued.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)])),
+    ...set.flatMap(([path, value]) => ['--set', `${path}=${value}`]),
+    ...(tls === true ? ['--tls'] : []),
+  ]
+  return ['npx', 'fourtwelve', 'grade', '--only', trial, ...options, '--', ...words].map(shellQuote).join(' ')
+}

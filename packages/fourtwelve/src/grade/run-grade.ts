@@ -1,0 +1,76 @@
+/** Starts the cluster of `grade`, grades the command, and writes the result in every form that was asked for. */
+
+import { gradeClient, type Grades } from '@fourtwelve/grader'
+import { endSpareThreads } from '@fourtwelve/live/spare-threads'
+import { gradeJunit, gradeMarkdown, gradeText, shellQuote, TRIAL_NAMES, type GradeReport } from '@fourtwelve/report'
+import { chooseTls } from '@fourtwelve/server/preflight'
+import { openReport, writeReport } from '../page/write-page.ts'
+import { listClientVariables } from '../serve/client-variables.ts'
+import type { ServePlan } from '../serve/plan.ts'
+import { toReady, writeReadyFile } from '../serve/ready-file.ts'
+import { withCluster } from '../serve/with-cluster.ts'
+import { EXIT, exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
+import type { Io, TextSink } from '../terminal/io.ts'
+import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { TIMEOUT_MS_DEFAULT, writeRepeatCommand, type GradeFlags } from './plan.ts'
+
+type Words = readonly [file: string, ...rest: string[]]
+
+export async function runGrade(words: Words, flags: GradeFlags, plan: ServePlan, io: Io): Promise<ExitCode> {
+  let [junit, page]: (TextSink | null)[] = [null, null]
+  let grades: Grades | null = null
+  try {
+    // They are opened first, so that a path that cannot be written is reported at once.
+    junit = flags.junit === undefined ? null : io.createFile(flags.junit, 'replace')
+    page = openReport(flags.report, io)
+    grades = await gradeOnCluster(words, flags, plan, io)
+  } finally {
+    await endSpareThreads()
+    if (grades === null) for (const file of [junit, page]) file?.discard()
+  }
+  if (grades === null) return EXIT.interrupted
+  const { failover } = plan.served.config.switches
+  const report: GradeReport = { version: 1, command: words.map(shellQuote).join(' '), failover, ...grades }
+  if (flags.json === true) io.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+  else
+    io.stdout.write(flags.markdown === true ? gradeMarkdown(report) : gradeText(report, textStyle(io.stdout, io.env)))
+  junit?.write(gradeJunit(report))
+  junit?.close()
+  writeReport(page, () => ({ view: 'grade', report }))
+  return exitCodeOf(report.result)
+}
+
+async function gradeOnCluster(words: Words, flags: GradeFlags, plan: ServePlan, io: Io): Promise<Grades | null> {
+  const interrupted = io.untilSignal()
+  const { host, readyFile } = plan.flags
+  // The gateway needs the key of the nodes' certificate, too.
+  const tls = await chooseTls(plan.flags, host, io.readText)
+  const progress = startProgressLine(io, 'Grading the client: it runs once for each trial.')
+  return withCluster({ ...plan, ownTls: tls }, io, {
+    onReset: () => undefined,
+    use: (running, caFile) =>
+      gradeClient({
+        running,
+        tls: tls ?? undefined,
+        isRealFailover: plan.served.config.switches.failover === 'real',
+        words,
+        prepareEnvironment(address) {
+          // A request to the address of a node would pass by the trial.
+          const addresses = Object.fromEntries(running.control.nodes.map((node) => [node, address]))
+          const seen = { ...running, vaultAddress: address, addresses }
+          if (readyFile !== undefined) writeReadyFile(readyFile, toReady(seen, caFile))
+          return { ...io.env, ...listClientVariables(seen, caFile, readyFile) }
+        },
+        only: flags.only ?? TRIAL_NAMES,
+        timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
+        client: flags.client ?? null,
+        repeat: (trial) => writeRepeatCommand(words, flags, trial),
+        onTrial(trial, done, all) {
+          // Without this, a trial that begins soon after another would never be named.
+          progress.end()
+          progress.update(() => `${progressBar(done / all)} ${trial}`)
+        },
+        interrupted,
+      }),
+  }).finally(() => progress.end())
+}

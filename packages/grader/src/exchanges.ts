@@ -1,0 +1,147 @@
+/**
+ * The requests of a client in one trial, with their responses. HTTP does not say which request repeats another, so
+ * that is inferred: a request repeats the oldest failed one with its method and path that was answered before it came.
+ */
+
+import { isRead, parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
+import { isConsistentToken, isJsonObject, type JsonValue, type NodeId, type ServeInfo } from '@fourtwelve/protocol'
+
+export interface Arrival {
+  /** Milliseconds since the client started. */
+  readonly at: number
+  readonly method: string
+  /** Without `/v1/` and the query. */
+  readonly path: string
+  /** The same for a request and its retries. */
+  readonly key: string
+  /** `status` asks a node about itself, such as `sys/health`. No fault is aimed at it. */
+  readonly kind: 'login' | 'read' | 'write' | 'status'
+  readonly token: string | null
+  /** Whether its token was created in this trial, and carries an index. */
+  readonly hasNewToken: boolean
+  /** Whether it has X-Vault-Index. */
+  readonly hasIndex: boolean
+  readonly userAgent: string
+  /** The failed request that it repeats. */
+  readonly previous: Exchange | null
+  /** From 1. */
+  readonly attempt: number
+  /** Between the response to `previous` and this request; 0 for a first attempt. */
+  readonly waitMs: number
+  /** The sum of the waits of all attempts so far. */
+  readonly waitedMs: number
+  /** How many of them were shorter than WAIT_MS_MIN. */
+  readonly hastyRetries: number
+}
+
+export interface Exchange extends Arrival {
+  readonly answeredAt: number
+  /** 0 if the response broke off. */
+  readonly status: number
+  /** The first of Vault's errors, or nothing. */
+  readonly error: string
+  readonly served: ServeInfo
+  readonly createsToken: boolean
+}
+
+/** A little less than 100 ms, so that a client with that wait is not judged by the precision of its timer. */
+const WAIT_MS_MIN = 90
+
+const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
+const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
+
+/** A 404 is an answer: the secret does not exist. */
+export const isFailure = ({ status }: Exchange): boolean => status === 0 || (status >= 400 && status !== 404)
+
+export class ExchangeLog {
+  readonly all: Exchange[] = []
+  readonly #newTokens = new Set<string>()
+  /** By key: the failed requests that were not repeated yet. */
+  readonly #unrepeated = new Map<string, Exchange[]>()
+
+  describe({ method, target, headers }: HttpRequest, at: number): Arrival {
+    const [url = '', query = ''] = target.split('?')
+    const path = url.replace(/^\/v1\//, '')
+    const { token, index } = readVaultHeaders(headers)
+    const key = `${/(?:^|&)list=/.test(query) ? 'LIST' : method} ${path}`
+    const failed = this.#unrepeated.get(key) ?? []
+    const previous = (failed[0]?.answeredAt ?? Infinity) <= at ? (failed.shift() ?? null) : null
+    const waitMs = previous === null ? 0 : at - previous.answeredAt
+    return {
+      at,
+      method,
+      path,
+      key,
+      kind: STATUS_PATH.test(path) ? 'status' : isRead(method) ? 'read' : LOGIN_PATH.test(path) ? 'login' : 'write',
+      token,
+      hasNewToken: token !== null && this.#newTokens.has(token),
+      hasIndex: index.length > 0,
+      userAgent: findHeader(headers, 'user-agent') ?? '',
+      previous,
+      attempt: (previous?.attempt ?? 0) + 1,
+      waitMs,
+      waitedMs: (previous?.waitedMs ?? 0) + waitMs,
+      hastyRetries: previous === null ? 0 : previous.hastyRetries + Number(waitMs < WAIT_MS_MIN),
+    }
+  }
+
+  add(arrival: Arrival, node: NodeId, response: HttpResponse | null, answeredAt: number): Exchange {
+    const body = parseBody(response?.body ?? null)
+    const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
+    const errors = fieldOf(body, 'errors')
+    const [error]: readonly JsonValue[] = Array.isArray(errors) ? errors : []
+    // A renewal returns the token that it was sent with.
+    const isCreated = typeof token === 'string' && token !== '' && token !== arrival.token
+    if (isCreated && isConsistentToken(token)) this.#newTokens.add(token)
+    const exchange: Exchange = {
+      ...arrival,
+      answeredAt,
+      status: response?.status ?? 0,
+      error: typeof error === 'string' ? error : '',
+      served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
+      createsToken: isCreated,
+    }
+    this.all.push(exchange)
+    if (isFailure(exchange) && exchange.kind !== 'status') {
+      const failed = this.#unrepeated.get(exchange.key) ?? []
+      failed.push(exchange)
+      this.#unrepeated.set(exchange.key, failed)
+    }
+    return exchange
+  }
+}
+
+/** All attempts that lead to this one, the first one first. */
+function listAttempts(last: Exchange): readonly Exchange[] {
+  const attempts: Exchange[] = []
+  for (let each: Exchange | null = last; each !== null; each = each.previous) attempts.push(each)
+  return attempts.toReversed()
+}
+
+/** The attempts of the request that was repeated most often after one of these failures. */
+export function findLongestRetries(all: readonly Exchange[], failures: readonly Exchange[]): readonly Exchange[] {
+  const descended = new Set(failures)
+  let longest = failures[0]
+  for (const each of all) {
+    if (each.previous === null || !descended.has(each.previous)) continue
+    descended.add(each)
+    if (each.attempt > (longest?.attempt ?? 0)) longest = each
+  }
+  return longest === undefined ? [] : listAttempts(longest)
+}
+
+function findHeader(headers: readonly string[], name: string): string | undefined {
+  const at = headers.findIndex((text, place) => place % 2 === 0 && text.toLowerCase() === name)
+  return at === -1 ? undefined : headers[at + 1]
+}
+
+export function parseBody(body: string | Buffer | null): JsonValue {
+  try {
+    return JSON.parse(body?.toString() ?? '') as JsonValue
+  } catch {
+    return null
+  }
+}
+
+export const fieldOf = (value: JsonValue, name: string): JsonValue =>
+  isJsonObject(value) ? (value[name] ?? null) : null

@@ -1,0 +1,35 @@
+/** Every trial by its name. `TRIALS` of @fourtwelve/report has their order, and says what they ask. */
+
+import { count, type TrialName } from '@fourtwelve/report'
+import { badLogin } from './bad-login.ts'
+import { crash, stepDown } from './failover.ts'
+import { longLag, newToken, stuckStandby } from './lagging-standby.ts'
+import { ownWrite } from './own-write.ts'
+import { overload, rateLimit } from './pushback.ts'
+import type { Trial } from './trial.ts'
+import { describeBadEnd } from './verdicts.ts'
+
+const baseline: Trial = () =>
+  Promise.resolve({
+    handle: (_, send) => send(),
+    judge(ending) {
+      const { length } = ending.exchanges
+      const sent = length === 0 ? 'It sent no request to VAULT_ADDR.' : `It sent ${count(length, 'request')}.`
+      const badEnd = describeBadEnd(ending)
+      const result = badEnd === null && length > 0 ? 'pass' : 'fail'
+      return { result, reason: badEnd === null ? sent : `${badEnd} ${sent}`, met: [] }
+    },
+  })
+
+export const ALL_TRIALS: Readonly<Record<TrialName, Trial>> = {
+  baseline,
+  'new-token': newToken,
+  'long-lag': longLag,
+  'own-write': ownWrite,
+  'step-down': stepDown,
+  crash,
+  'rate-limit': rateLimit,
+  overload,
+  'stuck-standby': stuckStandby,
+  'bad-login': badLogin,
+}

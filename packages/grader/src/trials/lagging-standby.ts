@@ -1,0 +1,89 @@
+/** The trials in which a held standby returns 412: `new-token`, `long-lag` and `stuck-standby`. */
+
+import { LONG_LAG_MS } from '@fourtwelve/report'
+import { findLongestRetries, type Arrival, type Exchange } from '../exchanges.ts'
+import { holdStandby, NO_STANDBY, releaseStandby } from './held-standby.ts'
+import type { Ending, Trial, Verdict } from './trial.ts'
+import { describeRetries, isHammering, judgeHammering, judgeSurvival, judgeUnmet, notExercised } from './verdicts.ts'
+
+/** How long `stuck-standby` watches a client after its first 412. */
+const STUCK_MS = 10_000
+
+interface Lag {
+  /** Whether a request that asks for the client's own write meets the standby, besides one with a new token. */
+  readonly includesIndex: boolean
+  /** Whether the standby catches up before it gets this request. */
+  readonly isOver: (arrival: Arrival, first: Exchange, last: Exchange) => boolean
+  readonly onRejection?: (exchange: Exchange, endAfter: (ms: number) => void) => void
+  /** `whyUnmet` is the reason if `met` is empty. */
+  readonly judge: (ending: Ending, met: readonly Exchange[], whyUnmet: string) => Verdict
+}
+
+const createTrial =
+  ({ includesIndex, isOver, onRejection, judge }: Lag): Trial =>
+  async ({ stage, endAfter }) => {
+    const [standby] = stage.standbys
+    if (standby === undefined) return NO_STANDBY
+    await holdStandby(stage, standby)
+    const met: Exchange[] = []
+    let [isHeld, hasWritten, isForwarded] = [true, false, false]
+    const needsLog = ({ kind, hasNewToken, hasIndex }: Arrival): boolean =>
+      (kind === 'read' || kind === 'write') && (hasNewToken || (includesIndex && hasIndex && hasWritten))
+    return {
+      async handle(arrival, send) {
+        if (!isHeld || isForwarded || !needsLog(arrival)) {
+          hasWritten = (await send()).served.lastWritten > 0 || hasWritten
+          return
+        }
+        const [first, last] = [met[0], met.at(-1)]
+        if (first !== undefined && last !== undefined && isOver(arrival, first, last)) {
+          isHeld = false
+          await releaseStandby(stage, standby)
+        }
+        const exchange = await send({ node: standby })
+        if (exchange.status !== 412) {
+          // A held standby delays each write that it forwards, which is no part of this trial.
+          isForwarded = met.length === 0 && exchange.served.forwarded !== null && exchange.served.forwarded !== 'always'
+          return
+        }
+        met.push(exchange)
+        onRejection?.(exchange, endAfter)
+      },
+      judge(ending) {
+        const index = includesIndex ? ', and sent no X-Vault-Index after a write' : ''
+        const whyUnmet = isForwarded
+          ? 'The standby forwarded its request, so it got no 412.'
+          : `It used no new service token${index}, so it got no 412.`
+        return judge(ending, met, whyUnmet)
+      },
+    }
+  }
+
+const judgeLag: Lag['judge'] = (ending, met, whyUnmet) =>
+  met.length === 0 ? judgeUnmet(ending, whyUnmet) : judgeSurvival(ending, met)
+
+/** The two 412s go to the same request. Otherwise two threads that retry once would pass, or not, by their timing. */
+export const newToken: Trial = createTrial({
+  includesIndex: false,
+  isOver: (_, __, last) => last.previous?.status === 412,
+  judge: judgeLag,
+})
+
+export const longLag: Trial = createTrial({
+  includesIndex: true,
+  isOver: ({ at }, first) => at - first.answeredAt >= LONG_LAG_MS,
+  judge: judgeLag,
+})
+
+export const stuckStandby: Trial = createTrial({
+  includesIndex: true,
+  isOver: () => false,
+  onRejection: (exchange, endAfter) => endAfter(isHammering(exchange) ? 0 : STUCK_MS),
+  judge({ code, exchanges }, met, whyUnmet) {
+    if (met.length === 0) return notExercised(whyUnmet)
+    const attempts = findLongestRetries(exchanges, met)
+    const retries = attempts.length === 1 ? 'no retry' : describeRetries(attempts)
+    const reason = code === null ? `It sent ${retries}, and had not given up.` : `It sent ${retries}, and gave up.`
+    return judgeHammering(met) ?? { result: 'pass', reason, met }
+  },
+})

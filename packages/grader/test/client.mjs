@@ -1,0 +1,59 @@
+/**
+ * A client whose behavior the JSON of its argument chooses. It logs in, writes a secret and reads it, and exits with 1
+ * at the first error.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+
+const {
+  steps = ['login', 'write', 'read'],
+  retries = 0,
+  waitMs = 100,
+  growth = 2,
+  retried = [412, 429, 500, 502, 503],
+  sendsIndex = false,
+  readers = 1,
+  ignoresErrors = false,
+  logsInAgain = false,
+  pollsForWrite = false,
+  tokenType = 'service',
+} = JSON.parse(process.argv[2] ?? '{}')
+
+let token = process.env.VAULT_TOKEN
+let index
+
+async function send(method, path, body) {
+  for (let attempt = 0; ; attempt++) {
+    const headers = { 'X-Vault-Token': token, ...(sendsIndex && index && { 'X-Vault-Index': index }) }
+    const response = await fetch(`${process.env.VAULT_ADDR}/v1/${path}`, {
+      method,
+      headers,
+      body: JSON.stringify(body),
+    })
+    const text = await response.text()
+    index = response.headers.get('X-Vault-Index') ?? index
+    if (response.ok || ignoresErrors) return JSON.parse(text)
+    if (attempt === retries || !retried.includes(response.status)) throw new Error(text)
+    if (waitMs > 0) await sleep(waitMs * growth ** attempt)
+    if (logsInAgain) await STEPS.login()
+  }
+}
+
+async function read() {
+  const { data } = await send('GET', 'secret/data/app')
+  if (pollsForWrite && data.data.color !== 'red') await sleep(200).then(read)
+}
+
+const STEPS = {
+  async login() {
+    token = (await send('POST', 'auth/userpass/login/ci', { password: 'pw' })).auth.client_token
+  },
+  async child() {
+    token = (await send('POST', 'auth/token/create', { policies: ['app'], type: tokenType })).auth.client_token
+  },
+  write: () => send('POST', 'secret/data/app', { data: { color: 'red' } }),
+  read: () => Promise.all(Array.from({ length: readers }, read)),
+  health: () => send('GET', 'sys/health'),
+}
+
+for (const step of steps) await STEPS[step]()

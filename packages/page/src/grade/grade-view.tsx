@@ -1,0 +1,108 @@
+/** The report of `grade`: the result of each trial, and below it the requests, the fix and the command to repeat it. */
+
+import {
+  describeOmitted,
+  listGradeNotes,
+  listRequestCells,
+  REQUEST_TITLES,
+  TRIALS,
+  writeGradeHeadline,
+  type GradedTrial,
+  type GradeFix,
+  type GradeReport,
+} from '@fourtwelve/report'
+import type { JSX } from 'preact'
+import { Bar } from '../frame/bar.tsx'
+import type { App } from '../frame/come-alive.ts'
+
+export interface GradeData {
+  readonly view: 'grade'
+  readonly report: GradeReport
+}
+
+export const createGradeApp = ({ report }: GradeData): App => ({
+  view: <GradeView report={report} />,
+  start: () => undefined,
+})
+
+const COLORS = { pass: 'ok', fail: 'bad', 'not-exercised': 'old' } as const
+
+function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
+  const firstFailure = report.trials.find(({ result }) => result === 'fail')
+  return (
+    <>
+      <Bar>
+        <span>Grade of a client</span>
+      </Bar>
+      <main class="grade">
+        <h1 class="sentence">{writeGradeHeadline(report)}</h1>
+        <p class="explanation">
+          <code>{report.command}</code>
+        </p>
+        {listGradeNotes(report).map((note) => (
+          <p key={note}>{note}</p>
+        ))}
+        {report.trials.map((trial) => (
+          <details key={trial.name} open={trial === firstFailure}>
+            <summary>
+              <b>{trial.name}</b> <span class={`badge ${COLORS[trial.result]}`}>{trial.result}</span>{' '}
+              <span>{trial.reason}</span>
+            </summary>
+            <TrialDetails trial={trial} />
+          </details>
+        ))}
+      </main>
+    </>
+  )
+}
+
+const TrialDetails = ({ trial }: { readonly trial: GradedTrial }): JSX.Element => (
+  <div>
+    <p class="explanation">
+      A client passes if it {TRIALS[trial.name]}. {describeOmitted(trial, trial.requests.length)}
+    </p>
+    {trial.requests.length === 0 ? null : <Requests trial={trial} />}
+    {trial.fix === null ? null : <Fix fix={trial.fix} />}
+    {trial.result === 'fail' && trial.output !== '' ? <Code title="The end of its output" text={trial.output} /> : null}
+    <Code title="To repeat this trial" text={trial.repeat} />
+  </div>
+)
+
+const Requests = ({ trial }: { readonly trial: GradedTrial }): JSX.Element => (
+  <section class="clients" tabIndex={0} aria-label={`Requests in ${trial.name}`}>
+    <table>
+      <thead>
+        <tr>
+          {REQUEST_TITLES.map((title) => (
+            <th key={title}>{title}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {trial.requests.map((request, row) => (
+          <tr key={row} class={request.met_fault ? 'met' : undefined}>
+            {listRequestCells(request).map((text, column) => (
+              <td key={column}>{text}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  </section>
+)
+
+const Fix = ({ fix: { advice, lines } }: { readonly fix: GradeFix }): JSX.Element => (
+  <>
+    <p>
+      <b>Fix:</b> {advice}
+    </p>
+    {lines === null ? null : <Code title={`${lines.where} (tested ${lines.tested})`} text={lines.text} />}
+  </>
+)
+
+const Code = ({ title, text }: { readonly title: string; readonly text: string }): JSX.Element => (
+  <figure>
+    <figcaption>{title}</figcaption>
+    <pre tabIndex={0}>{text}</pre>
+  </figure>
+)

@@ -1,0 +1,85 @@
+/** The result of `grade`. It is its JSON, too, so programs depend on these keys (docs/grade.md#json). */
+
+import type { ProgramName } from '@fourtwelve/client'
+import type { Snippet } from '@fourtwelve/comparison'
+
+/** When a client passes each trial, in the order in which they run. */
+export const TRIALS = {
+  baseline: 'works without faults',
+  'new-token': 'survives two 412s for its new token',
+  'long-lag': 'survives a standby that is held for 2.5 s after its first 412',
+  'own-write': 'does not end with an older value than it wrote',
+  'step-down': 'survives a step-down of the active node',
+  crash: 'survives a crash of the active node',
+  'rate-limit': 'waits after a 429, and then succeeds',
+  overload: 'waits after a 503, and then succeeds',
+  'stuck-standby': 'backs off from a standby that never catches up',
+  'bad-login': 'does not repeat a rejected login until it is locked out',
+} as const
+
+export const LONG_LAG_MS = 2_500
+
+export type TrialName = keyof typeof TRIALS
+export const TRIAL_NAMES = Object.keys(TRIALS) as readonly TrialName[]
+
+export type TrialResult = 'pass' | 'fail' | 'not-exercised'
+
+export interface GradeReport {
+  readonly version: 1
+  /** `inconclusive`: the client has failed `baseline`, and no other trial ran. */
+  readonly result: 'pass' | 'fail' | 'inconclusive'
+  /** As a shell reads it. */
+  readonly command: string
+  readonly client: ProgramName
+  readonly failover: 'quick' | 'real'
+  readonly trials: readonly GradedTrial[]
+  /** Null unless the client has met the fault of `stuck-standby`. */
+  readonly longest_lag: LagSurvived | null
+}
+
+export interface LagSurvived {
+  readonly ms: number
+  /** The client had not given up when the trial ended. */
+  readonly at_least: boolean
+}
+
+export interface GradedTrial {
+  readonly name: TrialName
+  readonly result: TrialResult
+  readonly reason: string
+  /** Null if the client was ended, or did not run. */
+  readonly exit_code: number | null
+  readonly timed_out: boolean
+  readonly duration_ms: number
+  /** Of the request that was repeated most often after the fault. */
+  readonly retries: number
+  readonly waits_ms: readonly number[]
+  readonly request_count: number
+  /** Of many, those around the fault. */
+  readonly requests: readonly GradedRequest[]
+  /** The end of what the client has printed. */
+  readonly output: string
+  readonly fix: GradeFix | null
+  /** The command that runs this trial again. */
+  readonly repeat: string
+}
+
+export interface GradedRequest {
+  /** Since the client started. */
+  readonly at_ms: number
+  readonly method: string
+  readonly path: string
+  readonly node: string
+  readonly status: number
+  readonly error: string
+  readonly attempt: number
+  /** Null for a first attempt. */
+  readonly wait_ms: number | null
+  readonly met_fault: boolean
+}
+
+export interface GradeFix {
+  readonly advice: string
+  /** Null if none are known for this client. */
+  readonly lines: Snippet | null
+}
