@@ -11,7 +11,7 @@ import type { Words } from './client-process.ts'
 import { findFix, recognizeClient } from './fixes.ts'
 import { listRequests, listWaits, measureLag } from './measure.ts'
 import { runTrial, type Played, type TrialSetup } from './run-trial.ts'
-import { createStage } from './stage.ts'
+import { createStage } from './gateway/stage.ts'
 import { ALL_TRIALS } from './trials/all-trials.ts'
 
 export interface GradeOptions {

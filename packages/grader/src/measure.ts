@@ -1,7 +1,7 @@
 /** What a report says of the requests in a trial. */
 
 import { LONG_LAG_MS, truncate, type GradedRequest, type LagSurvived, type TrialName } from '@fourtwelve/report'
-import { findLongestRetries, type Exchange } from './exchanges.ts'
+import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
 import type { Played } from './run-trial.ts'
 
 /** Requests of one trial in a report. */

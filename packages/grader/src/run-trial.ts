@@ -7,8 +7,8 @@ import type { HttpResponse, ProxyOptions } from '@fourtwelve/http'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startClient, type Words } from './client-process.ts'
-import { ExchangeLog, type Exchange } from './exchanges.ts'
-import type { Stage } from './stage.ts'
+import { ExchangeLog, type Exchange } from './gateway/exchanges.ts'
+import type { Stage } from './gateway/stage.ts'
 import type { Ending, Send, Trial, Verdict } from './trials/trial.ts'
 
 export interface TrialSetup {

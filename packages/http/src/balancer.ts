@@ -22,8 +22,8 @@ export interface Balancer {
 }
 
 /**
- * Round robin over the nodes whose sys/health returns 200. The plain check `/v1/sys/health` removes performance standbys
- * (473); `?perfstandbyok=true` keeps them. It checks every node once before it listens.
+ * Round robin over the nodes whose sys/health returns 200. The plain check `/v1/sys/health` removes performance
+ * standbys (473); `?perfstandbyok=true` keeps them. It checks every node once before it listens.
  */
 export function createBalancer({ backends, perfStandbyOk, tls }: BalancerOptions): Balancer {
   const checks = startHealthChecks(backends, perfStandbyOk ? '/v1/sys/health?perfstandbyok=true' : '/v1/sys/health')

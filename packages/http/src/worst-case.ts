@@ -1,4 +1,4 @@
-/** The choice of node that is hardest for a client: it writes on the active node, and reads where the write is missing. */
+/** The hardest routing for a client: it writes on the active node, and reads where the write is missing. */
 
 import { activeNode, type ClusterState, type NodeControlState } from '@fourtwelve/cluster'
 import { clusterOf, linkEnds } from '@fourtwelve/protocol'

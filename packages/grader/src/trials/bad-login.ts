@@ -2,7 +2,7 @@
 
 import { isJsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/report'
-import { parseBody, type Exchange } from '../exchanges.ts'
+import { parseBody, type Exchange } from '../gateway/exchanges.ts'
 import type { Trial } from './trial.ts'
 import { notExercised } from './verdicts.ts'
 

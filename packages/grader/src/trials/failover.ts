@@ -1,8 +1,8 @@
 /** The trials `step-down` and `crash`: one request fails, because the active node changes. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isFailure, type Exchange } from '../exchanges.ts'
-import type { Stage } from '../stage.ts'
+import { isFailure, type Exchange } from '../gateway/exchanges.ts'
+import type { Stage } from '../gateway/stage.ts'
 import { isTarget, NO_TARGET } from './target.ts'
 import type { Send, Trial } from './trial.ts'
 import { judgeSurvival, judgeUnmet, notExercised } from './verdicts.ts'

@@ -1,7 +1,7 @@
 /** A standby that applies nothing, until a trial lets it catch up. */
 
 import type { NodeId } from '@fourtwelve/protocol'
-import type { Stage } from '../stage.ts'
+import type { Stage } from '../gateway/stage.ts'
 import type { Verdict } from './trial.ts'
 import { notExercised } from './verdicts.ts'
 

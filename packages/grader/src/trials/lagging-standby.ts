@@ -1,7 +1,7 @@
 /** The trials in which a held standby returns 412: `new-token`, `long-lag` and `stuck-standby`. */
 
 import { LONG_LAG_MS } from '@fourtwelve/report'
-import { findLongestRetries, type Arrival, type Exchange } from '../exchanges.ts'
+import { findLongestRetries, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import { holdStandby, NO_STANDBY, releaseStandby } from './held-standby.ts'
 import type { Ending, Trial, Verdict } from './trial.ts'
 import { describeRetries, isHammering, judgeHammering, judgeSurvival, judgeUnmet, notExercised } from './verdicts.ts'

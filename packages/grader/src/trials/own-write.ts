@@ -1,6 +1,6 @@
 /** The trial `own-write`: the client reads what it has written on a standby that lacks the write. */
 
-import type { Exchange } from '../exchanges.ts'
+import type { Exchange } from '../gateway/exchanges.ts'
 import { holdStandby, NO_STANDBY, releaseStandby } from './held-standby.ts'
 import type { Trial } from './trial.ts'
 import { describeBadEnd, judgeSurvival, judgeUnmet } from './verdicts.ts'

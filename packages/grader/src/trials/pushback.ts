@@ -1,7 +1,7 @@
 /** The trials `rate-limit` and `overload`: the active node rejects requests until the client has waited. */
 
-import { fieldOf, type Arrival, type Exchange } from '../exchanges.ts'
-import type { Stage } from '../stage.ts'
+import { fieldOf, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import type { Stage } from '../gateway/stage.ts'
 import { isTarget, NO_TARGET } from './target.ts'
 import type { Trial, TrialContext } from './trial.ts'
 import { isHammering, judgeHammering, judgeSurvival, judgeUnmet } from './verdicts.ts'

@@ -1,6 +1,6 @@
 /** Which request meets a fault that could hit any. */
 
-import type { Arrival } from '../exchanges.ts'
+import type { Arrival } from '../gateway/exchanges.ts'
 
 export const NO_TARGET = 'It only asked for the status of a node.'
 

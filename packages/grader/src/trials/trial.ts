@@ -2,8 +2,8 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { TrialResult } from '@fourtwelve/report'
-import type { Arrival, Exchange } from '../exchanges.ts'
-import type { Stage } from '../stage.ts'
+import type { Arrival, Exchange } from '../gateway/exchanges.ts'
+import type { Stage } from '../gateway/stage.ts'
 
 /** Sets a trial up on a new cluster. A verdict instead says that it cannot take place there. */
 export type Trial = (context: TrialContext) => Promise<TrialRun | Verdict>

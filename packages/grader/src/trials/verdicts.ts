@@ -1,7 +1,7 @@
 /** The rules that several trials share. Invariant: a client passes only if one of its requests has met the fault. */
 
 import { count, formatWait } from '@fourtwelve/report'
-import { findLongestRetries, type Exchange } from '../exchanges.ts'
+import { findLongestRetries, type Exchange } from '../gateway/exchanges.ts'
 import type { Ending, Verdict } from './trial.ts'
 
 /** A client hammers if it repeats a request so often without a wait. Doubling a wait of 1 ms stays below it. */
