@@ -4,6 +4,7 @@ question: Why does an AppRole login with a new secret id fail with 400 "invalid 
 answer:
   A standby has not applied the secret id yet. Do not retry, because five failures lock the role for 15 minutes. Log in
   on the active node, or send the X-Vault-Index of the secret id. Then the standby returns 412, which is safe to retry.
+  To end a lock early, use sys/locked-users.
 topology: { standbys: 1 }
 lag: 2s
 server:
@@ -38,6 +39,9 @@ steps:
     body: *ci
     expect: 403
     note: on every node, and for all jobs with this role
+  - { node: n0, get: sys/auth/approle, save: { mount: data.accessor }, expect: 200 }
+  - { node: n0, post: 'sys/locked-users/${mount}/unlock/ci', expect: 204, note: an operator ends the lock }
+  - { node: n0, post: auth/approle/login, token: none, body: *ci, expect: 200 }
   - node: n0
     post: auth/approle/role/web/secret-id
     save: { sid: data.secret_id }

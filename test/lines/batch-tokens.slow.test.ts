@@ -3,7 +3,7 @@ import { generateKeyPairSync, sign } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { lacks } from '../skip.ts'
 import { holdStandby, logIn, SECRET, startLinesCluster } from './cluster.ts'
-import { eventually, runShell, send, startServer } from './tools.ts'
+import { runShell, send, startVault } from './tools.ts'
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const now = Math.floor(Date.now() / 1000)
@@ -40,14 +40,6 @@ const runAsRoot = (url: string, script: string) => runShell(script, { VAULT_ADDR
 async function configure(url: string, path: string, body: object) {
   const { status, text } = await send(url, path, 'root', body)
   expect(status, text).toBeLessThan(300)
-}
-
-async function startVault() {
-  const { url, printed } = await startServer((address) =>
-    `vault server -dev -dev-root-token-id=root -dev-listen-address=${address}`.split(' '),
-  )
-  await eventually(() => expect(printed.out).toContain('Root Token'))
-  return url
 }
 
 describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch tokens', () => {

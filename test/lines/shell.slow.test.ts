@@ -78,4 +78,17 @@ describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
     await runShell(`${lines}\nvault write ${LOGIN} password=wrong`, environment)
     expect(await listStatuses(cluster, LOGIN)).toEqual([200, 400])
   })
+
+  test.each([
+    ['412', 'kv get secret/app', 'sys/internal/ui/mounts/secret/app', 0],
+    ['403', 'kv get secret/app', null, 2],
+    ['403', `read ${SECRET}`, SECRET, 0],
+  ])('with kv_preflight %s and retries, vault %s', async (kv_preflight, words, refusedPath, code) => {
+    await using cluster = await startLinesCluster({ switches: { kv_preflight } })
+    await holdStandby(cluster)
+    const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
+    const read = runShell(`${LINES.envRetry5.text}\nvault ${words}`, environment)
+    if (refusedPath !== null) await releaseAfter412s(cluster, refusedPath, 1)
+    expect(await read).toMatchObject({ code })
+  })
 })

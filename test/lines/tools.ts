@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -59,6 +59,14 @@ export async function startServer(writeCommand: (address: string) => readonly st
     if (response?.ok !== true) throw new Error(`the server does not answer: ${printed.errors}`)
   })
   return { url: `http://${address}`, printed }
+}
+
+export async function startVault() {
+  const { url, printed } = await startServer((address) =>
+    `vault server -dev -dev-root-token-id=root -dev-listen-address=${address}`.split(' '),
+  )
+  await eventually(() => expect(printed.out).toContain('Root Token'))
+  return url
 }
 
 export async function send(url: string, path: string, token: string, body?: object, headers = {}) {

@@ -7,6 +7,7 @@
 import { PROGRAM_NAMES } from '@fourtwelve/client'
 import { formatDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
+import { describeAliasWrites } from './alias-changes.ts'
 import { CLIENT_CHANGES, type ClientChangeName } from './client-changes.ts'
 import { LINES, writeChildBatchLines, writeWalWaitLines } from './lines/index.ts'
 import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchLines } from './login-changes.ts'
@@ -123,7 +124,10 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
         hasStep(scenario, 'lease')
           ? "The leases of these jobs are cut to the token's TTL, and must be revoked one by one."
           : 'Leases are cut to its TTL.',
-      ].join(' '),
+        describeAliasWrites(scenario, scenario.isBuiltIn === true),
+      ]
+        .join(' ')
+        .trimEnd(),
     apply: batchTokens,
   },
 

@@ -32,6 +32,12 @@ interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' |
   readonly lines: Readonly<Partial<Record<ProgramName, Snippet>>>
 }
 
+/** See docs/vault/requests.md#kv-preflight. */
+export const KV_PREFLIGHT =
+  'With a new token, `vault kv get` may get a 403 that is not retried (inferred; switch kv_preflight): use `vault read`.'
+
+const mayUseCli = ({ clients }: Scenario): boolean => clients.some(({ program = 'cli' }) => program === 'cli')
+
 const changeJobs = (preset: ClientPreset, { lines, price, ...change }: JobChange): Change =>
   addForwarding(preset, {
     ...change,
@@ -42,7 +48,7 @@ const changeJobs = (preset: ClientPreset, { lines, price, ...change }: JobChange
       const own = listPrograms(workload).flatMap((program) => lines[program] ?? [])
       return own.length > 0 ? own : Object.values(lines).slice(0, 1)
     },
-    price: () => price,
+    price: (workload) => ('cli' in lines && mayUseCli(workload) ? `${price} ${KV_PREFLIGHT}` : price),
     apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),
   })
 

@@ -10,6 +10,9 @@ export interface Login {
   readonly role: LoginRole | null
   readonly isBatch: boolean
   readonly ttl: Micros
+  readonly entityId: string
+  /** The metadata that it gives its alias, as text. */
+  readonly metadata: string
 }
 
 export type JobStep = Login | { readonly kind: 'renewal' | 'child' | 'lease' | 'write' | 'read' }
@@ -35,6 +38,9 @@ export function classifyStep(example: Exchange | null, given: Given): JobStep {
     role: mount !== undefined && typeof role === 'string' ? { ...mount, role } : null,
     isBatch: readAuth('token_type') === 'batch',
     ttl: seconds(Number(readAuth('lease_duration') ?? 0)),
+    entityId: JSON.stringify(readAuth('entity_id') ?? ''),
+    // The role of Kubernetes is in the metadata of the token only.
+    metadata: mount?.type === 'kubernetes' ? '' : JSON.stringify(readAuth('metadata') ?? null),
   }
 }
 

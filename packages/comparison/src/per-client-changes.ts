@@ -2,7 +2,7 @@
 
 import { PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import type { ClientLoad } from '@fourtwelve/scenario'
-import { CLIENT_CHANGES, setPreset, type ClientChangeName } from './client-changes.ts'
+import { CLIENT_CHANGES, KV_PREFLIGHT, setPreset, type ClientChangeName } from './client-changes.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { listPrograms } from './situation.ts'
 import { eachClient } from './workload-changes.ts'
@@ -36,7 +36,10 @@ function changeEachClient(
     price({ clients }) {
       const left = clients.filter((client) => findPreset(client) === undefined)
       const titles = new Set(left.map(({ program, name }) => (program === undefined ? name : PROGRAMS[program].title)))
-      return titles.size === 0 ? '' : `There are no such lines for ${[...titles].join(' or ')}.`
+      return [
+        ...(titles.size === 0 ? [] : [`There are no such lines for ${[...titles].join(' or ')}.`]),
+        ...(clients.some(({ program }) => program === 'cli') ? [KV_PREFLIGHT] : []),
+      ].join(' ')
     },
     apply: (workload) =>
       listPrograms(workload).some((program) => program in presets)

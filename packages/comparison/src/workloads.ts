@@ -3,6 +3,7 @@
 import type { Spikes } from '@fourtwelve/cluster'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
 import { scaleServiceTimes } from './active-load.ts'
+import { playClaimsOfJobs } from './alias-changes.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from './fit-jobs.ts'
 import { applySituation } from './situation.ts'
@@ -116,7 +117,8 @@ export function builtInWorkload(name: WorkloadName, settings: readonly Setting[]
 /** Applies the user's situation, and sizes the runs unless `settings` fix their duration. */
 export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
-  const situated = applySituation({ ...written, lag, crypto: 'fake' })
+  const isStated = settings.some(([path]) => path === 'server.switches.alias_metadata')
+  const situated = applySituation({ ...(isStated ? written : playClaimsOfJobs(written)), lag, crypto: 'fake' })
   const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(situated))
   const scenario = isFitted ? fitJobs(situated) : thinJobs(situated)
   const problem = checkSize(scenario)

@@ -1,6 +1,7 @@
 import { CHANGES } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
-import { CHILD, DATABASE_JOBS, jobs, load, LOGIN, READ } from './play.ts'
+import { createKey, signToken } from '../../vault-formats/test/jose/sign-token.ts'
+import { CHILD, DATABASE_JOBS, jobs, load, LOGIN, READ, run } from './play.ts'
 
 it.each([
   ['renew their token', jobs([{ post: 'auth/token/renew-self', token: 'tok' }])],
@@ -52,4 +53,50 @@ it('chooses a TTL that covers the job, and is never longer than that of the role
 
 it('names the price for jobs that hold leases', () => {
   expect(CHANGES.batch.price(load(DATABASE_JOBS))).toContain('The leases of these jobs')
+})
+
+const jwtJobs = (role) =>
+  jobs([], {
+    requests: [
+      { put: 'sys/auth/jwt', body: { type: 'jwt' } },
+      { put: 'auth/jwt/config', body: { jwt_validation_pubkeys: KEY.publicPem } },
+      ...['ci', 'cd'].map((name) => ({
+        put: `auth/jwt/role/${name}`,
+        body: { role_type: 'jwt', user_claim: 'sub', bound_subject: 'app', token_policies: 'ci', ...role },
+      })),
+      { put: 'auth/jwt/login', body: jwtLogin('ci').body },
+    ],
+    client: { flow: [jwtLogin('ci'), READ] },
+  })
+const KEY = createKey('ES256')
+const JWT = signToken('ES256', KEY.privateKey, { sub: 'app', job_id: '1', project: '2', iat: 1, exp: 4e9 })
+const jwtLogin = (role) => ({ ...LOGIN, post: 'auth/jwt/login', body: { role, jwt: JWT } })
+
+it('counts a write and a wait for each batch login whose role maps a claim of the job', async () => {
+  const play = async (claim, flags) => {
+    const workload = load(jwtJobs({ claim_mappings: { [claim]: 'mapped' } }), flags)
+    const { activeLoad, times } = await run(CHANGES.batch.apply(workload))
+    return { activeLoad, slowest: times.at(-1), price: CHANGES.batch.price(workload) }
+  }
+  const [same, changing] = [await play('project'), await play('job_id')]
+  expect(changing.activeLoad).toBeGreaterThan(3 * same.activeLoad)
+  expect([same.slowest < 100_000, changing.slowest > 100_000]).toEqual([true, true])
+  expect(changing.price).toMatch(/Every login still writes.*job_id/)
+  expect(same.price).not.toContain('Every login')
+  expect(await play('job_id', { 'server.switches.alias_metadata': 'compared' })).toEqual(same)
+})
+
+it('says that logins write when two roles share an alias, and nothing of the kind for userpass', () => {
+  const file = jwtJobs({})
+  file.clients.push({ ...file.clients[0], name: 'deploy', flow: [jwtLogin('cd'), READ] })
+  expect(CHANGES.batch.price(load(file))).toContain('share an alias')
+  expect(CHANGES.batch.price(load(jobs([READ])))).not.toContain('alias')
+})
+
+it('warns of the preflight of vault kv only where the CLI may be in use', () => {
+  const priceFor = (name, client) => CHANGES[name].price(load('job', { client }))
+  for (const name of ['go-retry-5', 'retry-per-client']) {
+    expect(priceFor(name, 'cli')).toContain('kv_preflight')
+    expect(priceFor(name, 'go')).not.toContain('kv_preflight')
+  }
 })

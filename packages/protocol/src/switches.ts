@@ -42,8 +42,8 @@ export const SWITCHES = {
     help: 'Which of several X-Vault-Index values must be applied.',
   },
   invalid_token: {
-    values: ['403', '500'],
-    help: 'Status for a service token with a wrong MAC.',
+    values: ['403', '500', 'accepted'],
+    help: 'A service token with a wrong MAC; Vault 1.19 accepts it.',
   },
   invalid_token_text: {
     values: ['two-errors', 'one-error'],
@@ -62,9 +62,23 @@ export const SWITCHES = {
     values: ['on', 'off'],
     help: 'A standby catches up before it returns a forwarded reply.',
   },
+  // The open source skips the index check for this path; no Enterprise standby was observed.
+  kv_preflight: {
+    values: ['412', '403'],
+    help: 'The first request of `vault kv` with a token that is too new.',
+  },
+  new_kv2_mount: {
+    values: ['waits', 'ready'],
+    help: 'A standby refuses a new KV version 2 mount for a second.',
+  },
+  // A scenario has few JWTs, whereas real jobs bring one each.
+  alias_metadata: {
+    values: ['compared', 'always-new'],
+    help: 'Each login has new metadata, as with a claim for each job.',
+  },
   user_lockout: {
     values: ['on', 'off'],
-    help: 'Five failed logins lock a user for 15 minutes.',
+    help: 'Failed logins lock a user, unless the mount says otherwise.',
   },
   // Off: `s.` and `b.`, as with VAULT_DISABLE_SERVER_SIDE_CONSISTENT_TOKENS of 1.10 to 1.13.
   consistent_tokens: {

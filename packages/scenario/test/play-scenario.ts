@@ -1,8 +1,9 @@
-/** Runs a scenario on a simulated cluster that has only a root token. */
+/** Runs a scenario on a simulated cluster with its `given` data. */
 
 import { createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
 import type { CallRecord, HistoryRecord, ReplyRecord, RunRecord } from '@fourtwelve/protocol'
 import { prepareRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import { givenRequests } from '@fourtwelve/runner'
 import { createSimulation, createFakeCrypto } from '@fourtwelve/simulation'
 import { goodScenario } from './read-valid-file.ts'
 
@@ -32,7 +33,7 @@ export function play(text: string): Played {
     network: scenario.network,
     flush: scenario.disk.flush,
     serviceTime: scenario.serviceTime,
-    given: [],
+    given: givenRequests(scenario.given),
     rootToken: null,
     crypto: (random) => createFakeCrypto('for tests', random),
     observe: (record) => {

@@ -168,6 +168,7 @@ export function bootstrapNode(
 ): NodeState {
   const node = new NodeState(options)
   bootstrap(beginTurn(node, now, crypto), entries)
+  node.upgradingMounts.clear()
   node.condition = firstCondition(node)
   if (node.role === 'active') {
     node.activeSince = now

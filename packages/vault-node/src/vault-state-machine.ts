@@ -14,11 +14,15 @@ import { createKeyOperations } from './state/key-operations.ts'
 import type { NodeState } from './state/node-state.ts'
 import { queueRevocation } from './state/revoke-job.ts'
 import { write, type Turn } from './state/turn.ts'
+import { noteUpgrade } from './state/upgrading-mounts.ts'
 import { LEADER_KEY, TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'
 import { abandonRevocations } from './tokens/revoke-tree.ts'
 
 export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
-  apply: ({ node }, change) => applyChange(node, change),
+  apply(turn, change) {
+    noteUpgrade(turn, change)
+    return applyChange(turn.node, change)
+  },
   entries: ({ node }) => node.store.entries(),
   restore: ({ node }, values) => replaceStore(node, values),
   onApplied(turn, entries) {
@@ -45,6 +49,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     restartEchoes(node)
     restartFeed(turn)
     node.keyOperations = createKeyOperations()
+    node.upgradingMounts.clear()
     rebuildDerived(node)
     resumeRevocations(node)
     write(turn, NO_REQUEST, LEADER_KEY, { node: node.id, term: node.raft.term })

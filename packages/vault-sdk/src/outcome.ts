@@ -92,6 +92,8 @@ export interface Login {
   /** What the token's display name has after the mount's; empty for nothing. */
   readonly displayName: string
   readonly meta: Readonly<Record<string, string>>
+  /** It replaces the metadata of the alias, which costs a write whenever it differs. Absent if there is none. */
+  readonly aliasMetadata?: Readonly<Record<string, string>>
   /** Of its user or role. */
   readonly parameters: TokenParameters
   /** Names of its external groups; absent when the auth method knows none. */

@@ -45,6 +45,8 @@ export interface InputTraits {
   readonly fields?: FieldTable
   /** Needs no token. A write to such a path is a login. */
   readonly unauthenticated?: true
+  /** A standby refuses it for a second after its mount got version 2 (docs/vault/secrets.md#new-kv2-mount). */
+  readonly needsUpgrade?: true
 }
 
 /**

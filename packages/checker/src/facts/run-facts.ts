@@ -147,8 +147,10 @@ export class RunFacts {
     return this.calls.find(Number(request))
   }
 
-  /** Whether every server checks the token of such a request. */
+  /** Whether every server checks the token of such a request. One that accepts a wrong MAC checks no index in it. */
   checksToken(call: CallRecord): boolean {
+    const acceptsAnyMac = this.#switches.invalid_token === 'accepted'
+    if (acceptsAnyMac && (call.tampered === true || this.tokens.modifiedFrom(call.token) !== undefined)) return false
     return this.calls.checksOf(call).token === 'checked'
   }
 

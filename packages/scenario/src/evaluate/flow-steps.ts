@@ -9,6 +9,8 @@ export interface FlowStep {
   onActive: number
   /** The attempts that a standby handled, with the active node storing only the token or the lease. */
   calls: number
+  /** The attempts that wrote, on any node. */
+  writes: number
 }
 
 export class FlowSteps {
@@ -17,6 +19,7 @@ export class FlowSteps {
   record(client: string, position: number, exchange: Exchange, isOnActive: boolean): void {
     const step = this.find(client, position)
     if (exchange.reply.status < 300) step.example ??= exchange
+    if (exchange.served.lastWritten > 0) step.writes += 1
     if (exchange.served.forwarded === 'rpc') step.calls += 1
     else if (isOnActive) step.onActive += 1
   }
@@ -24,6 +27,6 @@ export class FlowSteps {
   find(client: string, position: number): FlowStep {
     const steps = this.#steps.get(client) ?? []
     this.#steps.set(client, steps)
-    return (steps[position] ??= { example: null, onActive: 0, calls: 0 })
+    return (steps[position] ??= { example: null, onActive: 0, calls: 0, writes: 0 })
   }
 }

@@ -24,7 +24,7 @@ export function authenticate(turn: Turn, request: ResolvedRequest): Authenticati
   const { node, crypto, now } = turn
   const { token } = request.http
   if (token === null || token === '') return checkWrappingToken(turn, request) ?? reject(403, 'permission denied')
-  const decision = checkTokenIndex(node, crypto, token)
+  const decision = skipsTokenIndex(node, request) ? null : checkTokenIndex(node, crypto, token)
   if (decision !== null) return decision
   const found = findToken(node, crypto, now, token)
   const ofUses = checkLimitedUse(node, found)
@@ -43,6 +43,12 @@ export function authenticate(turn: Turn, request: ResolvedRequest): Authenticati
       return rejectAfterLookup(403, invalidToken(node.config))
   }
 }
+
+/** To Vault, the preflight of `vault kv` is a path that needs no token (docs/vault/requests.md#kv-preflight). */
+const skipsTokenIndex = ({ config }: NodeState, { route }: ResolvedRequest): boolean =>
+  route?.spec?.kvPreflight === true &&
+  config.switches.kv_preflight === '403' &&
+  config.replication.allow_forwarding_via_token !== 'new_token'
 
 /** It costs no use. */
 const WRONG_ADDRESS: Decision = rejectAfterLookup(403, 'permission denied')

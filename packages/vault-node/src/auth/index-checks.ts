@@ -78,6 +78,7 @@ export function checkTokenIndex(node: NodeState, crypto: CryptoPort, token: stri
   const { decoded, isSigned } = decodeToken(node.tokenCache, tokenCrypto(node, crypto), token)
   // Vault accepts a text that is not base64 as an unknown id, which is not found later.
   if (decoded === null || decoded === 'not-base64') return null
+  if (!isSigned && node.config.switches.invalid_token === 'accepted') return null
   if (decoded === 'not-a-token') return badToken(node, 'failed to unmarshal token')
   if (!isSigned) {
     const mac = `hmac:"${hex(decoded.mac)}" token:"${decoded.inner}"`

@@ -24,8 +24,10 @@ import {
   createEntity,
   entityOf,
   findEntityId,
+  findOutdatedAlias,
   type Entity,
   type LoginAlias,
+  type Metadata,
   type StoredAlias,
 } from '../records/entity.ts'
 import type { NewToken, TokenType } from '../records/token-entry.ts'
@@ -44,10 +46,10 @@ export function loginOutcome({ turn, mount, path }: RequestContext, login: Login
   const type = loginTokenType(mount, parameters)
   // `userpass-ann`, `corp-users-ann`, `approle`.
   const displayName = (nameIn('auth', mount).replaceAll('/', '-') + login.displayName).replace(/-$/, '')
-  const { groups = null } = login
+  const { groups = null, aliasMetadata: metadata = null } = login
   return {
     kind: 'login',
-    draft: { type, namespace: mount.namespace, path, displayName, meta, parameters, alias, groups },
+    draft: { type, namespace: mount.namespace, path, displayName, meta, parameters, alias, metadata, groups },
   }
 }
 
@@ -128,21 +130,28 @@ const rejectMount = ({ node }: Turn, { alias: { mountAccessor } }: LoginIdentity
     : null
 
 /** The id of the entity of a login, with its external groups up to date. */
-function refreshIdentity(turn: Turn, request: RequestId, { alias, groups }: LoginIdentity): string {
-  const entityId = ensureEntity(turn, request, alias)
+function refreshIdentity(turn: Turn, request: RequestId, { alias, metadata, groups }: LoginIdentity): string {
+  const entityId = ensureEntity(turn, request, alias, metadata)
   if (groups !== null) refreshExternalGroups(turn, request, { entityId, mountAccessor: alias.mountAccessor, groups })
   return entityId
 }
 
 /**
- * The id of an alias's entity. The first login writes entity and alias (docs/vault/auth.md#first-login). Only on the
- * active node.
+ * The id of an alias's entity. The first login writes entity and alias, and a later one writes the entity if the
+ * metadata differs (docs/vault/auth.md#alias-metadata). Only on the active node.
  */
-export function ensureEntity(turn: Turn, request: RequestId, alias: LoginAlias): string {
-  const known = findEntityId(turn.node, alias)
-  if (known !== null) return known
+export function ensureEntity(turn: Turn, request: RequestId, alias: LoginAlias, metadata: Metadata | null): string {
   const { node, crypto, now } = turn
-  const own = createAlias(crypto, now, alias)
+  const known = findEntityId(node, alias)
+  if (known !== null) {
+    const entity = entityOf(node, known)
+    const outdated = findOutdatedAlias(node, entity, alias, metadata)
+    if (entity === undefined || outdated === undefined) return known
+    const aliases = entity.aliases.map((one) => (one === outdated ? { ...one, metadata, lastUpdateTime: now } : one))
+    write(turn, request, entityKey(entity.id), { ...entity, aliases })
+    return known
+  }
+  const own = { ...createAlias(crypto, now, alias), metadata }
   const namespace = mountWithAccessor(node, alias.mountAccessor)?.namespace ?? ''
   const entity: Entity = { ...createEntity(crypto, now, namespace), aliases: [own] }
   const stored: StoredAlias = { id: own.id, entityId: entity.id }

@@ -2,7 +2,8 @@
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import type { ErrorResult, SecretResult, TokenParameters } from '@fourtwelve/vault-sdk'
-import type { LoginAlias } from '../records/entity.ts'
+import type { LoginAlias, Metadata } from '../records/entity.ts'
+import type { LoginFailures } from '../records/locked-user.ts'
 import type { TokenType } from '../records/token-entry.ts'
 
 /** What only the active node can do for a standby that has checked everything else (docs/vault/requests.md#rpc). */
@@ -24,19 +25,21 @@ export type ActiveCall =
       /** In a secondary: that entity, if it was new and the primary has stored it. */
       readonly entityId?: string
     }
-  /** Store a login's token, and its entity when the user is new. */
+  /** Store a login's token, and its entity when that is new or has changed. */
   | { readonly kind: 'register-login'; readonly draft: LoginDraft }
-  /** Store the entity of a user who logs in for the first time. */
+  /** Store the entity of a user who logs in for the first time, or with other metadata or groups. */
   | ({ readonly kind: 'ensure-entity' } & LoginIdentity)
   /** Store a response, and create the wrapping token that opens it. */
   | { readonly kind: 'wrap-response'; readonly wrapping: Wrapping }
   /** Store the lease of a secret that the standby has created. */
   | { readonly kind: 'issue-secret'; readonly secret: NewSecret }
   /** Lock a user out after too many failures. */
-  | { readonly kind: 'lock-user'; readonly mountAccessor: string; readonly name: string; readonly until: Micros }
+  | { readonly kind: 'lock-user'; readonly user: LoginAlias; readonly failures: LoginFailures }
 
 export interface LoginIdentity {
   readonly alias: LoginAlias
+  /** What the alias is to have as its metadata; null for none. */
+  readonly metadata: Metadata | null
   /** Names of its external groups; null when the auth method knows none. */
   readonly groups: readonly string[] | null
 }

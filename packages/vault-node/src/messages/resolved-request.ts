@@ -84,6 +84,8 @@ export interface PathTraits extends InputTraits {
   readonly openBefore2?: UnauthenticatedAccess
   /** Needs a valid token, but no policy: the handler decides what the token may see. */
   readonly ownPolicy?: true
+  /** Switch `kv_preflight` decides whether the index of its token is checked. */
+  readonly kvPreflight?: true
   /** Needs the capability `sudo`, in addition to the operation's own. */
   readonly sudo?: true
   /** A write enables a plugin of this kind. */

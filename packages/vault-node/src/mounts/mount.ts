@@ -4,7 +4,7 @@
  * entry.
  */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import { MOUNT_PREFIX, mountKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
@@ -27,6 +27,16 @@ export interface Mount {
   /** For auth mounts: which type of token they issue (docs/vault/auth.md#login-token-type). */
   readonly tokenType: 'default-service' | 'default-batch' | 'service' | 'batch'
   readonly config?: JsonObject
+  /** Absent until `user_lockout_config` is tuned. */
+  readonly lockout?: LockoutSettings
+}
+
+/** A number that is 0 stands for Vault's default (docs/vault/auth.md#user-lockout). */
+export interface LockoutSettings {
+  readonly threshold: number
+  readonly duration: Micros
+  readonly counterReset: Micros
+  readonly isDisabled: boolean
 }
 
 /** A node, as far as its mounts go. */

@@ -33,7 +33,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
     audit audit-hash config/auditing config/control-group config/cors config/group-policy-application
     config/reload config/state config/ui control-group decode-token events experiments
     generate-recovery-token generate-root host-info in-flight-req internal/counters internal/inspect
-    internal/specs internal/ui key-status leases license locked-users loggers managed-keys mfa monitor
+    internal/specs internal/ui key-status leases license loggers managed-keys mfa monitor
     namespaces plugins policies/egp policies/password policies/rgp pprof quotas raw rekey rekey-recovery-key
     remount renew replication revoke revoke-force revoke-prefix rotate seal seal-backend-status sealwrap
     storage/raft sync tools unseal utilization-report version-history wrapping

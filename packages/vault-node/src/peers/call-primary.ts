@@ -7,7 +7,7 @@ import { micros } from '@fourtwelve/protocol'
 import { errorOutcome, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
 import type { ActiveCall, LoginIdentity } from '../messages/active-call.ts'
 import type { CallMessage } from '../messages/peer-message.ts'
-import { findEntityId } from '../records/entity.ts'
+import { findCurrentEntityId } from '../records/entity.ts'
 import { isSecondary } from '../records/replication-role.ts'
 import { WAITING_MAX } from '../response/respond.ts'
 import type { NodeState } from '../state/node-state.ts'
@@ -34,14 +34,16 @@ export function callPrimary(
 }
 
 /**
- * The call that must come before another one in a secondary: the entity of a token is new, or its groups may have
- * changed. Null if this cluster can do all of it.
+ * The call that must come before another one in a secondary: the entity of a token is new, or its alias or its groups
+ * may have changed. Null if this cluster can do all of it.
  */
 export function identityCall(node: NodeState, call: ActiveCall): ActiveCall | null {
   const identity = isSecondary(node) ? identityOf(call) : null
   if (identity === null) return null
-  const { alias, groups } = identity
-  return groups === null && findEntityId(node, alias) !== null ? null : { kind: 'ensure-entity', alias, groups }
+  const { alias, metadata, groups } = identity
+  return groups === null && findCurrentEntityId(node, alias, metadata) !== null
+    ? null
+    : { kind: 'ensure-entity', alias, metadata, groups }
 }
 
 /** Whom a call stores if it is new; null for nobody. */
@@ -52,7 +54,7 @@ function identityOf(call: ActiveCall): LoginIdentity | null {
     case 'ensure-entity':
       return call
     case 'create-token':
-      return call.alias === null ? null : { alias: call.alias, groups: null }
+      return call.alias === null ? null : { alias: call.alias, metadata: null, groups: null }
     case 'wrap-response':
     case 'issue-secret':
     case 'lock-user':

@@ -26,7 +26,7 @@ import type { ActiveCall, ActiveResult, LoginDraft } from '../messages/active-ca
 import type { Outcome } from '../messages/outcome.ts'
 import type { CallMessage, PeerReply } from '../messages/peer-message.ts'
 import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
-import { findEntityId } from '../records/entity.ts'
+import { findCurrentEntityId } from '../records/entity.ts'
 import { errorReply, replyOf } from '../response/reply.ts'
 import { ownWork, respond, respondToStandby, respondWith, WAITING_MAX } from '../response/respond.ts'
 import { effectiveRole, knownActive, UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
@@ -77,20 +77,20 @@ function finish(turn: Turn, request: ResolvedRequest, content: Content): void {
 }
 
 /**
- * Service tokens are created on the active node. Batch tokens are sealed here, once their user has an entity and its
- * groups are up to date.
+ * Service tokens are created on the active node. Batch tokens are sealed here, once their user has an entity whose
+ * alias and groups are up to date.
  */
 function completeLogin(turn: Turn, request: ResolvedRequest, draft: LoginDraft): void {
   if (draft.type === 'service') return callActive(turn, request, { kind: 'register-login', draft }, { kind: 'result' })
-  const { alias, groups } = draft
-  const entityId = findEntityId(turn.node, alias)
+  const { alias, metadata, groups } = draft
+  const entityId = findCurrentEntityId(turn.node, alias, metadata)
   const { mountAccessor } = alias
   if (
     entityId !== null &&
     (groups === null || planExternalGroups(turn, { entityId, mountAccessor, groups }).length === 0)
   )
     return finish(turn, request, contentOf(sealLogin(turn, draft, entityId)))
-  callActive(turn, request, { kind: 'ensure-entity', alias, groups }, { kind: 'seal-login', draft })
+  callActive(turn, request, { kind: 'ensure-entity', alias, metadata, groups }, { kind: 'seal-login', draft })
 }
 
 /** On the active node the call is performed at once. */

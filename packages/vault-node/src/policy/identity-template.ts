@@ -8,15 +8,22 @@ export interface PolicyEntity {
   readonly name: string
   readonly metadata: Readonly<Record<string, string>> | null
   readonly aliases?: readonly PolicyAlias[]
-  readonly groups?: readonly { readonly id: string; readonly name: string }[]
+  readonly groups?: readonly Named[]
 }
 
-interface PolicyAlias {
-  /** Of the auth mount: `auth_userpass_1a2b3c4d`. */
-  readonly accessor: string
+type Texts = Readonly<Record<string, string>> | null
+
+interface Named {
   readonly id: string
   readonly name: string
-  readonly metadata: Readonly<Record<string, string>> | null
+  readonly metadata?: Texts
+  /** Only an alias has it. */
+  readonly customMetadata?: Texts
+}
+
+interface PolicyAlias extends Named {
+  /** Of the auth mount: `auth_userpass_1a2b3c4d`. */
+  readonly accessor: string
 }
 
 export const isBalancedTemplate = (path: string): boolean => pieces(path) !== null
@@ -51,13 +58,13 @@ function pieces(path: string): TemplatePieces | null {
 const ENTITY = 'identity.entity.'
 const ALIASES = 'aliases.'
 
-const GROUP_SELECTOR = /^identity\.groups\.(?:ids\.(?<id>[^.]+)\.name|names\.(?<name>.+)\.id)$/
+const GROUP_SELECTOR = /^identity\.groups\.(?<by>ids|names)\.(?<which>.+?)\.(?<field>id|name|metadata\..+)$/
 
-/** Of the groups that the entity is in, `names.<name>.id` gives the id, and `ids.<id>.name` the name. */
+/** Names a group that the entity is in by `ids.<id>` or `names.<name>`. */
 function groupValue(selector: string, { groups = [] }: PolicyEntity): string | null {
-  const { id, name } = GROUP_SELECTOR.exec(selector)?.groups ?? {}
-  if (id !== undefined) return groups.find((group) => group.id === id)?.name ?? null
-  return name === undefined ? null : (groups.find((group) => group.name === name)?.id ?? null)
+  const { by, which, field = '' } = GROUP_SELECTOR.exec(selector)?.groups ?? {}
+  const group = groups.find(({ id, name }) => (by === 'ids' ? id : name) === which)
+  return group === undefined ? null : fieldValue(field, group)
 }
 
 function entityValue(selector: string, entity: PolicyEntity): string | null {
@@ -71,13 +78,13 @@ function entityValue(selector: string, entity: PolicyEntity): string | null {
   return alias === undefined ? null : fieldValue(field.slice(dot + 1), alias)
 }
 
-const METADATA = 'metadata.'
+const METADATA_FIELD = /^(?<custom>custom_)?metadata\.(?<key>.*)$/s
 
-function fieldValue(field: string, holder: PolicyEntity | PolicyAlias): string | null {
+function fieldValue(field: string, holder: Named): string | null {
   if (field === 'id') return holder.id === '' ? null : holder.id
   if (field === 'name') return holder.name === '' ? null : holder.name
-  if (!field.startsWith(METADATA)) return null
-  const key = field.slice(METADATA.length)
-  const metadata = holder.metadata ?? {}
+  const { custom, key } = METADATA_FIELD.exec(field)?.groups ?? {}
+  if (key === undefined) return null
+  const metadata = (custom === undefined ? holder.metadata : holder.customMetadata) ?? {}
   return Object.hasOwn(metadata, key) ? (metadata[key] ?? null) : null
 }

@@ -4,7 +4,7 @@
  * that knows an alias knows its entity.
  */
 
-import { randomUuid, type CryptoPort, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import { randomUuid, type CryptoPort, type JsonObject, type Micros, type ServerConfig } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import { mountWithAccessor, pathWithin, type MountSource } from '../mounts/mount.ts'
 import { aliasKey, ENTITY_PREFIX, entityKey, mergedEntityKey } from '../storage/keys.ts'
@@ -62,6 +62,30 @@ interface Stored {
 /** Null until this node has applied the first login of the alias. */
 export const findEntityId = (node: Stored, alias: LoginAlias): string | null =>
   node.store.get<StoredAlias>(aliasKey(alias.mountAccessor, alias.name))?.entityId ?? null
+
+/** The alias whose metadata a login must replace. As in Vault, a login in another case of the name replaces nothing. */
+export function findOutdatedAlias(
+  { config }: { readonly config: ServerConfig },
+  entity: Entity | undefined,
+  { mountAccessor, name }: LoginAlias,
+  metadata: Metadata | null,
+): Alias | undefined {
+  const alias = entity?.aliases.find((one) => one.mountAccessor === mountAccessor && one.name === name)
+  if (alias === undefined || (metadata !== null && config.switches.alias_metadata === 'always-new')) return alias
+  const [stored, sent] = [alias.metadata ?? {}, Object.entries(metadata ?? {})]
+  const isSame = Object.keys(stored).length === sent.length && sent.every(([key, value]) => stored[key] === value)
+  return isSame ? undefined : alias
+}
+
+/** The entity of a login, or null if the login must first write it or the metadata of its alias. */
+export function findCurrentEntityId(
+  node: Stored & { readonly config: ServerConfig },
+  alias: LoginAlias,
+  metadata: Metadata | null,
+): string | null {
+  const id = findEntityId(node, alias)
+  return id === null || findOutdatedAlias(node, entityOf(node, id), alias, metadata) !== undefined ? null : id
+}
 
 /** Stored at `mergedEntityKey(id)`. */
 export interface MergedEntity {

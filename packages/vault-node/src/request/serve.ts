@@ -27,6 +27,7 @@ import { respond, respondWith } from '../response/respond.ts'
 import { conditionError, effectiveRole, UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { ReadOnlyStorage, type Turn } from '../state/turn.ts'
+import { isUpgrading, WAITING_FOR_UPGRADE } from '../state/upgrading-mounts.ts'
 import { startRevocation } from '../tokens/revoke-tree.ts'
 import { readWrapTtl } from '../wrapping/wrap-ttl.ts'
 import { authorize } from './authorize.ts'
@@ -160,6 +161,7 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
     return respondWith(turn, request, spec.nodeLocal === true ? errorOutcome(405, '') : UNSUPPORTED_OPERATION)
   const invalid = spec.fields === undefined ? null : validateFields(spec.fields, data)
   if (invalid !== null) return respondWith(turn, request, errorOutcome(400, `Field validation failed: ${invalid}`))
+  if (spec.needsUpgrade === true && isUpgrading(turn, mount)) return respondWith(turn, request, WAITING_FOR_UPGRADE)
   const context = { turn, request, mount, path, params, data, token, sudo }
   const on = operation.writesIf?.(context) === true ? 'active' : operation.on
   if (on === 'active' && node.role !== 'active') return forward(turn, received, 'write')

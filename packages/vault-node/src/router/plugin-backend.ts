@@ -57,7 +57,7 @@ function narrow(context: RequestContext): PluginContext {
     mountUuid: context.mount.uuid,
     limits: limitsOf(node.config, context.mount),
     isActive: node.role === 'active',
-    isLockoutEnabled: isLockoutEnabled(node),
+    isLockoutEnabled: isLockoutEnabled(context),
     isLocked: (alias) => isLocked(context, alias),
     keysPublishedAt: (url) => keysPublishedAt(node, url, now),
   }

@@ -13,6 +13,7 @@ import { HEALTH } from '../sys/health.ts'
 import { HOST_INFO } from '../sys/host-info.ts'
 import { LEADER } from '../sys/leader.ts'
 import { LEASES_PATHS } from '../sys/leases.ts'
+import { LOCKED_USERS_PATHS } from '../sys/locked-users.ts'
 import { METRICS } from '../sys/metrics.ts'
 import { UI_MOUNTS_PATHS } from '../sys/mount-info.ts'
 import { MOUNT_PATHS } from '../sys/mounts.ts'
@@ -40,6 +41,7 @@ const IN_NAMESPACES = [
   ...UI_MOUNTS_PATHS,
   ...NAMESPACES_PATHS,
   ...LEASES_PATHS,
+  ...LOCKED_USERS_PATHS,
   ...WRAPPING_PATHS,
   ...defineToolPaths<RequestContext>('tools/', ({ turn }) => turn.crypto),
 ]

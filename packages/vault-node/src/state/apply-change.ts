@@ -6,6 +6,7 @@ import type { Lease } from '../records/lease.ts'
 import {
   GROUP_PREFIX,
   LEASE_PREFIX,
+  LOCKED_USER_PREFIX,
   MOUNT_PREFIX,
   NAMESPACE_PREFIX,
   SEAL_KEY,
@@ -33,6 +34,7 @@ function updateDerived(node: NodeState, key: string, item: Item<StoredValue | nu
   else if (prefix === GROUP_PREFIX) node.groups = null
   else if (prefix.startsWith(SETTINGS_PREFIX)) node.settings = null
   else if (key === SEAL_KEY) joinInitialized(node)
+  else if (item.value === null && prefix.startsWith(LOCKED_USER_PREFIX)) node.loginFailures.delete(key)
   // Only the active node revokes expired leases.
   else if (node.role === 'active' && prefix.startsWith(LEASE_PREFIX))
     node.expiries.set(item, (item.value as Lease | null)?.expireTime ?? null)

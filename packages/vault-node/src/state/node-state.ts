@@ -24,6 +24,7 @@ import type { Namespace } from '../namespaces/namespace.ts'
 import { createAclCache, type AclCache } from '../policy/acl-cache.ts'
 import type { TokenCache } from '../records/consistent-token.ts'
 import type { GroupIndex } from '../records/group.ts'
+import type { LoginFailures } from '../records/locked-user.ts'
 import type { RateLimits } from '../records/quota.ts'
 import type { OtherCluster } from '../records/replication-role.ts'
 import type { Settings } from '../records/settings.ts'
@@ -69,8 +70,10 @@ export class NodeState {
   readonly waiting: Waiting = createWaiting()
   readonly expiries: ExpiryQueue = new ExpiryQueue()
   readonly revocations: RevokeJob[] = []
-  /** By user; the one that failed longest ago first. */
+  /** By `lockedUserKey`; the one that failed longest ago first. */
   readonly loginFailures: Map<string, LoginFailures> = new Map()
+  /** By the uuid of a new KV version 2 mount: when this node begins to serve it, in monotonic time. */
+  readonly upgradingMounts: Map<string, Micros> = new Map()
   /** Longest path first. Derived from `store`; null when it must be derived again. */
   mounts: readonly Mount[] | null = null
   /** Without the root namespace. Derived from `store`; null when it must be derived again. */
@@ -151,12 +154,6 @@ export interface NodeAddress {
   readonly api: string
   /** For other nodes (`cluster_addr`): `https://n0:8201`. */
   readonly cluster: string
-}
-
-/** Failed logins since the last successful one. */
-interface LoginFailures {
-  readonly count: number
-  readonly last: Micros
 }
 
 /** A node without a given address has Vault's own ports, on a host that is named like the node: `n0`, `n0.east`. */

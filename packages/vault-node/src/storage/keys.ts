@@ -10,7 +10,7 @@ import type { StorageScope } from '@fourtwelve/protocol'
 const flat = (path: string): string => path.replaceAll('%', '%25').replaceAll('|', '%7C').replaceAll('/', '|')
 
 export const MOUNT_PREFIX = 'core/mounts/'
-const LOCKED_USER_PREFIX = 'core/login/locked-users/'
+export const LOCKED_USER_PREFIX = 'core/login/locked-users/'
 
 /** Where a mount was moved, for those who ask for the progress. */
 export const migrationKey = (id: string): string => `core/mount-migrations/${id}`

@@ -4,7 +4,7 @@
  * missing mount and a forbidden one give the same response.
  */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
@@ -39,6 +39,17 @@ export const shownConfig = (mount: Mount, defaultTtl: number, maxTtl: number): J
   ...(isAuthMount(mount) ? { token_type: mount.tokenType } : {}),
 })
 
+/** What `tune` shows at its top level, and a mount's entry below `user_lockout_config`. Empty until it is tuned. */
+export const shownLockout = ({ lockout }: Mount): JsonObject =>
+  lockout === undefined
+    ? {}
+    : {
+        user_lockout_counter_reset_duration: wholeSeconds(lockout.counterReset),
+        user_lockout_disable: lockout.isDisabled,
+        user_lockout_duration: wholeSeconds(lockout.duration),
+        user_lockout_threshold: lockout.threshold,
+      }
+
 /** A mount's entry in `sys/mounts` and `sys/auth`. Lease TTLs of 0 are the system's. */
 export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   const engine = node.catalog.secret.find(({ type }) => type === mount.type)
@@ -46,7 +57,10 @@ export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   const settings = mount.config ?? {}
   return {
     accessor: mount.accessor,
-    config: shownConfig(mount, mount.defaultLeaseTtl, mount.maxLeaseTtl),
+    config: {
+      ...shownConfig(mount, mount.defaultLeaseTtl, mount.maxLeaseTtl),
+      ...(mount.lockout === undefined ? {} : { user_lockout_config: shownLockout(mount) }),
+    },
     ...(isInCatalog ? { deprecation_status: 'supported' } : {}),
     description: mount.description,
     external_entropy_access: settings['external_entropy_access'] ?? false,
@@ -77,7 +91,12 @@ export const tableInfo = (
 export const UI_MOUNTS_PATHS: readonly PathSpec[] = [
   // A token that is sent along widens the list.
   { path: 'internal/ui/mounts', unauthenticated: true, operations: { read: { on: 'any', handle: readVisible } } },
-  { path: 'internal/ui/mounts/:path*', ownPolicy: true, operations: { read: { on: 'any', handle: readOne } } },
+  {
+    path: 'internal/ui/mounts/:path*',
+    ownPolicy: true,
+    kvPreflight: true,
+    operations: { read: { on: 'any', handle: readOne } },
+  },
 ]
 
 const isListed = (mount: Mount): boolean => mount.config?.['listing_visibility'] === 'unauth'

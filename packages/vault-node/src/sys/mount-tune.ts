@@ -12,7 +12,8 @@ import { isAuthMount, isTokenStore, mountOver, type Mount } from '../mounts/moun
 import { writeBatch } from '../state/turn.ts'
 import { mountKey, mountPrefix } from '../storage/keys.ts'
 import { limitsOf } from '../tokens/ttl.ts'
-import { shownConfig } from './mount-info.ts'
+import { tuneLockout } from './locked-users.ts'
+import { shownConfig, shownLockout } from './mount-info.ts'
 import { readLeaseTtl, readShownSettings, readTokenType, SHOWN_FIELDS, withoutEmpty } from './mount-settings.ts'
 
 const FIELDS = {
@@ -38,6 +39,7 @@ export function readTune(context: RequestContext, path: string): Outcome {
   const { defaultTtl, maxTtl } = limitsOf(node.config, mount)
   const data: JsonObject = {
     ...shownConfig(mount, defaultTtl, maxTtl),
+    ...shownLockout(mount),
     description: mount.description,
     ...(mount.options !== null && Object.keys(mount.options).length > 0 ? { options: mount.options } : {}),
   }
@@ -50,8 +52,11 @@ export function writeTune(context: RequestContext, path: string): Outcome {
   if (mount === undefined) return errorOutcome(400, `tune of path "${path}" failed: no mount entry found`)
   const changes = readChanges(context.data, mount)
   if ('error' in changes) return errorOutcome(400, changes.error)
-  if (Object.keys(changes.value).length === 0) return { kind: 'done' }
-  const tuned: Mount = { ...mount, ...changes.value }
+  const { user_lockout_config: given = {} } = fieldsOf(context.data, FIELDS)
+  const lockout = Object.keys(given).length === 0 ? null : tuneLockout(given, mount)
+  if (lockout !== null && 'error' in lockout) return lockout
+  if (lockout === null && Object.keys(changes.value).length === 0) return { kind: 'done' }
+  const tuned: Mount = { ...mount, ...changes.value, ...(lockout === null ? {} : { lockout }) }
   return versionOf(tuned) > versionOf(mount) ? upgrade(context, mount, tuned) : store(context, tuned)
 }
 

@@ -70,8 +70,9 @@ function move(context: RequestContext, { path: oldPath }: Mount, moved: Mount): 
     status: 'success',
   }
   putAll(context, [
-    [mountKey(oldPath), null],
+    // In this order, a standby sees that the mount is not a new one.
     [mountKey(moved.path), moved],
+    [mountKey(oldPath), null],
     [migrationKey(id), migration],
     ...movedQuotas(node, oldPath, moved.path),
   ])

@@ -186,6 +186,8 @@ describe('a paths filter', () => {
     clusters.ask('east/n0', 'POST', SECRET, write('second'))
     expect(clusters.node('west/n0').store.size).toBeLessThan(clusters.node('east/n0').store.size)
     clusters.ask('east/n0', 'DELETE', filter)
+    // To the secondary, it is a new KV version 2 mount, which takes another second.
+    clusters.wait(SECOND)
     clusters.wait(SECOND)
     expect(statuses()).toEqual([200, 200, 200])
     expect(part(clusters.ask('west/n1', 'GET', SECRET).reply, 'data.data.value')).toBe('second')

@@ -1,6 +1,6 @@
 /** The key/value secrets engine. The option `version` of a mount chooses between two APIs. */
 
-import type { SecretsEngine } from '@fourtwelve/vault-sdk'
+import type { PathSpec, SecretsEngine } from '@fourtwelve/vault-sdk'
 import { SECRET } from './kv1.ts'
 import { CONFIG } from './kv2/config.ts'
 import { DATA } from './kv2/data.ts'
@@ -15,12 +15,10 @@ const VERSION_1 = [{ ...SECRET, path: '' }, SECRET]
 
 /** The order matters: the last one matches every path. */
 const VERSION_2 = [
-  CONFIG,
-  DATA,
-  { ...METADATA, path: 'metadata' },
-  METADATA,
-  ...VERSIONS_PATHS,
-  SUBKEYS,
+  ...[CONFIG, DATA, { ...METADATA, path: 'metadata' }, METADATA, ...VERSIONS_PATHS, SUBKEYS].map((spec): PathSpec => ({
+    ...spec,
+    needsUpgrade: true,
+  })),
   { ...INVALID_PATH, path: '' },
   INVALID_PATH,
 ]

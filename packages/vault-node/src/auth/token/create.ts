@@ -69,7 +69,8 @@ const aliasOn = ({ accessor }: Mount, name: string): LoginAlias => ({ mountAcces
 
 /** Only on the active node, because the entity may be new. */
 function grantPlanned(turn: Turn, request: RequestId, plan: Planned, mount: Mount): GrantedToken | ErrorResult {
-  const entityId = plan.alias === null ? plan.token.entityId : ensureEntity(turn, request, aliasOn(mount, plan.alias))
+  const entityId =
+    plan.alias === null ? plan.token.entityId : ensureEntity(turn, request, aliasOn(mount, plan.alias), null)
   return grantTo(turn, request, plan, entityId)
 }
 

@@ -85,7 +85,7 @@ function grant(context: PluginContext, name: string, role: Role, secretId: Secre
   if ('error' in boundCidrs) return errorOutcome(400, boundCidrs.error)
   const parameters = boundCidrs.value.length === 0 ? role.token : { ...role.token, boundCidrs: boundCidrs.value }
   const meta = { ...secretId?.metadata, role_name: name }
-  return { kind: 'login', alias: role.roleId, displayName: '', meta, parameters }
+  return { kind: 'login', alias: role.roleId, displayName: '', meta, aliasMetadata: meta, parameters }
 }
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {

@@ -93,7 +93,15 @@ function grant(name: string, role: JwtRole, claims: JsonObject): Outcome {
   if (ofClaims !== null) return errorOutcome(400, `error validating claims: ${ofClaims}`)
   if (user === '') return errorOutcome(500, 'missing name in alias')
   const meta = { ...metadata.value, role: name }
-  return { kind: 'login', alias: user, displayName: user, meta, parameters: role.token, groups: groups.value }
+  return {
+    kind: 'login',
+    alias: user,
+    displayName: user,
+    meta,
+    aliasMetadata: meta,
+    parameters: role.token,
+    groups: groups.value,
+  }
 }
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {

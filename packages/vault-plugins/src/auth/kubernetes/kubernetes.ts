@@ -73,8 +73,7 @@ function grant(name: string, role: KubernetesRole, account: ServiceAccount): Out
   if (!matchesGlob(role.accounts, account.name)) return errorOutcome(403, 'service account name not authorized')
   if (!matchesGlob(role.namespaces, account.namespace)) return errorOutcome(403, 'namespace not authorized')
   if (account.uid === '') return errorOutcome(500, 'could not parse UID from claims')
-  const meta = {
-    role: name,
+  const aliasMetadata = {
     service_account_name: account.name,
     service_account_namespace: account.namespace,
     service_account_secret_name: account.secretName,
@@ -82,7 +81,8 @@ function grant(name: string, role: KubernetesRole, account: ServiceAccount): Out
   }
   const alias = role.aliasSource === 'serviceaccount_uid' ? account.uid : `${account.namespace}/${account.name}`
   const displayName = `${account.namespace}-${account.name}`
-  return { kind: 'login', alias, displayName, meta, parameters: role.token }
+  const meta = { role: name, ...aliasMetadata }
+  return { kind: 'login', alias, displayName, meta, aliasMetadata, parameters: role.token }
 }
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {

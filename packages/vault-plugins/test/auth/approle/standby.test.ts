@@ -75,3 +75,26 @@ test('a secret id with limited uses forwards the whole login, because a use must
     [400, null],
   ])
 })
+
+function logInOnStandby(secretId: string) {
+  const login = group.begin(1, group.request('POST', 'auth/approle/login', logIn(secretId)))
+  group.catchUp()
+  return group.responseTo(login)
+}
+
+test('an unlock reaches the standby that counted the failures when it has applied it', () => {
+  for (let n = 0; n < 5; n++) logInOnStandby('wrong')
+  const { accessor } = group.ask(0, 'GET', 'sys/auth/approle').reply.body.data
+  expect(group.ask(0, 'POST', `sys/locked-users/${accessor}/unlock/web`).reply.status).toBe(204)
+  expect(logInOnStandby('old').reply.status).toBe(403)
+  expect(logInOnStandby('old').reply.status).toBe(200)
+})
+
+test('a batch login calls the active node exactly when the metadata of its alias changes', () => {
+  group.ask(0, 'POST', 'auth/approle/role/web', { json: { token_type: 'batch' } })
+  create('tagged', { metadata: '{"job":"7"}' })
+  group.catchUp()
+  const logins = ['old', 'old', 'tagged', 'tagged', 'old'].map((secretId) => logInOnStandby(secretId).served)
+  expect(logins.map(({ forwarded }) => forwarded)).toEqual(['rpc', null, 'rpc', null, 'rpc'])
+  expect(logins.map(({ lastWritten }) => lastWritten > 0)).toEqual([true, false, true, false, true])
+})

@@ -14,6 +14,8 @@ import { bootstrapCluster, bootstrapNode, step, type Effect, type NodeState } fr
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { FAILURES_KEPT, countFailure } from '../../../../vault-node/dist/auth/lockout.js'
+import { lockedUserKey } from '../../../../vault-node/dist/storage/keys.js'
+import { itemOf } from '../../../../vault-node/dist/storage/store.js'
 import { oneNode, type OneNode } from '../../../../vault-node/test/one-node.ts'
 import { createTestCrypto } from '../../../../vault-node/test/test-crypto.ts'
 
@@ -80,11 +82,49 @@ describe('user lockout', () => {
 
   it('counts the failures of a bounded number of users, the latest ones', () => {
     for (let user = 0; user <= FAILURES_KEPT; user++) {
-      countFailure(node.state, { mountAccessor: 'm', name: `u${user}` }, node.now())
+      countFailure(node.state, { mountAccessor: 'm', name: `u${user}` }, node.now(), seconds(1))
     }
     expect(node.state.loginFailures.size).toBe(FAILURES_KEPT)
-    expect(node.state.loginFailures.has('m/u0')).toBe(false)
-    expect(node.state.loginFailures.has(`m/u${FAILURES_KEPT}`)).toBe(true)
+    expect(node.state.loginFailures.has(lockedUserKey('m', 'u0'))).toBe(false)
+    expect(node.state.loginFailures.has(lockedUserKey('m', `u${FAILURES_KEPT}`))).toBe(true)
+  })
+
+  const tune = (user_lockout_config: JsonObject) => node.ask('POST', 'sys/auth/userpass/tune', { user_lockout_config })
+  const accessorOf = (namespace = '') => node.ask('GET', `${namespace}sys/auth/userpass`).body.data.accessor
+
+  it('follows the durations of its mount, also for a lock that exists', () => {
+    tune({ lockout_threshold: '2', lockout_counter_reset_duration: '10s' })
+    fail(node, 'ann', 1)
+    node.pass(seconds(11))
+    fail(node, 'ann', 2)
+    node.pass(seconds(MINUTES))
+    expect(logIn(node, 'ann')).toMatchObject(LOCKED)
+    tune({ lockout_duration: '1m' })
+    expect(logIn(node, 'ann').status).toBe(200)
+    expect(node.ask('GET', 'sys/locked-users').body.data.total).toBe(1)
+    node.pass(seconds(15 * MINUTES))
+    expect(node.ask('GET', 'sys/locked-users').body.data.total).toBe(0)
+  })
+
+  it('keeps a lock of an earlier data format', () => {
+    node.state.store.put(itemOf(lockedUserKey(accessorOf(), 'ann'), { until: node.now() + seconds(5) }))
+    expect(logIn(node, 'ann')).toMatchObject(LOCKED)
+    node.pass(seconds(5))
+    expect(logIn(node, 'ann').status).toBe(200)
+  })
+
+  it('shows and ends only the locks that a namespace may see', () => {
+    node.ask('POST', 'sys/namespaces/team', {})
+    node.ask('POST', 'team/sys/auth/userpass', { type: 'userpass' })
+    node.ask('POST', 'team/auth/userpass/users/cy', { password: 'pw' })
+    for (let n = 0; n < 5; n++) node.ask('POST', 'team/auth/userpass/login/cy', { password: 'no' }, null)
+    fail(node, 'ann', 5)
+    const count = (namespace: string) => node.ask('GET', `${namespace}sys/locked-users`).body.data.total
+    expect([count(''), count('team/')]).toEqual([2, 1])
+    node.ask('POST', `team/sys/locked-users/${accessorOf()}/unlock/ann`, {})
+    expect(logIn(node, 'ann')).toMatchObject(LOCKED)
+    node.ask('POST', `team/sys/locked-users/${accessorOf('team/')}/unlock/cy`, {})
+    expect([count(''), count('team/')]).toEqual([1, 0])
   })
 
   it('can be disabled', () => {
@@ -130,7 +170,7 @@ describe('user lockout on a standby', () => {
     const call = effects.find((effect) => effect.kind === 'send')
     expect(call).toMatchObject({
       to: nodeId(0),
-      message: { kind: 'call', what: { kind: 'lock-user', name: 'ann', until: now + seconds(15 * MINUTES) } },
+      message: { kind: 'call', what: { kind: 'lock-user', user: { name: 'ann' }, failures: { count: 5, last: now } } },
     })
     expect(send(standby, 6, 'pw')).toMatchObject([{ kind: 'reply', id: 6, response: { reply: LOCKED } }])
 
