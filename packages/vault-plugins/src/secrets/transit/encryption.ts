@@ -244,7 +244,8 @@ function showWithStatus(
   if (counted.length === 0) return { kind: 'data', data }
   const status = counted.every(({ isInternal }) => isInternal) ? 500 : 400
   if (chosen === undefined || failures.length === results.length) return { kind: 'data', data, status }
-  if (chosen >= 200 && chosen < 600) return { kind: 'data', data, status: chosen }
+  // A 304 must not have a body.
+  if (chosen >= 200 && chosen < 600 && chosen !== 304) return { kind: 'data', data, status: chosen }
   const warning = `invalid HTTP response code override from partial_failure_response_code, reverting to ${status}`
   return { kind: 'data', data, status, warnings: [warning] }
 }

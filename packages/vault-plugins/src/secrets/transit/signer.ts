@@ -8,6 +8,7 @@ import {
   findPssSalt,
   padPkcs1Signature,
   padPss,
+  parsePublicKey,
   type Hash,
 } from '@fourtwelve/vault-formats'
 import { DER } from '@noble/curves/abstract/der.js'
@@ -55,6 +56,9 @@ interface Signed {
 const digestOf = ({ input }: Message, { hash, isPrehashed }: SignatureOptions): Uint8Array =>
   isPrehashed || hash === null ? input : hash(input)
 
+/** ECDSA uses only as many bits as its curve has, at most 521, and the library throws for a very long digest. */
+const shorten = (digest: Uint8Array): Uint8Array => digest.subarray(0, Math.ceil(521 / 8))
+
 export function sign(
   crypto: CryptoPort,
   key: Key,
@@ -79,7 +83,9 @@ export function sign(
     const format = options.isJws ? 'compact' : 'der'
     // Vault's signatures of one message differ, so a client must not come to rely on equal ones.
     const extraEntropy = crypto.random(ED25519_SEED_BYTES)
-    return signed(type.curve.sign(digest, bytesOf(secret), { prehash: false, lowS: false, format, extraEntropy }))
+    return signed(
+      type.curve.sign(shorten(digest), bytesOf(secret), { prehash: false, lowS: false, format, extraEntropy }),
+    )
   }
   const block = padDigest(crypto, digest, rsaBitsOf(key.type) / 8, options)
   const bytes = block === null ? null : applyRsaPrivate(rsa, block, crypto.rsa)
@@ -120,14 +126,14 @@ export function verify(key: Key, signature: string, message: Message, options: S
   checkVersion(key, number, 'signature')
   const decoded = decodeGoBase64(encoded, options.isJws ? 'url' : 'standard')
   const bytes = valueOr(decoded, () => reject('invalid base64 signature value'))
-  const { secret, rsa = {} } = findVersion(key, number)
+  const { publicKey: stored, rsa = {} } = findVersion(key, number)
   const type = KEY_TYPES[key.type]
   if (type.kind === 'ed25519') {
-    const publicKey = ed25519.getPublicKey(deriveSeed(key, number, message))
+    const publicKey = key.derived ? ed25519.getPublicKey(deriveSeed(key, number, message)) : bytesOf(stored)
     return bytes.length === 2 * ED25519_SEED_BYTES && ed25519.verify(bytes, message.input, publicKey, { zip215: false })
   }
   const digest = digestOf(message, options)
-  if (type.kind === 'ecdsa') return verifyEcdsa(type, bytesOf(secret), bytes, digest, options.isJws)
+  if (type.kind === 'ecdsa') return verifyEcdsa(type, stored, bytes, digest, options.isJws)
   const { hash } = options
   const saltLength = chooseSaltLength(rsaBitsOf(key.type) / 8, options)
   const block = applyRsaPublic(rsa, bytes)
@@ -140,7 +146,7 @@ export function verify(key: Key, signature: string, message: Message, options: S
 
 function verifyEcdsa(
   { curve }: EcdsaType,
-  secret: Uint8Array,
+  pem: string,
   bytes: Uint8Array,
   digest: Uint8Array,
   isJws: boolean,
@@ -151,7 +157,10 @@ function verifyEcdsa(
     : decodeDer(bytes)
   if (![r, s].every((value) => curve.Point.Fn.isValidNot0(value))) return false
   const compact = new curve.Signature(r, s).toBytes('compact')
-  return curve.verify(compact, digest, curve.getPublicKey(secret, false), { prehash: false, lowS: false })
+  const publicKey = parsePublicKey(pem)
+  return (
+    publicKey?.kind === 'ec' && curve.verify(compact, shorten(digest), publicKey.point, { prehash: false, lowS: false })
+  )
 }
 
 function decodeDer(bytes: Uint8Array): { readonly r: bigint; readonly s: bigint } {

@@ -70,6 +70,12 @@ test('a data key is what its ciphertext decrypts to', () => {
   expect(transit.data('datakey/wrapped/k', {})).not.toHaveProperty('plaintext')
 })
 
+test.each([0, 10_000])('ECDSA signs a given digest of %i bytes', (length) => {
+  transit.data('keys/signer', { type: 'ecdsa-p256' })
+  const body = { input: encode('x'.repeat(length)), prehashed: true }
+  expect(transit.data('verify/signer', { ...body, ...transit.data('sign/signer', body) }).valid).toBe(true)
+})
+
 describe('a batch', () => {
   test('has the status of its failed item, or the one that the client chose', () => {
     const batch_input = [{ ciphertext: first, reference: 'a' }, { ciphertext: 'vault:v2:YQ==' }]
