@@ -63,7 +63,7 @@ describe.skipIf(isSkipped)(`hvac ${version}`, () => {
         ({ name, failure }) => failure !== null && !NOT_SIMULATED.test(failure) && !OWN_FAILURES.has(name),
       )
       expect(unexpected).toEqual([])
-      expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(250)
+      expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(297)
     },
     SUITE_MS_MAX,
   )
