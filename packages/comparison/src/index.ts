@@ -65,6 +65,8 @@ export {
   type Interval,
   type JobTotals,
 } from './results.ts'
+export { scaleServiceTimes } from './active-load.ts'
+export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 export { parseStalls } from './stalls.ts'
 export { rehearse } from './rehearsal.ts'
 export {

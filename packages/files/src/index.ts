@@ -1,5 +1,15 @@
 /** Reads the user's files, and creates directories. */
 
+export { EntryJoiner, findAuditEntry } from './audit-line.ts'
+export { decodeText, findUtf16 } from './decode-text.ts'
 export { createDir, dirError, removeOnExit, replaceFile } from './directories.ts'
 export { systemError, UserError } from './errors.ts'
-export { decodeText, describeExcess, INPUT_BYTES_MAX, readChunks, readTextFile } from './read-file.ts'
+export {
+  describeFileKind,
+  explainMistake,
+  explainMistakeIn,
+  isGzip,
+  recognizeText,
+  type FileKind,
+} from './file-kind.ts'
+export { describeExcess, INPUT_BYTES_MAX, readChunks, readTextFile } from './read-file.ts'

@@ -1,9 +1,10 @@
 /** Reads files, pipes and devices, in the encodings that people save them in. */
 
 import type { ReadText } from '@fourtwelve/scenario'
-import { isUtf8 } from 'node:buffer'
 import { closeSync, openSync, readSync } from 'node:fs'
+import { decodeText } from './decode-text.ts'
 import { systemError, UserError } from './errors.ts'
+import { describeFileKind, isGzip, recognizeBytes } from './file-kind.ts'
 
 /** No more is read of a scenario, a configuration, a trace or standard input. */
 export const INPUT_BYTES_MAX: number = 64 * 2 ** 20
@@ -20,21 +21,21 @@ export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
   try {
     for (const chunk of readChunks(path)) {
       length += chunk.length
-      if (length > bytesMax) return { error: describeExcess(bytesMax) }
+      if (length > bytesMax) return { error: describeUnreadable(path, chunks[0]) ?? describeExcess(bytesMax) }
       chunks.push(Buffer.from(chunk))
     }
-    return { text: decodeText(Buffer.concat(chunks)) }
+    const bytes = Buffer.concat(chunks)
+    const error = isGzip(bytes) ? describeUnreadable(path, bytes) : null
+    return error === null ? { text: decodeText(bytes) } : { error }
   } catch (error) {
     return { error: systemError(error instanceof UserError ? error.cause : error) }
   }
 }
 
-/** PowerShell and Excel save UTF-16 with a byte order mark, and older programs of Windows their code page. */
-export function decodeText(bytes: Buffer): string {
-  const mark = bytes.toString('hex', 0, 2)
-  const encoding =
-    mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : isUtf8(bytes) ? 'utf-8' : 'windows-1252'
-  return new TextDecoder(encoding).decode(bytes)
+/** A file that is huge or compressed is often an audit log. */
+function describeUnreadable(path: string, head: Buffer | undefined): string | null {
+  const kind = head === undefined ? null : recognizeBytes(head)
+  return kind === null ? null : describeFileKind(kind, path)
 }
 
 const CHUNK_BYTES = 1 << 18

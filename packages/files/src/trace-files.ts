@@ -3,6 +3,7 @@
 import type { ReadText, Trace, TraceSource } from '@fourtwelve/scenario'
 import { realpathSync, statSync } from 'node:fs'
 import { isAbsolute, relative, resolve, sep } from 'node:path'
+import { describeFileKind, recognizeText } from './file-kind.ts'
 import { INPUT_BYTES_MAX } from './read-file.ts'
 import { parseTrace } from './trace-csv.ts'
 
@@ -13,7 +14,10 @@ export function createTraceSource(directory: string, readText: ReadText): TraceS
     const kind = classifyFile(directory, path)
     if (kind === 'special') return { error: 'is a directory, a pipe or a device: name a CSV file' }
     const read = readText(path, INPUT_BYTES_MAX)
-    return 'error' in read ? read : parseTrace(read.text, column, kind === 'quotable')
+    if ('error' in read) return read
+    const trace = parseTrace(read.text, column, kind === 'quotable')
+    const mistaken = 'error' in trace ? recognizeText(read.text) : null
+    return mistaken === null ? trace : { error: describeFileKind(mistaken, path) }
   }
   return (file, column) => {
     const path = resolve(directory, file)

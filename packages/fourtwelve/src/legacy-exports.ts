@@ -104,6 +104,9 @@ const upgradePorts = (ports: Ports): Io => ({
   dirError: (path) => ports.folderDefect(path),
   readChunks: (path) => ports.readChunks(path),
   readInput: () => ports.readInput(),
+  async *readInputChunks() {
+    yield Buffer.from(await ports.readInput())
+  },
   env: ports.env,
   untilSignal: () => ports.untilSignal().then(() => 'SIGINT'),
   now: () => ports.now(),

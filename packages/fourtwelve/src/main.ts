@@ -105,6 +105,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   compare: async () => (await import('./compare/command.ts')).addCompareCommand,
   sweep: async () => (await import('./sweep/command.ts')).addSweepCommand,
   playground: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
+  import: async () => (await import('./import/command.ts')).addImportCommand,
   merge: async () => (await import('./merge/command.ts')).addMergeCommand,
   check: async () => (await import('./history/command-check.ts')).addCheckCommand,
   export: async () => (await import('./history/command-export.ts')).addExportCommand,

@@ -53,6 +53,9 @@ export function memoryIo({ files = {}, input = '', env = {}, isTerminal = false 
       for (let at = 0; at < bytes.length; at += 1000) yield bytes.subarray(at, at + 1000)
     },
     readInput: () => Promise.resolve(input),
+    async *readInputChunks() {
+      yield await Promise.resolve(Buffer.from(input))
+    },
     untilSignal: () => Promise.resolve('SIGINT'),
     env,
     now: () => 0,

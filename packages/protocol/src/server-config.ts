@@ -52,6 +52,10 @@ export interface ServerConfig {
   readonly starts_uninitialized: boolean
   /** Whether an audit device may put a `prefix` before each entry. By default, it may not. */
   readonly allow_audit_log_prefixing?: boolean
+  /** Whether responses name a node in `X-Vault-Hostname`. */
+  readonly enable_response_header_hostname?: boolean
+  /** Whether responses name a node in `X-Vault-Raft-Node-ID`, which needs integrated storage. */
+  readonly enable_response_header_raft_node_id?: boolean
   /** The version in sys/health and similar responses. */
   readonly version: string
 }

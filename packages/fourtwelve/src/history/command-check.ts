@@ -13,7 +13,7 @@ import {
   wrapText,
   type CheckReport,
 } from '@fourtwelve/report'
-import { UserError } from '@fourtwelve/files'
+import { explainMistakeIn, UserError } from '@fourtwelve/files'
 import { readHistory } from '@fourtwelve/history'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
@@ -119,7 +119,9 @@ function checkFile(
   { stderr, env, readChunks }: Io,
 ): ExitCode | null {
   try {
-    const records = readHistory(file, readChunks(file), (line) => stderr.write(`fourtwelve: ${line}\n`))
+    const records = explainMistakeIn(file, readChunks(file), (chunks) =>
+      readHistory(file, chunks, (line) => stderr.write(`fourtwelve: ${line}\n`)),
+    )
     for (const run of checkRuns(file, records, isRecording)) print(run)
     return null
   } catch (error) {

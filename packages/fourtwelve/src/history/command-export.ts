@@ -1,7 +1,7 @@
 /** `fourtwelve export HISTORY` */
 
 import type { RegisterEnd } from '@fourtwelve/checker'
-import { UserError } from '@fourtwelve/files'
+import { explainMistakeIn, UserError } from '@fourtwelve/files'
 import { readHistory, registerLines, type RegisterRun } from '@fourtwelve/history'
 import type { Command } from 'commander'
 import { resolve } from 'node:path'
@@ -41,7 +41,9 @@ function exportFile(file: string, { output }: ExportOptions, io: Io): ExitCode {
   if (output !== undefined && resolve(output) === resolve(file)) {
     throw new UserError(`-o ${output} is the history itself: choose another file`)
   }
-  const records = readHistory(file, io.readChunks(file), (line) => io.stderr.write(`fourtwelve: ${line}\n`))
+  const records = explainMistakeIn(file, io.readChunks(file), (chunks) =>
+    readHistory(file, chunks, (line) => io.stderr.write(`fourtwelve: ${line}\n`)),
+  )
   const sink = output === undefined ? null : io.createFile(output, 'replace')
   const write = sink === null ? (line: string) => io.stdout.write(line) : (line: string) => sink.write(line)
   let operations = 0

@@ -1,6 +1,7 @@
 /** Loads a scenario file with the overrides of the command line. */
 
 import { formatProblem, parseScenario, type ReadText, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { explainMistake } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { dirname } from 'node:path'
 import { readScenario } from './shipped-scenarios.ts'
@@ -23,7 +24,10 @@ export function loadScenario(
   const read = readScenario(file, readText)
   if ('error' in read) return { problems: [`${file}: ${read.error}`] }
   const parsed = parseScenario(read.text, { file, traces: createTraceSource(dirname(file), readText), set, warn })
-  if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
+  if ('problems' in parsed) {
+    const mistake = explainMistake(file, read.text)
+    return { problems: mistake === null ? parsed.problems.map(formatProblem) : [mistake] }
+  }
   const { scenario } = parsed
   return { scenario: seed === null ? scenario : { ...scenario, seed } }
 }

@@ -1,6 +1,6 @@
 /** `fourtwelve merge PART...` */
 
-import { UserError } from '@fourtwelve/files'
+import { explainMistake, UserError } from '@fourtwelve/files'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import type { ExitCode } from '../terminal/exit-codes.ts'
@@ -50,6 +50,20 @@ function merge(paths: readonly string[], options: MergeOptions, io: Io): ExitCod
     if ('error' in read) throw new UserError(`${path} cannot be read: ${read.error}`)
     return { path, text: read.text }
   })
+  try {
+    return mergeParts(files, options, io)
+  } catch (error) {
+    const [mistake] =
+      error instanceof UserError ? files.flatMap(({ path, text }) => explainMistake(path, text) ?? []) : []
+    throw mistake === undefined ? error : new UserError(mistake)
+  }
+}
+
+function mergeParts(
+  files: readonly { readonly path: string; readonly text: string }[],
+  options: MergeOptions,
+  io: Io,
+): ExitCode {
   const [first] = files
   if (first === undefined) throw new Error('commander requires a part')
   switch (kindOf(first)) {

@@ -15,7 +15,8 @@ import {
   type ServeConfig,
   type Setting,
 } from '@fourtwelve/scenario'
-import { UserError, INPUT_BYTES_MAX } from '@fourtwelve/files'
+import { describeFileKind, recognizeText, UserError, INPUT_BYTES_MAX } from '@fourtwelve/files'
+import { readVaultConfig } from '@fourtwelve/files/vault-config'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { validateChoices, PORT_MAX, type BalancerMode, type TlsChoice } from '@fourtwelve/server/preflight'
 import { InvalidArgumentError } from 'commander'
@@ -57,15 +58,20 @@ export function readServeConfig(
   const text = path === undefined ? { text: '{}' } : readText(path, INPUT_BYTES_MAX)
   if ('error' in text) throw new UserError(`--config ${path}: cannot be read: ${text.error}`)
   const file = path ?? 'the configuration'
-  const read = parseServeConfig(text.text, {
-    file,
-    traces: createTraceSource(dirname(path ?? '.'), readText),
-    set,
-    isForTests,
-    warn,
-    standbys: standbys ?? null,
-    clusters: clusters ?? null,
-  })
+  const parse = (yaml: string): ReturnType<typeof parseServeConfig> =>
+    parseServeConfig(yaml, {
+      file,
+      traces: createTraceSource(dirname(path ?? '.'), readText),
+      set,
+      isForTests,
+      warn,
+      standbys: standbys ?? null,
+      clusters: clusters ?? null,
+    })
+  const own = parse(text.text)
+  const kind = 'problems' in own ? recognizeText(text.text) : null
+  if (kind !== null && kind !== 'server-config') throw new UserError(`--config ${file} ${describeFileKind(kind, file)}`)
+  const read = kind === null ? own : parse(translateVaultConfig(file, text.text, warn))
   if ('problems' in read) throw new UserError(read.problems.map(formatProblem).join('\n'))
   if (uninitialized === true && hasGiven(read.cluster))
     throw new UserError(`${file}: given: with --uninitialized, the cluster starts without data: remove one of them`)
@@ -79,6 +85,14 @@ export function readServeConfig(
   )
   if ('error' in plan) throw new UserError(`--lag ${lag}: ${plan.error}`)
   return { ...served, lag: plan.plan }
+}
+
+/** Returns the same settings as a file of `serve`. */
+function translateVaultConfig(path: string, text: string, warn?: (warning: string) => void): string {
+  const { server, standbys, ignored, warnings } = readVaultConfig([{ path, text }])
+  const lines = ignored.length === 0 ? warnings : [...warnings, `Ignored: ${ignored.join(', ')}.`]
+  for (const line of lines) warn?.(`${path}: ${line}`)
+  return JSON.stringify(standbys === null ? server : { ...server, standbys })
 }
 
 export const hasGiven = ({ given }: ServeConfig): boolean => Object.values(given).some((list) => list.length > 0)

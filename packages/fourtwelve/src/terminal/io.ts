@@ -35,6 +35,8 @@ export interface Io {
   readChunks(path: string): Iterable<Uint8Array>
   /** Reads standard input to its end. */
   readonly readInput: () => Promise<string>
+  /** Reads standard input of any size. */
+  readInputChunks(): AsyncIterable<Uint8Array>
   readonly env: Readonly<Record<string, string | undefined>>
   /**
    * Resolves at SIGINT, SIGTERM or SIGHUP, and with SIGTERM when the npx or npm that started this command has ended.

@@ -39,6 +39,7 @@ export function nodeIo(): Io {
       }
       return decodeText(Buffer.concat(chunks))
     },
+    readInputChunks: () => process.stdin,
     untilSignal,
     env: process.env,
     now: () => performance.now(),

@@ -13,6 +13,8 @@ export interface VaultServerOptions {
   addressOf(node: NodeId): string | null
   /** Whether requests and responses may have `X-Fourtwelve-*` headers. */
   readonly hasDebugHeaders: boolean
+  /** Vault's own headers that name the node that answered, such as `X-Vault-Hostname`. */
+  readonly nodeHeaders?: readonly string[]
   readonly limits?: Partial<ServerLimits>
   /** PEM. Without it, the server speaks plain HTTP. */
   readonly tls?: { readonly key: string; readonly cert: string }

@@ -46,9 +46,11 @@ const MERGE_PATCH = 'application/merge-patch+json'
 const TIMED_OUT = errorResponse(500, '1 error occurred:\n\t* context deadline exceeded\n\n')
 
 export function createRequestHandler(options: VaultServerOptions): HttpServerOptions['handle'] {
+  const { nodeHeaders = [] } = options
   return (request, send, remoteAddress) => {
     const headers = readVaultHeaders(request.headers)
-    const respond = (response: HttpResponse): void => send(withNamespace(headers, response))
+    const respond = (response: HttpResponse, node: string = options.node): void =>
+      send(withNamespace(headers, withNodeName(nodeHeaders, node, response)))
 
     const known = METHODS.get(request.method)
     if (known === undefined) return respond(errorResponse(405))
@@ -85,9 +87,9 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       const debug = options.hasDebugHeaders ? debugHeaders(served) : []
       const location = (): string => locationOf(`${API_PREFIX}${target.path}`, target.rawQuery)
       const response = toHttp(reply, debug, location, options)
-      if (reply.text?.type !== SNAPSHOT_TYPE) return respond(response)
+      if (reply.text?.type !== SNAPSHOT_TYPE) return respond(response, served.servedBy)
       packSnapshot(reply.text.body).then(
-        (archive) => respond({ ...response, body: archive }),
+        (archive) => respond({ ...response, body: archive }, served.servedBy),
         (error: unknown) => respond(errorResponse(500, `the snapshot cannot be packed: ${String(error)}`)),
       )
     })
@@ -100,6 +102,12 @@ export const timedOut: HttpServerOptions['timedOut'] = ({ headers }) =>
 
 const withNamespace = ({ namespace }: VaultHeaders, response: HttpResponse): HttpResponse =>
   namespace === null ? response : { ...response, headers: [...response.headers, 'X-Vault-Namespace', namespace] }
+
+/** The response to a forwarded request names the active node, as in Vault. */
+const withNodeName = (names: readonly string[], node: string, response: HttpResponse): HttpResponse =>
+  names.length === 0
+    ? response
+    : { ...response, headers: [...response.headers, ...names.flatMap((name) => [name, node])] }
 
 function readBodyFor(kind: BodyKind, path: string, bytes: Buffer, contentType: string): RequestBody | 'bad-form' {
   if (kind === 'none') return NO_BODY

@@ -140,7 +140,13 @@ export interface ClientLoad {
  * `closed`: each session starts its next flow when the last has ended.
  */
 export type Arrival =
-  | { readonly kind: 'constant-rate' | 'poisson'; readonly count: number; readonly per: Micros }
+  | {
+      readonly kind: 'constant-rate' | 'poisson'
+      readonly count: number
+      readonly per: Micros
+      /** So many flows start together. The rate stays the same. */
+      readonly burst?: number
+    }
   | { readonly kind: 'closed'; readonly think: Micros }
   | { readonly kind: 'once' }
 

@@ -123,17 +123,16 @@ export function runClients(
       return cluster.after(duration, stop)
     }
     case 'constant-rate': {
-      const { count, per } = load.arrival
-      let flows = 0
-      return arrive(() => micros(Math.round((++flows * per) / count)))
+      const { count, per, burst = 1 } = load.arrival
+      return arrive(() => micros(Math.round(((started - (started % burst)) * per) / count)))
     }
     case 'poisson': {
-      const { count, per } = load.arrival
+      const { count, per, burst = 1 } = load.arrival
       const gap = sampler(
-        { dist: 'exponential', mean: micros(Math.round(per / count)), min: micros(0) },
+        { dist: 'exponential', mean: micros(Math.round((burst * per) / count)), min: micros(0) },
         cluster.random(`arrivals ${load.name}`),
       )
-      return arrive(() => micros(cluster.now() + gap()))
+      return arrive(() => micros(cluster.now() + (started % burst === 0 ? gap() : 0)))
     }
   }
 }

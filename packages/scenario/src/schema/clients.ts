@@ -109,7 +109,17 @@ const timed: z.ZodType<Arrival> = unionByKey<Arrival>({
       .enum(['constant-rate', 'poisson'])
       .optional()
       .describe('constant-rate: at even intervals (default). poisson: at random times.'),
-  }).transform((raw): Arrival => ({ kind: raw.executor ?? 'constant-rate', ...raw.rate })),
+    burst: z
+      .int()
+      .min(1)
+      .max(SESSIONS_MAX)
+      .optional()
+      .describe('So many flows start together, at the same rate. Default 1.'),
+  }).transform(({ executor, rate: flows, burst }): Arrival => ({
+    kind: executor ?? 'constant-rate',
+    ...flows,
+    ...(burst === undefined ? {} : { burst }),
+  })),
   closed: strictObject({
     closed: z.literal(true),
     think: duration.optional().describe('Pause between flows. Default 0s.'),

@@ -104,6 +104,11 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     .optional()
     .describe('Write overload protection: more writes of clients get a 503. Default: no limit.'),
   allow_audit_log_prefixing: z.boolean().optional().describe('Audit devices may have a prefix. Default false.'),
+  enable_response_header_hostname: z.boolean().optional().describe('X-Vault-Hostname names the node that answered.'),
+  enable_response_header_raft_node_id: z
+    .boolean()
+    .optional()
+    .describe('X-Vault-Raft-Node-ID does, too. Not with Consul.'),
   version: z.string().min(1).optional().describe('What sys/health reports, in quotes.'),
 }
 

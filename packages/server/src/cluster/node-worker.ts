@@ -11,7 +11,7 @@ import { createVaultServer } from '@fourtwelve/http/vault-server'
 import type { NodeThreadData } from '@fourtwelve/live'
 import { hostNode, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
-import { callRecord, replyDraft, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { callRecord, replyDraft, type NodeId, type ServerConfig, type VaultRequest } from '@fourtwelve/protocol'
 
 /** What the thread needs in addition to the setup of the node. */
 export interface WorkerExtra {
@@ -46,12 +46,20 @@ async function startWorker(): Promise<void> {
     isPermitted: (request) => node.isPermitted(request),
     addressOf: (id) => addresses[id] ?? null,
     hasDebugHeaders,
+    nodeHeaders: listNodeHeaders(setup.config),
     limits: { response: setup.config.max_request_duration },
     ...(tls === null ? {} : { tls }),
   })
   await server.listen(port, host)
   node.ready(null)
 }
+
+const listNodeHeaders = (config: ServerConfig): readonly string[] => [
+  ...(config.enable_response_header_hostname === true ? ['X-Vault-Hostname'] : []),
+  ...(config.enable_response_header_raft_node_id === true && config.switches.storage === 'raft'
+    ? ['X-Vault-Raft-Node-ID']
+    : []),
+]
 
 /** Threads start before their node is known, and sometimes are not needed. */
 function firstMessage(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {

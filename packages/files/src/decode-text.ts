@@ -1,0 +1,13 @@
+/** Decodes text in the encodings that people save it in. */
+
+import { isUtf8 } from 'node:buffer'
+
+/** PowerShell and Excel save UTF-16 with a byte order mark. Returns null without one. */
+export function findUtf16(bytes: Buffer): 'utf-16le' | 'utf-16be' | null {
+  const mark = bytes.toString('hex', 0, 2)
+  return mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : null
+}
+
+/** Older programs of Windows save their code page. */
+export const decodeText = (bytes: Buffer): string =>
+  new TextDecoder(findUtf16(bytes) ?? (isUtf8(bytes) ? 'utf-8' : 'windows-1252')).decode(bytes)

@@ -1,0 +1,160 @@
+/**
+ * Reads the configuration of a real Vault or OpenBao server, in HCL or JSON.
+ * Invariant: no address, path or credential of the file is returned. Of what is ignored, only the name is.
+ */
+
+import { formatDuration, isJsonObject, micros, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { parseServeConfig, STANDBYS_MAX } from '@fourtwelve/scenario'
+import { parseHcl, parseMicros, weakBool, weakInt, type HclItem } from '@fourtwelve/vault-formats'
+import { UserError } from './errors.ts'
+
+export interface VaultConfig {
+  /** Keys of `server` in a scenario. The file of `serve` has them at its top level. */
+  readonly server: JsonObject
+  /** The type, such as `raft`. */
+  readonly storage: string | null
+  /** What the `retry_join` blocks suggest. */
+  readonly standbys: number | null
+  readonly ignored: readonly string[]
+  /** Each is a sentence about a setting that bears on standbys, but is not simulated as it is. */
+  readonly warnings: readonly string[]
+}
+
+/** A value with the names of the blocks around it, such as `storage`, `raft` and `path`. An empty block is `{}`. */
+interface Setting {
+  readonly path: readonly string[]
+  readonly value: JsonValue
+  /** It is 0 in JSON. */
+  readonly line: number
+}
+
+/** Returns the value for a scenario, undefined for Vault's default, or what the value must be. */
+type Convert = (value: JsonValue) => { readonly value: JsonValue | undefined } | { readonly wanted: string }
+
+const toBoolean: Convert = (value) => orWanted(weakBool('', value), 'true or false')
+const toInteger: Convert = (value) => orWanted(weakInt('', value), 'an integer')
+const toList: Convert = (value) => ({ value: [value].flat() })
+const asIs: Convert = (value) => ({ value })
+const toDuration: Convert = (value) => {
+  const read = parseMicros(value)
+  return 'error' in read ? { wanted: 'a duration such as "2s"' } : { value: formatDuration(micros(read.value)) }
+}
+const orWanted = (read: ReturnType<typeof weakBool | typeof weakInt>, wanted: string): ReturnType<Convert> =>
+  'error' in read ? { wanted } : read
+const mapValue =
+  (convert: Convert, change: (value: JsonValue | undefined) => JsonValue | undefined): Convert =>
+  (value) => {
+    const read = convert(value)
+    return 'wanted' in read ? read : { value: change(read.value) }
+  }
+const toLimit = mapValue(toDuration, (time) => (time === '0s' ? undefined : time))
+
+/** By Vault's name: how the value is read, and our name where it differs. */
+const SETTINGS: Readonly<Record<string, readonly [Convert, string?]>> = {
+  'replication.allow_forwarding_via_header': [toBoolean],
+  'replication.allow_forwarding_via_token': [asIs],
+  'replication.best_effort_wal_wait_duration': [toDuration],
+  'replication.logshipper_buffer_length': [mapValue(toInteger, (length) => (length === 0 ? undefined : length))],
+  'replication.replication_canary_write_interval_seconds': [toInteger],
+  disable_performance_standby: [toBoolean],
+  disable_standby_reads: [toBoolean, 'disable_performance_standby'],
+  disable_ssct_tokens: [mapValue(toBoolean, (is) => (is === true ? 'off' : 'on')), 'switches.consistent_tokens'],
+  enable_response_header_hostname: [toBoolean],
+  enable_response_header_raft_node_id: [toBoolean],
+  enable_unauthenticated_access: [toList],
+  allow_audit_log_prefixing: [toBoolean],
+  default_lease_ttl: [toLimit],
+  max_lease_ttl: [toLimit],
+  default_max_request_duration: [toLimit, 'max_request_duration'],
+  // Raft's election timeout is one second, times this number.
+  'storage.raft.performance_multiplier': [
+    mapValue(toInteger, (times) => (times === 0 ? undefined : `${Number(times)}s`)),
+    'election_timeout',
+  ],
+}
+
+const NOT_SIMULATED = /(?:^|\.)(disable_clustering|consistency_\w+|apply_delay)$/
+const WITHOUT_STANDBYS = ['file', 'inmem']
+
+/** Later files override earlier ones, as with several `-config` flags. Throws UserError. */
+export function readVaultConfig(files: readonly { readonly path: string; readonly text: string }[]): VaultConfig {
+  let server: JsonObject = {}
+  let storage: string | null = null
+  let joins = 0
+  const [ignored, warnings] = [new Set<string>(), new Set<string>()]
+  for (const { path: file, text } of files) {
+    for (const { path, value, line } of listSettings(file, text)) {
+      const name = path.join('.').replace(/^backend\./, 'storage.')
+      const [block = '', type = '', key = ''] = name.split('.').map((word) => word.replaceAll(/[^\w-]/g, '?'))
+      if (block === 'storage' && type !== '') storage = type
+      const known = Object.hasOwn(SETTINGS, name) ? SETTINGS[name] : undefined
+      const unsimulated = NOT_SIMULATED.exec(name)?.[1]
+      if (known !== undefined) {
+        const place = `${file}${line === 0 ? '' : `:${line}`}: ${name}`
+        server = applySetting(server, known[1] ?? name, known[0](value), place)
+      } else if (name === 'storage.raft.retry_join.leader_api_addr') joins += 1
+      else if (unsimulated !== undefined && String(value as string) !== 'false')
+        warnings.add(`${unsimulated} bears on standbys, but is not simulated.`)
+      else if (block !== 'storage' && block !== 'replication') ignored.add(block)
+      else if (block === 'storage' ? key !== '' && key !== 'retry_join' : type !== '')
+        ignored.add(`${block}.${block === 'storage' ? key : type}`)
+    }
+  }
+  if (storage !== null && WITHOUT_STANDBYS.includes(storage))
+    warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
+  else if (storage !== null && storage !== 'raft') {
+    server = setValue(server, ['switches', 'storage'], 'consul')
+    if (storage !== 'consul') warnings.add(`The storage ${storage} is simulated as Consul, which all nodes share, too.`)
+  }
+  // A node may or may not list itself, and a cluster has an odd number of nodes.
+  const standbys = joins < 2 ? null : Math.min(STANDBYS_MAX, joins - (joins % 2))
+  return { server, storage, standbys, ignored: [...ignored], warnings: [...warnings] }
+}
+
+function applySetting(server: JsonObject, name: string, read: ReturnType<Convert>, place: string): JsonObject {
+  if ('wanted' in read) throw new UserError(`${place}: must be ${read.wanted}`)
+  if (read.value === undefined) return server
+  const changed = setValue(server, name.split('.'), read.value)
+  const checked = parseServeConfig(JSON.stringify(changed), { file: place })
+  if ('problems' in checked) throw new UserError(`${place}: ${checked.problems[0]?.message}`)
+  return changed
+}
+
+function setValue(object: JsonObject, [key = '', ...rest]: readonly string[], value: JsonValue): JsonObject {
+  const inner = object[key]
+  return { ...object, [key]: rest.length === 0 ? value : setValue(isJsonObject(inner) ? inner : {}, rest, value) }
+}
+
+function listSettings(file: string, text: string): readonly Setting[] {
+  if (text.trimStart().startsWith('{')) {
+    try {
+      return flattenJson([], JSON.parse(text) as JsonValue)
+    } catch (error) {
+      // The message of the parser quotes the text, which may be a credential.
+      const at = /position (\d+)/.exec(String(error))?.[1]
+      const line = at === undefined ? '' : `:${text.slice(0, Number(at)).split('\n').length}`
+      throw new UserError(`${file}${line}: invalid JSON: look for a missing or extra comma, quote or brace`)
+    }
+  }
+  // Web pages and chat programs replace spaces with these.
+  const document = parseHcl(text.replaceAll('\u00A0', ' ').replaceAll(/\r\n?/g, '\n'))
+  if (document.kind === 'items') return document.items.flatMap((item) => flattenHcl([], item))
+  const hint = /^\s*[\w-]+: *[|>]/m.test(text) ? '. If this is YAML with the HCL inside, save the HCL alone' : ''
+  throw new UserError(`${file}: invalid HCL: ${document.error}${hint}`)
+}
+
+function flattenJson(path: readonly string[], value: JsonValue): readonly Setting[] {
+  if (Array.isArray(value) && value.some(isJsonObject)) return value.flatMap((item) => flattenJson(path, item))
+  const entries = isJsonObject(value) ? Object.entries(value) : []
+  if (entries.length === 0) return path.length === 0 ? [] : [{ path, value, line: 0 }]
+  return entries.flatMap(([key, inner]) => flattenJson([...path, key], inner))
+}
+
+function flattenHcl(outer: readonly string[], { keys, value }: HclItem): readonly Setting[] {
+  const path = [...outer, ...keys.map(({ name }) => name)]
+  const nodes = value.kind === 'list' ? value.elements : [value]
+  const items = nodes.flatMap((node) => (node.kind === 'object' ? node.items : []))
+  if (items.length > 0) return items.flatMap((item) => flattenHcl(path, item))
+  const texts = nodes.map((node) => (node.kind === 'literal' ? node.value : {}))
+  return [{ path, value: value.kind === 'list' ? texts : (texts[0] ?? null), line: keys[0]?.position.line ?? 0 }]
+}

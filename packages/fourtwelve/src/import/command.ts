@@ -1,0 +1,115 @@
+/** `fourtwelve import FILE...` */
+
+import { UserError } from '@fourtwelve/files'
+import { CLIENTS_DEFAULT, CLIENTS_MAX, importFiles, type Imported, type Input } from '@fourtwelve/importer'
+import { InvalidArgumentError, type Command } from 'commander'
+import { statSync, type Stats } from 'node:fs'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT } from '../terminal/exit-codes.ts'
+import type { Io } from '../terminal/io.ts'
+import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { describeImport, toImportJson } from './report.ts'
+
+interface ImportOptions {
+  readonly output?: string
+  readonly force?: true
+  readonly clients: number
+  readonly json?: true
+}
+
+const STANDARD_INPUT = '-'
+
+const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content: audit logs give the jobs, a server's configuration in HCL or JSON gives the settings, and the file of probe --save gives the lag.
+
+Pass the audit logs of all nodes, in any order, plain or in gzip. The scenario has your mounts, roles and paths, but no hash, token or value.`
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve import audit.log vault.hcl lag.json --output mine.yaml
+  $ fourtwelve compare mine.yaml
+  $ fourtwelve import node*/audit.log.gz --clients 30 --output all.yaml
+  $ kubectl logs vault-0 | fourtwelve import - > mine.yaml
+`
+
+export function addImportCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('import')
+    .summary('turn audit logs and vault.hcl into a scenario')
+    .description(DESCRIPTION)
+    .argument('<files...>', "audit logs, configurations and a probe's file; - is standard input")
+    .option('-o, --output <file>', 'write the scenario there, instead of to standard output')
+    .option('--force', 'overwrite an existing file')
+    .option('--clients <n>', 'most kinds of jobs that get a client of their own', readClients, CLIENTS_DEFAULT)
+    .option('--json', 'print JSON')
+    .addHelpText('after', EXAMPLES)
+    .action(async (paths: readonly string[], options: ImportOptions) => {
+      const ifExists = checkOutput(paths, options)
+      const imported = await importWithProgress([...new Set(paths)], options.clients, io)
+      const output = options.output === STANDARD_INPUT ? null : (options.output ?? null)
+      if (output !== null) {
+        const sink = io.createFile(output, ifExists)
+        sink.write(imported.text)
+        sink.close()
+      }
+      print(imported, output, options.json === true, io)
+      finish(EXIT.pass)
+    })
+}
+
+function readClients(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= CLIENTS_MAX) return Number(text)
+  throw new InvalidArgumentError(`Use an integer from 1 to ${CLIENTS_MAX}.`)
+}
+
+function findStats(path: string): Stats | null {
+  try {
+    return path === STANDARD_INPUT ? null : statSync(path)
+  } catch {
+    // The attempt to read or write the file reports the reason.
+    return null
+  }
+}
+
+/** Throws UserError before a long log is read in vain. */
+function checkOutput(paths: readonly string[], { output, force }: ImportOptions): 'replace' | 'refuse' {
+  const existing = output === undefined ? null : findStats(output)
+  if (existing === null) return 'refuse'
+  if (existing.isDirectory()) throw new UserError(`--output ${output} is a directory: name a file`)
+  if (!existing.isFile()) return 'replace'
+  if (paths.map(findStats).some((input) => input?.ino === existing.ino && input.dev === existing.dev))
+    throw new UserError(`--output ${output} is one of the files to import: choose another file`)
+  if (force !== true) throw new UserError(`${output} exists: choose another file, or overwrite it with --force`)
+  return 'replace'
+}
+
+async function importWithProgress(paths: readonly string[], clientsMax: number, io: Io): Promise<Imported> {
+  const progress = startProgressLine(io)
+  const sizes = paths.map((path) => findStats(path)?.size ?? 0)
+  const total = sizes.includes(0) ? null : sizes.reduce((sum, size) => sum + size, 0)
+  let read = 0
+  async function* readChunks(path: string): AsyncIterable<Uint8Array> {
+    for await (const chunk of path === STANDARD_INPUT ? io.readInputChunks() : io.readChunks(path)) {
+      read += chunk.length
+      progress.update(
+        () => `${total === null ? '' : `${progressBar(Math.min(1, read / total))} `}${Math.round(read / 1e6)} MB read`,
+      )
+      yield chunk
+    }
+  }
+  const inputs = paths.map((path): Input => ({
+    name: path === STANDARD_INPUT ? 'standard input' : path,
+    chunks: readChunks(path),
+  }))
+  try {
+    return await importFiles(inputs, clientsMax)
+  } finally {
+    progress.end()
+  }
+}
+
+function print(imported: Imported, output: string | null, isJson: boolean, { stdout, stderr, env }: Io): void {
+  if (isJson) return stdout.write(`${JSON.stringify(toImportJson(imported, output), null, 2)}\n`)
+  if (output === null) stdout.write(imported.text)
+  const target = output === null ? stderr : stdout
+  target.write(describeImport(imported, output, textStyle(target, env)))
+}

@@ -1,0 +1,66 @@
+/** Reads the user's files, writes a scenario, and plays it once to see that it works. */
+
+import { rehearse } from '@fourtwelve/comparison'
+import { UserError } from '@fourtwelve/files'
+import { count } from '@fourtwelve/report/text'
+import { GivenError } from '@fourtwelve/runner'
+import { formatProblem, parseScenario } from '@fourtwelve/scenario'
+import { CLIENTS_DEFAULT } from './jobs/clients.ts'
+import { createExampleWorkload, findWorkload } from './jobs/workload.ts'
+import { REQUESTS_MAX } from './log/request-log.ts'
+import { readInputs, type Input, type ReadFile } from './read-inputs.ts'
+import { GUESSED_LAG, writeScenario, type Sources, type WrittenScenario } from './scenario/write-scenario.ts'
+
+export interface Imported extends Sources, WrittenScenario {
+  readonly files: readonly ReadFile[]
+  readonly skippedLines: number
+  /** Each tells the user of something that the scenario lacks or assumes. */
+  readonly warnings: readonly string[]
+}
+
+/** Throws UserError. */
+export async function importFiles(inputs: readonly Input[], clientsMax: number = CLIENTS_DEFAULT): Promise<Imported> {
+  const warnings: string[] = []
+  const { files, log, skippedLines, config, probe } = await readInputs(inputs, (text) => warnings.push(text))
+  const workload = log === null ? createExampleWorkload() : findWorkload(log, clientsMax)
+  if (workload.clients.length === 0)
+    throw new UserError('the audit log has no login, and no successful request with a token: take a longer one')
+  const sources = { ...workload, config, probe }
+  const written = writeScenario(sources)
+  if (log?.isCutOff === true)
+    warnings.push(`The log has more than ${count(REQUESTS_MAX, 'request')}, so only its earliest part is used.`)
+  warnings.push(...listWarnings(sources), ...checkScenario(written.text))
+  return { ...sources, ...written, files, skippedLines, warnings }
+}
+
+function listWarnings({ log, clients, config, probe }: Sources): readonly string[] {
+  const folded = clients.reduce((sum, { others }) => sum + others.length, 0)
+  const missing = log?.missingLogins ?? 0
+  const guess = `so the lag is a guess, ${GUESSED_LAG}`
+  const candidates = [
+    log === null && 'There is no audit log, so the jobs are an example.',
+    probe === null && `There is no probe's file, ${guess}. Measure it with \`fourtwelve probe --save FILE\`.`,
+    probe?.lag === null && `The probe measured no lag, ${guess}. ${probe.summary ?? ''}`.trim(),
+    probe?.product === 'openbao' &&
+      'The lag is that of OpenBao, but the scenario plays Vault Enterprise, whose standbys follow other rules.',
+    missing > 0 &&
+      `The log lacks the login or creation of ${count(missing, 'new token')}. Each node has a log of its own: pass all of them.`,
+    folded > 0 &&
+      `Similar clients stand for ${count(folded, 'smaller kind')} of jobs, whose roles \`compare\` will not name. --clients sets how many are kept.`,
+  ]
+  return [...candidates.filter((text) => text !== false), ...(config?.warnings ?? [])]
+}
+
+/** A job that fails without lag would make every mitigation look useless. */
+function checkScenario(text: string): readonly string[] {
+  const parsed = parseScenario(text, { file: 'the scenario' })
+  const explain = (problem: string): readonly string[] => [`Edit the scenario before you compare: ${problem}`]
+  if ('problems' in parsed) return explain(parsed.problems.map(formatProblem).join('; '))
+  try {
+    const { error } = rehearse(parsed.scenario)
+    return error === null ? [] : explain(`even without lag, a job fails with ${error}`)
+  } catch (error) {
+    if (error instanceof GivenError) return explain(error.message)
+    throw error
+  }
+}

@@ -1,0 +1,6 @@
+/** Turns audit logs, a server's configuration and a probe's result into a scenario. */
+
+export { importFiles, type Imported } from './import-files.ts'
+export { CLIENTS_DEFAULT, CLIENTS_MAX, describeJob, type Client } from './jobs/clients.ts'
+export type { Input } from './read-inputs.ts'
+export { formatRate, WHERE_412S_ARE } from './scenario/write-scenario.ts'

@@ -1,0 +1,52 @@
+/** Tells from an entry of an audit log whose token it is, and which program sent it. */
+
+import type { ProgramName } from '@fourtwelve/client'
+import type { JsonObject } from '@fourtwelve/protocol'
+import { asObject, asText, type Operation } from './operation.ts'
+
+export interface Caller {
+  /** The role or the user. A token without one has its display name, or its first policy. */
+  readonly role: string
+  readonly isBatch: boolean
+  /** In seconds. It is 0 if the log does not tell. */
+  readonly ttl: number
+  /** `bare-go` is any program that keeps Go's own User-Agent. */
+  readonly program: ProgramName | 'bare-go' | null
+}
+
+/** Each auth method has its own key in the metadata of a token. */
+const ROLE_KEYS = ['role_name', 'role', 'username', 'cert_name']
+
+const USER_AGENTS: readonly (readonly [RegExp, Caller['program']])[] = [
+  [/^python-requests|hvac/i, 'hvac'],
+  [/^curl\//, 'curl'],
+  [/terraform|opentofu/i, 'terraform'],
+  [/gitlab/i, 'gitlab'],
+  [/^VaultRuby/, 'ruby'],
+  [/secrets-operator|csi-provider/i, 'operator'],
+  [/^(?:Vault|OpenBao) (?:Agent|Proxy)/i, 'go'],
+  [/^Go-http-client/, 'bare-go'],
+]
+
+/** Describes the token that a login issues, or else the token of the request. The role is still the log's text. */
+export function readCaller(entry: JsonObject, { action, key }: Operation): Caller {
+  const auth = asObject(action === 'login' ? asObject(entry['response'])['auth'] : entry['auth'])
+  const agents = asObject(asObject(entry['request'])['headers'])['user-agent']
+  const agent = Array.isArray(agents) ? asText(agents[0]) : ''
+  const ttl = auth['token_ttl'] ?? auth['lease_duration']
+  const tokenRole = action.endsWith('child') ? /^create\/(.+)/.exec(key)?.[1] : undefined
+  return {
+    role: tokenRole ?? readRole(auth),
+    isBatch: auth['token_type'] === 'batch',
+    ttl: action === 'login' && typeof ttl === 'number' ? ttl : 0,
+    program: USER_AGENTS.find(([pattern]) => pattern.test(agent))?.[1] ?? null,
+  }
+}
+
+function readRole(auth: JsonObject): string {
+  const metadata = asObject(auth['metadata'])
+  for (const key of ROLE_KEYS) if (asText(metadata[key]) !== '') return asText(metadata[key])
+  const shown = asText(auth['display_name']).replace(/^token(?:-|$)/, '')
+  const policies = Array.isArray(auth['policies']) ? auth['policies'].map(asText) : []
+  return shown || (policies.find((policy) => policy !== 'default') ?? '')
+}

@@ -1,0 +1,94 @@
+/** Tells from an entry of an audit log what its request does, and where. */
+
+import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+
+export type Action =
+  | 'login'
+  | 'renew'
+  | 'revoke'
+  | 'lookup'
+  | 'child'
+  | 'batch-child'
+  | 'lease'
+  | 'preflight'
+  | 'read'
+  | 'list'
+  | 'create'
+  | 'update'
+  | 'delete'
+
+export interface Operation {
+  readonly action: Action
+  /** The path of the namespace. It is empty for the root namespace. */
+  readonly namespace: string
+  /** The type of the mount, such as `kv` or `approle`. It is empty if the log does not tell. */
+  readonly engine: string
+  /** The mount within the namespace, such as `secret` or `auth/approle`. */
+  readonly mount: string
+  /** The path below the mount. */
+  readonly key: string
+}
+
+export const isRead = (action: Action): boolean => ['lookup', 'preflight', 'read', 'list'].includes(action)
+export const isWrite = (action: Action): boolean => action === 'create' || action === 'update'
+
+const NOTHING: JsonObject = {}
+export const asObject = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : NOTHING)
+export const asText = (value: JsonValue | undefined): string => (typeof value === 'string' ? value : '')
+
+/** Older versions log no `mount_point`, and the oldest no `mount_type`. */
+const GUESSED_MOUNT = /^auth\/.+?(?=\/(?:login|oidc\/callback)(?:\/|$))|^auth\/[^/]+|^[^/]*/
+const BUILT_IN: Readonly<Record<string, string>> = { 'auth/token': 'token', sys: 'system', cubbyhole: 'cubbyhole' }
+
+/** The texts of the result are still those of the log. */
+export function readOperation(entry: JsonObject): Operation {
+  const request = asObject(entry['request'])
+  const namespace = asText(asObject(request['namespace'])['path'])
+  const point = asText(request['mount_point'])
+  const within = point.startsWith(namespace) && point !== namespace ? point.slice(namespace.length) : point
+  const logged = asText(request['path'])
+  const path = namespace !== '' && logged.startsWith(namespace + within) ? logged.slice(namespace.length) : logged
+  const mount =
+    within !== '' && `${path}/`.startsWith(within) ? within.replace(/\/$/, '') : (GUESSED_MOUNT.exec(path)?.[0] ?? '')
+  const key = path.slice(mount.length + 1)
+  const engine = Object.hasOwn(BUILT_IN, mount) ? asText(BUILT_IN[mount]) : asText(request['mount_type'])
+  return { action: readAction(entry, engine, key), namespace, engine, mount, key }
+}
+
+/** These requests are sent with POST, but store nothing, so a standby handles them. */
+const ONLY_COMPUTING: Readonly<Record<string, RegExp>> = {
+  transit: /^(?:encrypt|decrypt|rewrap|datakey|sign|verify|hmac|cmac|hash|random)\b/,
+  transform: /^(?:encode|decode)\//,
+  ssh: /^(?:sign|issue)\//,
+  totp: /^code\//,
+  identity: /^(?:lookup|oidc\/introspect)/,
+  token: /^lookup/,
+  system: /^(?:capabilities|tools\/|audit-hash|leases\/lookup|wrapping\/lookup)/,
+}
+
+function readAction(entry: JsonObject, engine: string, key: string): Action {
+  const [request, response] = [asObject(entry['request']), asObject(entry['response'])]
+  const issued = asObject(response['auth'])
+  const named = asObject(request['data'])['token']
+  const isOwn = named !== undefined && named === request['client_token']
+  if (engine === 'token') {
+    const [, verb, self] = /^(renew|revoke|lookup)(-self)?\/?$/.exec(key) ?? []
+    if (self !== undefined || (verb !== undefined && isOwn)) return verb as Action
+  }
+  const isUnwrap = engine === 'system' && key === 'wrapping/unwrap'
+  if (isUnwrap || (engine === 'token' && key.startsWith('create'))) {
+    if (issued['token_type'] === 'batch') return 'batch-child'
+    if (issued !== NOTHING || !isUnwrap) return 'child'
+    // A wrapping token is used up, as if it revoked itself.
+    if (named === undefined || isOwn) return 'revoke'
+  }
+  const isLogin = engine === 'system' ? key.startsWith('mfa/') : engine !== 'token'
+  if (issued['client_token'] !== undefined && isLogin) return 'login'
+  if (engine === 'system' && key.startsWith('internal/ui/mounts/')) return 'preflight'
+  if (engine !== 'system' && asText(asObject(response['secret'])['lease_id']) !== '') return 'lease'
+  const operation = asText(request['operation'])
+  if (operation === 'list' || operation === 'scan') return 'list'
+  if (Object.hasOwn(ONLY_COMPUTING, engine) && ONLY_COMPUTING[engine]?.test(key) === true) return 'read'
+  if (operation === 'create' || operation === 'delete') return operation
+  return operation === 'update' || operation === 'patch' ? 'update' : 'read'
+}

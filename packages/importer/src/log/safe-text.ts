@@ -1,0 +1,32 @@
+/** Cleans the names and paths of a log, which are all of it that reaches the output. */
+
+const NAME_LENGTH_MAX = 128
+const PATH_LENGTH_MAX = 200
+
+/** Hashes of an audit device, and Vault's tokens. */
+const SECRETS = /hmac-sha256:\w*|hv[sbr]\.[\w.-]+|\b[sbr]\.[A-Za-z0-9]{24}[\w.-]*|eyJ[\w.-]{16,}/g
+/** UUIDs, digests, and random texts such as accessors and the ends of lease IDs. */
+const IDS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,}|[a-z\d]{24,}/gi
+
+export const ID = 'ID'
+
+/** Returns a name that Vault accepts for a role, or the empty string. */
+export const cleanName = (text: string): string =>
+  text
+    .replaceAll(SECRETS, ID)
+    .slice(0, NAME_LENGTH_MAX)
+    .replaceAll(/[^\w.-]+/g, '_')
+    .replaceAll(/^[.-]+|[.-]+$/g, '')
+
+/** Returns a path without empty parts and dots in front, and without a slash at its end. */
+export const cleanPath = (text: string): string =>
+  text
+    .replaceAll(SECRETS, ID)
+    .slice(0, PATH_LENGTH_MAX)
+    .split('/')
+    .map((part) => part.replaceAll(/[^\p{L}\p{N}_.@=-]+|^\.+|\.{2,}|\.$/gu, '_'))
+    .filter((part) => part !== '')
+    .join('/')
+
+/** Mounts and namespaces keep their IDs, because the lines of `compare` name them. */
+export const hideIds = (path: string): string => path.replaceAll(IDS, ID)
