@@ -24,6 +24,9 @@ export interface VaultRequest {
   readonly noForwarding: boolean
   /** The client's IP address. */
   readonly remoteAddress: string
+  /** These two are only for the audit log. A simulated client has neither. */
+  readonly remotePort?: number
+  readonly userAgent?: string
   /** `X-Vault-Wrap-TTL` as it was sent; empty when absent. */
   readonly wrapTtl: string
   readonly body: RequestBody

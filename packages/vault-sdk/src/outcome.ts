@@ -33,8 +33,13 @@ export type Content =
   | { readonly kind: 'done'; readonly warnings?: readonly string[]; readonly status?: 202 }
   /** 404, with an envelope when there is data or a warning. */
   | { readonly kind: 'missing'; readonly data?: JsonObject; readonly warnings?: readonly string[] }
-  /** 200 with an `auth` block. */
-  | { readonly kind: 'auth'; readonly auth: JsonObject; readonly warnings?: readonly string[] }
+  /** 200 with an `auth` block. Only an audit log shows the token's `displayName`. */
+  | {
+      readonly kind: 'auth'
+      readonly auth: JsonObject
+      readonly displayName?: string
+      readonly warnings?: readonly string[]
+    }
   /** 200 with a leased secret, or with its renewed lease. */
   | SecretResult
   /** 200 with a wrapping token, which gives the response to the client that unwraps it. */

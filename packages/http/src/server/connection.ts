@@ -19,7 +19,7 @@ export type Respond = (response: HttpResponse | null) => void
 
 export interface ConnectionOptions {
   readonly limits: ServerLimits
-  readonly handle: (request: HttpRequest, respond: Respond, remoteAddress: string) => void
+  readonly handle: (request: HttpRequest, respond: Respond, remoteAddress: string, remotePort: number) => void
   /** A load balancer cannot check tokens, so it has none. */
   readonly admitSnapshot?: AdmitSnapshot
   /** For a request that was not handled in time. */
@@ -58,6 +58,7 @@ export class Connection {
   readonly #options: ConnectionOptions
   readonly #reader: RequestReader
   readonly #remoteAddress: string
+  readonly #remotePort: number
   #phase: Phase = 'request'
   /** When the phase began, by `performance.now()`. */
   #since = performance.now()
@@ -74,6 +75,7 @@ export class Connection {
     this.#options = options
     this.#reader = new RequestReader(options.limits, options.admitSnapshot)
     this.#remoteAddress = socket.remoteAddress ?? ''
+    this.#remotePort = socket.remotePort ?? 0
     socket.on('data', (bytes: Buffer) => this.#receive(bytes))
     socket.on('end', () => {
       this.#hasEnded = true
@@ -137,7 +139,12 @@ export class Connection {
         return void setImmediate(() => {
           // Otherwise it has timed out meanwhile.
           if (this.#request === request)
-            this.#options.handle(request, (response) => this.#respond(request, response), this.#remoteAddress)
+            this.#options.handle(
+              request,
+              (response) => this.#respond(request, response),
+              this.#remoteAddress,
+              this.#remotePort,
+            )
         })
       }
       case 'expects-continue':

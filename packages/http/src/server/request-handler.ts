@@ -47,7 +47,7 @@ const TIMED_OUT = errorResponse(500, '1 error occurred:\n\t* context deadline ex
 
 export function createRequestHandler(options: VaultServerOptions): HttpServerOptions['handle'] {
   const { nodeHeaders = [] } = options
-  return (request, send, remoteAddress) => {
+  return (request, send, remoteAddress, remotePort) => {
     const headers = readVaultHeaders(request.headers)
     const respond = (response: HttpResponse, node: string = options.node): void =>
       send(withNamespace(headers, withNodeName(nodeHeaders, node, response)))
@@ -78,6 +78,8 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       forward,
       noForwarding,
       remoteAddress: addressOf(remoteAddress, headers, options),
+      remotePort,
+      userAgent: headers.userAgent,
       wrapTtl,
       body,
     }

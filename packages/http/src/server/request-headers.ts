@@ -17,6 +17,7 @@ export interface VaultHeaders {
   /** X-Vault-Namespace; null if absent. */
   readonly namespace: string | null
   readonly contentType: string
+  readonly userAgent: string
   /** X-Fourtwelve-Client-Address; null if absent. */
   readonly clientAddress: string | null
 }
@@ -59,6 +60,9 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
       case 'content-type':
         found.contentType ??= value
         break
+      case 'user-agent':
+        found.userAgent ??= value
+        break
       case CLIENT_ADDRESS:
         found.clientAddress ??= value
     }
@@ -72,6 +76,7 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
     wrapTtl: found.wrapTtl ?? '',
     namespace: found.namespace || null,
     contentType: found.contentType ?? '',
+    userAgent: found.userAgent ?? '',
     clientAddress: found.clientAddress ?? null,
   }
 }

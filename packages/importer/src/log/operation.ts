@@ -70,7 +70,8 @@ function readAction(entry: JsonObject, engine: string, key: string): Action {
   const [request, response] = [asObject(entry['request']), asObject(entry['response'])]
   const issued = asObject(response['auth'])
   const named = asObject(request['data'])['token']
-  const isOwn = named !== undefined && named === request['client_token']
+  const isOwn =
+    named !== undefined && (named === request['client_token'] || named === asObject(entry['auth'])['client_token'])
   if (engine === 'token') {
     const [, verb, self] = /^(renew|revoke|lookup)(-self)?\/?$/.exec(key) ?? []
     if (self !== undefined || (verb !== undefined && isOwn)) return verb as Action

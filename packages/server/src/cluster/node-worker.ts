@@ -54,12 +54,14 @@ async function startWorker(): Promise<void> {
   node.ready(null)
 }
 
-const listNodeHeaders = (config: ServerConfig): readonly string[] => [
-  ...(config.enable_response_header_hostname === true ? ['X-Vault-Hostname'] : []),
-  ...(config.enable_response_header_raft_node_id === true && config.switches.storage === 'raft'
-    ? ['X-Vault-Raft-Node-ID']
-    : []),
-]
+function listNodeHeaders(config: ServerConfig): readonly string[] {
+  return [
+    ...(config.enable_response_header_hostname === true ? ['X-Vault-Hostname'] : []),
+    ...(config.enable_response_header_raft_node_id === true && config.switches.storage === 'raft'
+      ? ['X-Vault-Raft-Node-ID']
+      : []),
+  ]
+}
 
 /** Threads start before their node is known, and sometimes are not needed. */
 function firstMessage(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {

@@ -8,35 +8,51 @@
 
 import { randomUuid, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
+import type { Content } from '@fourtwelve/vault-sdk'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
 import type { AuditDevice } from '../records/audit-device.ts'
 import { settingsOf } from '../records/settings.ts'
 import type { PresentedToken } from '../records/token-entry.ts'
 import type { Turn } from '../state/turn.ts'
-import { describeRequest, describeResponse } from './entry.ts'
+import { describeRequest, describeResponse, withoutEmpty } from './entry.ts'
+
+/** Why a request is rejected, or else how to find out whether it creates something. */
+type Admission = { readonly error: string } | { readonly isCreating: () => boolean }
 
 /** Logs a request before it is handled, or with the error that rejects it. Returns the request to continue with. */
 export function auditRequest<R extends ResolvedRequest>(
   turn: Turn,
   request: R,
   token: PresentedToken | null,
-  error = '',
+  admission: Admission,
 ): R {
   const { auditDevices } = settingsOf(turn.node)
   if (auditDevices.length === 0 || request.route?.spec?.nodeLocal === true) return request
-  const audited = { ...request, audit: { id: randomUuid(turn.crypto), token } }
+  const isAllowed = 'isCreating' in admission
+  const error = isAllowed ? '' : admission.error
+  const audit = { id: randomUuid(turn.crypto), token, isAllowed, isCreating: isAllowed && admission.isCreating() }
+  const audited = { ...request, audit }
   for (const device of auditDevices)
     writeEntry(turn, device, { type: 'request', ...describeRequest(turn, audited, device), ...errorField(error) })
   return audited
 }
+
+/** The response to a client lacks the display name of its token, but the log has it. */
+export const withDisplayName = (request: ResolvedRequest, content: Content): ResolvedRequest =>
+  request.audit === undefined || content.kind !== 'auth'
+    ? request
+    : { ...request, audit: { ...request.audit, displayName: content.displayName ?? '' } }
 
 /** Logs the response to a request that was logged. */
 export function auditResponse(turn: Turn, request: ResolvedRequest, reply: VaultReply): void {
   if (request.audit === undefined) return
   const errors = (reply.body?.['errors'] ?? []) as readonly string[]
   for (const device of settingsOf(turn.node).auditDevices) {
-    const response = describeResponse(turn, request, reply, device)
-    const entry = { type: 'response', ...describeRequest(turn, request, device), response }
+    const entry = withoutEmpty({
+      type: 'response',
+      ...describeRequest(turn, request, device),
+      ...describeResponse(turn, request, reply, device),
+    })
     writeEntry(turn, device, { ...entry, ...errorField(errors[0] ?? '') })
   }
 }

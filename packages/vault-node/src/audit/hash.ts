@@ -9,12 +9,15 @@ export type Hash = (text: string) => string
 export const auditHash = (crypto: CryptoPort, { salt }: AuditDevice, text: string): string =>
   `hmac-sha256:${hex(crypto.mac(utf8(`audit ${salt} ${text}`)))}`
 
-/** What a device writes for secrets, and for accessors. */
-export function hashesOf(crypto: CryptoPort, device: AuditDevice): { readonly secret: Hash; readonly accessor: Hash } {
+/** What a device writes for the texts of data, for tokens, and for accessors. Only in data is an empty one hashed. */
+export function hashesOf(
+  crypto: CryptoPort,
+  device: AuditDevice,
+): Readonly<Record<'data' | 'secret' | 'accessor', Hash>> {
   const { log_raw = '', hmac_accessor = '' } = device.options
-  const hash: Hash = (text) => (text === '' ? '' : auditHash(crypto, device, text))
-  const secret = TRUE.has(log_raw) ? asIs : hash
-  return { secret, accessor: FALSE.has(hmac_accessor) ? asIs : secret }
+  const data: Hash = TRUE.has(log_raw) ? asIs : (text) => auditHash(crypto, device, text)
+  const secret: Hash = (text) => (text === '' ? '' : data(text))
+  return { data, secret, accessor: FALSE.has(hmac_accessor) ? asIs : secret }
 }
 
 const asIs: Hash = (text) => text

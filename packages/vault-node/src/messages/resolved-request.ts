@@ -27,7 +27,7 @@ export interface ResolvedRequest {
   /** The highest index that its token and its X-Vault-Index values require; 0 for none. */
   readonly required: WalIndex
   /** Of a request in the audit log, so that its response follows. `id` is the `request_id` of both. */
-  readonly audit?: { readonly id: string; readonly token: PresentedToken | null }
+  readonly audit?: AuditedRequest
   /** Of its response: those of a rate limit. */
   readonly headers?: Readonly<Record<string, string>>
   /** In a secondary: what its primary did for it. `isLate`: there was no copy in time. */
@@ -36,6 +36,16 @@ export interface ResolvedRequest {
   readonly isStateMissing: boolean
   /** Null if it needs nothing that only a real Vault has. */
   readonly unsupported: Unsupported | null
+}
+
+interface AuditedRequest {
+  readonly id: string
+  readonly token: PresentedToken | null
+  readonly isAllowed: boolean
+  /** Whether it writes what does not exist yet. */
+  readonly isCreating: boolean
+  /** Of the token in its response. */
+  readonly displayName?: string
 }
 
 /** What a request needs and is not simulated. */

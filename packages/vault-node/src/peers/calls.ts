@@ -17,6 +17,7 @@ import {
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { errorList } from '@fourtwelve/vault-formats'
 import type { Content } from '@fourtwelve/vault-sdk'
+import { withDisplayName } from '../audit/audit-log.ts'
 import { planExternalGroups } from '../auth/external-groups.ts'
 import { lockUser } from '../auth/lockout.ts'
 import { ensureIdentity, registerLogin, sealLogin } from '../auth/login.ts'
@@ -234,7 +235,7 @@ function completeCall(
   const reply = replyOf(turn, request, content, wrote)
   respond(
     turn,
-    request,
+    withDisplayName(request, content),
     reply,
     { applied: indexToApply(reply, wrote), warn: true },
     ownWork(turn, request, wrote, 'rpc'),

@@ -55,6 +55,9 @@ function authorizedPath(request: RoutedRequest, { entry }: PresentedToken): stri
 const fieldErrorOfWrite = ({ route, operation, data }: RoutedRequest): string | null =>
   operation === 'write' && route?.spec?.exists !== undefined ? validateFields(route.spec.fields ?? {}, data) : null
 
+export const isCreating = (turn: Turn, request: RoutedRequest, token: PresentedToken | null): boolean =>
+  token !== null && capabilityFor(turn, request, token) === 'create'
+
 /**
  * A write creates or updates; without an existence check it updates, as in Vault. Null for HEAD and OPTIONS, which only
  * root may (docs/vault/http.md#methods).

@@ -30,7 +30,7 @@ import { ReadOnlyStorage, type Turn } from '../state/turn.ts'
 import { isUpgrading, WAITING_FOR_UPGRADE } from '../state/upgrading-mounts.ts'
 import { startRevocation } from '../tokens/revoke-tree.ts'
 import { readWrapTtl } from '../wrapping/wrap-ttl.ts'
-import { authorize } from './authorize.ts'
+import { authorize, isCreating } from './authorize.ts'
 import { pathHelp } from './path-help.ts'
 import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
@@ -90,7 +90,9 @@ const auditRejection = (
   token: PresentedToken | null,
   decision: Decision,
 ): ResolvedRequest =>
-  decision.kind === 'reject' && decision.status !== 412 ? auditRequest(turn, request, token, decision.error) : request
+  decision.kind === 'reject' && decision.status !== 412
+    ? auditRequest(turn, request, token, { error: decision.error })
+    : request
 
 const ALWAYS_FORWARDED: Decision = { kind: 'forward', cause: 'always' }
 
@@ -146,7 +148,7 @@ function checkSyntax({ operation, http }: ResolvedRequest): Decision | null {
 /** The handler of the path, unless there is none (404, 405), or it writes and this node is a standby (forward). */
 export function handle(turn: Turn, received: RoutedRequest, token: PresentedToken | null, sudo: boolean): void {
   const { node } = turn
-  const request = auditRequest(turn, received, token)
+  const request = auditRequest(turn, received, token, { isCreating: () => isCreating(turn, received, token) })
   const { http, route, data } = request
   const { path } = http
   if (route === null) {

@@ -17,7 +17,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { errorOutcome, type Content } from '@fourtwelve/vault-sdk'
-import { auditResponse } from '../audit/audit-log.ts'
+import { auditResponse, withDisplayName } from '../audit/audit-log.ts'
 import type { PeerReply } from '../messages/peer-message.ts'
 import type { ResolvedRequest, Work } from '../messages/resolved-request.ts'
 import { epochOf } from '../records/consistent-token.ts'
@@ -97,7 +97,13 @@ export function respondWith(
   // A response that does not wait reports no write.
   const reported = waits ? wrote : NO_INDEX
   const reply = replyOf(turn, request, content, reported)
-  respond(turn, request, reply, waits ? 'commit' : 'nothing', ownWork(turn, request, reported))
+  respond(
+    turn,
+    withDisplayName(request, content),
+    reply,
+    waits ? 'commit' : 'nothing',
+    ownWork(turn, request, reported),
+  )
 }
 
 /** Returns the result of a call to the standby that has made it. */

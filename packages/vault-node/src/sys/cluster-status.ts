@@ -20,7 +20,7 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import { NO_GAUGES } from '../messages/gauges.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { addressOf, type NodeState } from '../state/node-state.ts'
-import { bareVersion } from './version.ts'
+import { bareVersion } from '../state/version.ts'
 
 export const CLUSTER_STATUS_PATHS: readonly PathSpec[] = [
   { path: 'ha-status', alwaysForward: true, inject: true, operations: { read: { on: 'any', handle: readHaStatus } } },

@@ -25,7 +25,7 @@ import type { WildcardPattern } from '../policy/path-pattern.ts'
 import type { Permissions } from '../policy/policy.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { findToken } from '../tokens/find-token.ts'
-import { builtinVersion } from './version.ts'
+import { builtinVersion } from '../state/version.ts'
 
 /** Vault shows these settings outside of `config`. */
 const SHOWN_OUTSIDE_CONFIG: readonly string[] = ['external_entropy_access', 'seal_wrap']

@@ -9,7 +9,7 @@ import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { keyringOf } from '../records/keyring.ts'
 import { addressOf, type NodeState } from '../state/node-state.ts'
 import { ENTITY_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
-import { BUILD_DATE, builtinVersion } from './version.ts'
+import { BUILD_DATE, builtinVersion } from '../state/version.ts'
 
 const readPath = (path: string, handle: (context: RequestContext) => Outcome): PathSpec => ({
   path,

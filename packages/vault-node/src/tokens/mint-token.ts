@@ -141,6 +141,7 @@ export interface GrantedToken {
   readonly kind: 'auth'
   readonly auth: JsonObject
   readonly warnings: readonly string[]
+  readonly displayName: string
 }
 
 /** Creates a token, and the `auth` block that gives it to the client. A service token only on the active node. */
@@ -148,7 +149,7 @@ export function grantToken(turn: Turn, request: RequestId, token: NewToken, warn
   const { presented, entry } = token.type === 'service' ? mintToken(turn, request, token) : sealToken(turn, token)
   const { ttl, renewable, numUses } = token
   const auth = authBlock(turn.node, { presented, entry, leaseDuration: ttl, renewable, numUses })
-  return { kind: 'auth', auth, warnings }
+  return { kind: 'auth', auth, displayName: entry.displayName, warnings }
 }
 
 interface AuthGrant {

@@ -39,7 +39,7 @@ describe('the audit log', () => {
       auth: { client_token: client, policies: ['root'], token_type: 'service', display_name: 'token' },
       request: {
         id: part(written ?? { status: 0, index: null, body: null }, 'request_id'),
-        operation: 'update',
+        operation: 'create',
         mount_point: 'secret/',
         mount_type: 'kv',
         client_token: client,

@@ -108,6 +108,7 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
   return {
     kind: 'auth',
     auth: authBlock(node, { presented, entry, leaseDuration: ttl, renewable: true, numUses: lease.numUses }),
+    displayName: entry.displayName,
     warnings,
   }
 }

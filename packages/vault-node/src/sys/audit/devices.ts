@@ -75,7 +75,6 @@ function enableDevice(context: RequestContext): Outcome {
 
 const testEntry = (id: string): JsonObject => ({
   type: 'request',
-  auth: { token_type: 'default' },
   request: { id, operation: 'update', namespace: { id: 'root' }, path: 'sys/audit/test' },
 })
 

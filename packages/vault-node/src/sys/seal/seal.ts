@@ -18,7 +18,7 @@ import { effectiveRole, isSealed } from '../../state/node-condition.ts'
 import type { NodeState } from '../../state/node-state.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import { mintRootToken } from '../../tokens/mint-token.ts'
-import { BUILD_DATE } from '../version.ts'
+import { BUILD_DATE } from '../../state/version.ts'
 import {
   addShare,
   readShare,

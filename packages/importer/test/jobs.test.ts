@@ -1,0 +1,197 @@
+import { parseScenario } from '@fourtwelve/scenario'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { runs } from '../../../test/random-runs.ts'
+import {
+  callSelf,
+  countJobs,
+  importLines,
+  importTexts,
+  logIn,
+  makeToken,
+  repeat,
+  send,
+  writeJob,
+} from './made-up-log.ts'
+
+const MINUTE = 60_000
+
+test('a pause is one of the short ones, because those meet the lag', async () => {
+  const { text } = await importLines(repeat(20, (nth) => writeJob('ci', nth * 1000, { pause: nth < 6 ? 20 : 3000 })))
+  expect(text).toContain('token: tok, pause: 20ms')
+})
+
+test('the few jobs of a role that renew get a client, so that batch tokens are not offered', async () => {
+  const token = makeToken('ci', { at: 500 })
+  const lines = [
+    ...repeat(50, (nth) => writeJob('ci', nth * 1000)),
+    ...logIn(token, 500),
+    ...callSelf(token, 600, 'renew'),
+  ]
+  const imported = await importLines(lines)
+  expect(countJobs(imported)).toEqual({ ci: 50, 'ci-2': 1 })
+  expect(imported.clients[1]).toMatchObject({ adjusted: 'raised', kind: { traits: ['renews', 'uses-token'] } })
+})
+
+test("an Agent's renewal after an hour is a step of its job, and its polls do not crowd out the logins", async () => {
+  const lines = repeat(5, (nth) => {
+    const token = makeToken('web', { at: nth * MINUTE, agent: 'Vault Agent Templating/1.19.0' })
+    const polls = repeat(60, (poll) => send(token, { at: (nth + poll) * MINUTE + 50, path: 'secret data/web' }))
+    return [...logIn(token, nth * MINUTE), ...polls, ...callSelf(token, 50.5 * MINUTE, 'renew')]
+  })
+  const imported = await importLines(lines)
+  const [web, ...old] = imported.clients
+  expect(web).toMatchObject({ name: 'web', kind: { program: 'go', traits: ['uses-token', 'renews'] } })
+  expect(old.reduce((sum, { rate }) => sum + rate, 0)).toBeCloseTo(web?.rate ?? 0, 5)
+  expect(imported.text).toContain('{ post: auth/token/renew-self, token: tok, pause: 5s } # older tokens')
+})
+
+test('each child of an old token is a job with a new token', async () => {
+  const parent = makeToken('nomad')
+  const lines = repeat(8, (nth) => {
+    const child = makeToken('task', { at: nth })
+    const create = { operation: 'update', path: 'auth/token create/tasks', engine: 'token' }
+    return [
+      ...send(parent, { at: nth, ...create, response: { auth: child.auth } }),
+      ...send(child, { at: nth + 42, path: 'secret data/task' }),
+    ]
+  })
+  const imported = await importLines(lines)
+  expect(countJobs(imported)).toEqual({ tasks: 8 })
+  expect(imported.text).toContain('{ get: secret/data/task, token: child, pause: 40ms }')
+})
+
+test('a token that seems to be used before its login, by the clock of another node, has no pause', async () => {
+  const imported = await importLines(repeat(3, (nth) => writeJob('ci', 1000 + nth * 1000, { pause: -200 })))
+  expect(countJobs(imported)).toEqual({ ci: 3 })
+  expect(imported.text).toContain('{ get: secret/data/ci, token: tok }')
+})
+
+test('jobs that start together arrive in bursts', async () => {
+  const { text } = await importLines(
+    repeat(100, (nth) => writeJob('cron', Math.floor(nth / 20) * MINUTE + (nth % 20) * 7)),
+  )
+  expect(text).toContain('arrival: { rate: 20/min, burst: 20 }')
+  expect(text).toContain('Up to 20 began within a second.')
+})
+
+test('rates are those of the busiest time of a long log', async () => {
+  const lines = [...repeat(300, (nth) => writeJob('ci', nth * 2000)), ...writeJob('ci', 24 * 60 * MINUTE)]
+  expect((await importLines(lines)).clients[0]?.rate).toBeCloseTo(0.5, 1)
+})
+
+test('many roles share a few clients, and a rare way to fail keeps its own', async () => {
+  const token = makeToken('rare', { at: 0 })
+  const imported = await importLines([
+    ...repeat(600, (nth) => writeJob(`team-${nth % 200}`, nth * 100)),
+    ...logIn(token, 0),
+    ...repeat(30, (nth) => send(token, { at: 10 + nth * 5, path: `secret data/${nth}` })),
+    ...send(token, { at: 200, operation: 'update', path: 'secret data/state' }),
+    ...send(token, { at: 300, path: 'secret data/state' }),
+  ])
+  expect(imported.clients).toHaveLength(10)
+  expect(imported.clients.find(({ name }) => name === 'rare')?.kind.traits).toContain('reads-back')
+  const kinds = imported.clients.flatMap(({ kind, others }) => [kind, ...others])
+  expect(kinds.flatMap(({ starts }) => starts)).toHaveLength(601)
+  expect(imported.text.split('\n').length).toBeLessThan(180)
+})
+
+test.each(['approle', 'userpass', 'jwt', 'oidc', 'kubernetes', 'ldap'])(
+  'a login by %s keeps its names',
+  async (engine) => {
+    const { text, replaced } = await importLines(writeJob('ci', 0, { engine, namespace: 'admin/team/' }))
+    expect(text).toMatch(new RegExp(`put: admin/team/auth/${engine}/(role|users)/ci,`))
+    expect(text).toContain('get: admin/team/secret/data/ci')
+    expect(replaced).toEqual(engine === 'ldap' ? ['ldap login'] : [])
+  },
+)
+
+test('an engine that is not simulated reads, writes or leases alike', async () => {
+  const token = makeToken('app', { at: 0 })
+  const { text } = await importLines([
+    ...logIn(token, 0),
+    ...send(token, { at: 10, operation: 'update', path: 'ssh sign/app', engine: 'ssh' }),
+    ...send(token, { at: 20, operation: 'update', path: 'pki issue/app', engine: 'pki' }),
+    ...send(token, {
+      at: 30,
+      path: 'aws creds/app',
+      engine: 'aws',
+      response: { secret: { lease_id: 'aws/creds/app/x' } },
+    }),
+    ...send(token, { at: 40, operation: 'update', path: 'sys leases/renew', engine: 'system' }),
+    ...send(token, { at: 50, path: 'secret data/denied', error: 'permission denied' }),
+  ])
+  expect(text).toMatch(/get: ssh\/sign\/app.*# KV stands for ssh/)
+  expect(text).toMatch(/post: pki\/issue\/app.*# KV stands for pki/)
+  expect(text).toMatch(/get: aws\/creds\/app.*# a database stands for aws/)
+  expect(text).toContain('post: sys/leases/renew')
+  expect(text).not.toContain('denied')
+})
+
+test('tokens and IDs in paths and names are replaced', async () => {
+  const secrets = [
+    'hvs.CAESIJ1x',
+    's.abcdefghijklmnopqrstuvwx',
+    '475f6f76-9004-30a2-660c-5f1fe4a9fbcd',
+    'hmac-sha256:ab12',
+  ]
+  const token = makeToken('hvs.CAESIJ1x')
+  const imported = await importLines(
+    secrets.flatMap((secret, at) => send(token, { at, path: `auth/token lookup/${secret}`, engine: 'token' })),
+  )
+  for (const secret of secrets) expect(JSON.stringify(imported)).not.toContain(secret)
+})
+
+test('whatever jobs do, and whatever their names are, they succeed without lag', { timeout: 900_000 }, async () => {
+  const name = fc.oneof(
+    fc.constantFrom('secret', 'a', 'a/b', 'A', 'true', '1', '${x}', 'sys', 'token', '..'),
+    fc.string({ unit: 'grapheme' }),
+  )
+  const engine = fc.constantFrom('kv', 'pki', 'transit', 'database', '')
+  const path = fc.oneof(
+    fc.tuple(name, fc.constantFrom('', 'data/', 'metadata/', 'destroy/'), name).map(([a, b, c]) => `${a} ${b}${c}`),
+    fc.constantFrom(
+      'secret data/a',
+      'cubbyhole a',
+      'sys internal/ui/mounts/a',
+      'sys leases/renew',
+      'sys wrapping/unwrap',
+      'identity entity',
+    ),
+    fc.constantFrom('create', 'revoke-self', 'renew-self', 'lookup-self').map((key) => `auth/token ${key}`),
+  )
+  const operation = fc.constantFrom('read', 'list', 'create', 'update', 'patch', 'delete')
+  const response = fc.constantFrom({}, {}, { secret: { lease_id: 'a' } })
+  const job = fc.record({
+    role: name,
+    namespace: fc.constantFrom('', 'a/', 'a/b/', 'team/'),
+    login: fc.constantFrom(null, 'approle', 'userpass', 'kubernetes', 'aws'),
+    mount: name,
+    steps: fc.array(fc.record({ path, engine, operation, response }), { minLength: 1, maxLength: 6 }),
+  })
+  await fc.assert(
+    fc.asyncProperty(fc.array(job, { minLength: 1, maxLength: 4 }), async (jobs) => {
+      const lines = jobs.flatMap(({ role, namespace, login, mount, steps }) => {
+        const token = makeToken(role, { namespace })
+        const rest = steps.flatMap((step, at) => send(token, { ...step, at: 10 + at * 10 }))
+        return login === null ? rest : [...logIn(token, 0, login, mount), ...rest]
+      })
+      expect((await importLines(lines)).clients.length).toBeGreaterThan(0)
+    }),
+    { numRuns: runs(20, 1000), seed: 1, endOnFailure: true },
+  )
+})
+
+test("a probe's file gives the lag, its stalls and the standbys", async () => {
+  const standby = { address: 'https://vault-1', samples: 9, lag_ms: { p50: 1, p90: 2, p99: 3, max: 4 } }
+  const lag = { dist: 'lognormal', median: '100ms', sigma: 0.3 }
+  const probe = { kind: 'fourtwelve-probe', format: 1, product: 'vault', version: '1.19.0+ent', lag, stalls: '5s/1h' }
+  const { text, warnings } = await importTexts(JSON.stringify({ ...probe, standbys: [standby, standby, standby] }))
+  expect(parseScenario(text, { file: 'mine.yaml' })).toMatchObject({
+    scenario: {
+      topology: [{ standbys: 3 }],
+      lag: { default: { distribution: { median: 100_000 }, spikes: { add: 5e6, every: 3_600e6 } } },
+    },
+  })
+  expect(warnings).toEqual(['There is no audit log, so the jobs are an example.'])
+})

@@ -1,0 +1,65 @@
+/**
+ * The fixture is the unedited log of a Vault 2.0.1 cluster. Role `ci` ran 40 jobs, `deploy` 20 with pauses of 200 ms
+ * and 50 ms, and `service` 5 with a pause of 1.5 s.
+ */
+
+import { readFileSync } from 'node:fs'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { expect, test } from 'vitest'
+import { RequestLog } from '../src/log/request-log.ts'
+import { countJobs, importTexts } from './made-up-log.ts'
+
+const PACKED = readFileSync(new URL('vault-2.0.1.log.gz', import.meta.url))
+const TEXT = gunzipSync(PACKED).toString()
+const LINES = TEXT.trim().split('\n')
+const JOBS = { ci: 40, deploy: 20, service: 5 }
+
+const change = (write: (line: string, at: number) => string) => LINES.map(write).join('\n')
+const expected = await importTexts(TEXT)
+
+test('the log gives its jobs, with their rates and pauses', () => {
+  expect(countJobs(expected)).toEqual(JOBS)
+  expect(expected.clients.map(({ rate }) => Number(rate.toFixed(2)))).toEqual([1, 0.5, 0.25])
+  expect(expected.text).toContain('{ post: "secret/data/deploy/release-${session}", token: tok, pause: 200ms')
+  expect(expected.text).toContain('{ get: "secret/data/deploy/release-${session}", token: tok, pause: 56ms }')
+  expect(expected.text).toContain('{ get: secret/data/service/config, token: tok, pause: 1.5s }')
+  expect(expected.text).not.toMatch(/hmac|[\da-f]{16}/)
+  expect(expected.warnings).toEqual([expect.stringContaining('the lag is a guess')])
+})
+
+test.each<[string, () => (string | Uint8Array)[]]>([
+  ['in two members of gzip', () => [Buffer.concat([gzipSync(TEXT.slice(0, 9000)), gzipSync(TEXT.slice(9000))])]],
+  ['backward', () => [LINES.toReversed().join('\n')]],
+  ['from three nodes', () => [2, 0, 1].map((node) => LINES.filter((_, at) => at % 3 === node).join('\n'))],
+  ['twice', () => [TEXT, PACKED]],
+  ['from Windows', () => [Buffer.from(`\uFEFF${LINES.join('\r\n')}`, 'utf16le')]],
+  ['from syslog', () => [change((line) => `Mar  1 10:00:00 host vault[1]: ${line}`)]],
+  ['with braces in its prefix', () => [change((line) => `{pod="vault-0"} stdout F ${line}`)]],
+  ['from Docker', () => [change((line) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }))]],
+  ['through jq', () => [change((line) => JSON.stringify(JSON.parse(line), null, 2))]],
+  ["between the server's lines", () => [change((line) => `[INFO] core: {a}\n{"@level":"info"}\n${line}`)]],
+  ['behind the rest of a cut line', () => [change((line, at) => (at === 7 ? line.slice(0, 300) + line : line))]],
+  ['without mounts, as old versions write it', () => [TEXT.replaceAll(/"mount_point":"[^"]*",/g, '')]],
+])('the log gives the same scenario %s', async (_, write) => {
+  expect((await importTexts(...write())).text).toBe(expected.text)
+})
+
+test('jobs with cut lines still count for their role, also without the response to their login', async () => {
+  const imported = await importTexts(change((line, at) => (at > 30 && at % 11 === 0 ? line.slice(0, 500) : line)))
+  expect(countJobs(imported)).toEqual(JOBS)
+  expect(imported.skippedLines).toBe(43)
+  expect(imported.warnings).toContainEqual(expect.stringContaining('The log lacks the login'))
+})
+
+test('a cut archive gives the jobs of its start', async () => {
+  expect(countJobs(await importTexts(PACKED.subarray(0, PACKED.length / 2)))['ci']).toBeGreaterThan(10)
+})
+
+test('past the limit, the earliest requests remain, whatever the order of the lines', () => {
+  const [whole, limited] = [new RequestLog(), new RequestLog(100)]
+  for (const line of LINES.toReversed()) for (const log of [whole, limited]) log.add(JSON.parse(line))
+  const list = (log: RequestLog) => [...log.sortRows()].map((row) => log.at(row).began)
+  expect(limited.isCutOff).toBe(true)
+  expect(list(limited).length).toBeGreaterThanOrEqual(50)
+  expect(list(limited)).toEqual(list(whole).slice(0, list(limited).length))
+})

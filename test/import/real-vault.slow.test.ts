@@ -1,0 +1,67 @@
+/** A real Vault writes an audit log. `import` must find its jobs, and our own log must look the same. */
+
+import { startCluster } from 'fourtwelve'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { command } from '../../packages/fourtwelve/test/memory-io.ts'
+import { lacks } from '../skip.ts'
+import { DEPLOY_PAUSE_MS, recordTraffic, ROOT, startVault } from './traffic.ts'
+
+interface Client {
+  name: string
+  jobs: number
+  traits: string[]
+  steps: { pause_ms: number }[]
+}
+
+async function importLog(text: string) {
+  const { out } = await command(['import', 'audit.log', '--json'], { files: { 'audit.log': text } })
+  return { out, ...(JSON.parse(out) as { clients: Client[]; scenario: string }) }
+}
+
+/** docs/vault/system.md#audit names these differences. */
+const DIFFERING = /granting_policies|entity_created|client_id|mount_accessor|^response\.auth\.token_issue_time/
+const RANDOM = /(?:^time|\.id|_id|_port|_version|creation_time)$/
+
+/** Lists the values of each entry. Equal hashes get the same number, so that the logs must also join alike. */
+function normalize(text: string) {
+  const tokens = new Map<string, number>()
+  const flatten = (path: string, value: unknown): string[] => {
+    if (DIFFERING.test(path)) return []
+    if (typeof value === 'object' && value !== null)
+      return Object.entries(value)
+        .toSorted(([a], [b]) => a.localeCompare(b))
+        .flatMap(([key, inner]) => flatten(path === '' ? key : `${path}.${key}`, inner))
+    if (RANDOM.test(path)) return [`${path}: a ${typeof value}`]
+    const shown = String(value).replace('invalid credentials', 'invalid username or password')
+    if (!shown.startsWith('hmac-sha256:')) return [`${path}: ${shown.replace(/^\d{4}-.*:\d\dZ$/, 'whole seconds')}`]
+    if (!/token$|accessor$/.test(path)) return [`${path}: a hash`]
+    tokens.set(shown, tokens.get(shown) ?? tokens.size)
+    return [`${path}: hash ${tokens.get(shown)}`]
+  }
+  const lines = text.trim().split('\n')
+  return lines.filter((line) => !line.includes('"sys/audit/file"')).map((line) => flatten('', JSON.parse(line)))
+}
+
+describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { timeout: 180_000 }, () => {
+  test('gives its jobs without a secret, and ours has the same entries', async () => {
+    const real = await recordTraffic((await startVault()).url)
+    const { out, clients, scenario } = await importLog(real.text)
+    expect(clients.slice(0, 2)).toMatchObject([
+      { name: 'ci', jobs: 6, token_type: 'batch', program: 'hvac' },
+      { name: 'deploy', jobs: 3, token_type: 'service', traits: ['reads-back', 'revokes', 'uses-token', 'writes'] },
+    ])
+    expect(clients[1]?.steps[1]?.pause_ms).toBeGreaterThanOrEqual(DEPLOY_PAUSE_MS - 2)
+    expect(clients.find(({ name }) => name === 'ada')?.traits).toEqual(['children', 'renews', 'uses-token', 'writes'])
+    expect(scenario).toContain('auth/machines/role/deploy')
+    for (const secret of [...real.tokens, 'hmac-sha256', 'hunter2', 'correct-horse', 'battery-staple'])
+      expect(out).not.toContain(secret)
+    const files = { 'mine.yaml': scenario }
+    const flags = ['--set', 'duration=10s', '--set', 'server.disable_performance_standby=true']
+    expect(await command(['run', 'mine.yaml', ...flags], { files })).toMatchObject({ code: 0 })
+
+    const cluster = await startCluster({ standbys: 0, rootToken: ROOT })
+    onTestFinished(() => cluster.stop())
+    const own = await recordTraffic(cluster.url)
+    expect(normalize(own.text)).toEqual(normalize(real.text))
+  })
+})

@@ -1,0 +1,80 @@
+/** The same requests for a real Vault and for fourtwelve, each with an audit device. */
+
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { saveFile, startServer } from '../lines/tools.ts'
+
+export const ROOT = 'root'
+export const DEPLOY_PAUSE_MS = 150
+
+export const startVault = () =>
+  startServer((address) => ['vault', 'server', '-dev', `-dev-root-token-id=${ROOT}`, `-dev-listen-address=${address}`])
+
+interface Answer {
+  auth: { client_token: string }
+  wrap_info: { token: string }
+}
+
+/** Returns the text of the audit log, and every token that the server has issued. */
+export async function recordTraffic(url: string) {
+  const tokens: string[] = []
+  const send = async (token: string, method: string, path: string, body?: object, headers = {}) => {
+    const response = await fetch(`${url}/v1/${path}`, {
+      method,
+      headers: { 'User-Agent': 'python-requests/2.32.3', ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    })
+    const answer = JSON.parse((await response.text()) || '{}') as Answer
+    tokens.push(...[answer.auth?.client_token, answer.wrap_info?.token].filter(Boolean))
+    return answer
+  }
+  const put = (path: string, body: object) => send(ROOT, 'PUT', path, body)
+  await put('sys/policies/acl/app', {
+    policy: ['secret/*', 'legacy/*', 'auth/token/create']
+      .map((path) => `path "${path}" { capabilities = ["create", "read", "update", "delete", "list"] }`)
+      .join('\n'),
+  })
+  await put('sys/mounts/legacy', { type: 'kv' })
+  await put('sys/auth/machines', { type: 'approle' })
+  await put('sys/auth/people', { type: 'userpass' })
+  await put('auth/people/users/ada', { password: 'correct-horse', token_policies: ['app'] })
+  for (const [role, type] of Object.entries({ ci: 'batch', deploy: 'service' })) {
+    await put(`auth/machines/role/${role}`, {
+      role_id: role,
+      token_policies: ['app'],
+      token_type: type,
+      token_ttl: '1h',
+    })
+    await put(`auth/machines/role/${role}/custom-secret-id`, { secret_id: 'battery-staple' })
+  }
+  await put('secret/data/registry', { data: { password: 'hunter2' } })
+  await put('legacy/b', { password: 'hunter2' })
+  const file = saveFile('audit.log', '')
+  await put('sys/audit/file', { type: 'file', options: { file_path: file } })
+
+  const logIn = async (path: string, body: object) => (await send('', 'POST', path, body)).auth.client_token
+  const logInAs = (role: string) => logIn('auth/machines/login', { role_id: role, secret_id: 'battery-staple' })
+  for (let job = 0; job < 6; job += 1) await send(await logInAs('ci'), 'GET', 'secret/data/registry')
+  for (let job = 0; job < 3; job += 1) {
+    const token = await logInAs('deploy')
+    await sleep(DEPLOY_PAUSE_MS)
+    await send(token, 'POST', `secret/data/release-${job}`, { data: { password: 'hunter2' } })
+    await send(token, 'GET', `secret/data/release-${job}?version=1`)
+    await send(token, 'POST', 'auth/token/revoke-self')
+    await send(token, 'GET', 'secret/data/registry')
+  }
+  await send('', 'POST', 'auth/people/login/ada', { password: 'wrong' })
+  const token = await logIn('auth/people/login/ada', { password: 'correct-horse' })
+  await send(token, 'GET', 'secret/data/missing')
+  await send(token, 'LIST', 'secret/metadata')
+  await send(token, 'PUT', 'legacy/a', { value: 'hunter2' })
+  await send(token, 'PUT', 'legacy/a', { value: 'hunter2' })
+  await send(token, 'DELETE', 'legacy/a')
+  await send(token, 'GET', 'sys/audit')
+  await send(token, 'POST', 'auth/token/renew-self')
+  const child = await send(token, 'POST', 'auth/token/create', {})
+  await send(child.auth.client_token, 'GET', 'secret/data/registry')
+  const wrapped = await send(token, 'GET', 'legacy/b', undefined, { 'X-Vault-Wrap-TTL': '60' })
+  await send(wrapped.wrap_info.token, 'POST', 'sys/wrapping/unwrap')
+  return { file, text: readFileSync(file, 'utf8'), tokens }
+}
