@@ -136,7 +136,11 @@ test('any request arrives at the node unchanged', async () => {
       expect(await toReply(SCRIPTED, request)).toEqual(OK)
       // Vault ignores the body of these methods.
       const bodiless = ['GET', 'LIST', 'DELETE', 'OPTIONS'].includes(request.method)
-      expect(scripted.requests.at(-1)).toEqual(bodiless ? { ...request, body: { kind: 'none' } } : request)
+      expect(scripted.requests.at(-1)).toEqual({
+        ...(bodiless ? { ...request, body: { kind: 'none' } } : request),
+        remotePort: expect.any(Number),
+        userAgent: '',
+      })
     }),
   )
 })

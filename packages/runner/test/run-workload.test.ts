@@ -1,4 +1,4 @@
-import type { HistoryRecord } from '@fourtwelve/protocol'
+import { micros, type HistoryRecord } from '@fourtwelve/protocol'
 import { GivenError, runWorkload } from '@fourtwelve/runner'
 import { parseScenario, type FinishedJob, type Scenario } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
@@ -29,6 +29,19 @@ clients:
 }
 
 describe('runWorkload', () => {
+  it.each(['constant-rate', 'poisson'] as const)('starts the flows of a burst together, at a %s', (kind) => {
+    const scenario = workload()
+    const arrival = { kind, count: 40, per: micros(1_000_000), burst: 5 }
+    const began: number[] = []
+    runWorkload(
+      { ...scenario, clients: scenario.clients.map((client) => ({ ...client, arrival })) },
+      { onJob: (job) => began.push(job.began) },
+    )
+    const times = [...new Set(began)].toSorted((a, b) => a - b)
+    expect(times.map((time) => began.filter((other) => other === time).length)).toEqual([5, 5, 5, 5])
+    expect(times[1] === 125_000).toBe(kind === 'constant-rate')
+  })
+
   it('reports each job with its operations, which are in the history', () => {
     const jobs: FinishedJob[] = []
     const replies = new Map<number, number>()

@@ -12,6 +12,7 @@ import { planServe } from './plan.ts'
 const EXAMPLES = `
 Examples:
   $ fourtwelve serve --standbys 2 --lag 400ms --root-token root
+  $ fourtwelve serve --config /etc/vault.d/vault.hcl
   $ fourtwelve serve --config cluster.yaml --set replication.allow_forwarding_via_token=new_token
   $ fourtwelve serve --port 0 --ready-file ready.json --json
   $ fourtwelve serve --clusters 2 --standbys 1

@@ -6,11 +6,11 @@ import { NO_TOKEN, type LoggedRequest, type RequestLog } from '../log/request-lo
 import { findLogin, findTrait, type Job, type Step } from './job.ts'
 
 /** After this many milliseconds, a token counts as old: what it does then is a job of its own. */
-export const JOB_TIME_MAX = 30_000
+const JOB_TIME_MAX = 30_000
 /** The requests of an old token belong to one job until it pauses for longer, in milliseconds. */
 const OLD_PAUSE_MAX = 1_000
 /** A job with as many steps takes only those that show something new. */
-export const STEPS_MAX = 12
+const STEPS_MAX = 12
 const TELLING_STEPS_MAX = 8
 /** Further children are jobs of their own, as are those of an old token. */
 const CHILDREN_MAX = 2
@@ -46,14 +46,15 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
     if (request.operation.action === 'login') logins.set(request.caller.role, request)
   }
   /** In the order in which they began. */
-  const open = new Set<OpenJob>()
+  const open: OpenJob[] = []
+  let closed = 0
   const jobOfToken = new Map<number, OpenJob>()
   const placedEarly = new Set<number>()
   let missingLogins = 0
 
   const openJob = ({ began, caller }: Pick<LoggedRequest, 'began' | 'caller'>): OpenJob => {
     const job = { began, caller, steps: [], written: new Map(), tokens: [], ended: began }
-    open.add(job)
+    open.push(job)
     return job
   }
   const adopt = (job: OpenJob, token: number): void => {
@@ -62,7 +63,7 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
     births.set(token, BORN)
   }
   const close = (job: OpenJob): void => {
-    open.delete(job)
+    closed += 1
     for (const token of job.tokens) if (jobOfToken.get(token) === job) jobOfToken.delete(token)
     onJob(job)
   }
@@ -120,13 +121,14 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
 
   for (const row of rows) {
     const request = log.at(row)
-    for (const job of open) {
-      if (request.began - job.began <= JOB_TIME_MAX && open.size <= OPEN_JOBS_MAX) break
+    for (let job = open[closed]; job !== undefined; job = open[closed]) {
+      if (request.began - job.began <= JOB_TIME_MAX && open.length - closed <= OPEN_JOBS_MAX) break
       close(job)
     }
+    if (2 * closed > open.length) closed -= open.splice(0, closed).length
     if (!placedEarly.delete(row)) place(request, 0)
   }
-  for (const job of open) close(job)
+  for (const job of open.slice(closed)) close(job)
   return { missingLogins }
 }
 

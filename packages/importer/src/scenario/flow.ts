@@ -89,7 +89,11 @@ function writeStep(
     case 'login': {
       const request = { ...setup.addRole(operation, role), save: { tok: 'auth.client_token' } }
       if (findLoginType(engine) === engine) return { request }
-      return { request, comment: `AppRole stands for ${engine || 'this'} login`, replaces: `${engine || 'a'} login` }
+      return {
+        request,
+        comment: `AppRole stands for ${engine || 'this'} login, also in the lines of compare`,
+        replaces: `${engine || 'a'} login`,
+      }
     }
     case 'lookup':
       return { request: { get: ofTokens('lookup-self') } }

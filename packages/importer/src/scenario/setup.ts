@@ -4,7 +4,7 @@ import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from '@fourtwelve/comparison'
 import { formatDuration, seconds, type JsonObject } from '@fourtwelve/protocol'
 import type { Operation } from '../log/operation.ts'
 
-export const OLD_TOKEN = 'old'
+const OLD_TOKEN = 'old'
 const POLICY = 'jobs'
 const ALLOW_ALL = 'path "*" { capabilities = ["create", "read", "update", "delete", "list"] }'
 const PASSWORD = 'example'

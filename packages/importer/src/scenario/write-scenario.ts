@@ -26,7 +26,7 @@ export interface WrittenScenario {
 
 export const WHERE_412S_ARE: string =
   'A 412 is never in an audit log: Vault rejects the request before it logs. Look for 412s in the logs of your ' +
-  'clients or your load balancer, in the metric vault.core.response_status_code, or in the server log with ' +
+  'clients or your load balancer, in the metric vault_core_response_status_code, or in the server log with ' +
   'log_requests_level.'
 
 export const GUESSED_LAG = '1500ms'
