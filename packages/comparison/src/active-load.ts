@@ -32,14 +32,15 @@ export function estimateActiveLoad(measurements: Measurements, scenario: Scenari
   const { clients, given, serviceTime, duration, topology } = scenario
   const estimate = ({ name, flow, arrival }: ClientLoad, cluster: ClusterName): number => {
     const work = flow.reduce((sum, _, at) => {
-      const { example, onActive, calls, writes } = measurements.flowSteps.find(name, at)
+      const { example, onActive, refused, calls, writes } = measurements.flowSteps.find(name, at)
       if ((example === null ? topology[0].name : clusterOf(example.served.servedBy)) !== cluster) return sum
       const step = classifyStep(example, given)
       const [whole, write] = [findServiceTime(step, serviceTime), findServiceTime({ kind: 'write' }, serviceTime)]
-      if (step.kind !== 'login' || !step.isBatch) return sum + onActive * whole + calls * Math.min(whole, write)
+      const handled = sum + onActive * whole + refused * findServiceTime({ kind: 'read' }, serviceTime)
+      if (step.kind !== 'login' || !step.isBatch) return handled + calls * Math.min(whole, write)
       // A batch login writes when its entity is new or its alias has changed. A stated time covers a write already.
       const stores = hasServiceTimes(serviceTime) ? calls : Math.max(calls, writes)
-      return sum + onActive * whole + stores * write
+      return handled + stores * write
     }, 0)
     const jobs = measurements.value({ name: 'jobs', client: name }, { kind: 'count' })
     const time = 'per' in arrival ? (jobs * arrival.per) / arrival.count : (duration ?? 0)

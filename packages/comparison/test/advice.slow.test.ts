@@ -30,7 +30,7 @@ it.each([
   ],
   ['Go on HCP Vault', 'fast-read-your-writes', 'job', { lag: '100ms', client: 'go', can_change: HCP }],
   ['any client on HCP Vault', 'agent-retry', 'job', { lag: '100ms', can_change: HCP }],
-  ['a read in another cluster', 'read-your-writes-retry-5', acrossClusters(WRITE, READ), {}],
+  ['a read in another cluster', 'fast-read-your-writes', acrossClusters(WRITE, READ), {}],
   [
     'Terraform near the end of its retries',
     'read-your-writes-retry-5',

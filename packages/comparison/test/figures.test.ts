@@ -167,3 +167,11 @@ it('has lines for an operator', async () => {
   const flags = { only: 'none,retry-per-client', client: 'operator', can_change: 'jobs', lag: '5s' }
   expect((await compare('login-and-read', flags)).best).toBe('retry-per-client')
 })
+
+it("does not count a login that a secondary refuses for its index as a password's work", async () => {
+  const { rows } = await compare(acrossClusters(WRITE, READ), {
+    only: 'read-your-writes,fast-read-your-writes',
+    duration: '3s',
+  })
+  expect(rows['fast-read-your-writes'].totals.activeLoad).toBeLessThan(1.5 * rows['read-your-writes'].totals.activeLoad)
+})

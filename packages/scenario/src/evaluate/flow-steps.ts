@@ -7,6 +7,8 @@ export interface FlowStep {
   example: Exchange | null
   /** The attempts that the active node handled from start to end. */
   onActive: number
+  /** The attempts that an active node refused for their index, before any work. That of a secondary does so. */
+  refused: number
   /** The attempts that a standby handled, with the active node storing only the token or the lease. */
   calls: number
   /** The attempts that wrote, on any node. */
@@ -21,12 +23,13 @@ export class FlowSteps {
     if (exchange.reply.status < 300) step.example ??= exchange
     if (exchange.served.lastWritten > 0) step.writes += 1
     if (exchange.served.forwarded === 'rpc') step.calls += 1
+    else if (isOnActive && exchange.reply.status === 412) step.refused += 1
     else if (isOnActive) step.onActive += 1
   }
 
   find(client: string, position: number): FlowStep {
     const steps = this.#steps.get(client) ?? []
     this.#steps.set(client, steps)
-    return (steps[position] ??= { example: null, onActive: 0, calls: 0, writes: 0 })
+    return (steps[position] ??= { example: null, onActive: 0, refused: 0, calls: 0, writes: 0 })
   }
 }
