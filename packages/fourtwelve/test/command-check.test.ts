@@ -141,7 +141,7 @@ describe('fourtwelve check', () => {
     [
       'another version',
       (text) => text.replace(`"version":${HISTORY_VERSION}`, '"version":1'),
-      `h.ndjson:1: this history has format version 1, but version 2 or ${HISTORY_VERSION} is required`,
+      `h.ndjson:1: this history has format version 1, but a version from 2 to ${HISTORY_VERSION} is required`,
     ],
   ])('rejects a file with %s, and prints the place', async (_, spoil, words) => {
     const { code, err } = await check(spoil(await written('h.ndjson')))

@@ -56,12 +56,18 @@ type Widened<T> = T extends string
 /** A record that can be read by the names of either format. */
 export type LegacyRecord = Widened<HistoryRecord>
 
+/** Format 3 only lacks the switches that came after it, and a missing switch has its default. */
+const FEWER_SWITCHES_VERSION = 3
+
 /** Returns a function for the records of one history, in order. Each run in it can have another format. */
 export function createHistoryUpgrader(): (record: unknown) => unknown {
   let isLegacy = false
   return (record) => {
-    if (typeof record === 'object' && record !== null && 'kind' in record && record.kind === 'run')
-      isLegacy = 'version' in record && record.version === LEGACY_HISTORY_VERSION
+    if (typeof record === 'object' && record !== null && 'kind' in record && record.kind === 'run') {
+      const version = 'version' in record ? record.version : null
+      isLegacy = version === LEGACY_HISTORY_VERSION
+      if (version === FEWER_SWITCHES_VERSION) return { ...record, version: HISTORY_VERSION }
+    }
     return isLegacy ? upgradeValue(record, LEGACY_RECORD) : record
   }
 }
@@ -72,6 +78,6 @@ export function downgradeRecord(record: HistoryRecord): LegacyRecord {
   return downgradeNames(versioned, LEGACY_RECORD, 'keys') as LegacyRecord
 }
 
-/** The result is still format 3, whose readers ignore unknown fields but reject unknown switches. */
+/** The result is still today's format, whose readers ignore unknown fields but reject unknown switches. */
 export const addLegacyRecordFields = (record: HistoryRecord): HistoryRecord & LegacyRecord =>
   addLegacyFields(record, WITHOUT_SWITCHES) as HistoryRecord & LegacyRecord
