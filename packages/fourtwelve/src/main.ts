@@ -102,6 +102,7 @@ type AddCommand = (program: Command, context: CommandContext) => void
 /** In the order of the help. Loaded on demand, because loading all takes longer than most commands. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   run: async () => (await import('./run/command.ts')).addRunCommand,
+  probe: async () => (await import('./probe/command.ts')).addProbeCommand,
   compare: async () => (await import('./compare/command.ts')).addCompareCommand,
   sweep: async () => (await import('./sweep/command.ts')).addSweepCommand,
   playground: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,

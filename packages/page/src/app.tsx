@@ -11,6 +11,8 @@ import { PlaygroundView } from './playground/playground.tsx'
 import { keepSimulating } from './playground/simulation.ts'
 import { createPlayground, moveCursor, SHOWN_MS, type PlaygroundData } from './playground/store.ts'
 import { playWithSpace } from './play-time.ts'
+import type { ProbeData } from './probe/probe-data.ts'
+import { ProbeReportView } from './probe/probe-report.tsx'
 import { stepTimes, type RecordedJob } from './recording/recording.ts'
 import type { ComparisonData } from './report/comparison-data.ts'
 import { keepComparison, keepRun } from './report/address.ts'
@@ -23,7 +25,7 @@ import { RunReportView } from './report/run-report.tsx'
 import { createRunState, type RunState } from './report/run-store.ts'
 import type { AdvisingClient } from './simulator/client.ts'
 
-export type OfflineData = PlaygroundData | RunData | ComparisonData
+export type OfflineData = PlaygroundData | RunData | ComparisonData | ProbeData
 
 /** Without a simulator, the view stays as it is. */
 export function createApp(data: OfflineData, simulator: AdvisingClient | null): App {
@@ -51,6 +53,8 @@ export function createApp(data: OfflineData, simulator: AdvisingClient | null): 
         },
       }
     }
+    case 'probe':
+      return { view: <ProbeReportView data={data} />, start: () => undefined }
     case 'run': {
       const state = createRunState(data, simulator)
       return {

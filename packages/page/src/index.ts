@@ -20,6 +20,7 @@ export {
 } from './report/comparison-data.ts'
 export { withOperations, type RunData } from './report/run-data.ts'
 export { zoneKindsOf } from './simulator/zone-kinds.ts'
+export type { ProbeData } from './probe/probe-data.ts'
 export type { PlaygroundData } from './playground/store.ts'
 export { clampLag, LAG_MAX, lagsUpTo, RAFT_LAG_MS } from './lag/lag-steps.ts'
 export type { SweepData, SweepResult } from './lag/sweep-data.ts'

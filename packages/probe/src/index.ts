@@ -1,3 +1,12 @@
-/** Measures the lag of a real Vault or OpenBao. */
+/** Connects to a real Vault or OpenBao, and measures its lag. */
 
+export { createEndpoint, describeReply, type Endpoint } from './connection/endpoint.ts'
+export { readConnectionSettings, readCredentials } from './connection/settings.ts'
+export { DEFAULT_RATE, DURATION_DAYS_MAX, probeCluster, RATE_MAX, RATE_MIN, type Progress } from './probe.ts'
+export { formatSeconds, nameServer } from './result/findings.ts'
+export { listNextSteps } from './result/next-steps.ts'
+export { describePlan } from './result/plan-text.ts'
+export { isConclusive, type ProbeResult } from './result/probe-result.ts'
+export { describeState, writeResultText } from './result/result-text.ts'
+export { formatMs } from './samples/fit-lag.ts'
 export { PROBE_FORMAT, PROBE_KIND, readProbeResult, type SavedProbe } from './saved-probe.ts'

@@ -22,6 +22,8 @@ export function nodeIo(): Io {
     if (error.code !== 'EPIPE') throw error
     process.exit()
   })
+  // A closed terminal must not end a command that still has to clean up, such as `probe --write`.
+  process.stderr.on('error', () => undefined)
   return {
     stdout: outputOf(process.stdout),
     stderr: outputOf(process.stderr),

@@ -1,0 +1,153 @@
+/** `fourtwelve probe [ADDRESS...]` */
+
+import {
+  DEFAULT_RATE,
+  describePlan,
+  DURATION_DAYS_MAX,
+  formatMs,
+  formatSeconds,
+  isConclusive,
+  probeCluster,
+  RATE_MAX,
+  RATE_MIN,
+  writeResultText,
+  type ProbeResult,
+  type Progress,
+} from '@fourtwelve/probe'
+import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
+import { count, textWidth } from '@fourtwelve/report/text'
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import { openReport, writeReport } from '../page/write-page.ts'
+import type { CommandContext } from '../terminal/command.ts'
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import type { Io, TextSink } from '../terminal/io.ts'
+import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { createProbeData } from './probe-data.ts'
+
+const DEFAULT_DURATION_MS = 30_000
+const DAY_MS = 86_400_000
+/** Without a terminal, a long probe prints a line this often. */
+const LOG_INTERVAL_MS = 60_000
+
+const HELP = `
+Examples:
+  $ fourtwelve probe $NODE1 $NODE2 $NODE3 --save lag.json
+  $ fourtwelve probe $BALANCER --write secret/data/canary
+  $ fourtwelve probe $NODE1 $NODE2 $NODE3 --duration 8h --report lag.html
+
+It reads VAULT_ADDR, VAULT_CACERT, VAULT_CACERT_BYTES, VAULT_CAPATH, VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME, VAULT_SKIP_VERIFY and their BAO_ twins. Only --write uses VAULT_TOKEN or ~/.vault-token, and VAULT_NAMESPACE.
+
+It exits with 2 if it reached no standby or saw no writes, and with 1 if it could not remove its key.
+`
+
+interface ProbeFlags {
+  readonly duration: number
+  readonly rate: number
+  readonly write?: string
+  readonly save?: string
+  readonly report?: string
+  readonly json?: true
+}
+
+export function addProbeCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('probe')
+    .summary('measure the lag of a real Vault or OpenBao')
+    .description(
+      'Measures how long the standbys of a real Vault or OpenBao take to show a write. Without --write, it only reads status paths, and sends no token. It contacts no other addresses than these.',
+    )
+    .argument('[address...]', 'every node, or a load balancer (default: VAULT_ADDR)')
+    .addOption(
+      new Option('--duration <time>', 'how long to measure; hours catch rare stalls')
+        .argParser(readDuration)
+        .default(DEFAULT_DURATION_MS, formatSeconds(DEFAULT_DURATION_MS / 1000)),
+    )
+    .option('--write <path>', 'measure with a new key below this API path of KV 1 or 2, and remove it afterwards')
+    .option('--rate <n>', 'the most requests a second to each address', readRate, DEFAULT_RATE)
+    .option('--save <file>', 'write the result as JSON, for import')
+    .option('--report <file>', 'write a page that draws the lag over time, and works offline')
+    .option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action(async (addresses: readonly string[], flags: ProbeFlags) => finish(await probe(addresses, flags, io)))
+}
+
+function readDuration(text: string): number {
+  const ms = (parseTypedDuration(text) ?? 0) / MICROS_PER_MS
+  if (ms >= 1000 && ms <= DURATION_DAYS_MAX * DAY_MS) return ms
+  throw new InvalidArgumentError(`Use a time from 1s to ${DURATION_DAYS_MAX * 24}h, with its unit: 30s, 10m or 8h.`)
+}
+
+function readRate(text: string): number {
+  const rate = Number(/^(\d+)(?:\/s)?$/.exec(text)?.[1])
+  if (rate >= RATE_MIN && rate <= RATE_MAX) return rate
+  throw new InvalidArgumentError(`Use an integer from ${RATE_MIN} to ${RATE_MAX}.`)
+}
+
+async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): Promise<ExitCode> {
+  const { duration: durationMs, rate, write = null, save = null } = flags
+  const interruption = new AbortController()
+  void io.untilSignal().then(() => interruption.abort())
+  const files: { saved: TextSink | null; page: TextSink | null } = { saved: null, page: null }
+  const line = startProgressLine(io)
+  let loggedAt = 0
+  let result: ProbeResult | null
+  try {
+    result = await probeCluster({
+      addresses,
+      env: io.env,
+      durationMs,
+      rate,
+      write,
+      signal: interruption.signal,
+      // The files are opened now: a wrong path must not cost hours, and a wrong address must not cost the last result.
+      onPlan(plan) {
+        files.page = openReport(flags.report, io)
+        files.saved = save === null ? null : io.createFile(save, 'replace')
+        io.stderr.write(describePlan(plan, textWidth(io.stderr)))
+      },
+      onProgress(progress) {
+        if (progress.isRemovingKey) line.end()
+        line.update(() => describeProgress(progress, durationMs))
+        if (io.stderr.isTerminal || progress.elapsedMs < loggedAt + LOG_INTERVAL_MS) return
+        loggedAt = progress.elapsedMs
+        io.stderr.write(`${describeProgress(progress, durationMs)}\n`)
+      },
+    })
+  } catch (error) {
+    files.saved?.discard()
+    files.page?.discard()
+    throw error
+  } finally {
+    line.end()
+  }
+  if (result === null) return EXIT.interrupted
+  return deliver(result, files.saved, files.page, flags, io)
+}
+
+function deliver(
+  result: ProbeResult,
+  saved: TextSink | null,
+  page: TextSink | null,
+  flags: ProbeFlags,
+  io: Io,
+): ExitCode {
+  const { save = null } = flags
+  const json = `${JSON.stringify(result)}\n`
+  io.stdout.write(flags.json === true ? json : writeResultText(result, save, textStyle(io.stdout, io.env)))
+  const { key } = result
+  if (key?.removed === false) io.stderr.write(`fourtwelve: the key remains: delete ${key.removal_path}\n`)
+  saved?.write(json)
+  saved?.close()
+  writeReport(page, () => createProbeData(result, save))
+  if (key?.removed === false) return EXIT.fail
+  if (result.interrupted) return EXIT.interrupted
+  return isConclusive(result) ? EXIT.pass : EXIT.inconclusive
+}
+
+function describeProgress({ elapsedMs, writes, medianMs, isRemovingKey }: Progress, durationMs: number): string {
+  if (isRemovingKey) return 'removing the key'
+  const done = Math.min(elapsedMs, durationMs)
+  const time = `${formatSeconds(done / 1000)} of ${formatSeconds(durationMs / 1000)}`
+  const lag = medianMs === null ? '' : `, lag ${formatMs(medianMs)}`
+  return `${progressBar(done / durationMs)} ${time}, ${count(writes, 'write')}${lag}`
+}

@@ -1,0 +1,32 @@
+/** What the report of a probe shows. */
+
+export interface LagPoint {
+  /** Seconds since the start. */
+  readonly at: number
+  /** Of the samples near this time, in milliseconds. */
+  readonly mean: number
+  readonly max: number
+}
+
+export interface ProbedStandby {
+  readonly address: string
+  /** Why it has no usual lag, or null. */
+  readonly state: string | null
+  readonly isStuck: boolean
+  readonly figures: readonly (readonly [name: string, value: string])[]
+  readonly medianMs: number
+  readonly points: readonly LagPoint[]
+}
+
+export interface ProbeData {
+  readonly view: 'probe'
+  readonly server: string
+  readonly period: string
+  readonly summary: string
+  readonly durationSeconds: number
+  /** Seconds since the start. */
+  readonly failovers: readonly number[]
+  readonly standbys: readonly ProbedStandby[]
+  readonly notes: readonly string[]
+  readonly nextSteps: readonly { readonly purpose: string; readonly command: string }[]
+}

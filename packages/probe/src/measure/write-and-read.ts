@@ -1,0 +1,94 @@
+/** The measurement of `--write`: one loop counts up in the key, and a loop for each standby reads it. */
+
+import { EventEmitter, once } from 'node:events'
+import type { Timed } from '../connection/endpoint.ts'
+import type { Canary } from './canary.ts'
+import { AFTER_ERROR_MS, AFTER_RATE_LIMIT_MS, pause, vary } from './poll-status.ts'
+import { hasReader, noteFailure, noteWrite, type Watch, type Watched } from './watch.ts'
+
+/** With Raft, a write tells the standbys that the one before is committed. So writes must be rare to change nothing. */
+const WRITE_PAUSE_MS_MIN = 250
+export const WRITE_RATE_MAX: number = 1000 / WRITE_PAUSE_MS_MIN
+/** A standby that is far behind is read less often, because each read is two lines in the audit log. */
+const READS_PER_LAG = 40
+const READ_PAUSE_MS_MAX = 1_000
+
+/** Only an address that has just answered like a node gets the token. The active node comes first. */
+export function listWritable({ nodes }: Watch): readonly Watched[] {
+  const rank = ({ role, isShared }: Watched): number => (isShared ? 1 : role === 'active' ? 0 : 2)
+  return nodes.filter(({ role }) => role !== null).toSorted((a, b) => rank(a) - rank(b))
+}
+
+interface Round {
+  readonly position: number
+  /** Whether a standby may get the write, and hold back the response until it has applied it. */
+  isForwarding: boolean
+  firstSeenAt: number
+}
+
+/** Each loop ends at the signal, but a write is never abandoned. The writing loop rejects with UserError. */
+export function writeAndRead(watch: Watch, canary: Canary, signal: AbortSignal): readonly Promise<void>[] {
+  const events = new EventEmitter().setMaxListeners(0)
+  let round: Round = { position: 0, isForwarding: false, firstSeenAt: Infinity }
+
+  async function write(node: Watched): Promise<boolean> {
+    const isDirect = node.role === 'active' && !node.isShared
+    round = { position: round.position + 1, isForwarding: !isDirect, firstSeenAt: Infinity }
+    if (!isDirect) events.emit('read')
+    const reply = await canary.write(node, round.position)
+    round.isForwarding = false
+    if ('error' in reply) {
+      watch.failedWrites += 1
+      watch.lastWriteError = reply.error
+      return reply.isRateLimited === true
+    }
+    expect(reply, isDirect)
+    events.emit('read')
+    return false
+  }
+
+  function expect({ sentAt, receivedAt }: Timed, isDirect: boolean): void {
+    const at = isDirect ? receivedAt : sentAt
+    const latest = isDirect ? receivedAt : Math.min(receivedAt, round.firstSeenAt)
+    noteWrite(watch, { position: round.position, earliest: at, latest, at })
+  }
+
+  async function keepWriting(): Promise<void> {
+    for (let wait = WRITE_PAUSE_MS_MIN; ;) {
+      await pause(wait * (1 + 2 * Math.random()), signal)
+      if (signal.aborted || !watch.isTakingWrites) return
+      const [node] = listWritable(watch)
+      const isRateLimited = node !== undefined && hasReader(watch) && (await write(node))
+      wait = isRateLimited ? AFTER_RATE_LIMIT_MS : WRITE_PAUSE_MS_MIN
+    }
+  }
+
+  async function keepReading(node: Watched): Promise<void> {
+    let isFirst = true
+    while (!signal.aborted) {
+      if (!node.servesReads || node.role === null || !(node.tracker.isWaiting() || round.isForwarding)) {
+        await once(events, 'read', { signal }).catch(() => undefined)
+        isFirst = true
+        continue
+      }
+      const began = performance.now()
+      const read = await canary.read(node, signal)
+      if (signal.aborted) return
+      if ('error' in read) {
+        noteFailure(node, read.error)
+        await pause(read.isRateLimited === true ? AFTER_RATE_LIMIT_MS : AFTER_ERROR_MS, signal)
+        continue
+      }
+      node.hasPosition = true
+      if (read.position === round.position) round.firstSeenAt = Math.min(round.firstSeenAt, read.receivedAt)
+      node.tracker.observe(read.position, read)
+      const slowed = node.isShared ? 0 : Math.min(READ_PAUSE_MS_MAX, node.tracker.measureBehind() / READS_PER_LAG)
+      // The second read comes at a random phase, so that the samples are not rounded to whole intervals.
+      const wait = vary(Math.max(watch.intervalMs, slowed)) * (isFirst ? Math.random() : 1)
+      isFirst = false
+      await pause(began + wait - performance.now(), signal)
+    }
+  }
+
+  return [keepWriting(), ...watch.nodes.map(keepReading)]
+}

@@ -1,0 +1,122 @@
+/** Judges what a probe has seen. */
+
+import type { CanaryPaths } from '../measure/canary-path.ts'
+import type { Watch, Watched } from '../measure/watch.ts'
+import { fitLag, fitStalls } from '../samples/fit-lag.ts'
+import { findStallThreshold, type FinishedRecord } from '../samples/lag-record.ts'
+import { roundTenth } from '../samples/timeline.ts'
+import { PROBE_FORMAT, PROBE_KIND } from '../saved-probe.ts'
+import { listInferences, listNotes, summarize } from './findings.ts'
+import type { AddressResult, Measured, Outcome, ProbeResult, StandbyResult } from './probe-result.ts'
+
+/** A standby never catches up if it lacks a write at the end for this long, and for clearly longer than is usual. */
+const STUCK_MS_MIN = 5_000
+const STUCK_MEDIAN_FACTOR = 1.5
+/** It must also be about as far behind as it ever was. Otherwise this is one more stall. */
+const STUCK_MAX_SHARE = 0.9
+
+interface Run {
+  readonly startedAt: Date
+  readonly durationMs: number
+  readonly rate: number
+  readonly isInterrupted: boolean
+  readonly key: (CanaryPaths & { readonly removalError: string | null }) | null
+}
+
+interface Judged {
+  readonly standby: StandbyResult
+  readonly record: FinishedRecord
+}
+
+const toSeconds = (ms: number): number => roundTenth(ms / 1000)
+const isBalancer = (node: Watched): boolean => node.isShared && node.activeAnswers > 0 && node.standbyAnswers > 0
+
+export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInterrupted, key }: Run): ProbeResult {
+  const { server, nodes } = watch
+  const judged = nodes.filter(({ standbyAnswers }) => standbyAnswers > 0).map((node) => judgeStandby(node, watch))
+  const standbys = judged.map(({ standby }) => standby)
+  const records = judged.flatMap(({ standby, record }) => (standby.state === 'measured' ? [record] : []))
+  const findWorst = (measure: (record: FinishedRecord) => number): FinishedRecord | undefined =>
+    records.toSorted((a, b) => measure(b) - measure(a))[0]
+  const slowest = findWorst(({ usual }) => usual.lag.quantile(0.5) + usual.lag.quantile(0.99))
+  const stalling = findWorst(({ stalls }) => stalls.reduce((sum, { lag }) => sum + lag, 0))
+  const stalls = stalling === undefined ? null : fitStalls(stalling, durationMs)
+  const measured: Measured = {
+    kind: PROBE_KIND,
+    format: PROBE_FORMAT,
+    product: server.product,
+    version: server.version,
+    enterprise: server.isEnterprise,
+    outcome: findOutcome(watch, standbys),
+    lag: slowest === undefined ? null : fitLag(slowest.usual),
+    ...(stalls === null ? {} : { stalls }),
+    method: watch.method,
+    started_at: startedAt.toISOString(),
+    duration_s: toSeconds(durationMs),
+    interrupted: isInterrupted,
+    rate,
+    writes: watch.writes,
+    failover_count: watch.failoverCount,
+    failovers_at_s: watch.failovers.map(toSeconds),
+    active_address: watch.activeAddress,
+    key: key && {
+      path: key.key,
+      removal_path: key.removal,
+      removed: key.removalError === null,
+      removal_error: key.removalError,
+      failed_writes: watch.failedWrites,
+      last_write_error: watch.lastWriteError,
+    },
+    addresses: nodes.map(describeAddress),
+    standbys,
+  }
+  return { ...measured, summary: summarize(measured), notes: listNotes(measured), inferred: listInferences(measured) }
+}
+
+const describeAddress = (node: Watched): AddressResult => ({
+  address: node.endpoint.address,
+  role: isBalancer(node) ? 'balancer' : (node.role ?? 'unreachable'),
+  requests: node.endpoint.countRequests(),
+  failures: node.failures,
+  last_error: node.lastError,
+})
+
+function judgeStandby(node: Watched, { startedAt }: Watch): Judged {
+  const { all } = node.record
+  const behind = node.tracker.measureBehind()
+  const median = all.quantile(0.5)
+  const isStuck = behind >= Math.max(STUCK_MS_MIN, STUCK_MEDIAN_FACTOR * median, STUCK_MAX_SHARE * all.quantile(1))
+  // A stall that the end of the probe has cut short counts with the length that it had by then.
+  if (!isStuck && all.count() > 0 && behind > findStallThreshold(median)) {
+    const at = Math.max(0, node.tracker.findOldestWrite() - startedAt)
+    node.record.add({ at, lag: behind, low: behind, high: behind, weight: 1 })
+  }
+  const record = node.record.finish()
+  const quantile = (p: number): number => roundTenth(all.quantile(p))
+  const samples = all.count()
+  const withoutSamples = node.hasServedReads ? 'no-writes' : 'serves-no-reads'
+  const standby: StandbyResult = {
+    address: node.endpoint.address,
+    state: isStuck ? 'never-catches-up' : samples > 0 ? 'measured' : withoutSamples,
+    samples,
+    lag_ms: samples === 0 ? null : { p50: quantile(0.5), p90: quantile(0.9), p99: quantile(0.99), max: quantile(1) },
+    behind_ms: Math.round(behind),
+    balancer: isBalancer(node),
+    standby_share: Number((node.standbyAnswers / (node.standbyAnswers + node.activeAnswers)).toFixed(2)),
+    stall_count: record.stallCount,
+    stalls: record.stalls.map(({ at, lag }) => ({ at_s: toSeconds(at), lag_ms: Math.round(lag) })),
+    timeline: record.timeline,
+  }
+  return { standby, record }
+}
+
+function findOutcome({ method, active, nodes }: Watch, standbys: readonly StandbyResult[]): Outcome {
+  const states = new Set(standbys.map(({ state }) => state))
+  if (states.has('never-catches-up')) return 'never-catches-up'
+  if (states.has('measured')) return 'lag'
+  if (states.size === 0) return 'no-standby'
+  if (!states.has('no-writes')) return 'serves-no-reads'
+  if (method === 'write') return 'no-writes'
+  if (active === null) return 'no-active'
+  return active.position === null || !nodes.some(({ hasPosition }) => hasPosition) ? 'no-index' : 'no-writes'
+}

@@ -1,0 +1,57 @@
+/** The commands that follow from a probe. */
+
+import { shellQuote } from '@fourtwelve/report'
+import { STANDBYS_MAX } from '@fourtwelve/scenario'
+import type { LagValue } from '../saved-probe.ts'
+import type { Measured } from './probe-result.ts'
+
+export interface NextStep {
+  readonly purpose: string
+  readonly command: string
+}
+
+const join = (...words: readonly string[]): string => words.map(shellQuote).join(' ')
+
+const formatLag = (lag: LagValue): string =>
+  typeof lag === 'string'
+    ? lag
+    : `{${Object.entries(lag)
+        .map(([key, value]) => `${key}: ${value}`)
+        .join(', ')}}`
+
+/** `savedAs` is the file of `--save`. */
+export function listNextSteps(result: Measured, savedAs: string | null): readonly NextStep[] {
+  const { product, key, outcome, method, lag } = result
+  const program = product === 'vault' ? 'vault' : 'bao'
+  const probe = ['npx', 'fourtwelve', 'probe', ...result.addresses.map(({ address }) => address)]
+  const steps: NextStep[] = []
+  if (key?.removed === false)
+    steps.push({ purpose: 'Remove the key', command: join(program, 'delete', key.removal_path) })
+  if (outcome === 'no-standby' || outcome === 'no-active')
+    steps.push({ purpose: 'List the API address of every node', command: join(program, 'operator', 'members') })
+  if (method === 'index' && (outcome === 'no-writes' || outcome === 'no-index'))
+    steps.push({
+      purpose: 'Measure with a key below a KV path',
+      command: join(...probe, '--write', 'secret/data/canary'),
+    })
+  if (lag === null) return steps
+  const readers = result.standbys.filter(({ state }) => state !== 'serves-no-reads')
+  // After a failover, the active node is among those that were standbys.
+  const standbys = readers.filter(({ address }) =>
+    result.addresses.some((at) => at.address === address && at.role !== 'active'),
+  )
+  const isCounted = standbys.length > 0 && result.addresses.length > 1 && !readers.some(({ balancer }) => balancer)
+  const flags = [
+    ...['--lag', formatLag(lag)],
+    ...(result.stalls === undefined ? [] : ['--stalls', result.stalls]),
+    ...(isCounted ? ['--standbys', String(Math.min(STANDBYS_MAX, standbys.length))] : []),
+  ]
+  const purpose = `Find the mitigation for ${outcome === 'lag' ? 'this lag' : 'the lag of the other standbys'}`
+  steps.push({ purpose, command: join('npx', 'fourtwelve', 'compare', ...flags) })
+  if (savedAs !== null)
+    steps.push({
+      purpose: 'Or make a scenario of it, with your audit log and configuration',
+      command: join('npx', 'fourtwelve', 'import', 'audit.log', 'vault.hcl', savedAs, '--output', 'mine.yaml'),
+    })
+  return steps
+}

@@ -1,0 +1,73 @@
+/** What `probe --json` prints and `--save` writes. docs/probe.md explains the fields. */
+
+import type { TimelinePoint } from '../samples/timeline.ts'
+import type { SavedProbe, SavedStandby } from '../saved-probe.ts'
+
+export type Outcome =
+  | 'lag'
+  | 'never-catches-up'
+  | 'serves-no-reads'
+  | 'no-standby'
+  | 'no-writes'
+  | 'no-active'
+  | 'no-index'
+
+export interface StandbyResult extends SavedStandby {
+  readonly state: 'measured' | 'never-catches-up' | 'serves-no-reads' | 'no-writes'
+  readonly balancer: boolean
+  /** The share of the status requests to this address that a standby answered. */
+  readonly standby_share: number
+  /** For how long it had lacked a write at the end. */
+  readonly behind_ms: number
+  readonly stall_count: number
+  readonly stalls: readonly { readonly at_s: number; readonly lag_ms: number }[]
+  readonly timeline: readonly TimelinePoint[]
+}
+
+export interface AddressResult {
+  readonly address: string
+  /** At the end. */
+  readonly role: 'active' | 'standby' | 'balancer' | 'unreachable'
+  readonly requests: number
+  readonly failures: number
+  readonly last_error: string | null
+}
+
+export interface KeyResult {
+  readonly path: string
+  readonly removal_path: string
+  readonly removed: boolean
+  readonly removal_error: string | null
+  readonly failed_writes: number
+  readonly last_write_error: string | null
+}
+
+/** The figures, before they are put into words. */
+export interface Measured extends Omit<SavedProbe, 'summary'> {
+  readonly enterprise: boolean
+  readonly outcome: Outcome
+  readonly method: 'index' | 'write'
+  readonly started_at: string
+  readonly duration_s: number
+  readonly interrupted: boolean
+  readonly rate: number
+  readonly writes: number
+  readonly failover_count: number
+  readonly failovers_at_s: readonly number[]
+  /** As the cluster names it. */
+  readonly active_address: string | null
+  readonly addresses: readonly AddressResult[]
+  readonly standbys: readonly StandbyResult[]
+  readonly key: KeyResult | null
+}
+
+export interface ProbeResult extends Measured {
+  readonly summary: string
+  readonly notes: readonly string[]
+  /** What is inferred about Vault Enterprise, and not measured on it. */
+  readonly inferred: readonly string[]
+}
+
+const CONCLUSIVE: readonly Outcome[] = ['lag', 'never-catches-up', 'serves-no-reads']
+
+export const isConclusive = ({ outcome }: Measured): boolean => CONCLUSIVE.includes(outcome)

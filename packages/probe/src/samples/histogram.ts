@@ -1,0 +1,35 @@
+/** Percentiles of any number of times, in flat memory. */
+
+/** The buckets grow by this factor, so a percentile is off by half a percent at most. */
+const GROWTH = Math.log(1.01)
+/** They reach from 0 to more than a year, in milliseconds. */
+const BUCKETS = 2_500
+
+export interface Histogram {
+  add(ms: number, weight?: number): void
+  count(): number
+  /** The time that a share `p` of the samples does not exceed. 0 without samples. */
+  quantile(p: number): number
+}
+
+export function createHistogram(): Histogram {
+  const counts = new Float64Array(BUCKETS)
+  let total = 0
+  let max = 0
+  return {
+    add(ms, weight = 1) {
+      const bucket = Math.min(BUCKETS - 1, Math.round(Math.log1p(ms) / GROWTH))
+      counts[bucket] = (counts[bucket] ?? 0) + weight
+      total += weight
+      max = Math.max(max, ms)
+    },
+    count: () => total,
+    quantile(p) {
+      const rank = Math.max(1, Math.ceil(p * total))
+      if (rank >= total) return max
+      let [bucket, seen] = [-1, 0]
+      while (seen < rank) seen += counts[++bucket] ?? Infinity
+      return Math.min(max, Math.expm1(bucket * GROWTH))
+    },
+  }
+}
