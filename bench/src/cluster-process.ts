@@ -9,6 +9,9 @@ export interface ClusterProcess {
   readonly active: Server
   /** The first one. */
   readonly standby: Server
+  /** Of all nodes. */
+  readonly addresses: readonly string[]
+  readonly balancer: string | null
   readonly data: string
   /** A request to the control API. */
   inject(fault: string, parameters: object): Promise<void>
@@ -29,9 +32,10 @@ interface ClusterOptions {
 interface Ready {
   readonly addresses: Readonly<Record<string, string>>
   readonly control: string
+  readonly balancer: string | null
 }
 
-const BIN = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
+export const BIN: string = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 const ROOT = 'root'
 const FLAGS = `--port 0 --root-token ${ROOT} --storage durable --json`.split(' ')
 const FORWARDING = ['--set', 'replication.allow_forwarding_via_header=true']
@@ -52,11 +56,13 @@ export async function startCluster(options: ClusterOptions): Promise<ClusterProc
     ...flags,
   ]
   const child = startProcess(process.execPath, [BIN, ...serve])
-  const { addresses, control } = JSON.parse(await firstLine(child)) as Ready
+  const { addresses, control, balancer } = JSON.parse(await firstLine(child)) as Ready
   const server = (node: string): Server => ({ pid: child.pid ?? null, address: addresses[node] ?? '', token: ROOT })
   return {
     active: server('n0'),
     standby: server('n1'),
+    addresses: Object.values(addresses),
+    balancer,
     data,
     async inject(fault, parameters) {
       const response = await fetch(`${control}/${fault}`, {

@@ -25,7 +25,7 @@ interface Leader extends Server {
 }
 
 /** Starts a sealed node. With the address of a leader, it joins that cluster. */
-async function startNode(name: string, leader?: string): Promise<Server> {
+async function startNode(name: string, leader?: string, settings: object = {}): Promise<Server> {
   const folder = newFolder()
   const [port, clusterPort] = [await freePort(), await freePort()]
   const address = `http://127.0.0.1:${port}`
@@ -46,6 +46,7 @@ async function startNode(name: string, leader?: string): Promise<Server> {
       api_addr: address,
       cluster_addr: `http://127.0.0.1:${clusterPort}`,
       disable_mlock: true,
+      ...settings,
     }),
   )
   // It logs errors about its lock at every start and stop.
@@ -74,18 +75,20 @@ export async function startOpenBao(): Promise<Leader> {
   return { ...node, token: String(root_token), unsealKey }
 }
 
-/** Starts an active node, and two standbys that serve reads from their own state. */
-export async function startOpenBaoCluster(): Promise<Nodes> {
+/** Starts an active node, and two standbys that serve reads from their own state. `settings` are for the last. */
+export async function startOpenBaoCluster(
+  settings: object = {},
+): Promise<Nodes & { readonly addresses: readonly string[] }> {
   const active = await startOpenBao()
-  const addStandby = async (name: string): Promise<Server> => {
-    const node = { ...(await startNode(name, active.address)), token: active.token }
+  const addStandby = async (name: string, own: object = {}): Promise<Server> => {
+    const node = { ...(await startNode(name, active.address, own)), token: active.token }
     await until(() => ask(node, 'PUT', 'sys/unseal', { key: active.unsealKey }))
     await until(() => ask(node, 'GET', 'sys/policies/acl/default'))
     return node
   }
   const standby = await addStandby('n1')
-  await addStandby('n2')
-  return { active, standby }
+  const second = await addStandby('n2', settings)
+  return { active, standby, addresses: [active.address, standby.address, second.address] }
 }
 
 async function until(attempt: () => Promise<unknown>): Promise<void> {

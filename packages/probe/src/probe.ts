@@ -148,7 +148,10 @@ function isFutile(watch: Watch): boolean {
     const answers = node.activeAnswers + node.standbyAnswers
     return node.failures === 0 && answers < (node.isShared ? LOOKS : 1)
   })
-  if (isUnsure || (active === null && activeAddress === null && nodes.some(({ role }) => role !== null))) return false
+  const silent = nodes.filter(({ role }) => role === null).length
+  // For some seconds after a crash, the standbys still name the dead node.
+  const mayElect = active === null && silent < nodes.length && (activeAddress === null || silent > 0)
+  if (isUnsure || mayElect) return false
   if (!hasReader(watch)) return true
   return method === 'index' && (active === null || (active.position === null && watch.writes === 0))
 }

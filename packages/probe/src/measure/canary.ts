@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { asObject, describeReply, type Failure, type Reply, type Request, type Timed } from '../connection/endpoint.ts'
 import type { Credentials } from '../connection/settings.ts'
 import { encodePath, guessCanary, placeCanary, writePolicy, type CanaryPaths } from './canary-path.ts'
-import { OWN_ANSWER, type Server, type StatusFailure, type Target } from './status.ts'
+import { isBehind, OWN_ANSWER, type Server, type StatusFailure, type Target } from './status.ts'
 
 /** Long enough for the election after a crash. */
 const REMOVAL_MS_MAX = 45_000
@@ -87,7 +87,7 @@ export async function prepareCanary(options: CanaryOptions): Promise<Canary> {
   if (!('status' in read) || read.status !== 404) throw refuse(`read ${paths.key}`, read, paths)
   const removal = await ask('DELETE', paths.removal)
   if (!isSuccess(removal)) throw refuse(`delete ${paths.removal}`, removal, paths)
-  return createCanary(paths, options)
+  return createCanary(paths, options, 'index' in mount ? mount.index : null)
 }
 
 /** A token that may not look itself up passes. */
@@ -100,7 +100,11 @@ function checkLifetime({ ttl, num_uses: uses }: Reply['body'], durationMs: numbe
     )
 }
 
-function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions): Canary {
+/** `tokenIndex` is an index at which the token existed. */
+function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions, tokenIndex: string | null): Canary {
+  // An OpenBao standby forwards the reads of a token that it lacks, so one that is stuck would seem to have no lag.
+  const readHeaders =
+    server.product === 'openbao' && tokenIndex !== null ? { ...OWN_ANSWER, 'X-Vault-Index': tokenIndex } : OWN_ANSWER
   const path = encodePath(paths.key)
   let isCreated = false
   let needsCas = false
@@ -117,7 +121,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
     ...(server.product === 'openbao' ? { 'X-Vault-Inconsistent': 'forward-active-node' } : {}),
   })
 
-  return {
+  const canary: Canary = {
     paths,
     async write(target, position) {
       const data = { position: String(position) }
@@ -132,8 +136,11 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
         return reply
       }
       const failure = toFailure(reply)
+      if (!needsCas && failure.error.includes('check-and-set parameter required')) {
+        needsCas = true
+        return canary.write(target, position)
+      }
       if ('error' in reply || reply.status >= 500) doubtedAt = performance.now()
-      else if (failure.error.includes('check-and-set parameter required')) needsCas = true
       else if (failure.error.includes('check-and-set') && doubtedAt !== null) isCreated = true
       else if (!isCreated && isRefusal(reply))
         throw new UserError(`cannot write ${paths.key}: ${failure.error}\n${describeNeeds(paths)}`)
@@ -142,8 +149,8 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       return failure
     },
     async read(target, signal) {
-      const reply = await send(target, { method: 'GET', path, headers: OWN_ANSWER, credentials, signal })
-      if ('error' in reply || ![200, 404, 412].includes(reply.status)) return toFailure(reply)
+      const reply = await send(target, { method: 'GET', path, headers: readHeaders, credentials, signal })
+      if ('error' in reply || !([200, 404, 412].includes(reply.status) || isBehind(reply))) return toFailure(reply)
       const data = paths.kvVersion === 1 ? readData(reply) : asObject(readData(reply)['data'])
       return { position: Number(data['position']) || 0, sentAt: reply.sentAt, receivedAt: reply.receivedAt }
     },
@@ -160,4 +167,5 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       return isSuccess(reply) ? null : describeReply(reply)
     },
   }
+  return canary
 }

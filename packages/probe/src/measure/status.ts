@@ -105,6 +105,10 @@ export const canAskForReads = (server: Server): boolean => server.product === 'o
 export const assumeReads = (server: Server, status: Status): boolean =>
   server.product === 'openbao' ? isAtLeast(server, 2, 5) : status.isPerformanceStandby
 
+/** How an OpenBao standby refuses an index that it has not reached. The 429 of a quota has an error text. */
+export const isBehind = ({ status, body }: Reply): boolean =>
+  status === 429 && Array.isArray(body['errors']) && body['errors'].length === 0
+
 /**
  * Whether an OpenBao standby serves reads, which none of its status fields tells. One that does refuses an index from
  * the future, and one that forwards ignores it. Null if the answer was not a standby's.
@@ -120,7 +124,6 @@ export async function askForReads(target: Target, server: Server, signal: AbortS
   })
   if ('error' in reply) return null
   const { status, body } = reply
-  // The 429 of a quota has an error text.
-  if (status === 429 && Array.isArray(body['errors']) && body['errors'].length === 0) return true
+  if (isBehind(reply)) return true
   return status === 200 && body['is_self'] !== true && body['standby'] !== false ? false : null
 }

@@ -31,9 +31,13 @@ interface Judged {
 const toSeconds = (ms: number): number => roundTenth(ms / 1000)
 const isBalancer = (node: Watched): boolean => node.isShared && node.activeAnswers > 0 && node.standbyAnswers > 0
 
+/** A node that has become active stays in the result if it was measured before. */
+const countsAsStandby = ({ standbyAnswers, isShared, role, record }: Watched): boolean =>
+  standbyAnswers > 0 && (isShared || role !== 'active' || record.all.count() > 0)
+
 export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInterrupted, key }: Run): ProbeResult {
   const { server, nodes } = watch
-  const judged = nodes.filter(({ standbyAnswers }) => standbyAnswers > 0).map((node) => judgeStandby(node, watch))
+  const judged = nodes.filter(countsAsStandby).map((node) => judgeStandby(node, watch))
   const standbys = judged.map(({ standby }) => standby)
   const records = judged.flatMap(({ standby, record }) => (standby.state === 'measured' ? [record] : []))
   const findWorst = (measure: (record: FinishedRecord) => number): FinishedRecord | undefined =>

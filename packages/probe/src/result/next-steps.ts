@@ -35,16 +35,11 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
       command: join(...probe, '--write', 'secret/data/canary'),
     })
   if (lag === null) return steps
-  const readers = result.standbys.filter(({ state }) => state !== 'serves-no-reads')
-  // After a failover, the active node is among those that were standbys.
-  const standbys = readers.filter(({ address }) =>
-    result.addresses.some((at) => at.address === address && at.role !== 'active'),
-  )
-  const isCounted = standbys.length > 0 && result.addresses.length > 1 && !readers.some(({ balancer }) => balancer)
+  const standbys = countStandbys(result)
   const flags = [
     ...['--lag', formatLag(lag)],
     ...(result.stalls === undefined ? [] : ['--stalls', result.stalls]),
-    ...(isCounted ? ['--standbys', String(Math.min(STANDBYS_MAX, standbys.length))] : []),
+    ...(standbys === null ? [] : ['--standbys', String(standbys)]),
   ]
   const purpose = `Find the mitigation for ${outcome === 'lag' ? 'this lag' : 'the lag of the other standbys'}`
   steps.push({ purpose, command: join('npx', 'fourtwelve', 'compare', ...flags) })
@@ -54,4 +49,12 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
       command: join('npx', 'fourtwelve', 'import', 'audit.log', 'vault.hcl', savedAs, '--output', 'mine.yaml'),
     })
   return steps
+}
+
+/** Null if an address may hide several nodes. A node that is down counts, because it will come back. */
+function countStandbys({ addresses, standbys }: Measured): number | null {
+  if (addresses.length === 1 || standbys.some(({ balancer }) => balancer)) return null
+  const active = addresses.some(({ role }) => role === 'active') ? 1 : 0
+  const forwarding = standbys.filter(({ state }) => state === 'serves-no-reads').length
+  return Math.max(1, Math.min(STANDBYS_MAX, addresses.length - active - forwarding))
 }

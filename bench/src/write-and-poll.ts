@@ -1,0 +1,67 @@
+/** Measures the lag of a standby by writing a value and reading it without a pause. It shares no code with `probe`. */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Server } from './load.ts'
+import type { Nodes } from './openbao.ts'
+
+export const ROUNDS = 50
+/** Longer than any commit timer, so that the cluster is idle again. */
+const PAUSE_MS = 200
+const PROBES_MAX = 300
+const SHOWN_MS_MAX = 10_000
+
+export async function write({ address, token }: Server, path: string, body: object): Promise<void> {
+  const request = { method: 'POST', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
+  const response = await fetch(`${address}/v1/${path}`, request)
+  const text = await response.text()
+  if (!response.ok) throw new Error(`POST ${address}/v1/${path} returned ${response.status}: ${text}`)
+}
+
+const read = async ({ address, token }: Server): Promise<string> =>
+  (await fetch(`${address}/v1/plain/counter`, { headers: { 'X-Vault-Token': token } })).text()
+
+/** A standby that has just joined may forward reads. A stale one shows that it answers from its own state. */
+async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
+  for (let probe = 0; probe < PROBES_MAX; probe++) {
+    await write(active, 'plain/counter', { probe })
+    if ((await read(standby)).includes(`"probe":${probe - 1}}`)) return
+    await sleep(PAUSE_MS)
+  }
+  throw new Error(
+    `${standby.address} was never stale in ${PROBES_MAX} reads: use an OpenBao whose standbys serve reads`,
+  )
+}
+
+/** OpenBao's standbys join as non-voters. Until they vote, the leader commits alone, and they hardly lag. */
+async function waitForVoters({ address, token }: Server): Promise<void> {
+  for (let probe = 0; probe < PROBES_MAX; probe++) {
+    const response = await fetch(`${address}/v1/sys/storage/raft/configuration`, {
+      headers: { 'X-Vault-Token': token },
+    })
+    if (!(await response.text()).includes('"voter":false') && response.ok) return
+    await sleep(PAUSE_MS)
+  }
+  throw new Error(`the standbys of ${address} are not voters after ${PROBES_MAX * PAUSE_MS} ms`)
+}
+
+/** Mounts `plain/`, and resolves when the standbys lag as they will from then on. */
+export async function prepareNodes(nodes: Nodes): Promise<void> {
+  await write(nodes.active, 'sys/mounts/plain', { type: 'kv' })
+  await waitForVoters(nodes.active)
+  await waitForStaleRead(nodes)
+}
+
+/** Returns the milliseconds from the response to each write until the standby shows it, sorted. */
+export async function measureDelays({ active, standby }: Nodes): Promise<readonly number[]> {
+  const delays: number[] = []
+  for (let round = 0; round < ROUNDS; round++) {
+    await sleep(PAUSE_MS)
+    await write(active, 'plain/counter', { round })
+    const written = performance.now()
+    while (!(await read(standby)).includes(`"round":${round}}`))
+      if (performance.now() - written > SHOWN_MS_MAX)
+        throw new Error(`${standby.address} does not show a write after ${SHOWN_MS_MAX} ms`)
+    delays.push(performance.now() - written)
+  }
+  return delays.toSorted((a, b) => a - b)
+}
