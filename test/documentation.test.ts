@@ -204,7 +204,6 @@ const LISTS: Readonly<Record<string, string>> = {
   commands: await writeCommandReference(),
   bench: resultText('bench'),
   soak: resultText('soak'),
-  probe: resultText('probe'),
   scenarios: Object.entries(TOPICS)
     .map(([topic, numbers]) => `\n## ${topic}\n\n${scenarioList(numbers)}`)
     .join(''),

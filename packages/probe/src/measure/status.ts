@@ -2,7 +2,7 @@
 
 import { truncate } from '@fourtwelve/report/text'
 import { describeReply, type Endpoint, type Failure, type Reply, type Timed } from '../connection/endpoint.ts'
-import type { Product } from '../saved-probe.ts'
+import type { Product } from '../saved/saved-probe.ts'
 
 /** Without it, an OpenBao standby with `consistency_missing_header_forward` lets the active node answer. */
 export const OWN_ANSWER = { 'X-Vault-Inconsistent': 'fail' } as const

@@ -7,7 +7,7 @@ import { assumeReads, canAskForReads, type Server, type Status, type Target } fr
 
 /** Behind a load balancer, one slow standby among four is missed in 1 of 100 samples. */
 const CONFIRMATIONS_SHARED = 16
-/** During a failover two nodes can claim to be active. The new one counts when the old one has stopped for this long. */
+/** In a failover, two nodes can claim to be active. The new one counts once the old one has stopped for this long. */
 const HANDOVER_MS = 500
 const FAILOVERS_LISTED_MAX = 100
 

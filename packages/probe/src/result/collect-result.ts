@@ -5,7 +5,7 @@ import type { Watch, Watched } from '../measure/watch.ts'
 import { fitLag, fitStalls } from '../samples/fit-lag.ts'
 import { findStallThreshold, type FinishedRecord } from '../samples/lag-record.ts'
 import { roundTenth } from '../samples/timeline.ts'
-import { PROBE_FORMAT, PROBE_KIND } from '../saved-probe.ts'
+import { PROBE_FORMAT, PROBE_KIND } from '../saved/saved-probe.ts'
 import { listInferences, listNotes, summarize } from './findings.ts'
 import type { AddressResult, Measured, Outcome, ProbeResult, StandbyResult } from './probe-result.ts'
 

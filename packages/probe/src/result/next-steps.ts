@@ -2,7 +2,7 @@
 
 import { shellQuote } from '@fourtwelve/report'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
-import type { LagValue } from '../saved-probe.ts'
+import type { LagValue } from '../saved/saved-probe.ts'
 import type { Measured } from './probe-result.ts'
 
 export interface NextStep {
@@ -37,7 +37,8 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   if (lag === null) return steps
   const standbys = countStandbys(result)
   const flags = [
-    ...['--lag', formatLag(lag)],
+    '--lag',
+    formatLag(lag),
     ...(result.stalls === undefined ? [] : ['--stalls', result.stalls]),
     ...(standbys === null ? [] : ['--standbys', String(standbys)]),
   ]

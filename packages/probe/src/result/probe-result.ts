@@ -1,7 +1,7 @@
 /** What `probe --json` prints and `--save` writes. docs/probe.md explains the fields. */
 
 import type { TimelinePoint } from '../samples/timeline.ts'
-import type { SavedProbe, SavedStandby } from '../saved-probe.ts'
+import type { SavedProbe, SavedStandby } from '../saved/saved-probe.ts'
 
 export type Outcome =
   | 'lag'

@@ -2,7 +2,7 @@
 
 import { quantileOf } from '@fourtwelve/cluster'
 import { formatDuration, micros, MICROS_PER_MS, seconds } from '@fourtwelve/protocol'
-import type { LagValue } from '../saved-probe.ts'
+import type { LagValue } from '../saved/saved-probe.ts'
 import type { FinishedRecord, UsualLag } from './lag-record.ts'
 
 /** Lags within this share of the median count as constant. */
