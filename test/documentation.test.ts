@@ -27,6 +27,7 @@ import { tableText, type Section } from '../bench/dist/row.js'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { listApiPaths } from '../packages/vault-node/dist/index.js'
 import { CATALOG } from '../packages/vault-plugins/dist/index.js'
+import { MARKED_ROWS } from './fields/marked-rows.ts'
 import { CODE_BLOCKS } from './lines/code-blocks.ts'
 
 const ROOT = new URL('..', import.meta.url).pathname
@@ -245,6 +246,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   ],
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
   paths: [['Path', 'Every node', 'Active node'], ...pathRows],
+  'fields without effect': [['Path', 'Fields', 'Why', 'Warning'], ...MARKED_ROWS],
   switches: [
     ['Switch', 'Values', 'What it decides'],
     ...Object.entries(SWITCHES).map(([name, { values, help }]) => [code(name), values.map(code).join(', '), help]),

@@ -18,7 +18,19 @@ const DISTANCE = /^<now([+-]\d+)s>$/
 
 export const isSuccess = ({ status }: Answer): boolean => status < 400
 
-export function compareAnswers(real: Answer, ours: Answer): readonly Difference[] {
+/** Takes away the warnings of docs/compatibility.md#stored-settings, and the 200 that they cause. */
+function withoutOwnWarnings(answer: Answer): Answer {
+  const { status, body } = answer
+  if (!isJsonObject(body) || !Array.isArray(body['warnings'])) return answer
+  const warnings = (body['warnings'] as readonly string[]).filter((text) => !NOT_SIMULATED.test(text))
+  if (warnings.length === body['warnings'].length) return answer
+  const isEmpty = warnings.length === 0 && ['data', 'auth', 'wrap_info'].every((key) => body[key] === null)
+  if (isEmpty && status === 200) return { status: 204, body: null }
+  return { status, body: { ...body, warnings: warnings.length === 0 ? null : warnings } }
+}
+
+export function compareAnswers(real: Answer, warned: Answer): readonly Difference[] {
+  const ours = withoutOwnWarnings(warned)
   const [theirText, ourText] = [answerText(real), answerText(ours)]
   if (theirText !== ourText) return [{ at: 'answer', real: theirText, ours: ourText }]
   if (isEnvelope(real) !== isEnvelope(ours)) return [{ at: 'body', real: real.body, ours: ours.body }]
@@ -36,7 +48,7 @@ function withoutErrors({ body }: Answer): JsonValue {
 
 const isEnvelope = ({ body }: Answer): boolean => isJsonObject(body) && body['request_id'] !== undefined
 
-/** What fourtwelve adds to the error of a path that it does not simulate. */
+/** What fourtwelve adds to errors and warnings, for what it does not simulate. */
 const NOT_SIMULATED = /^not simulated: /
 
 /** `403 permission denied`; errors of several lines stay on one. */

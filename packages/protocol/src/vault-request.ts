@@ -29,6 +29,8 @@ export interface VaultRequest {
   readonly userAgent?: string
   /** `X-Vault-Wrap-TTL` as it was sent; empty when absent. */
   readonly wrapTtl: string
+  /** `X-Vault-Wrap-Format` is `jwt`. */
+  readonly wrapsAsJwt?: true
   readonly body: RequestBody
 }
 

@@ -70,3 +70,13 @@ export {
   type TokenParameters,
 } from './token-parameters.ts'
 export { defineToolPaths } from './tools.ts'
+export {
+  findFieldWarnings,
+  listMarks,
+  quietly,
+  warnOfNoEffect,
+  withoutEffect,
+  withoutEffectIn,
+  type FieldWarning,
+  type NoEffect,
+} from './without-effect.ts'

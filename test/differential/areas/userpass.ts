@@ -39,6 +39,15 @@ const PARAMETERS = fields({
 })
 /** One or two parameters: with more, most users are invalid. */
 const FEW = PARAMETERS.map((all): JsonObject => Object.fromEntries(Object.entries(all).slice(0, 2)))
+/** No duration is so short that a lock could end between the two servers' answers. */
+const LOCKOUT = fields({
+  lockout_threshold: fc.constantFrom<JsonObject[string]>('1', 1, '2', '0', '', 'x', '-1', true),
+  lockout_duration: fc.constantFrom<JsonObject[string]>('1h', 600, 'system', '', 'x'),
+  lockout_counter_reset_duration: fc.constantFrom<JsonObject[string]>('1h', 'system', []),
+  lockout_disable: fc.constantFrom<JsonObject[string]>(true, false, false, null, 'true'),
+})
+const tuneLockout = (user_lockout_config: JsonObject) =>
+  step('POST', 'sys/auth/${run}-users/tune', { user_lockout_config })
 const LOGIN_SAVED = { save: { user: 'auth.client_token', user_accessor: 'auth.accessor' } }
 
 export const userpass: Area = {
@@ -48,6 +57,7 @@ export const userpass: Area = {
   bodies: { ':username': { password: 'pw' }, ':username*': { password: 'pw' }, password: { password: 'pw' } },
   opening: [
     step('POST', 'sys/auth/${run}-users', { type: 'userpass' }),
+    step('GET', 'sys/auth/${run}-users', undefined, { save: { users_mount: 'data.accessor' } }),
     step('POST', 'auth/${run}-users/users/${run}-ann', { password: 'pw', token_policies: ['${run}-p'] }),
   ],
   steps: oneOf(
@@ -66,6 +76,11 @@ export const userpass: Area = {
           step('POST', `auth/\${run}-users/login/${user}`, { password }, { token: null, ...LOGIN_SAVED }),
         ),
     ],
+    [2, fc.oneof(LOCKOUT, fc.constant({ lockout_threshold: '1' })).map(tuneLockout)],
+    [3, fc.constant(step('POST', 'auth/${run}-users/login/${run}-ann', { password: 'wrong' }, { token: null }))],
+    [1, fc.constantFrom('sys/auth/${run}-users', 'sys/auth/${run}-users/tune').map((path) => step('GET', path))],
+    [2, fc.constant(step('GET', 'sys/locked-users?mount_accessor=${users_mount}'))],
+    [2, USER.map((user) => step('POST', `sys/locked-users/\${users_mount}/unlock/${user}`, {}))],
     [4, USER.map((user) => step('GET', `auth/\${run}-users/users/${user}`))],
     [1, USER.map((user) => step('DELETE', `auth/\${run}-users/users/${user}`))],
     [

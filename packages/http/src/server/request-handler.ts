@@ -82,6 +82,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       userAgent: headers.userAgent,
       wrapTtl,
       body,
+      ...(headers.wrapFormat === 'jwt' ? { wrapsAsJwt: true } : {}),
     }
     options.serve(vaultRequest, (result) => {
       if (result.kind === 'lost') return send(null)

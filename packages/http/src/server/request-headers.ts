@@ -14,6 +14,7 @@ export interface VaultHeaders {
   readonly noForwarding: boolean
   /** X-Vault-Wrap-TTL; empty if absent. */
   readonly wrapTtl: string
+  readonly wrapFormat: string
   /** X-Vault-Namespace; null if absent. */
   readonly namespace: string | null
   readonly contentType: string
@@ -54,6 +55,9 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
       case 'x-vault-wrap-ttl':
         found.wrapTtl ??= value
         break
+      case 'x-vault-wrap-format':
+        found.wrapFormat ??= value
+        break
       case 'x-vault-namespace':
         found.namespace ??= value
         break
@@ -74,6 +78,7 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
     forward: found.forward ?? '',
     noForwarding: found.noForwarding ?? false,
     wrapTtl: found.wrapTtl ?? '',
+    wrapFormat: found.wrapFormat ?? '',
     namespace: found.namespace || null,
     contentType: found.contentType ?? '',
     userAgent: found.userAgent ?? '',

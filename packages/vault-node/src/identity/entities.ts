@@ -2,7 +2,16 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readBool, readPairs, readString, readStringList } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  quietly,
+  readBool,
+  readPairs,
+  readString,
+  readStringList,
+  withoutEffect,
+} from '@fourtwelve/vault-sdk'
 import { put, putAll, type Change, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
@@ -35,7 +44,7 @@ const MERGE_FIELDS = {
   from_entity_ids: readStringList,
   to_entity_id: readString,
   conflicting_alias_ids_to_keep: readStringList,
-  force: readBool,
+  force: withoutEffect(readBool, quietly('entities have no MFA secrets that could conflict')),
 } as const
 
 const BATCH_DELETE_FIELDS = { entity_ids: readStringList } as const

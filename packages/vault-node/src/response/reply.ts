@@ -23,10 +23,11 @@ import type { Content } from '@fourtwelve/vault-sdk'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
 import { isSecondary, primaryIndex } from '../records/replication-role.ts'
 import type { Turn } from '../state/turn.ts'
+import { listFieldWarnings, NO_EFFECT_HEADER } from './field-warnings.ts'
 
 /** `wrote`: the last index that was written for the request; 0 for none. */
 export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
-  const reply = injectData(request, plainReplyOf(turn, request, content))
+  const reply = withFieldWarnings(turn, request, injectData(request, plainReplyOf(turn, request, content)))
   // Vault writes plain and text responses before it adds the index (docs/vault/replication.md#index-on-responses).
   const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)
   return isIndexed ? withIndex(turn, request, reply, wrote) : reply
@@ -191,11 +192,20 @@ const WAIT_WARNING =
  * Warns that this node has not applied the request's writes yet. A 204 becomes a 200
  * (docs/vault/replication.md#wait-warning).
  */
-export function withWaitWarning(turn: Turn, reply: VaultReply): VaultReply {
-  if (reply.status >= 400 || reply.text !== undefined) return reply
-  if (reply.body === null)
-    return { ...reply, status: 200, body: envelope(turn.crypto, { warnings: [WAIT_WARNING] }, '') }
+export const withWaitWarning = (turn: Turn, reply: VaultReply): VaultReply => withWarnings(turn, reply, [WAIT_WARNING])
+
+function withFieldWarnings(turn: Turn, request: ResolvedRequest, reply: VaultReply): VaultReply {
+  const warnings = listFieldWarnings(request)
+  if (warnings.length === 0 || reply.status >= 400) return reply
+  const headers = { ...reply.headers, [NO_EFFECT_HEADER]: warnings.map(({ name }) => name).join(', ') }
+  const texts = warnings.flatMap(({ text, isQuiet }) => (isQuiet ? [] : [text]))
+  return withWarnings(turn, { ...reply, headers }, texts)
+}
+
+function withWarnings(turn: Turn, reply: VaultReply, added: readonly string[]): VaultReply {
+  if (reply.status >= 400 || reply.text !== undefined || added.length === 0) return reply
+  if (reply.body === null) return { ...reply, status: 200, body: envelope(turn.crypto, { warnings: added }, '') }
   const { warnings } = reply.body
   const before = Array.isArray(warnings) ? warnings : []
-  return { ...reply, body: { ...reply.body, warnings: [...before, WAIT_WARNING] } }
+  return { ...reply, body: { ...reply.body, warnings: [...before, ...added] } }
 }

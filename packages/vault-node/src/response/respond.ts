@@ -76,7 +76,8 @@ export function respond(
     lastWritten: work.lastWritten,
     waitTimedOut: isLate,
   }
-  const complete = request.headers === undefined ? reply : { ...reply, headers: request.headers }
+  const complete =
+    request.headers === undefined ? reply : { ...reply, headers: { ...reply.headers, ...request.headers } }
   const explained = unsupported === null ? complete : withError(complete, unsupported.error)
   const told = unsupported === null ? served : { ...served, unsupported: unsupported.name }
   sendWhen(turn, { kind: 'client', id, reply: explained, served: told }, waitFor)

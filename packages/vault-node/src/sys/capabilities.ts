@@ -4,6 +4,7 @@
  */
 
 import { errorOutcome, fieldsOf, readString, readStringList, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import { SELF_FIELDS } from '../auth/token/lookup.ts'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
@@ -39,7 +40,7 @@ export const CAPABILITIES_PATHS: readonly PathSpec[] = [
     const found = findByAccessor(node, now, accessor)
     return found === null ? wrappedErrorOutcome(400, 'invalid accessor') : capabilitiesOf(context, found)
   }),
-  capabilitiesPath({ path: 'capabilities-self', fields: TOKEN_FIELDS }, (context) => {
+  capabilitiesPath({ path: 'capabilities-self', fields: { ...TOKEN_FIELDS, ...SELF_FIELDS } }, (context) => {
     const token = tokenOf(context)
     // This request was its last use, and Vault looks it up again.
     const isPending = token.entry.numUses === REVOCATION_PENDING

@@ -14,6 +14,8 @@ import {
   readMap,
   readPairs,
   readString,
+  withoutEffect,
+  withoutEffectIn,
   type Catalog,
   type FieldTable,
 } from '@fourtwelve/vault-sdk'
@@ -27,7 +29,16 @@ import type { NodeState } from '../state/node-state.ts'
 import { canRevoke, createCleanupJob, leasesUnder, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
 import { mountKey, mountPrefix, unsupportedMountKey } from '../storage/keys.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
-import { hasRightTypes, readNewTtls, readShownSettings, readTokenType, withoutEmpty } from './mount-settings.ts'
+import {
+  BUILT_IN_ONLY,
+  CONFIG_WITHOUT_EFFECT,
+  hasRightTypes,
+  NO_HSM,
+  readNewTtls,
+  readShownSettings,
+  readTokenType,
+  withoutEmpty,
+} from './mount-settings.ts'
 import { movedQuotas } from './quotas.ts'
 
 export const PROTECTED_PATHS: readonly string[] = ['audit/', 'auth/', 'sys/', 'cubbyhole/', 'identity/']
@@ -62,12 +73,12 @@ const FIELDS = {
   type: readString,
   description: readString,
   local: readBool,
-  seal_wrap: readBool,
-  external_entropy_access: readBool,
-  config: readMap,
+  seal_wrap: withoutEffect(readBool, NO_HSM),
+  external_entropy_access: withoutEffect(readBool, NO_HSM),
+  config: withoutEffectIn(readMap, CONFIG_WITHOUT_EFFECT),
   options: readPairs,
-  plugin_name: readString,
-  plugin_version: readString,
+  plugin_name: withoutEffect(readString, BUILT_IN_ONLY),
+  plugin_version: withoutEffect(readString, BUILT_IN_ONLY),
 } as const
 
 export const MOUNT_FIELDS: FieldTable = FIELDS

@@ -8,10 +8,12 @@ import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import {
   errorOutcome,
   fieldsOf,
+  quietly,
   readBool,
   readSeconds,
   readString,
   TIDY_STARTED,
+  withoutEffect,
   withTrailingSlash,
   wrappedErrorOutcome,
 } from '@fourtwelve/vault-sdk'
@@ -32,11 +34,17 @@ import {
 import { LEASE_PREFIX } from '../storage/keys.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
 
+const NO_IRREVOCABLE = quietly('no lease is ever irrevocable')
+
 const ID_FIELDS = { lease_id: readString, url_lease_id: readString } as const
 const RENEW_FIELDS = { ...ID_FIELDS, increment: readSeconds } as const
 const REVOKE_FIELDS = { ...ID_FIELDS, sync: readBool } as const
 const PREFIX_FIELDS = { prefix: readString, sync: readBool } as const
-const TYPE_FIELDS = { type: readString, include_child_namespaces: readBool, limit: readString } as const
+const TYPE_FIELDS = {
+  type: readString,
+  include_child_namespaces: withoutEffect(readBool, NO_IRREVOCABLE),
+  limit: withoutEffect(readString, NO_IRREVOCABLE),
+} as const
 
 /** The id is in the body, or at the end of the path. */
 const withId = (spec: PathSpec): readonly PathSpec[] => [spec, { ...spec, path: `${spec.path}/:url_lease_id*` }]

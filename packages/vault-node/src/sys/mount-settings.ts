@@ -2,7 +2,14 @@
 
 import { wholeSeconds, type JsonObject, type JsonValue, type ServerConfig } from '@fourtwelve/protocol'
 import { goText, parseSeconds, type Result } from '@fourtwelve/vault-formats'
-import { readString, readStringList, type FieldTable } from '@fourtwelve/vault-sdk'
+import {
+  quietly,
+  readString,
+  readStringList,
+  withoutEffect,
+  type FieldTable,
+  type NoEffect,
+} from '@fourtwelve/vault-sdk'
 import type { Mount } from '../mounts/mount.ts'
 
 export interface MountTtls {
@@ -73,9 +80,30 @@ export function readNewTtls(config: JsonObject, server: ServerConfig): Result<Mo
   return { value: { defaultLeaseTtl, maxLeaseTtl } }
 }
 
+export const BUILT_IN_ONLY: NoEffect = quietly('every plugin is built in, and has one version')
+export const NO_HSM: NoEffect = quietly('there is no HSM or KMS')
+const NO_HEADERS: NoEffect = quietly('no plugin reads or sets headers')
+
+/** The keys in `config` of a new mount that have no effect. */
+export const CONFIG_WITHOUT_EFFECT: Readonly<Record<string, NoEffect>> = {
+  allowed_managed_keys: NO_HSM,
+  allowed_response_headers: NO_HEADERS,
+  passthrough_request_headers: NO_HEADERS,
+  force_no_cache: quietly('storage has no cache'),
+  plugin_name: BUILT_IN_ONLY,
+  plugin_version: BUILT_IN_ONLY,
+  identity_token_key: quietly('no plugin asks for an identity token'),
+  user_lockout_config: { instead: 'only a tune sets it, as in Vault' },
+}
+
 /** Those of `readShownSettings`. */
 export const SHOWN_FIELDS: FieldTable = {
-  ...Object.fromEntries(LISTS.map((name) => [name, readStringList])),
+  ...Object.fromEntries(
+    LISTS.map((name) => {
+      const mark = CONFIG_WITHOUT_EFFECT[name]
+      return [name, mark === undefined ? readStringList : withoutEffect(readStringList, mark)]
+    }),
+  ),
   listing_visibility: readString,
 }
 

@@ -4,7 +4,15 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { weakInt, type Result } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readMap, readPairs, readString, type FieldTable } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  readMap,
+  readPairs,
+  readString,
+  withoutEffect,
+  type FieldTable,
+} from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../backend/context.ts'
 import { viewMount } from '../backend/storage-view.ts'
 import type { Outcome } from '../messages/outcome.ts'
@@ -14,7 +22,14 @@ import { mountKey, mountPrefix } from '../storage/keys.ts'
 import { limitsOf } from '../tokens/ttl.ts'
 import { tuneLockout } from './locked-users.ts'
 import { shownConfig, shownLockout } from './mount-info.ts'
-import { readLeaseTtl, readShownSettings, readTokenType, SHOWN_FIELDS, withoutEmpty } from './mount-settings.ts'
+import {
+  BUILT_IN_ONLY,
+  readLeaseTtl,
+  readShownSettings,
+  readTokenType,
+  SHOWN_FIELDS,
+  withoutEmpty,
+} from './mount-settings.ts'
 
 const FIELDS = {
   path: readString,
@@ -23,7 +38,7 @@ const FIELDS = {
   description: readString,
   options: readPairs,
   token_type: readString,
-  plugin_version: readString,
+  plugin_version: withoutEffect(readString, BUILT_IN_ONLY),
   user_lockout_config: readMap,
 } as const
 

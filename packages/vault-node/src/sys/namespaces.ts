@@ -6,7 +6,15 @@
 
 import { randomBase62, type JsonObject } from '@fourtwelve/protocol'
 import { weakStringMap } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readMap, readString, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  quietly,
+  readMap,
+  readString,
+  ROOT_POLICY_NAME,
+  withoutEffect,
+} from '@fourtwelve/vault-sdk'
 import { put, putAll, type Change, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
@@ -31,7 +39,10 @@ import { startJob } from '../tokens/revoke-tree.ts'
 import { onEnterprise } from './enterprise.ts'
 import { movedQuotas } from './quotas.ts'
 
-const FIELDS = { path: readString, custom_metadata: readMap } as const
+const FIELDS = {
+  path: withoutEffect(readString, quietly('the URL names the namespace')),
+  custom_metadata: readMap,
+} as const
 
 export const NAMESPACES_PATHS: readonly PathSpec[] = [
   { path: 'namespaces', operations: { list: { on: 'any', handle: onEnterprise(list) } } },

@@ -3,7 +3,16 @@
  * Invariant: only texts that parse are stored, under names in lower case.
  */
 
-import { DEFAULT_POLICY_NAME, errorOutcome, fieldsOf, readString, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
+import type { JsonValue } from '@fourtwelve/protocol'
+import {
+  DEFAULT_POLICY_NAME,
+  errorOutcome,
+  fieldsOf,
+  quietly,
+  readString,
+  ROOT_POLICY_NAME,
+  withoutEffectIn,
+} from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
@@ -12,7 +21,17 @@ import { IMMUTABLE_POLICIES, NON_ASSIGNABLE_POLICIES } from '../policy/built-in-
 import { decodePolicyText, parsePolicy } from '../policy/parse-policy.ts'
 import { policyKey, policyPrefix } from '../storage/keys.ts'
 
-const POLICY_FIELDS = { name: readString, policy: readString, rules: readString } as const
+/** Finds a key of a path's stanza, in HCL or JSON. */
+const findKey = (text: JsonValue, key: string): boolean =>
+  typeof text === 'string' && new RegExp(`^[^#\\n]*\\b${key}"?\\s*[=:{]`, 'm').test(decodePolicyText(text))
+
+const readPolicyText = withoutEffectIn(readString, {
+  control_group: { instead: 'access needs no approval', find: findKey },
+  mfa_methods: { instead: 'access needs no second factor', find: findKey },
+  subscribe_event_types: { ...quietly('there are no events'), find: findKey },
+})
+
+const POLICY_FIELDS = { name: readString, policy: readPolicyText, rules: readPolicyText } as const
 
 export const POLICY_PATHS: readonly PathSpec[] = [
   {
@@ -21,7 +40,7 @@ export const POLICY_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'policies/acl/:name*',
-    fields: { name: readString, policy: readString },
+    fields: { name: readString, policy: readPolicyText },
     operations: {
       read: { on: 'any', handle: (context) => readPolicy(context, 'policy') },
       write: { on: 'active', handle: (context) => writePolicy(context, null) },

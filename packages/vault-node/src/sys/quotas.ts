@@ -3,11 +3,13 @@
 import {
   errorOutcome,
   fieldsOf,
+  quietly,
   readBool,
   readFloat,
   readSeconds,
   readString,
   readStringList,
+  withoutEffect,
 } from '@fourtwelve/vault-sdk'
 import { put, type Change, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
@@ -20,7 +22,7 @@ import type { NodeState } from '../state/node-state.ts'
 import { QUOTA_CONFIG_KEY, QUOTA_PREFIX } from '../storage/keys.ts'
 
 const QUOTA_FIELDS = {
-  type: readString,
+  type: withoutEffect(readString, quietly('the path decides the type, as in Vault')),
   name: readString,
   path: readString,
   role: readString,
@@ -31,7 +33,7 @@ const QUOTA_FIELDS = {
 } as const
 const CONFIG_FIELDS = {
   absolute_rate_limit_exempt_paths: readStringList,
-  enable_rate_limit_audit_logging: readBool,
+  enable_rate_limit_audit_logging: withoutEffect(readBool, { instead: 'rejected requests are not in the audit log' }),
   enable_rate_limit_response_headers: readBool,
   rate_limit_exempt_paths: readStringList,
 } as const

@@ -4,7 +4,15 @@
  * for a service token, which checks everything again.
  */
 
-import { errorOutcome, forName, readString, type ErrorResult } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  forName,
+  quietly,
+  readBool,
+  readString,
+  withoutEffect,
+  type ErrorResult,
+} from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { ActiveCall, ActiveResult } from '../../messages/active-call.ts'
@@ -33,12 +41,19 @@ export const CREATE_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'create-orphan',
-    fields: CREATE_FIELDS,
+    fields: {
+      ...CREATE_FIELDS,
+      no_parent: withoutEffect(readBool, quietly('the token is an orphan anyway, as in Vault')),
+    },
     operations: { write: { on: 'shared', handle: (context) => create(context, { orphan: true }) } },
   },
   {
     path: 'create/:role_name',
-    fields: { ...CREATE_FIELDS, role_name: readString },
+    fields: {
+      ...CREATE_FIELDS,
+      role_name: readString,
+      no_parent: withoutEffect(readBool, quietly('the role decides, as in Vault')),
+    },
     operations: {
       write: { on: 'shared', handle: forName('role_name', (context, role) => create(context, { role }), 'any') },
     },

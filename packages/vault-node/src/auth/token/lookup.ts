@@ -5,7 +5,15 @@
 
 import { micros, wholeSeconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readString, wrappedErrorOutcome, type FieldTable } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  quietly,
+  readString,
+  withoutEffect,
+  wrappedErrorOutcome,
+  type FieldTable,
+} from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
@@ -25,6 +33,9 @@ import {
 } from '../../tokens/find-token.ts'
 
 export const ACCESSOR_FIELDS: FieldTable = { accessor: readString }
+export const SELF_FIELDS: FieldTable = {
+  token: withoutEffect(readString, quietly('the header names the token, as in Vault')),
+}
 
 export const LOOKUP_PATHS: readonly PathSpec[] = [
   {
@@ -36,7 +47,7 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'lookup-self',
-    fields: { token: readString },
+    fields: SELF_FIELDS,
     operations: { read: { on: 'any', handle: lookUpSelf }, write: { on: 'any', handle: lookUpSelf } },
   },
   {

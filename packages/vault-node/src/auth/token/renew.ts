@@ -26,7 +26,7 @@ import { tokenLeaseKey } from '../../storage/keys.ts'
 import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
 import { authBlock } from '../../tokens/mint-token.ts'
 import { calculateTtl, limitsOf } from '../../tokens/ttl.ts'
-import { ACCESSOR_FIELDS, forNamedAccessor, withoutReason } from './lookup.ts'
+import { ACCESSOR_FIELDS, forNamedAccessor, SELF_FIELDS, withoutReason } from './lookup.ts'
 import { findTokenRole } from './token-roles.ts'
 
 const RENEW_FIELDS = { token: readString, increment: readSeconds } as const
@@ -41,7 +41,7 @@ export const RENEW_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'renew-self',
-    fields: RENEW_FIELDS,
+    fields: { ...RENEW_FIELDS, ...SELF_FIELDS },
     operations: { write: { on: 'active', handle: renewSelf } },
   },
   {

@@ -2,15 +2,30 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { goQuote, SIGNING_ALGORITHMS } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, forName, readSeconds, readString, readStringList } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  forName,
+  readSeconds,
+  readString,
+  readStringList,
+  withoutEffect,
+  type NoEffect,
+} from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import { DEFAULT_KEY, NAMED_KEYS, NEW_KEY, newRing, rotated, type NamedKey } from './named-key.ts'
 import { rolesWith } from './token-role.ts'
 
+/** hvac and Terraform send the default of a day with every key. */
+const NO_ROTATION: NoEffect = {
+  instead: 'the key rotates only on request',
+  isQuiet: (value) => value === '24h' || Number(value) === 86_400,
+}
+
 const FIELDS = {
-  rotation_period: readSeconds,
+  rotation_period: withoutEffect(readSeconds, NO_ROTATION),
   verification_ttl: readSeconds,
   algorithm: readString,
   allowed_client_ids: readStringList,

@@ -1,10 +1,12 @@
 /** Who is in the raft cluster: here, its nodes are fixed (docs/vault/system.md#raft-membership). */
 
-import { readBool, readString } from '@fourtwelve/vault-sdk'
+import { quietly, readBool, readString, withoutEffect } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import { onRaft } from '../cluster-status.ts'
+
+const FIXED = quietly('a node joins its own cluster, at once')
 
 export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
   {
@@ -16,7 +18,7 @@ export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
 /** Every node answers it for itself. */
 export const RAFT_JOIN: PathSpec = {
   path: 'storage/raft/join',
-  fields: { leader_api_addr: readString, retry: readBool },
+  fields: { leader_api_addr: withoutEffect(readString, FIXED), retry: withoutEffect(readBool, FIXED) },
   operations: { write: { on: 'any', handle: join } },
 }
 

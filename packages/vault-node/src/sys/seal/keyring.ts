@@ -1,7 +1,7 @@
 /** The encryption key of the barrier: `sys/key-status` and `sys/rotate` (docs/vault/system.md#keyring). */
 
 import { goDuration, rfc3339Nano } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readBool, readInt, readSeconds } from '@fourtwelve/vault-sdk'
+import { errorOutcome, fieldsOf, readBool, readInt, readSeconds, withoutEffect } from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
@@ -11,7 +11,13 @@ import { KEYRING_KEY } from '../../storage/keys.ts'
 const OPERATIONS_MIN = 1_000_000
 const INTERVAL_MIN = 24 * 3600
 
-const CONFIG_FIELDS = { max_operations: readInt, interval: readSeconds, enabled: readBool } as const
+const NO_ROTATION = { instead: 'the key rotates only on request' }
+
+const CONFIG_FIELDS = {
+  max_operations: withoutEffect(readInt, NO_ROTATION),
+  interval: withoutEffect(readSeconds, NO_ROTATION),
+  enabled: withoutEffect(readBool, NO_ROTATION),
+} as const
 
 export const KEYRING_PATHS: readonly PathSpec[] = [
   { path: 'key-status', inject: true, operations: { read: { on: 'any', handle: readStatus } } },

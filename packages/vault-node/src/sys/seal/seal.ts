@@ -37,7 +37,7 @@ const INIT_FIELDS = {
   recovery_shares: readInt,
   recovery_threshold: readInt,
 } as const
-const UNSEAL_FIELDS = { ...SHARE_FIELDS, reset: readBool } as const
+const UNSEAL_FIELDS = { key: SHARE_FIELDS.key, reset: readBool } as const
 
 /** Every node answers them for itself. */
 export const SEAL_PATHS: readonly PathSpec[] = [

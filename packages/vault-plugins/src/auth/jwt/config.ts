@@ -9,15 +9,18 @@ import { goQuote, isAlgorithm, parsePublicKey, type PublicKey } from '@fourtwelv
 import {
   errorOutcome,
   fieldsOf,
+  quietly,
   readBool,
   readMap,
   readString,
   readStringList,
+  withoutEffect,
   type Outcome,
   type PathSpec,
   type PluginContext,
   type StorageKey,
 } from '@fourtwelve/vault-sdk'
+import { NO_BROWSER } from './no-browser.ts'
 
 export interface JwtConfig {
   /** In PEM. */
@@ -30,14 +33,16 @@ export interface JwtConfig {
   readonly remote: JsonObject
 }
 
+const NO_REQUESTS = quietly('no other server is contacted')
+
 /** They are only returned. */
 const REMOTE_FIELDS = {
-  jwks_ca_pem: readString,
-  oidc_discovery_ca_pem: readString,
-  oidc_client_id: readString,
-  oidc_response_mode: readString,
-  oidc_response_types: readStringList,
-  provider_config: readMap,
+  jwks_ca_pem: withoutEffect(readString, NO_REQUESTS),
+  oidc_discovery_ca_pem: withoutEffect(readString, NO_REQUESTS),
+  oidc_client_id: withoutEffect(readString, NO_BROWSER),
+  oidc_response_mode: withoutEffect(readString, NO_BROWSER),
+  oidc_response_types: withoutEffect(readStringList, NO_BROWSER),
+  provider_config: withoutEffect(readMap, NO_REQUESTS),
 } as const
 
 const FIELDS = {
@@ -45,9 +50,9 @@ const FIELDS = {
   jwt_supported_algs: readStringList,
   bound_issuer: readString,
   default_role: readString,
-  namespace_in_state: readBool,
-  unsupported_critical_cert_extensions: readStringList,
-  oidc_client_secret: readString,
+  namespace_in_state: withoutEffect(readBool, NO_BROWSER),
+  unsupported_critical_cert_extensions: withoutEffect(readStringList, NO_REQUESTS),
+  oidc_client_secret: withoutEffect(readString, NO_BROWSER),
   jwks_url: readString,
   oidc_discovery_url: readString,
   ...REMOTE_FIELDS,

@@ -16,6 +16,7 @@ import {
   readSignedSeconds,
   readString,
   readStringList,
+  withoutEffect,
   type Content,
   type Entries,
   type Outcome,
@@ -25,6 +26,7 @@ import {
 import { NO_PARAMETERS, type NamedParameters } from '../older-names.ts'
 import { rolePaths, type RoleWrite } from '../roles.ts'
 import { listOf } from './claim-values.ts'
+import { NO_BROWSER } from './no-browser.ts'
 
 export interface JwtRole extends NamedParameters {
   readonly type: 'jwt' | 'oidc'
@@ -71,7 +73,7 @@ const FIELDS = {
   bound_audiences: readStringList,
   bound_claims: readMap,
   claim_mappings: readPairs,
-  allowed_redirect_uris: readStringList,
+  allowed_redirect_uris: withoutEffect(readStringList, NO_BROWSER),
   bound_subject: readString,
   bound_claims_type: readString,
   user_claim: readString,
@@ -80,9 +82,9 @@ const FIELDS = {
   expiration_leeway: readSignedSeconds,
   not_before_leeway: readSignedSeconds,
   clock_skew_leeway: readSignedSeconds,
-  max_age: readSeconds,
-  oidc_scopes: readStringList,
-  verbose_oidc_logging: readBool,
+  max_age: withoutEffect(readSeconds, NO_BROWSER),
+  oidc_scopes: withoutEffect(readStringList, NO_BROWSER),
+  verbose_oidc_logging: withoutEffect(readBool, NO_BROWSER),
 } as const
 
 export const ROLES: Entries<JwtRole> = entriesBelow('role/')

@@ -8,9 +8,11 @@ import { parsePublicKey } from '@fourtwelve/vault-formats'
 import {
   errorOutcome,
   fieldsOf,
+  quietly,
   readBool,
   readString,
   readStringList,
+  withoutEffect,
   type Outcome,
   type PathSpec,
   type PluginContext,
@@ -28,14 +30,16 @@ export interface KubernetesConfig {
   readonly hasReviewerToken: boolean
 }
 
+const NO_REVIEW = quietly('Kubernetes is not asked to review a token')
+
 const FIELDS = {
-  kubernetes_host: readString,
-  kubernetes_ca_cert: readString,
-  token_reviewer_jwt: readString,
+  kubernetes_host: withoutEffect(readString, NO_REVIEW),
+  kubernetes_ca_cert: withoutEffect(readString, NO_REVIEW),
+  token_reviewer_jwt: withoutEffect(readString, NO_REVIEW),
   pem_keys: readStringList,
   issuer: readString,
   disable_iss_validation: readBool,
-  disable_local_ca_jwt: readBool,
+  disable_local_ca_jwt: withoutEffect(readBool, NO_REVIEW),
   use_annotations_as_alias_metadata: readBool,
 } as const
 

@@ -15,6 +15,7 @@ import {
   readString,
   readStringList,
   readStrings,
+  withoutEffect,
   wrappedErrorOutcome,
   type Entries,
   type Outcome,
@@ -22,6 +23,7 @@ import {
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
 import { newPassword } from './credentials.ts'
+import { NO_DATABASE } from './no-database.ts'
 
 export interface Connection {
   readonly pluginName: string
@@ -35,12 +37,17 @@ export interface Connection {
 
 const FIELDS = {
   name: readString,
-  plugin_name: readString,
-  plugin_version: readString,
-  verify_connection: readBool,
+  plugin_name: withoutEffect(readString, NO_DATABASE),
+  plugin_version: withoutEffect(readString, NO_DATABASE),
+  verify_connection: withoutEffect(readBool, NO_DATABASE),
   allowed_roles: readStringList,
-  root_rotation_statements: readStrings,
-  password_policy: readString,
+  root_rotation_statements: withoutEffect(readStrings, NO_DATABASE),
+  password_policy: withoutEffect(readString, { instead: 'passwords have the default form' }),
+} as const
+
+/** They are kept with the other details. */
+const DETAIL_FIELDS = {
+  username_template: withoutEffect(readString, { instead: 'user names have the default form' }),
 } as const
 
 const CONNECTIONS: Entries<Connection> = entriesBelow('config/', 'any')
@@ -54,7 +61,7 @@ export function findConnection(context: PluginContext, name: string): Result<Con
 export const CONNECTION_PATHS: readonly PathSpec[] = [
   ...CONNECTIONS.paths({
     path: 'config/:name',
-    fields: FIELDS,
+    fields: { ...FIELDS, ...DETAIL_FIELDS },
     show,
     write,
   }),

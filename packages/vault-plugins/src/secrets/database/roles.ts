@@ -12,11 +12,13 @@ import {
   readSeconds,
   readString,
   readStrings,
+  withoutEffect,
   type Entries,
   type Outcome,
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
+import { NO_DATABASE } from './no-database.ts'
 
 export interface Role {
   readonly dbName: string
@@ -34,13 +36,13 @@ const STATEMENTS = ['creation_statements', 'renew_statements', 'revocation_state
 const FIELDS = {
   db_name: readString,
   credential_type: readString,
-  credential_config: readPairs,
+  credential_config: withoutEffect(readPairs, { instead: 'passwords have the default form' }),
   default_ttl: readSeconds,
   max_ttl: readSeconds,
-  creation_statements: readStrings,
-  renew_statements: readStrings,
-  revocation_statements: readStrings,
-  rollback_statements: readStrings,
+  creation_statements: withoutEffect(readStrings, NO_DATABASE),
+  renew_statements: withoutEffect(readStrings, NO_DATABASE),
+  revocation_statements: withoutEffect(readStrings, NO_DATABASE),
+  rollback_statements: withoutEffect(readStrings, NO_DATABASE),
 } as const
 
 const CREDENTIAL_TYPES: ReadonlySet<string> = new Set(['password', 'rsa_private_key', 'client_certificate'])

@@ -13,6 +13,7 @@ import {
   readSeconds,
   readString,
   readStrings,
+  withoutEffect,
   wrappedErrorOutcome,
   type Entries,
   type Outcome,
@@ -22,6 +23,7 @@ import {
 import { findConnection } from './connections.ts'
 import { OF_EACH_KIND, PASSWORD_LENGTH } from './credentials.ts'
 import { ROLES } from './roles.ts'
+import { NO_DATABASE } from './no-database.ts'
 
 interface StaticRole {
   readonly dbName: string
@@ -38,7 +40,7 @@ const FIELDS = {
   username: readString,
   rotation_period: readSeconds,
   rotation_schedule: readString,
-  rotation_statements: readStrings,
+  rotation_statements: withoutEffect(readStrings, NO_DATABASE),
   credential_type: readString,
 } as const
 

@@ -2,10 +2,12 @@
 
 import {
   fieldsOf,
+  quietly,
   readBool,
   readInt,
   readSeconds,
   readString,
+  withoutEffect,
   type Outcome,
   type PathSpec,
   type PluginContext,
@@ -28,7 +30,7 @@ const KEY_FIELDS = {
 } as const
 const TRIM_FIELDS = { name: readString, min_available_version: readInt } as const
 const MOUNT_FIELDS = { disable_upsert: readBool } as const
-const CACHE_FIELDS = { size: readInt } as const
+const CACHE_FIELDS = { size: withoutEffect(readInt, quietly('keys are not cached')) } as const
 
 const MOUNT_CONFIG: StorageKey<{ readonly disableUpsert: boolean }> = 'config/keys'
 const CACHE_CONFIG: StorageKey<{ readonly size: number }> = 'config/cache'

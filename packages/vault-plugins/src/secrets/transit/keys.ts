@@ -6,6 +6,7 @@ import {
   readInt,
   readSeconds,
   readString,
+  withoutEffect,
   type Outcome,
   type PathSpec,
   type PluginContext,
@@ -24,8 +25,12 @@ import {
   usingKey,
 } from './rotation.ts'
 import { showKey } from './show-key.ts'
+import { NO_ENTERPRISE_KEYS } from './enterprise-keys.ts'
 
-const MANAGED_KEY_FIELDS = { managed_key_id: readString, managed_key_name: readString } as const
+const MANAGED_KEY_FIELDS = {
+  managed_key_id: withoutEffect(readString, NO_ENTERPRISE_KEYS),
+  managed_key_name: withoutEffect(readString, NO_ENTERPRISE_KEYS),
+} as const
 
 const FIELDS = {
   name: readString,
@@ -37,9 +42,9 @@ const FIELDS = {
   auto_rotate_period: readSeconds,
   key_size: readInt,
   context: readString,
-  parameter_set: readString,
-  hybrid_key_type_ec: readString,
-  hybrid_key_type_pqc: readString,
+  parameter_set: withoutEffect(readString, NO_ENTERPRISE_KEYS),
+  hybrid_key_type_ec: withoutEffect(readString, NO_ENTERPRISE_KEYS),
+  hybrid_key_type_pqc: withoutEffect(readString, NO_ENTERPRISE_KEYS),
   ...MANAGED_KEY_FIELDS,
 } as const
 

@@ -6,6 +6,7 @@ import {
   readBool,
   readInt,
   readString,
+  withoutEffect,
   type FieldValues,
   type Outcome,
   type PathSpec,
@@ -26,6 +27,7 @@ import { canSign, KEY_TYPES } from './key-types.ts'
 import { parseInteger, type Key } from './key.ts'
 import { rsaBitsIfDue, usingKey } from './rotation.ts'
 import { sign, verify, type SignatureOptions } from './signer.ts'
+import { NO_ENTERPRISE_KEYS } from './enterprise-keys.ts'
 
 const COMMON_FIELDS = {
   name: readString,
@@ -46,8 +48,8 @@ const VERIFY_FIELDS = {
   ...COMMON_FIELDS,
   signature: readString,
   hmac: readString,
-  cmac: readString,
-  mac_length: readInt,
+  cmac: withoutEffect(readString, NO_ENTERPRISE_KEYS),
+  mac_length: withoutEffect(readInt, NO_ENTERPRISE_KEYS),
 } as const
 
 type CommonValues = FieldValues<typeof COMMON_FIELDS>

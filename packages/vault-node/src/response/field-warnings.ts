@@ -1,0 +1,20 @@
+/** Warns of what a request sets without any effect (docs/compatibility.md#stored-settings). */
+
+import { findFieldWarnings, warnOfNoEffect, type FieldWarning, type NoEffect } from '@fourtwelve/vault-sdk'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
+
+/** It lists the names of the fields, also of those whose warning is quiet. */
+export const NO_EFFECT_HEADER = 'X-Fourtwelve-No-Effect'
+
+const WRAP_FORMAT = 'X-Vault-Wrap-Format'
+export const HEADERS_WITHOUT_EFFECT: Readonly<Record<typeof WRAP_FORMAT, NoEffect>> = {
+  [WRAP_FORMAT]: { instead: 'a wrapping token is never a JWT' },
+}
+
+export function listFieldWarnings({ route, given, http }: ResolvedRequest): readonly FieldWarning[] {
+  const fields = route?.spec?.fields
+  const warnings = fields === undefined ? [] : findFieldWarnings(fields, given)
+  return http.wrapsAsJwt === true && http.wrapTtl !== ''
+    ? [...warnings, warnOfNoEffect(WRAP_FORMAT, HEADERS_WITHOUT_EFFECT[WRAP_FORMAT])]
+    : warnings
+}

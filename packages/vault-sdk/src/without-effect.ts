@@ -1,0 +1,84 @@
+/**
+ * Marks a field that Vault acts on and fourtwelve does not. The mark gives a warning to each request that sets the
+ * field, and a row in docs/compatibility.md#stored-settings. `test/fields/` fails for a field that has neither an
+ * effect nor a mark.
+ */
+
+import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { FieldReader, FieldTable } from './fields.ts'
+
+export interface NoEffect {
+  /** What happens instead, as a clause in lower case. */
+  readonly instead: string
+  /**
+   * Whether the warning for a value is only a header, so that a 204 stays a 204. That is for what a client of Vault
+   * could not observe either, and for what clients send unasked.
+   */
+  readonly isQuiet?: (value: JsonValue) => boolean
+  /** Finds a part in the value of a field. By default, a part is a key of a map. */
+  readonly find?: (value: JsonValue, part: string) => JsonValue | undefined
+}
+
+export const quietly = (instead: string): NoEffect => ({ instead, isQuiet: () => true })
+
+/** By the name of a part; the whole field has the empty name. */
+type Marks = Readonly<Record<string, NoEffect>>
+const MARKS = new WeakMap<FieldReader<unknown>, Marks>()
+
+/** Returns a reader that validates as `read` does, for a field of which only some parts have no effect. */
+export function withoutEffectIn<T>(read: FieldReader<T>, parts: Marks): FieldReader<T> {
+  const marked: FieldReader<T> = (data, field) => read(data, field)
+  MARKS.set(marked, parts)
+  return marked
+}
+
+export const withoutEffect = <T>(read: FieldReader<T>, mark: NoEffect): FieldReader<T> =>
+  withoutEffectIn(read, { '': mark })
+
+export interface MarkedField extends NoEffect {
+  readonly field: string
+  /** Empty for the whole field. */
+  readonly part: string
+}
+
+export const listMarks = (table: FieldTable): readonly MarkedField[] =>
+  Object.entries(table).flatMap(([field, read]) =>
+    Object.entries(MARKS.get(read) ?? {}).map(([part, mark]) => ({ ...mark, field, part })),
+  )
+
+export interface FieldWarning {
+  /** The field or the part. */
+  readonly name: string
+  readonly text: string
+  readonly isQuiet: boolean
+}
+
+export const warnOfNoEffect = (name: string, { instead }: NoEffect, isQuiet: boolean = false): FieldWarning => ({
+  name,
+  text: `not simulated: ${name} has no effect: ${instead}`,
+  isQuiet,
+})
+
+/** Go clients send the zero value for whatever their user did not set. */
+const isZero = (value: JsonValue): boolean =>
+  typeof value === 'object'
+    ? value === null || Object.keys(value).length === 0
+    : ['', '0', '0s', 'false'].includes(String(value))
+
+const findKey = (value: JsonValue, part: string): JsonValue | undefined =>
+  part === '' ? value : isJsonObject(value) ? value[part] : undefined
+
+/** Returns a warning for each marked field that a request sets. */
+export function findFieldWarnings(table: FieldTable, given: JsonObject): readonly FieldWarning[] {
+  const warnings: FieldWarning[] = []
+  for (const field of Object.keys(given)) {
+    const read = table[field]
+    const marks = read === undefined ? undefined : MARKS.get(read)
+    if (marks === undefined) continue
+    for (const [part, mark] of Object.entries(marks)) {
+      const value = (mark.find ?? findKey)(given[field] ?? null, part) ?? null
+      if (!isZero(value)) warnings.push(warnOfNoEffect(part || field, mark, mark.isQuiet?.(value)))
+    }
+  }
+  return warnings
+}
