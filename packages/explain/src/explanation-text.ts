@@ -21,7 +21,7 @@ export function formatExplanation(explanation: Explanation, bold: (text: string)
   const paragraphs: readonly Paragraph[] = [
     ...listFirst(distances, (distance) => describeDistance(distance, nodes), 'distances'),
     ...errors.map(describeError),
-    ...listFirst(nodes, (node, at) => describeNode(node, at, explanation), 'nodes'),
+    ...listFirst(nodes, (node, at) => describeNode(node, at, explanation), 'statuses'),
     ...listFirst(tokens, describeToken, 'tokens'),
     ...listFirst(indexes, describeIndex, 'index headers'),
     ...(has_audit_hashes ? [AUDIT_LOG] : []),
@@ -47,8 +47,8 @@ const SOURCES: Readonly<Record<Distance['from'], string>> = {
 
 function describeDistance(distance: Distance, nodes: readonly NodeStatus[]): Paragraph {
   const { node, from, log, required_index, applied_index, behind, beyond_active_node } = distance
-  const isOnly = nodes.filter(({ role }) => role !== 'active').length === 1
-  const standby = isOnly ? 'The standby' : `The standby (node ${node + 1})`
+  const isOnly = nodes.filter(({ role }) => role.endsWith('standby')).length === 1
+  const standby = isOnly ? 'The standby' : `The standby (status ${node + 1})`
   const index = `${log === 'wal' ? 'WAL' : 'Raft'} index`
   const entries = `${behind.toLocaleString('en-US')} ${behind === 1 ? 'entry' : 'entries'}`
   return [
@@ -113,6 +113,7 @@ const ROLES: Readonly<Record<NodeStatus['role'], readonly [name: string, meaning
   active: ['the active node', 'It has every write, so lag does not affect its reads.'],
   'performance-standby': ['a performance standby', 'It serves reads itself, so lag causes 412s and stale reads here.'],
   standby: ['a standby', 'In Vault it forwards every request. In OpenBao it can serve reads, which may be stale.'],
+  single: ['a node without high availability', 'It has no standbys, so lag causes none of its errors.'],
   sealed: ['a sealed node', 'It serves nothing until it is unsealed. That is not lag.'],
 }
 
@@ -126,7 +127,7 @@ function describeNode(node: NodeStatus, at: number, { nodes, distances }: Explan
         : ` It had applied Raft index ${node.raft_applied_index}.`
       : ` It was at WAL index ${node.wal_index}.`
   return [
-    `${nodes.length > 1 ? `Node ${at + 1}:` : 'Status of'} ${name}${node.address === null ? '' : ` at ${node.address}`}`,
+    `${nodes.length > 1 ? `Status ${at + 1}:` : 'Status of'} ${name}${node.address === null ? '' : ` at ${node.address}`}`,
     `  ${meaning}${isMeasured ? '' : position}`,
     ...describeCanary(node),
   ]

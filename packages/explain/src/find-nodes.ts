@@ -1,7 +1,7 @@
 /** Finds what nodes say of themselves: in sys/health, sys/leader, sys/ha-status, and the table of `vault status`. */
 
 export interface NodeStatus {
-  readonly role: 'active' | 'performance-standby' | 'standby' | 'sealed'
+  readonly role: 'active' | 'performance-standby' | 'standby' | 'sealed' | 'single'
   /** Only sys/ha-status names the node that it describes. */
   readonly address: string | null
   /** The newest WAL index that the node has. Only Vault Enterprise reports one. */
@@ -23,6 +23,7 @@ const LABELS: Readonly<Record<string, string>> = {
   'Raft Applied Index': 'raft_applied_index',
   'Last WAL': 'last_wal',
   'HA Mode': 'ha_mode',
+  'HA Enabled': 'ha_enabled',
   Sealed: 'sealed',
 }
 const KEYS = [
@@ -84,6 +85,7 @@ function readRole(fields: Fields): NodeStatus['role'] | null {
   const has = (key: string, value: string): boolean => fields.get(key)?.toLowerCase() === value
   const isPositive = (key: string): boolean => Number(fields.get(key)) > 0
   if (has('sealed', 'true')) return 'sealed'
+  if (has('ha_enabled', 'false')) return 'single'
   if (has('performance_standby', 'true') || isPositive('performance_standby_last_remote_wal')) {
     return 'performance-standby'
   }

@@ -30,7 +30,7 @@ const positionIn = (log: Requirement['log'], node: NodeStatus): number | null =>
 export function measureDistances(pasted: readonly Requirement[], nodes: readonly NodeStatus[]): readonly Distance[] {
   const required = [...pasted, ...nodes.flatMap(listPositions)]
   return nodes.flatMap((node, at) => {
-    if (node.role === 'active' || node.role === 'sealed') return []
+    if (node.role !== 'standby' && node.role !== 'performance-standby') return []
     const log = node.wal_index === null ? 'raft' : 'wal'
     const applied = positionIn(log, node)
     const findNewest = (of: Requirement['of']): number =>

@@ -210,7 +210,8 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     status: 404,
     pattern: /No value found at|[Nn]o secret found at|secret not found/,
     explainsStatus: true,
-    meaning: 'The node has nothing at this path. With KV version 2, the path of the API needs data/ after the mount.',
+    meaning:
+      'The node has nothing at this path, in this namespace: the secret is missing or deleted, or the path is wrong.',
     lag: ['possibly', 'A standby lacks a secret that was just written. Send the X-Vault-Index of the write.'],
     retry: ['safe', 'It helps only right after a write.'],
     scenario: '10-write-wait-timeout',

@@ -186,6 +186,13 @@ describe('the status of nodes', () => {
     expect(names(health(740))).toEqual([])
   })
 
+  it.each(['{"ha_enabled":false,"is_self":false}', 'Sealed          false\nHA Enabled      false'])(
+    'does not take a single node for a standby: %j',
+    (text) => {
+      expect(explain(text).nodes).toMatchObject([{ role: 'single' }])
+    },
+  )
+
   it('reads tables of vault status, and dictionaries of Python', () => {
     const tables =
       'Sealed    false\nHA Mode   active\nLast WAL    500\n\nSealed    false\nHA Mode    standby\n' +

@@ -46,3 +46,12 @@ it('exits with 2 if it recognizes nothing, and with 4 for a missing file', async
   expect(JSON.parse((await command(['explain', 'hello', '--json'])).out)).toMatchObject({ errors: [], tokens: [] })
   expect(await command(['explain', 'jbo.log'])).toMatchObject({ code: 4, err: expect.stringContaining('jbo.log') })
 })
+
+it('says that a mistyped name is no file', async () => {
+  expect(await command(['explain', 'job.lgo'])).toMatchObject({ code: 2, out: expect.stringMatching(/^No file/) })
+})
+
+it('lets token decode read a file', async () => {
+  const files = { token: 'token    hvs.ABCDEFGHIJKLMNOPQRSTUVWX\r\n' }
+  expect((await command(['token', 'decode', 'token'], { files })).out).toMatch(/^Service token \(short form/)
+})

@@ -1,7 +1,7 @@
 /** `fourtwelve explain [TEXT|FILE|-]...` */
 
 import { explain, formatExplanation, isEmpty } from '@fourtwelve/explain'
-import { describeExcess, INPUT_BYTES_MAX, UserError } from '@fourtwelve/files'
+import { INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { exactJson } from '@fourtwelve/report'
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
 import type { Command } from 'commander'
@@ -9,6 +9,7 @@ import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
+import { readInputs } from './read-inputs.ts'
 
 const EXAMPLES = `
 Examples:
@@ -24,6 +25,12 @@ const NOTHING =
   'The text has no Vault token, X-Vault-Index header, status of a node, or known error. ' +
   'Paste the whole message of the client, with its HTTP status, or the output of curl -v.'
 
+/** A word with a dot or a slash is more likely a mistyped file name than an error message. */
+function describeNothing(inputs: readonly string[], { readText }: Io): string {
+  const isMissing = inputs.some((input) => /^\S*[./]\S+$/.test(input) && 'error' in readText(input, INPUT_BYTES_MAX))
+  return isMissing ? `No file of that name can be read, so the name was taken as text. ${NOTHING}` : NOTHING
+}
+
 export function addExplainCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('explain')
@@ -37,26 +44,10 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
     .addHelpText('after', EXAMPLES)
     .action(async (inputs: readonly string[], { json }: { readonly json?: true }) => {
       const explanation = explain(await readInputs(inputs.length === 0 ? ['-'] : inputs, io))
-      const text = isEmpty(explanation) ? NOTHING : formatExplanation(explanation, textStyle(io.stdout, io.env).bold)
+      const text = isEmpty(explanation)
+        ? describeNothing(inputs, io)
+        : formatExplanation(explanation, textStyle(io.stdout, io.env).bold)
       io.stdout.write(`${json === true ? exactJson(explanation) : wrapLines(text, textWidth(io.stdout))}\n`)
       finish(isEmpty(explanation) ? EXIT.inconclusive : EXIT.pass)
     })
-}
-
-/** A misspelled file name must not be explained as a text in which nothing is found. */
-const FILE_NAME = /^\S+\.(?:log|txt|json|ndjson|out|err|hcl|ya?ml)$/i
-
-async function readInputs(inputs: readonly string[], io: Io): Promise<string> {
-  const piped = inputs.includes('-') ? await io.readInput() : ''
-  return inputs.map((input) => (input === '-' ? `\n${piped}\n` : readFileOrText(input, io))).join(' ')
-}
-
-function readFileOrText(input: string, io: Io): string {
-  const read = io.readText(input, INPUT_BYTES_MAX)
-  if ('text' in read) return `\n${read.text}\n`
-  if (read.error === describeExcess(INPUT_BYTES_MAX)) {
-    throw new UserError(`${input} ${read.error}: pipe a part of it into explain, for example with tail or grep`)
-  }
-  if (FILE_NAME.test(input)) throw new UserError(`${input} cannot be read: ${read.error}`)
-  return input
 }

@@ -7,7 +7,7 @@ import { UserError } from '@fourtwelve/files'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
-import type { Io } from '../terminal/io.ts'
+import { readInputs } from './read-inputs.ts'
 
 const TOKEN_EXAMPLES = `
 Examples:
@@ -37,14 +37,14 @@ export function addTokenCommand(program: Command, context: CommandContext): void
     .command('decode')
     .summary('decode a Vault token')
     .description('Prints the type of a token, and the WAL index that a node must have applied to accept it.')
-    .argument('<token>', 'a token, a text that contains one, or - for standard input')
+    .argument('<token>', 'a token, a text or file that contains one, or - for standard input')
     .option(
       '--json',
       'print one JSON object: product, type, format, version, inner, namespace, local_index, index_epoch, length, hmac',
     )
     .addHelpText('after', TOKEN_EXAMPLES)
     .action(async (token: string, { json }: Options) =>
-      print(findAndDecodeToken(await readArgument(token, context.io)), json, context),
+      print(findAndDecodeToken(await readInputs([token], context.io)), json, context),
     )
 }
 
@@ -58,11 +58,11 @@ export function addIndexCommand(program: Command, context: CommandContext): void
     .command('decode')
     .summary('decode an X-Vault-Index header')
     .description('Prints the cluster and the index of an X-Vault-Index header, of Vault or OpenBao.')
-    .argument('<header>', 'the value, a text that contains it, or - for standard input')
+    .argument('<header>', 'the value, a text or file that contains it, or - for standard input')
     .option('--json', 'print one JSON object: product, version, cluster_id, local_index, replicated_index, hmac')
     .addHelpText('after', INDEX_EXAMPLES)
     .action(async (header: string, { json }: Options) =>
-      print(findAndDecodeIndex(await readArgument(header, context.io)), json, context),
+      print(findAndDecodeIndex(await readInputs([header], context.io)), json, context),
     )
 }
 
@@ -79,6 +79,3 @@ function print(decoded: Decoded, json: true | undefined, { io, finish }: Command
   )
   finish(EXIT.pass)
 }
-
-const readArgument = async (argument: string, { readInput }: Io): Promise<string> =>
-  argument === '-' ? readInput() : argument
