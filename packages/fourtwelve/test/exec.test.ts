@@ -55,9 +55,9 @@ test('says what is wrong if the command cannot be started', () => {
 
 test('does not pass on the namespace of another Vault', () => {
   const argv = [BIN, 'exec', '--standbys', '0', ...script('console.log(process.env.VAULT_NAMESPACE)')]
-  expect(execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8' })).toBe(
-    'undefined\n',
-  )
+  expect(
+    execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8', stdio: 'pipe' }),
+  ).toBe('undefined\n')
 })
 
 const SEND = `const send = (address, path, body, token = process.env.VAULT_TOKEN) =>
@@ -92,4 +92,18 @@ test('counts stale reads of any path, also before a reset, but not what the rese
     await send(standby, 'secret/data/a')`),
   )
   expect([code, err]).toEqual([0, 'fourtwelve: 7 requests, 0 got a 412, 2 stale reads\n'])
+})
+
+test('says so if only reads got a 412', () => {
+  const { err } = exec(
+    '--standbys',
+    '1',
+    '--lag',
+    '1m',
+    ...script(`${SEND}
+    const { auth } = await (await send(active, 'auth/token/create', { policies: ['default'] })).json()
+    await send(active, 'cubbyhole/a', { color: 'red' }, auth.client_token)
+    await send(standby, 'cubbyhole/a', undefined, auth.client_token)`),
+  )
+  expect(err).toMatch(/^fourtwelve: note: only reads got a 412.*3 requests, 1 got a 412/s)
 })

@@ -7,6 +7,9 @@ export interface RequestCounts {
   readonly requests: number
   /** Responses with the status 412. */
   readonly rejected: number
+  /** Writes with a token that has an index, and those of them that got a 412. */
+  readonly tokenWrites: number
+  readonly rejectedWrites: number
   /** Reads of a path on a node that lacked an acknowledged write to that path. */
   readonly stale: number
   /** Requests that a standby forwarded because it lacked their index. */
@@ -28,7 +31,7 @@ const SORTED_AT_ONCE = 20_000
 
 /** With shared storage, as in Consul, the index of a standby lags but its reads do not. */
 export function createRequestTally(isStorageShared: boolean): RequestTally {
-  const counts = { requests: 0, rejected: 0, stale: 0, forwarded: 0 }
+  const counts = { requests: 0, rejected: 0, tokenWrites: 0, rejectedWrites: 0, stale: 0, forwarded: 0 }
   const calls = new Map<number, { readonly call: CallRecord; readonly write: ReplyRecord | undefined }>()
   const writes = new Map<string, ReplyRecord>()
   let pending: HistoryRecord[] = []
@@ -39,6 +42,10 @@ export function createRequestTally(isStorageShared: boolean): RequestTally {
     if (call === undefined) return
     calls.delete(reply.id)
     if (reply.status === 412) counts.rejected += 1
+    if (!isRead(call.method) && call.token.type === 'service') {
+      counts.tokenWrites += 1
+      counts.rejectedWrites += Number(reply.status === 412)
+    }
     if (reply.forwarded === 'new-token' || reply.forwarded === 'inconsistent-header') counts.forwarded += 1
     if (call.method === 'GET') counts.stale += Number(write !== undefined && isStale(reply, write, isStorageShared))
     else if (reply.status < 300 && (reply.lastWritten ?? 0) > 0) remember(writes, call.path, reply)
@@ -73,6 +80,8 @@ export function createRequestTally(isStorageShared: boolean): RequestTally {
     },
   }
 }
+
+const isRead = (method: string): boolean => method === 'GET' || method === 'LIST'
 
 function isStale(read: ReplyRecord, write: ReplyRecord, isStorageShared: boolean): boolean {
   if ((read.status !== 200 && read.status !== 404) || read.servedBy === undefined || write.servedBy === undefined)
