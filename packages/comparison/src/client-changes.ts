@@ -58,6 +58,8 @@ const routeThroughProxy = (client: ClientLoad, scenario: Scenario): ClientLoad =
     ? { ...client, routing: { kind: 'random' } }
     : client
 
+const GITLAB_ADDRESS = ' GitLab takes its address from VAULT_SERVER_URL, not from VAULT_ADDR.'
+
 /** Agent for each job, or one Proxy for all: `api_proxy` is the same in both. */
 function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Change {
   const isShared = kind === 'proxy'
@@ -73,9 +75,9 @@ function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): 
     decides: 'retries',
     line: `when_inconsistent="${when}"`,
     code: () => [writeSidecarLines(kind, when)],
-    price: () =>
+    price: (workload) =>
       isShared
-        ? 'All jobs depend on the Proxy, and each waits for the newest write of any of them.'
+        ? `All jobs depend on the Proxy, and each waits for the newest write of any of them.${listPrograms(workload).includes('gitlab') ? GITLAB_ADDRESS : ''}`
         : 'Each job needs one more process.',
     apply: (workload) =>
       eachClient(workload, (client) => setPreset(isShared ? routeThroughProxy(client, workload) : client, preset)),

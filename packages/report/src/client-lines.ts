@@ -28,9 +28,11 @@ export const CLIENT_COLUMNS: readonly Column[] = [
   ...SHARES.map((column, at) => ({ ...column, importance: SHARES.length - at })),
 ]
 
-/** No rows if the comparison lacks the mitigations of these clients. */
+/** No rows if the comparison lacks the mitigations of these clients, or if the advice is for the user's own. */
 export const clientCells = ({ results, scenario }: ComparisonReport): readonly (readonly string[])[] =>
-  clientResults(results, scenario).map((result) => [result.client, ...shares(result.asItComes), ...helpCells(result)])
+  (scenario.clients.every(({ program }) => program !== undefined) ? [] : clientResults(results, scenario)).map(
+    (result) => [result.client, ...shares(result.asItComes), ...helpCells(result)],
+  )
 
 const shares = (totals: JobTotals): readonly string[] =>
   [failedShare(totals), oldValueShare(totals)].map((share) => (share === 0 ? `0/${totals.jobs}` : percent(share)))

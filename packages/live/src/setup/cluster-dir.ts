@@ -61,7 +61,7 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): Stored
     read = JSON.parse(readFileSync(fileOf(folder), 'utf8').trim())
   } catch (error) {
     throw new DataDirError(
-      `${fileOf(folder)} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+      `${fileOf(folder)} cannot be read (${error instanceof Error ? error.message : String(error)}): restore a copy, or use another data directory`,
     )
   }
   if (!isObject(read))

@@ -12,6 +12,7 @@ import type { Zone } from '../loom/marks.ts'
 import type { Story } from '../loom/story.ts'
 import { TimeAxis } from '../loom/time-axis.tsx'
 import { useWidth } from '../frame/use-width.ts'
+import { SweepProgress } from '../lag/sweep-progress.tsx'
 import { Comparison } from './comparison.tsx'
 import { Legend } from './legend.tsx'
 import { JobsGrid } from '../frame/jobs-grid.tsx'
@@ -45,6 +46,9 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
           <Jobs state={state} />
         </header>
         <Picture state={state} />
+        {state.own.value === null ? null : (
+          <SweepProgress sweep={state.sweep.value} label="The charts are incomplete" />
+        )}
         <div class="columns">
           <Comparison state={state} />
           <AnswerDetails state={state} />

@@ -1,6 +1,7 @@
 /** What stands around the table of a comparison: the clients, the legend, the progress and the folded rows. */
 
 import type { JSX } from 'preact'
+import { SweepProgress } from '../lag/sweep-progress.tsx'
 import { MarkIcon } from '../loom/shapes.tsx'
 import { Legend } from '../playground/legend.tsx'
 import type { ComparedClients } from './comparison-data.ts'
@@ -73,14 +74,8 @@ export const TableLegend = ({ state: { data } }: StateProps): JSX.Element => (
 
 export function Progress({ state }: StateProps): JSX.Element | null {
   if (state.data.again === null) return null
-  const runs = Object.values(selectShown(state).answers).flat()
-  const done = runs.filter((result) => result !== null).length
-  return (
-    <label class={done === runs.length ? 'key invisible' : 'key'}>
-      <progress value={done} max={runs.length} />{' '}
-      {state.isSimulating.value ? 'Drawing the charts' : 'The charts are incomplete'}: {done} of {runs.length} runs
-    </label>
-  )
+  const label = state.isSimulating.value ? 'Drawing the charts' : 'The charts are incomplete'
+  return <SweepProgress sweep={selectShown(state)} label={label} />
 }
 
 export function OtherRows({ state }: StateProps): JSX.Element | null {
