@@ -4,7 +4,7 @@ import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import * as sdk from '../../packages/vault-sdk/dist/index.js'
 import { step, type Area } from './areas/area.ts'
-import { FIELDS_NOT_DRAWN } from './not-drawn.ts'
+import { FIELDS_NOT_DRAWN, FIELDS_NOT_STORED } from './not-drawn.ts'
 import type { Operation } from './registry.ts'
 import type { Step } from './sequence.ts'
 
@@ -53,9 +53,12 @@ function drawFields({ path, spec }: Operation, { values = {} }: Area): fc.Arbitr
   const isInPath = (field: string): boolean => new RegExp(`:${field}\\b`).test(path)
   const drawn = Object.entries(spec.fields ?? {})
     .filter(([field]) => !isInPath(field) && !FIELDS_NOT_DRAWN.test(field))
+    .filter(([field]) => !FIELDS_NOT_STORED.test(`${path} ${field}`))
     .filter(([field]) => field in values || !NAMES_A_PLACE.test(field))
     .map(([field, reader]) =>
-      fc.constantFrom(...(values[field] ?? BY_TYPE.get(reader) ?? WORDS)).map((value) => [field, value] as const),
+      fc
+        .constantFrom(...(values[field] ?? BY_TYPE.get(sdk.unmark(reader)) ?? WORDS))
+        .map((value) => [field, value] as const),
     )
   if (drawn.length === 0) return fc.constant({})
   return fc.array(fc.oneof(...drawn), { maxLength: FIELDS_MAX }).map((entries) => Object.fromEntries(entries))

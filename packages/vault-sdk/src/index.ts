@@ -74,6 +74,7 @@ export {
   findFieldWarnings,
   listMarks,
   quietly,
+  unmark,
   warnOfNoEffect,
   withoutEffect,
   withoutEffectIn,

@@ -24,11 +24,16 @@ export const quietly = (instead: string): NoEffect => ({ instead, isQuiet: () =>
 /** By the name of a part; the whole field has the empty name. */
 type Marks = Readonly<Record<string, NoEffect>>
 const MARKS = new WeakMap<FieldReader<unknown>, Marks>()
+const UNMARKED = new WeakMap<FieldReader<unknown>, FieldReader<unknown>>()
+
+/** Returns the reader that a marked one was made from, which tells the type of its field. */
+export const unmark = (read: FieldReader<unknown>): FieldReader<unknown> => UNMARKED.get(read) ?? read
 
 /** Returns a reader that validates as `read` does, for a field of which only some parts have no effect. */
 export function withoutEffectIn<T>(read: FieldReader<T>, parts: Marks): FieldReader<T> {
   const marked: FieldReader<T> = (data, field) => read(data, field)
   MARKS.set(marked, parts)
+  UNMARKED.set(marked, read)
   return marked
 }
 

@@ -4,6 +4,7 @@ import { wholeSeconds, type JsonObject, type JsonValue, type ServerConfig } from
 import { goText, parseSeconds, type Result } from '@fourtwelve/vault-formats'
 import {
   quietly,
+  readBool,
   readString,
   readStringList,
   withoutEffect,
@@ -83,6 +84,16 @@ export function readNewTtls(config: JsonObject, server: ServerConfig): Result<Mo
 export const BUILT_IN_ONLY: NoEffect = quietly('every plugin is built in, and has one version')
 export const NO_HSM: NoEffect = quietly('there is no HSM or KMS')
 const NO_HEADERS: NoEffect = quietly('no plugin reads or sets headers')
+const NO_IDENTITY_TOKENS: NoEffect = quietly('no plugin asks for an identity token')
+const NO_DELEGATION: NoEffect = quietly('no plugin delegates a login')
+const NO_TRIMMING: NoEffect = { instead: 'a write to a path that ends in a slash is refused' }
+
+/** A tune accepts them, and does not store them. */
+export const UNSTORED_FIELDS: FieldTable = {
+  identity_token_key: withoutEffect(readString, NO_IDENTITY_TOKENS),
+  delegated_auth_accessors: withoutEffect(readStringList, NO_DELEGATION),
+  trim_request_trailing_slashes: withoutEffect(readBool, NO_TRIMMING),
+}
 
 /** The keys in `config` of a new mount that have no effect. */
 export const CONFIG_WITHOUT_EFFECT: Readonly<Record<string, NoEffect>> = {
@@ -92,7 +103,9 @@ export const CONFIG_WITHOUT_EFFECT: Readonly<Record<string, NoEffect>> = {
   force_no_cache: quietly('storage has no cache'),
   plugin_name: BUILT_IN_ONLY,
   plugin_version: BUILT_IN_ONLY,
-  identity_token_key: quietly('no plugin asks for an identity token'),
+  identity_token_key: NO_IDENTITY_TOKENS,
+  delegated_auth_accessors: NO_DELEGATION,
+  trim_request_trailing_slashes: NO_TRIMMING,
   user_lockout_config: { instead: 'only a tune sets it, as in Vault' },
 }
 

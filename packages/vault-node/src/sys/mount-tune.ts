@@ -28,6 +28,7 @@ import {
   readShownSettings,
   readTokenType,
   SHOWN_FIELDS,
+  UNSTORED_FIELDS,
   withoutEmpty,
 } from './mount-settings.ts'
 
@@ -42,7 +43,7 @@ const FIELDS = {
   user_lockout_config: readMap,
 } as const
 
-export const TUNE_FIELDS: FieldTable = { ...FIELDS, ...SHOWN_FIELDS }
+export const TUNE_FIELDS: FieldTable = { ...FIELDS, ...SHOWN_FIELDS, ...UNSTORED_FIELDS }
 
 const UNTUNABLE_PATHS: readonly string[] = ['cubbyhole/', 'sys/', 'audit/', 'identity/']
 

@@ -6,7 +6,16 @@
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import { errorList } from '@fourtwelve/vault-formats'
-import { errorOutcome, fieldsOf, readBool, readInt, readStringList } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  fieldsOf,
+  quietly,
+  readBool,
+  readInt,
+  readString,
+  readStringList,
+  withoutEffect,
+} from '@fourtwelve/vault-sdk'
 import { authenticate, checkEntity } from '../../auth/authenticate.ts'
 import { put, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
@@ -37,13 +46,19 @@ const INIT_FIELDS = {
   recovery_shares: readInt,
   recovery_threshold: readInt,
 } as const
-const UNSEAL_FIELDS = { key: SHARE_FIELDS.key, reset: readBool } as const
+const SHAMIR_ONLY = quietly('the seal is always Shamir')
+const IDLE_INIT_FIELDS = {
+  recovery_pgp_keys: withoutEffect(readStringList, SHAMIR_ONLY),
+  stored_shares: withoutEffect(readInt, SHAMIR_ONLY),
+  root_token_pgp_key: withoutEffect(readString, { instead: 'the root token is not encrypted' }),
+} as const
+const UNSEAL_FIELDS = { key: SHARE_FIELDS.key, reset: readBool, migrate: withoutEffect(readBool, SHAMIR_ONLY) } as const
 
 /** Every node answers them for itself. */
 export const SEAL_PATHS: readonly PathSpec[] = [
   {
     path: 'init',
-    fields: INIT_FIELDS,
+    fields: { ...INIT_FIELDS, ...IDLE_INIT_FIELDS },
     operations: { read: { on: 'any', handle: readInit }, write: { on: 'any', handle: initialize } },
   },
   { path: 'seal', skipsCommitWait: true, operations: { write: { on: 'any', handle: seal } } },

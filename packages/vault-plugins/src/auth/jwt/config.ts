@@ -54,6 +54,7 @@ const FIELDS = {
   unsupported_critical_cert_extensions: withoutEffect(readStringList, NO_REQUESTS),
   oidc_client_secret: withoutEffect(readString, NO_BROWSER),
   jwks_url: readString,
+  jwks_pairs: withoutEffect((data, field) => ({ value: data[field] }), NO_REQUESTS),
   oidc_discovery_url: readString,
   ...REMOTE_FIELDS,
 } as const

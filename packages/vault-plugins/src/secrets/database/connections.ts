@@ -12,6 +12,7 @@ import {
   fieldsOf,
   forName,
   readBool,
+  readSeconds,
   readString,
   readStringList,
   readStrings,
@@ -45,9 +46,15 @@ const FIELDS = {
   password_policy: withoutEffect(readString, { instead: 'passwords have the default form' }),
 } as const
 
+const NO_ROTATION = { instead: 'the root password rotates only on request' }
+
 /** They are kept with the other details. */
 const DETAIL_FIELDS = {
   username_template: withoutEffect(readString, { instead: 'user names have the default form' }),
+  rotation_period: withoutEffect(readSeconds, NO_ROTATION),
+  rotation_schedule: withoutEffect(readString, NO_ROTATION),
+  rotation_window: withoutEffect(readSeconds, NO_ROTATION),
+  disable_automated_rotation: withoutEffect(readBool, NO_ROTATION),
 } as const
 
 const CONNECTIONS: Entries<Connection> = entriesBelow('config/', 'any')

@@ -10,6 +10,7 @@ import {
   errorOutcome,
   fieldsOf,
   forName,
+  readPairs,
   readSeconds,
   readString,
   readStrings,
@@ -42,6 +43,9 @@ const FIELDS = {
   rotation_schedule: readString,
   rotation_statements: withoutEffect(readStrings, NO_DATABASE),
   credential_type: readString,
+  credential_config: withoutEffect(readPairs, { instead: 'passwords have the default form' }),
+  rotation_window: withoutEffect(readSeconds, { instead: 'there is no rotation by a schedule' }),
+  self_managed_password: withoutEffect(readString, NO_DATABASE),
 } as const
 
 const STATIC_ROLES: Entries<StaticRole> = entriesBelow('static-role/', 'any')
