@@ -21,6 +21,17 @@ test('a pause is one of the short ones, because those meet the lag', async () =>
   expect(text).toContain('token: tok, pause: 20ms')
 })
 
+test('a client is as quick as the quickest role that it stands for', async () => {
+  const slow = repeat(60, (nth) => writeJob(`slow-${nth % 12}`, nth * 1000, { pause: 5000 }))
+  const { clients } = await importLines([
+    ...slow,
+    ...writeJob('quick', 0, { pause: 20 }),
+    ...writeJob('sleepy', 0, { pause: 2000 }),
+  ])
+  const pauses = clients.map(({ name, kind }) => [name, kind.steps[1]?.pause])
+  expect(Object.fromEntries(pauses)).toMatchObject({ quick: 20, 'slow-0': 2000, 'slow-1': 5000 })
+})
+
 test('the few jobs of a role that renew get a client, so that batch tokens are not offered', async () => {
   const token = makeToken('ci', { at: 500 })
   const lines = [

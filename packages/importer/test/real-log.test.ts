@@ -21,7 +21,7 @@ test('the log gives its jobs, with their rates and pauses', () => {
   expect(countJobs(expected)).toEqual(JOBS)
   expect(expected.clients.map(({ rate }) => Number(rate.toFixed(2)))).toEqual([1, 0.5, 0.25])
   expect(expected.text).toContain('{ post: "secret/data/deploy/release-${session}", token: tok, pause: 200ms')
-  expect(expected.text).toContain('{ get: "secret/data/deploy/release-${session}", token: tok, pause: 56ms }')
+  expect(expected.text).toContain('{ get: "secret/data/deploy/release-${session}", token: tok, pause: 54ms }')
   expect(expected.text).toContain('{ get: secret/data/service/config, token: tok, pause: 1.5s }')
   expect(expected.text).not.toMatch(/hmac|[\da-f]{16}/)
   expect(expected.warnings).toEqual([expect.stringContaining('the lag is a guess')])

@@ -3,6 +3,7 @@
 import { count } from '@fourtwelve/report/text'
 import { isRead, isWrite } from '../log/operation.ts'
 import { measureArrival, type Arrival } from './arrival.ts'
+import { measureDelays, shortenDelays } from './delays.ts'
 import { findLogin, type Trait } from './job.ts'
 import type { Kind } from './kinds.ts'
 
@@ -58,16 +59,23 @@ export function chooseClients(kinds: readonly Kind[], { logTime, peakFactor, cli
   const thinning = exposedRate === 0 ? 1 : Math.min(1, exposedRate / sumRates(measured.slice(first.length)))
   const rateMin = (RARE_SHARE * exposedRate) / first.length
   const names = new Set<string>()
+  const loggingIn = new Set(kinds.flatMap(({ role, steps }) => (findLogin(steps) === null ? [] : role)))
   return measured.map((client, at): Client => {
     const rate = at < first.length ? Math.max(client.rate, rateMin) : client.rate * thinning
     const adjusted = rate > client.rate ? 'raised' : rate < client.rate ? 'lowered' : null
-    return { ...client, name: takeName(client.kind, names), rate, adjusted }
+    return { ...client, name: takeName(client.kind, names, loggingIn), rate, adjusted }
   })
 }
 
+/** In milliseconds. A job that waits longer is safe at another lag. */
+const DELAY_CLASSES = [100, 1_000]
+
 const listFeatures = ({ steps, traits, program, isBatch }: Kind): readonly string[] => {
   const start = findLogin(steps) === null ? 'old' : isBatch ? 'batch' : 'service'
-  return [start, `program ${program}`, ...traits.map((trait) => `${start} ${trait}`)]
+  const within = Object.entries(measureDelays(steps)).flatMap(([name, delay]) =>
+    DELAY_CLASSES.flatMap((limit) => (delay < limit ? `${name} within ${limit}` : [])),
+  )
+  return [start, `program ${program}`, ...[...traits, ...within].map((feature) => `${start} ${feature}`)]
 }
 
 /** Keeps the kinds that show something new, then the largest. Each of the rest joins the most similar. */
@@ -86,17 +94,24 @@ function gather(kinds: readonly Kind[], placesMax: number): readonly { kind: Kin
       const other = listFeatures(group.kind)
       const lacking = own.filter((feature) => !other.includes(feature)).length
       // A job that a client does not cover is worse than one that it overstates.
-      return 3 * lacking + other.filter((feature) => !own.includes(feature)).length
+      const distance = 3 * lacking + other.filter((feature) => !own.includes(feature)).length
+      return group.kind.role === kind.role ? distance : distance + 0.5
     })
     groups[distances.indexOf(Math.min(...distances))]?.others.push(kind)
   }
-  return groups
+  return groups.map(({ kind, others }) => {
+    const delays = [kind, ...others].map(({ steps }) => measureDelays(steps))
+    const firstUse = Math.min(...delays.map((delay) => delay.firstUse))
+    const readBack = Math.min(...delays.map((delay) => delay.readBack))
+    return { kind: { ...kind, steps: shortenDelays(kind.steps, { firstUse, readBack }) }, others }
+  })
 }
 
-function takeName({ role, steps }: Kind, taken: Set<string>): string {
+function takeName({ role, steps }: Kind, taken: Set<string>, loggingIn: ReadonlySet<string>): string {
   const base = role.replaceAll('.', '-').replace(/^_+/, '').replace(/^-+/, '').slice(0, NAME_LENGTH_MAX) || 'job'
-  let name = taken.has(base) && findLogin(steps) === null ? `${base}-old` : base
-  for (let nth = 2; taken.has(name); nth += 1) name = `${base}-${nth}`
+  const wanted = loggingIn.has(role) && findLogin(steps) === null ? `${base}-old` : base
+  let name = wanted
+  for (let nth = 2; taken.has(name); nth += 1) name = `${wanted}-${nth}`
   taken.add(name)
   return name
 }

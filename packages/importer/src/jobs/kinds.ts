@@ -1,6 +1,7 @@
 /** Groups jobs into kinds: those of one role and program that lag can hurt in the same ways. */
 
 import type { ProgramName } from '@fourtwelve/client'
+import { measureDelays, shortenDelays } from './delays.ts'
 import { findLogin, listTraits, type Job, type Step, type Trait } from './job.ts'
 
 /** Jobs of further roles count as those of one. */
@@ -9,8 +10,8 @@ const KINDS_MAX = 5_000
 const SHAPES_MAX = 32
 /** A kind with up to this share of another's jobs, and no trait of its own, has jobs that ended early. */
 const CUT_SHORT_SHARE = 0.25
-/** Short pauses meet the lag, so a step gets a pause that 9 of 10 jobs exceed. */
-const PAUSE_QUANTILE = 0.1
+/** Short pauses meet the lag, so a step gets a pause that 99 of 100 jobs exceed. */
+const PAUSE_QUANTILE = 0.01
 
 export interface TypicalStep extends Step {
   /** Whether other jobs have another path here. */
@@ -42,7 +43,8 @@ interface Group extends Omit<Kind, 'steps'> {
   /** It is the same for the kinds of one role. */
   readonly owner: string
   starts: number[]
-  readonly firstPauses: number[]
+  firstUses: number[]
+  readBacks: number[]
   readonly shapes: Map<string, Shape>
 }
 
@@ -59,13 +61,24 @@ export class Kinds {
     const findKey = (role: string): string => `${findOwner(role)} ${program} ${traits.join()}`
     const role = this.#groups.size < KINDS_MAX || this.#groups.has(findKey(caller.role)) ? caller.role : 'other'
     const key = findKey(role)
+    const { isBatch, ttl } = caller
     const group: Group = this.#groups.get(key) ?? {
-      ...{ role, isBatch: caller.isBatch, ttl: caller.ttl, program, traits, owner: findOwner(role) },
-      ...{ starts: [], firstPauses: [], shapes: new Map() },
+      role,
+      isBatch,
+      ttl,
+      program,
+      traits,
+      owner: findOwner(role),
+      starts: [],
+      firstUses: [],
+      readBacks: [],
+      shapes: new Map(),
     }
     if (this.#groups.size < 2 * KINDS_MAX) this.#groups.set(key, group)
     group.starts.push(began)
-    if (steps[1] !== undefined && traits.includes('uses-token')) group.firstPauses.push(steps[1].pause)
+    const { firstUse, readBack } = measureDelays(steps)
+    if (firstUse !== Infinity) group.firstUses.push(firstUse)
+    if (readBack !== Infinity) group.readBacks.push(readBack)
     addShape(group.shapes, steps)
   }
 
@@ -81,7 +94,7 @@ export class Kinds {
           group.traits.every((trait) => traits.includes(trait)),
       )
       if (whole === undefined) kept.push({ ...group })
-      else whole.starts = whole.starts.concat(group.starts)
+      else for (const key of ['starts', 'firstUses', 'readBacks'] as const) whole[key] = whole[key].concat(group[key])
     }
     return addLateSteps(kept.toSorted(bySize).map(toKind))
   }
@@ -101,16 +114,20 @@ function addShape(shapes: Map<string, Shape>, steps: readonly Step[]): void {
   }
 }
 
-function toKind({ role, isBatch, ttl, program, traits, starts, firstPauses, shapes }: Group): Kind {
+function toKind({ role, isBatch, ttl, program, traits, starts, firstUses, readBacks, shapes }: Group): Kind {
   const countJobs = ({ pauses, steps }: Shape): number => pauses.length / steps.length
   const { steps, pauses, varying } = [...shapes.values()].reduce((a, b) => (countJobs(b) > countJobs(a) ? b : a))
   const typical = steps.map((step, at): TypicalStep => {
-    const own = at === 1 && firstPauses.length > 0 ? firstPauses : pauses.filter((_, nth) => nth % steps.length === at)
-    const sorted = Float64Array.from(own.filter((pause) => !Number.isNaN(pause))).toSorted()
-    const pause = sorted[Math.floor(PAUSE_QUANTILE * sorted.length)] ?? 0
+    const pause = chooseShort(pauses.filter((_, nth) => nth % steps.length === at)) ?? 0
     return { ...step, pause, varies: varying.has(at), isLate: false }
   })
-  return { role, isBatch, ttl, program, traits, starts, steps: typical }
+  const delays = { firstUse: chooseShort(firstUses) ?? Infinity, readBack: chooseShort(readBacks) ?? Infinity }
+  return { role, isBatch, ttl, program, traits, starts, steps: shortenDelays(typical, delays) }
+}
+
+function chooseShort(times: readonly number[]): number | undefined {
+  const sorted = Float64Array.from(times.filter((time) => !Number.isNaN(time))).toSorted()
+  return sorted[Math.floor(PAUSE_QUANTILE * sorted.length)]
 }
 
 /** A batch token cannot do these. */

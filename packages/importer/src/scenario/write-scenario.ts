@@ -135,7 +135,7 @@ function describeLog({ requests, failed, jobs, from, to, peakFactor }: LogSummar
     `The log has ${count(jobs, 'job')} and ${count(requests, 'request')} in ${time}.`,
     ...(failed === 0 ? [] : [`${count(failed, 'failed request')} ${failed === 1 ? 'is' : 'are'} left out.`]),
     ...(peakFactor === 1 ? [] : [`Rates are for its busiest 10 minutes: ${peakFactor.toFixed(1)} times the average.`]),
-    'A client has the most common steps of its jobs, and pauses that 9 of 10 jobs exceed.',
+    'A client has the most common steps of its jobs, and pauses that 99 of 100 jobs exceed.',
     'Without `client`, the log does not tell the program: it is played without retries.',
   ].join(' ')
 }
