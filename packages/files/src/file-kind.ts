@@ -63,24 +63,25 @@ export function describeFileKind(kind: FileKind, path: string): string {
   const commands = `  npx fourtwelve import ${word} --output mine.yaml\n  npx fourtwelve compare mine.yaml`
   switch (kind) {
     case 'audit-log':
-      return `is an audit log of Vault. To compare mitigations for its jobs:\n${commands}`
+      return `is an audit log of Vault.\nTo compare mitigations for its jobs:\n${commands}`
     case 'probe':
-      return `is the result of a probe. To compare mitigations at its lag:\n${commands}`
+      return `is the result of a probe.\nTo compare mitigations at its lag:\n${commands}`
     case 'server-config':
       return [
-        `is the configuration of a Vault server. To compare mitigations with it:\n${commands}`,
+        `is the configuration of a Vault server.\nTo compare mitigations with it:\n${commands}`,
         `To start a cluster with its settings:\n  npx fourtwelve serve --config ${word}`,
       ].join('\n')
     case 'agent-config':
       return [
-        'is the configuration of a Vault Agent or Proxy, which fourtwelve',
-        "does not read. The jobs of an Agent are in the servers' audit log:",
+        'is the configuration of a Vault Agent or Proxy.',
+        "fourtwelve does not read it. The jobs of an Agent are in the servers' audit log:",
         '  npx fourtwelve import audit.log --output mine.yaml',
       ].join('\n')
     case 'health':
       return [
-        'is an answer of sys/health or sys/seal-status. One answer does',
-        'not tell the lag: a canary age is the lag plus up to 1s. To measure it:',
+        'is an answer of sys/health or sys/seal-status.',
+        'One answer does not tell the lag: a canary age is the lag plus up to 1s.',
+        'To measure the lag:',
         '  npx fourtwelve probe NODE1 NODE2 NODE3 --save lag.json',
         '  npx fourtwelve import lag.json --output mine.yaml',
       ].join('\n')

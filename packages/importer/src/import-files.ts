@@ -41,6 +41,9 @@ function listWarnings({ log, clients, config, probe }: Sources): readonly string
     log === null && 'There is no audit log, so the jobs are an example.',
     probe === null && `There is no probe's file, ${guess}. Measure it with \`fourtwelve probe --save FILE\`.`,
     probe?.lag === null && `The probe measured no lag, ${guess}. ${probe.summary ?? ''}`.trim(),
+    probe?.lag != null &&
+      probe.standbys.some(({ state = 'measured' }) => state !== 'measured') &&
+      `The lag is only that of the standbys that the probe could measure. ${probe.summary ?? ''}`.trim(),
     probe?.product === 'openbao' &&
       'The lag is that of OpenBao, but the scenario plays Vault Enterprise, whose standbys follow other rules.',
     missing > 0 &&

@@ -139,6 +139,14 @@ test('an engine that is not simulated reads, writes or leases alike', async () =
   expect(text).not.toContain('denied')
 })
 
+test('a mount that has the name of a namespace gets another', async () => {
+  const { text } = await importLines([
+    ...send(makeToken('old'), { at: 0, path: 'team data/a' }),
+    ...writeJob('ci', 0, { namespace: 'team/' }),
+  ])
+  expect(text).toContain('get: team-2/data/a')
+})
+
 test('tokens and IDs in paths and names are replaced', async () => {
   const secrets = [
     'hvs.CAESIJ1x',

@@ -108,7 +108,11 @@ function gather(kinds: readonly Kind[], placesMax: number): readonly { kind: Kin
 }
 
 function takeName({ role, steps }: Kind, taken: Set<string>, loggingIn: ReadonlySet<string>): string {
-  const base = role.replaceAll('.', '-').replace(/^_+/, '').replace(/^-+/, '').slice(0, NAME_LENGTH_MAX) || 'job'
+  const base =
+    role
+      .replaceAll('.', '-')
+      .replace(/^[_-]+/, '')
+      .slice(0, NAME_LENGTH_MAX) || 'job'
   const wanted = loggingIn.has(role) && findLogin(steps) === null ? `${base}-old` : base
   let name = wanted
   for (let nth = 2; taken.has(name); nth += 1) name = `${wanted}-${nth}`

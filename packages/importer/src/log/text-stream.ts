@@ -22,7 +22,11 @@ const OTHER_ARCHIVES: readonly (readonly [magic: string, command: string])[] = [
 export async function peek<Piece extends { readonly length: number }>(
   pieces: Iterable<Piece> | AsyncIterable<Piece>,
   length: number,
-): Promise<{ readonly head: readonly Piece[]; readonly all: AsyncIterable<Piece> }> {
+): Promise<{
+  readonly head: readonly Piece[]
+  readonly all: AsyncIterable<Piece>
+  readonly close: () => Promise<unknown>
+}> {
   const rest = (async function* () {
     yield* pieces
   })()
@@ -41,7 +45,7 @@ export async function peek<Piece extends { readonly length: number }>(
       await rest.return()
     }
   }
-  return { head, all: replay() }
+  return { head, all: replay(), close: () => rest.return() }
 }
 
 /** Unpacks gzip, and decodes UTF-8 or UTF-16. Throws UserError. */
@@ -49,8 +53,11 @@ export async function* decodeChunks(name: string, chunks: Chunks, warn: (text: s
   const packed = await peek(chunks, MAGIC_BYTES)
   const magic = Buffer.concat(packed.head)
   const [, command] = OTHER_ARCHIVES.find(([start]) => magic.toString('hex', 0, MAGIC_BYTES).startsWith(start)) ?? []
-  if (command !== undefined)
+  if (command !== undefined) {
+    // An open pipe would keep the process waiting for its writer.
+    await packed.close()
     throw new UserError(`${name} is packed, but not by gzip. Unpack it: ${command} FILE | npx fourtwelve import -`)
+  }
   const { head, all } = isGzip(magic) ? await peek(gunzip(name, packed.all, warn), MAGIC_BYTES) : packed
   const decoder = new TextDecoder(findUtf16(Buffer.concat(head)) ?? 'utf-8')
   for await (const chunk of all) yield decoder.decode(chunk, { stream: true })

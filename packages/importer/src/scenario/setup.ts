@@ -39,17 +39,23 @@ export class Setup {
   readonly requests: Map<string, JsonObject> = new Map()
   readonly values: Map<string, string> = new Map()
   /** By the whole path, what is there. Every cluster starts with `secret`. */
-  readonly #mounts = new Map<string, EngineType | LoginType | 'taken'>([['secret', 'kv2']])
+  readonly #mounts = new Map<string, EngineType | LoginType | 'namespace'>([['secret', 'kv2']])
 
   #put(path: string, body: JsonObject): void {
     if (!this.requests.has(path)) this.requests.set(path, body)
   }
 
-  addNamespace(namespace: string): void {
+  /** The namespaces come first, so that no mount takes the path of one. */
+  constructor(namespaces: readonly string[]) {
+    for (const namespace of namespaces) this.#addNamespace(namespace)
+  }
+
+  #addNamespace(namespace: string): void {
     let parent = ''
     for (const name of namespace === '' ? [] : namespace.split('/')) {
       this.#put(inNamespace(parent, `sys/namespaces/${name}`), {})
       parent = inNamespace(parent, name)
+      this.#mounts.set(parent, 'namespace')
     }
   }
 
@@ -67,7 +73,7 @@ export class Setup {
 
   /** Returns the whole path of the mount. It gets a number if something else is in its way. */
   addMount(namespace: string, mount: string, type: EngineType | LoginType): string {
-    this.addNamespace(namespace)
+    const others = [...this.#mounts.keys()].filter((path) => path.startsWith(inNamespace(namespace, '')))
     const isAuth = LOGIN_TYPES.some((known) => known === type)
     const wanted = isAuth ? mount.replace(/^auth\//, '') : mount
     for (let nth = 1; ; nth += 1) {
@@ -76,7 +82,7 @@ export class Setup {
       if (this.#mounts.get(path) === type) return path
       const isReserved = (isAuth ? /^token(?:\/|$)/ : /^(?:sys|auth|identity|cubbyhole|audit|v1)(?:\/|$)/).test(name)
       const overlaps = (other: string): boolean => `${other}/`.startsWith(`${path}/`) || path.startsWith(`${other}/`)
-      if (isReserved || [...this.#mounts.keys()].some(overlaps)) continue
+      if (isReserved || others.some(overlaps)) continue
       this.#mounts.set(path, type)
       const body = type === 'kv1' ? { type: 'kv' } : { type: type === 'kv2' ? 'kv-v2' : type }
       this.#put(inNamespace(namespace, `sys/${isAuth ? 'auth' : 'mounts'}/${name}`), body)

@@ -48,7 +48,7 @@ const comment = (text: string, indent: string = ''): readonly string[] =>
 
 export function writeScenario(sources: Sources): WrittenScenario {
   const { clients, log } = sources
-  const setup = new Setup()
+  const setup = new Setup(clients.flatMap(({ kind }) => kind.steps.map(({ operation }) => operation.namespace)))
   const isVersioned = detectVersions(clients.map(({ kind }) => kind))
   const flows = clients.map((client) => writeFlow(client.kind, chooseRole(client, clients), setup, isVersioned))
   const rate = clients.reduce((sum, client) => sum + client.rate, 0)
