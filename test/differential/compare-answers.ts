@@ -19,7 +19,7 @@ const DISTANCE = /^<now([+-]\d+)s>$/
 export const isSuccess = ({ status }: Answer): boolean => status < 400
 
 /** Takes away the warnings of docs/compatibility.md#stored-settings, and the 200 that they cause. */
-function withoutOwnWarnings(answer: Answer): Answer {
+export function withoutOwnWarnings(answer: Answer): Answer {
   const { status, body } = answer
   if (!isJsonObject(body) || !Array.isArray(body['warnings'])) return answer
   const warnings = (body['warnings'] as readonly string[]).filter((text) => !NOT_SIMULATED.test(text))
@@ -29,8 +29,7 @@ function withoutOwnWarnings(answer: Answer): Answer {
   return { status, body: { ...body, warnings: warnings.length === 0 ? null : warnings } }
 }
 
-export function compareAnswers(real: Answer, warned: Answer): readonly Difference[] {
-  const ours = withoutOwnWarnings(warned)
+export function compareAnswers(real: Answer, ours: Answer): readonly Difference[] {
   const [theirText, ourText] = [answerText(real), answerText(ours)]
   if (theirText !== ourText) return [{ at: 'answer', real: theirText, ours: ourText }]
   if (isEnvelope(real) !== isEnvelope(ours)) return [{ at: 'body', real: real.body, ours: ours.body }]

@@ -22,6 +22,9 @@ import { startFourtwelve, startReal } from './server.ts'
 const { DIFFERENTIAL_AREA, DIFFERENTIAL_REQUESTS, DIFFERENTIAL_SEED, DIFFERENTIAL_SEQUENCE, DIFFERENTIAL_SERVER } =
   process.env
 
+/** Every difference must be listed in any case. This keeps the list from growing into an excuse. */
+const AGREEMENT_MIN = 0.998
+
 const referee = findReferee(DIFFERENTIAL_SERVER)
 const seed = Number(DIFFERENTIAL_SEED ?? (IS_LONG ? randomInt(2, 1e9) : 1))
 const requests = Number(DIFFERENTIAL_REQUESTS ?? runs(5_000, 30_000))
@@ -60,7 +63,8 @@ describe.skipIf(lacks(referee.program, 'version'))(`compared with ${referee.name
       console.info(comparisonText(found, { ...referee, name: `${referee.name} ${servers.real.version}` }, repeat))
       expect([...found.kinds.keys()], 'differences that no row in listed/ explains').toEqual([])
       expect(found.total.succeeded / found.total.requests, 'both succeed').toBeGreaterThan(0.5)
-      if (DIFFERENTIAL_REQUESTS !== undefined) return
+      if ((DIFFERENTIAL_REQUESTS ?? DIFFERENTIAL_AREA ?? DIFFERENTIAL_SERVER) !== undefined) return
+      expect(found.total.agreed / found.total.requests, 'the same answer').toBeGreaterThanOrEqual(AGREEMENT_MIN)
       const unsent = areas.flatMap(operationsOf).filter(({ name }) => !found.operations.has(name))
       expect(
         unsent.map(({ name }) => name),

@@ -4,7 +4,7 @@
  */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
-import type { Saved, StepRequest } from './sequence.ts'
+import { textAt, type Saved, type StepRequest } from './sequence.ts'
 import { findOwnValues } from './own-values.ts'
 
 /** A sequence has its own names, so that the servers need no reset: `runa00017`. */
@@ -20,6 +20,9 @@ const IDS: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, '<uuid>'],
   [/(?<=\bh?)[0-9a-f]{64}\b/g, '<hex64>'],
   [/(?<=_|vault-cluster-)[0-9a-f]{8}\b/g, '<hex8>'],
+  // The name of a database user, and the end of the id of its lease.
+  [/(?<=^v-.*-)[0-9A-Za-z]{20}-\d{10}$/g, '<random>'],
+  [/(?<=\/creds\/\w+\/)[0-9A-Za-z]{24}$/g, '<random>'],
   [/\b127\.0\.0\.1:\d+/g, '<host>'],
   [/\bv\d+\.\d+\.\d+(?:-\w+)?\+builtin(?:\.\w+)?/g, '<plugin-version>'],
 ]
@@ -67,14 +70,21 @@ export function normalize(value: JsonValue, around: Surroundings): JsonValue {
     }
     if (!Array.isArray(inside)) return inside
     const items = (inside as readonly JsonValue[])
-      .filter((item) => typeof item !== 'string' || !isForeign(item))
+      .filter((item) => (typeof item === 'string' ? !isForeign(item) : !isOfDefaultKey(item)))
       .map((item) => visit(item, at))
     // Random ids are in a random order.
     const areIds = items.every((item): item is string => typeof item === 'string' && (listsAll || /^[<$]/.test(item)))
-    return areIds ? items.toSorted() : items
+    if (areIds) return items.toSorted()
+    // So are published keys.
+    return at === '.keys' ? items.toSorted((a, b) => algorithmOf(a).localeCompare(algorithmOf(b))) : items
   }
   return visit(value, '')
 }
+
+/** No sequence makes an RSA key. Vault makes those of `default` in the background, and publishes them. */
+const isOfDefaultKey = (key: JsonValue): boolean => textAt(key, 'kty') === 'RSA'
+
+const algorithmOf = (key: JsonValue): string => textAt(key, 'alg') ?? ''
 
 /** What a text holds: a wrapped response, or the header and the claims of an identity token. */
 function decode(text: string): JsonValue {

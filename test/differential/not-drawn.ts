@@ -20,7 +20,7 @@ export const NOT_DRAWN: readonly NotDrawn[] = [
 
 /** fourtwelve rejects these as not simulated (docs/compatibility.md#options-that-are-rejected). */
 export const FIELDS_NOT_DRAWN =
-  /^(?:password_hash|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?|cmac)$/
+  /^(?:password_hash|rotation_schedule|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?|cmac)$/
 
 /** fourtwelve only warns of these, whereas Vault checks and shows them (docs/compatibility.md#stored-settings). */
 export const FIELDS_NOT_STORED =

@@ -1,6 +1,6 @@
 /** Plays a sequence on both servers, and compares the answers. */
 
-import { compareAnswers, isSuccess, type Difference } from './compare-answers.ts'
+import { compareAnswers, isSuccess, withoutOwnWarnings, type Difference } from './compare-answers.ts'
 import { normalize, runName } from './normalize.ts'
 import { findRow } from './listed/row.ts'
 import type { Referee } from './referees.ts'
@@ -34,6 +34,9 @@ interface Side {
   readonly startedAt: number
 }
 
+/** It counts as a listed difference, while the rest of the answer is still compared. */
+const WARNED = 'a warning about a field without effect'
+
 let runs = 0
 
 /**
@@ -59,10 +62,12 @@ export async function play(servers: Servers, sequence: Sequence): Promise<readon
     const [realRequest, ourRequest] = [fillRequest(step.request, left.saved), fillRequest(step.request, right.saved)]
     if (realRequest === null || ourRequest === null) continue
     const [theirs, own] = await Promise.all([send(step, realRequest, left), send(step, ourRequest, right)])
-    const all = compareAnswers(theirs, own)
+    const unwarned = withoutOwnWarnings(own)
+    const all = compareAnswers(theirs, unwarned)
     const explained = all.map((difference) => findRow(referee.rows, step, difference))
     const differences = all.filter((_, at) => explained[at] === null)
-    played.push({ step, real: theirs, ours: own, differences, rows: explained.filter((row) => row !== null) })
+    const rows = [...explained.filter((row) => row !== null), ...(unwarned === own ? [] : [WARNED])]
+    played.push({ step, real: theirs, ours: own, differences, rows })
     if (isSuccess(theirs) !== isSuccess(own)) break
   }
   for (const step of resetsOf(played.map((one) => one.step)))

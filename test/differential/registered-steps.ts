@@ -70,14 +70,13 @@ export function drawOperation(operation: Operation, area: Area): fc.Arbitrary<St
   const token = findByEnd(area.tokens, operation.path) ?? 'root'
   const headers = method === 'PATCH' ? { headers: PATCHES } : {}
   const paths = drawPath(operation, area)
-  if (method === 'GET' || method === 'LIST') {
+  if (method !== 'POST' && method !== 'PATCH') {
     const query = findByEnd(area.bodies, `${operation.path}?`)
     const text = Object.entries(query ?? {}).map(([field, value]) => `${field}=${value as string}`)
     return paths.map((path) =>
       step(method, text.length === 0 ? path : `${path}?${text.join('&')}`, undefined, { token }),
     )
   }
-  if (method === 'DELETE') return paths.map((path) => step(method, path, undefined, { token }))
   return fc
     .tuple(paths, drawFields(operation, area))
     .map(([path, more]) => step(method, path, { ...needed, ...more }, { token, ...headers }))

@@ -33,7 +33,9 @@ export function comparisonText(comparison: Comparison, referee: Referee, repeat:
     `${operations.size} registered operations were sent. These never succeeded on both servers:`,
     ...failing.toSorted().map((name) => `  ${name}`),
     'Listed differences:',
-    ...[...new Set(referee.rows.map(({ name }) => name))].map((name) => `  ${rows.get(name) ?? 0} x ${name}`),
+    ...[...new Set([...referee.rows.map(({ name }) => name), ...rows.keys()])].map(
+      (name) => `  ${rows.get(name) ?? 0} x ${name}`,
+    ),
     `${kinds.size} other kinds of difference`,
     ...[...kinds.values()].sort((a, b) => b.times - a.times).flatMap(kindLines),
     `To repeat this: ${repeat}`,

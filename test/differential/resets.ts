@@ -7,7 +7,8 @@ import type { Sequence } from './sequence.ts'
 const DEFAULTS: Readonly<Record<string, JsonObject>> = {
   'secret/config': { max_versions: 0, cas_required: false, delete_version_after: 0 },
   'identity/oidc/config': { issuer: '' },
-  'sys/unseal': { reset: true },
+  'sys/rotate/config': { max_operations: 3_865_470_566, interval: 0, enabled: true },
+  'sys/quotas/config': {},
 }
 
 const DELETED =

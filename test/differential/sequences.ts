@@ -7,7 +7,7 @@ import { operationsOf } from './registry.ts'
 import type { Sequence, Step } from './sequence.ts'
 
 const STEPS_MAX = 24
-/** A sequence ends where only one server succeeds, and a deletion leaves less to work with, so a tour has short legs. */
+/** A sequence ends where only one server succeeds, and a deletion leaves less to work with, so legs are short. */
 const TOUR_STEPS_MAX = 8
 
 /** An area has its own seed, so that a change of another area leaves its requests as they are. */

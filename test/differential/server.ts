@@ -116,8 +116,8 @@ function send(
   const length = text === undefined ? {} : { 'content-length': String(Buffer.byteLength(text)) }
   const sent = { ...(token === null ? {} : { 'x-vault-token': token }), ...length, ...headers }
   return new Promise((done, fail) => {
-    const options = { method, agent, headers: sent, timeout: ANSWER_MS_MAX }
-    const call = httpRequest(`${address}/v1/${path}`, options, (response) => {
+    const options = { method, path: `/v1/${path}`, agent, headers: sent, timeout: ANSWER_MS_MAX }
+    const call = httpRequest(address, options, (response) => {
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
       response.on('error', fail)

@@ -208,7 +208,8 @@ describe('paths', () => {
     ['/v1/secret/../sys/health', '/v1/sys/health'],
     ['/v1/../../etc/passwd', '/etc/passwd'],
     ['/v1/secret/data/a/..', '/v1/secret/data'],
-    ['/v1/secret/%2e%2e/sys/health?a=b%20c', '/v1/sys/health?a=b%20c'],
+    ['/v1/secret/../sys/health?a=b%20c', '/v1/sys/health?a=b%20c'],
+    ['/v1/sys?a=1', '/v1/sys/?a=1'],
     ['/v1/secret//a%20b%3Fc%22', '/v1/secret/a%20b%3Fc%22'],
     ['/v1/..', '/'],
   ])('%s redirects to %s', async (target, location) => {

@@ -34,7 +34,7 @@ export {
   type SigningAlgorithm,
   type SigningKey,
 } from './jose/signing-key.ts'
-export { isSignedBy, parseToken, type SignedToken } from './jose/token.ts'
+export { describeMalformedToken, isSignedBy, parseToken, type SignedToken } from './jose/token.ts'
 export { isAlgorithm } from './jose/verify-signature.ts'
 export {
   applyRsaPrivate,

@@ -120,6 +120,12 @@ export const RECORDED_DIFFERENCES: readonly RecordedDifference[] = [
     () => '"password" or "password_hash" must be supplied',
   ),
   onError(
+    'a login without a password has invalid credentials',
+    (error, { request }) => error === 'missing password' && request.path.includes('/login/'),
+    400,
+    () => 'invalid credentials',
+  ),
+  onError(
     'malformed JSON',
     (error) => error.startsWith('failed to parse JSON input'),
     400,

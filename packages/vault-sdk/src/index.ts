@@ -81,3 +81,4 @@ export {
   type FieldWarning,
   type NoEffect,
 } from './without-effect.ts'
+export { refuseRelativePath } from './relative-path.ts'

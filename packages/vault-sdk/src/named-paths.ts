@@ -50,16 +50,16 @@ export interface EntryPaths<T, Context, Result> {
 export const entriesBelow = <T extends object>(directory: `${string}/`, nameCase: NameCase = 'lower'): Entries<T> =>
   defineEntries<T, PluginContext, Outcome>(({ storage }) => storage, directory, nameCase)
 
-/** Declares entries for any kind of context. `builtIn` returns an entry that exists before it is stored. */
+/** Declares entries for any kind of context. `builtIn` has the entries that exist before they are stored. */
 export function defineEntries<T extends object, Context extends Captured, Result>(
   open: (context: Context) => Storage,
   prefix: string,
   nameCase: NameCase,
-  builtIn?: (name: string) => T | undefined,
+  builtIn?: ReadonlyMap<string, T>,
 ): Entries<T, Context, Result> {
   const entries: Entries<T, Context, Result> = {
     key: (name) => prefix + inCase(name, nameCase),
-    get: (storage, name) => storage.get(entries.key(name)) ?? builtIn?.(name),
+    get: (storage, name) => storage.get(entries.key(name)) ?? builtIn?.get(name),
     named: (context, name) => entries.get(open(context), name),
     store(context, name, entry) {
       open(context).put(entries.key(name), entry)
@@ -71,11 +71,18 @@ export function defineEntries<T extends object, Context extends Captured, Result
         const entry = entries.named(context, name)
         return entry === undefined ? { kind: 'missing' } : { kind: 'data', data: show(entry, context, name) }
       }
+      const list = (context: Context): Content => {
+        const stored = open(context).list(prefix)
+        return {
+          kind: 'keys',
+          keys: builtIn === undefined ? stored : [...new Set([...builtIn.keys(), ...stored])].sort(),
+        }
+      }
       return [
         {
           path: directory,
           operations: {
-            list: { on: 'any', handle: (context) => ({ kind: 'keys', keys: open(context).list(prefix) }) },
+            list: { on: 'any', handle: list },
           },
         },
         {

@@ -25,6 +25,8 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
    * or none: `lookup`, `users/:username`, `data/:path*`.
    */
   readonly path: string
+  /** Paths that the pattern does not take, although they match it. */
+  readonly except?: RegExp
   readonly operations: Partial<Readonly<Record<PathOperation, OperationSpec<Context, Result>>>>
   /** Whether a write updates something that exists on this node. Without it, every write is an update. */
   readonly exists?: (context: Context) => boolean
@@ -47,6 +49,8 @@ export interface InputTraits {
   readonly unauthenticated?: true
   /** A standby refuses it for a second after its mount got version 2 (docs/vault/secrets.md#new-kv2-mount). */
   readonly needsUpgrade?: true
+  /** The field of a login that names the user whom a lockout is about. */
+  readonly aliasField?: string
 }
 
 /**

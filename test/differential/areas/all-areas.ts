@@ -11,6 +11,7 @@ import { cubbyhole, kv1, kv2 } from './kv.ts'
 import { leases } from './leases.ts'
 import { mountTables } from './mounts.ts'
 import { namespaces } from './namespaces.ts'
+import { oddRequests } from './odd-requests.ts'
 import { operator } from './operator.ts'
 import { policies } from './policies.ts'
 import { server } from './server.ts'
@@ -39,6 +40,7 @@ export const AREAS: readonly Area[] = [
   operator,
   mountTables,
   server,
+  oddRequests,
   identityTokens,
   transit,
 ]

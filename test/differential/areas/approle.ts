@@ -66,13 +66,22 @@ export const approle: Area = {
     login: { role_id: '${run}-web', secret_id: 'one' },
     'secret-id/lookup': { secret_id: 'one' },
     'secret-id/destroy': { secret_id: 'one' },
+    'accessor/lookup': { secret_id_accessor: '${accessor}' },
+    'accessor/destroy': { secret_id_accessor: '${accessor}' },
+    'secret-id/destroy?': { secret_id: 'one' },
+    'accessor/destroy?': { secret_id_accessor: '${accessor}' },
     'custom-secret-id': { secret_id: 'three' },
   },
   opening: [
     step('POST', 'sys/auth/${run}-approle', { type: 'approle' }),
     step('POST', `${MOUNT}/role/web`, { token_policies: 'dev', token_ttl: '20m', role_id: '${run}-web' }),
     step('POST', `${MOUNT}/role/job`, { token_type: 'batch', secret_id_num_uses: 3, role_id: '${run}-job' }),
-    step('POST', `${MOUNT}/role/web/custom-secret-id`, { secret_id: 'one' }),
+    step(
+      'POST',
+      `${MOUNT}/role/web/custom-secret-id`,
+      { secret_id: 'one' },
+      { save: { accessor: 'data.secret_id_accessor' } },
+    ),
     step('POST', `${MOUNT}/role/job/custom-secret-id`, { secret_id: 'two', metadata: '{"team":"core"}' }),
   ],
   steps: oneOf(
@@ -125,10 +134,16 @@ export const approle: Area = {
       fc
         .tuple(ROLE_ID, fc.constantFrom('one', 'two', '${secretId}', 'x'))
         .map(([role_id, secret_id]) =>
-          step('POST', `${MOUNT}/login`, { role_id, secret_id }, { token: null, save: { web: 'auth.client_token' } }),
+          step(
+            'POST',
+            `${MOUNT}/login`,
+            { role_id, secret_id },
+            { token: null, save: { web: 'auth.client_token', webEntity: 'auth.entity_id' } },
+          ),
         ),
     ],
     [3, fc.constant(step('GET', 'auth/token/lookup-self', undefined, { token: 'web' }))],
+    [1, fc.constant(step('GET', 'identity/entity/id/${webEntity}'))],
     [2, fc.constant(step('POST', 'auth/token/renew-self', undefined, { token: 'web' }))],
     [1, fc.constantFrom('POST', 'GET').map((method) => step(method, `${MOUNT}/tidy/secret-id`))],
   ),

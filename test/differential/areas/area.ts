@@ -10,7 +10,7 @@ export interface Area {
   readonly opening: Sequence
   readonly steps: fc.Arbitrary<Step>
   /**
-   * Its part of the registry: each key is the start of registered paths, and its value what a request has in that place.
+   * Its part of the registry: each key is the start of registered paths, and its value what a request has there.
    * The longest key of all areas decides. `registered-steps.ts` draws every operation of these paths.
    */
   readonly paths: Readonly<Record<string, string>>

@@ -1,4 +1,4 @@
-/** The database engine, without its credentials: OpenBao would have to reach a database for them. */
+/** The database engine, and the leases of its credentials. The real server's database is `peer.ts`. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
@@ -18,7 +18,7 @@ const CONNECTION_OPTIONS = fields({
   root_rotation_statements: fc.constantFrom<JsonObject[string]>(['ALTER USER x'], 'one;two'),
   max_open_connections: fc.constantFrom(3, '4'),
 })
-const STATEMENTS = fc.constantFrom<JsonObject[string]>('CREATE ROLE "{{name}}"', ['one', 'two'], [])
+const STATEMENTS = fc.constantFrom<JsonObject[string]>('CREATE ROLE "{{name}}"', ['one', 'two'])
 const ROLE = fields({
   db_name: fc.constantFrom('main', 'none'),
   default_ttl: DURATION,
@@ -31,6 +31,8 @@ const ROLE = fields({
 
 const CREATE = 'CREATE ROLE "{{name}}"'
 const STATIC_ROLE: JsonObject = { db_name: 'main', username: 'app', rotation_period: '1h' }
+
+const LEASED = { save: { lease: 'lease_id' } }
 
 export const database: Area = {
   name: 'database',
@@ -53,6 +55,14 @@ export const database: Area = {
   opening: [
     step('POST', `sys/mounts/${MOUNT}`, { type: 'database' }),
     step('POST', `${MOUNT}/config/main`, { ...CONNECTION, allowed_roles: '*' }),
+    step('POST', `${MOUNT}/roles/app`, {
+      db_name: 'main',
+      creation_statements: CREATE,
+      default_ttl: '1h',
+      max_ttl: '3h',
+    }),
+    step('POST', `${MOUNT}/static-roles/fixed`, STATIC_ROLE),
+    step('GET', `${MOUNT}/creds/app`, undefined, LEASED),
   ],
   steps: oneOf(
     [3, CONNECTION_OPTIONS.map((body) => step('POST', `${MOUNT}/config/main`, { ...CONNECTION, ...body }))],
@@ -60,11 +70,28 @@ export const database: Area = {
     [1, fc.constant(step('DELETE', `${MOUNT}/config/main`))],
     [
       5,
-      fc.tuple(NAME, ROLE).map(([name, body]) => step('POST', `${MOUNT}/roles/${name}`, { db_name: 'main', ...body })),
+      fc
+        .tuple(NAME, ROLE)
+        .map(([name, body]) =>
+          step('POST', `${MOUNT}/roles/${name}`, { db_name: 'main', creation_statements: CREATE, ...body }),
+        ),
     ],
     [4, NAME.map((name) => step('GET', `${MOUNT}/roles/${name}`))],
     [1, NAME.map((name) => step('DELETE', `${MOUNT}/roles/${name}`))],
     [2, fc.constantFrom('config', 'roles').map((path) => step('LIST', `${MOUNT}/${path}`))],
-    [1, fc.constant(step('GET', `${MOUNT}/creds/none`))],
+    [4, NAME.map((name) => step('GET', `${MOUNT}/creds/${name}`, undefined, LEASED))],
+    [
+      3,
+      fc
+        .constantFrom('leases/lookup', 'leases/lookup', 'leases/revoke')
+        .map((path) => step('POST', `sys/${path}`, { lease_id: '${lease}' })),
+    ],
+    [
+      3,
+      fc
+        .tuple(fc.constantFrom('renew', 'leases/renew'), DURATION)
+        .map(([path, increment]) => step('POST', `sys/${path}`, { lease_id: '${lease}', increment })),
+    ],
+    [1, fc.constantFrom('renew', 'leases/renew').map((path) => step('POST', `sys/${path}/\${lease}`))],
   ),
 }

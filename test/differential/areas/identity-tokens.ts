@@ -25,6 +25,8 @@ export const identityTokens: Area = {
   opening: [
     step('POST', KEY, { algorithm: 'ES256', allowed_client_ids: '*' }),
     step('POST', ROLE, { key: '${run}-key', client_id: '${run}-client' }),
+    // Vault keeps publishing a key from its cache after its last role is deleted, so one role stays.
+    step('POST', `${ROLE}-kept`, { key: '${run}-key' }),
     step('POST', 'sys/policies/acl/${run}-holder', { policy: 'path "identity/oidc/*" { capabilities = ["read"] }' }),
     step('POST', 'auth/token/roles/${run}-holder', { allowed_entity_aliases: '*' }),
     step(

@@ -45,7 +45,7 @@ const TOKEN = fc.oneof(
     weight: 12,
     arbitrary: fc.tuple(ALGORITHM, CLAIMS).map(([name, claims]) => signToken(name, KEYS[name].privateKey, claims)),
   },
-  { weight: 1, arbitrary: fc.constant('') },
+  { weight: 1, arbitrary: fc.constantFrom('', 'x', 'a.b.c') },
 )
 
 const ROLE = fc.oneof(
@@ -98,6 +98,8 @@ export const jwt: Area = {
   opening: [
     step('POST', 'sys/auth/${run}-oidc', { type: 'oidc' }),
     step('POST', 'sys/auth/${run}-jwt', { type: 'jwt' }),
+    step('POST', 'auth/${run}-oidc/config', { jwt_validation_pubkeys: [KEYS.ES256.publicPem] }),
+    step('POST', 'auth/${run}-oidc/role/ci', ROLE_BODY),
     step('POST', `${MOUNT}/config`, {
       jwt_validation_pubkeys: Object.values(KEYS).map(({ publicPem }) => publicPem),
       default_role: 'ci',
@@ -133,9 +135,15 @@ export const jwt: Area = {
       fc
         .tuple(ROLE, TOKEN)
         .map(([role, token]) =>
-          step('POST', `${MOUNT}/login`, { role, jwt: token }, { token: null, save: { job: 'auth.client_token' } }),
+          step(
+            'POST',
+            `${MOUNT}/login`,
+            { role, jwt: token },
+            { token: null, save: { job: 'auth.client_token', jobEntity: 'auth.entity_id' } },
+          ),
         ),
     ],
+    [1, fc.constant(step('GET', 'identity/entity/id/${jobEntity}'))],
     [2, fc.constant(step('GET', 'auth/token/lookup-self', undefined, { token: 'job' }))],
     [2, fc.constant(step('POST', 'auth/token/renew-self', undefined, { token: 'job' }))],
   ),

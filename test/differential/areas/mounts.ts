@@ -89,7 +89,9 @@ export const mountTables: Area = {
     [3, MOUNT.map((path) => step('GET', `sys/internal/ui/mounts/${path}`))],
     [
       1,
-      fc.constantFrom('root', 'user', null).map((token) => step('GET', 'sys/internal/ui/mounts', undefined, { token })),
+      fc
+        .constantFrom('root', 'user', 'unknown', null)
+        .map((token) => step('GET', 'sys/internal/ui/mounts', undefined, { token })),
     ],
     [
       4,

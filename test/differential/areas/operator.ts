@@ -34,6 +34,7 @@ export const operator: Area = {
     'audit/:path*': AUDIT,
     'audit-hash/:path*': { input: 'x' },
   },
+  parameters: { ':migration_id': ['none'], ':header': ['X-${run}'] },
   values: { options: [{ file_path: 'discard', hmac_accessor: 'false' }, {}], role: [''] },
   opening: [step('POST', 'sys/mounts/${run}-m', { type: 'kv' }), step('POST', '${run}-m/x', { color: 'blue' })],
   steps: oneOf(
@@ -61,6 +62,8 @@ export const operator: Area = {
         )
         .map((body) => step('POST', 'sys/remount', body)),
     ],
+    [2, fc.constant(step('POST', 'sys/audit/${run}-x', AUDIT))],
+    [1, fc.constant(step('POST', 'sys/config/auditing/request-headers/X-${run}', { hmac: true }))],
     [1, fc.constant(step('DELETE', 'sys/audit/${run}-a'))],
   ),
 }

@@ -54,6 +54,8 @@ const POLICY = fc.oneof(
       'path "a" {',
       'path "a" { policy = "write" }',
       'paths "a" {}',
+      'path',
+      'cGF0aCAiYSIge30=',
       '{"path":{"a":{"capabilities":["read"]}}}',
     ),
   },

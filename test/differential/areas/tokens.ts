@@ -66,7 +66,13 @@ path "secret/data/\${run}/*" { capabilities = ["create", "read", "update"] }
 export const tokens: Area = {
   name: 'tokens',
   paths: { 'auth/token/': 'auth/token/' },
-  bodies: { lookup: { token: '${a}' }, renew: { token: '${a}' }, '-accessor': { accessor: '${a_accessor}' } },
+  bodies: {
+    lookup: { token: '${a}' },
+    revoke: { token: '${a}' },
+    'revoke-orphan': { token: '${a}' },
+    renew: { token: '${a}' },
+    '-accessor': { accessor: '${a_accessor}' },
+  },
   values: { id: ['custom-${run}', ''] },
   tokens: { '-self': 'a' },
   opening: [

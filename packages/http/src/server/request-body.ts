@@ -18,15 +18,35 @@ export function readBody(bytes: Buffer, contentType: string): RequestBody | 'bad
 /** Parses JSON, for any content type. */
 export function readJson(text: string): RequestBody {
   if (!/[^ \t\r\n]/.test(text)) return NO_BODY
-  let value: JsonValue
-  try {
-    value = JSON.parse(withoutLoneSurrogates(text)) as JsonValue
-  } catch {
-    return { kind: 'bad' }
-  }
+  const clean = withoutLoneSurrogates(text)
+  let value = parseJson(clean)
+  if (value === undefined) value = parseJson(cutFirstObject(clean))
+  if (value === undefined) return { kind: 'bad' }
   if (value === null) return NO_BODY
   if (!isJsonObject(value) || exceedsLimits(JSON_DEPTH_MAX, value)) return { kind: 'bad' }
   return { kind: 'json', value }
+}
+
+function parseJson(text: string): JsonValue | undefined {
+  try {
+    return JSON.parse(text) as JsonValue
+  } catch {
+    return undefined
+  }
+}
+
+/** Go's decoder stops at the end of the first value, whatever follows. Empty if no object ends. */
+function cutFirstObject(text: string): string {
+  let depth = 0
+  let isQuoted = false
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at]
+    if (char === '"') isQuoted = !isQuoted
+    else if (isQuoted) at += char === '\\' ? 1 : 0
+    else if (char === '{') depth += 1
+    else if (char === '}' && --depth === 0) return text.slice(0, at + 1)
+  }
+  return ''
 }
 
 /** An escape in JSON: a pair of surrogates, a lone one, or the start of any other. */

@@ -65,6 +65,8 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
     const kind = path !== target.path && SNAPSHOT_PATHS.has(target.path) ? 'none' : known.body
     const body = readBodyFor(kind, path, request.body, headers.contentType)
     if (body === 'bad-form') return respond(errorResponse(400, 'error parsing form data'))
+    if (!GO_BOOL.test(headers.policyOverride) && !HANDLED_FIRST.has(target.path))
+      return respond(rejectPolicyOverride(headers.policyOverride))
 
     const { token, index, inconsistent, forward, noForwarding, wrapTtl } = headers
     const vaultRequest: VaultRequest = {
@@ -130,6 +132,15 @@ function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean
     case 'unclean':
       return redirectToClean(target.location, isGet)
   }
+}
+
+/** What Go's `strconv.ParseBool` accepts, or nothing. */
+const GO_BOOL = /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)?$/
+
+/** The header overrides Sentinel policies, which have no effect here, so only its form matters. */
+function rejectPolicyOverride(value: string): HttpResponse {
+  const cause = `cannot parse '' as bool: strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`
+  return errorResponse(400, `failed to parse X-Vault-Policy-Override header: ${cause}`)
 }
 
 /** Vault checks the content type of PATCH only (docs/vault/http.md#methods). */

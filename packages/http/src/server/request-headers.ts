@@ -19,6 +19,8 @@ export interface VaultHeaders {
   readonly namespace: string | null
   readonly contentType: string
   readonly userAgent: string
+  /** X-Vault-Policy-Override; empty if absent. */
+  readonly policyOverride: string
   /** X-Fourtwelve-Client-Address; null if absent. */
   readonly clientAddress: string | null
 }
@@ -61,6 +63,9 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
       case 'x-vault-namespace':
         found.namespace ??= value
         break
+      case 'x-vault-policy-override':
+        found.policyOverride ??= value
+        break
       case 'content-type':
         found.contentType ??= value
         break
@@ -82,6 +87,7 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
     namespace: found.namespace || null,
     contentType: found.contentType ?? '',
     userAgent: found.userAgent ?? '',
+    policyOverride: found.policyOverride ?? '',
     clientAddress: found.clientAddress ?? null,
   }
 }

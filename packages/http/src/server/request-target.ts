@@ -15,10 +15,13 @@ export type Target =
   | { readonly kind: 'unprintable' }
   /** Not below `/v1/`. */
   | { readonly kind: 'elsewhere' }
-  /** Has `//`, `/./` or `/../`: redirected to `location`. */
+  /** Has `//`, `/./` or `/../`, or is `/v1/sys`: redirected to `location`. */
   | { readonly kind: 'unclean'; readonly location: string }
 
 export const API_PREFIX = '/v1/'
+
+/** Go's router redirects it to its directory. */
+const SYS = `${API_PREFIX}sys`
 
 /** What Go's `unicode.IsPrint` does not accept. */
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
@@ -29,13 +32,16 @@ export function readTarget(url: string): Target {
   const target = url.startsWith('/') ? url : url.replace(SCHEME_AND_HOST, '')
   const queryAt = target.indexOf('?')
   const rawQuery = queryAt === -1 ? '' : target.slice(queryAt + 1)
-  const path = unescape(queryAt === -1 ? target : target.slice(0, queryAt))
+  const rawPath = queryAt === -1 ? target : target.slice(0, queryAt)
+  const path = unescape(rawPath)
   if (path === null) return { kind: 'malformed' }
   if (UNPRINTABLE.test(path)) return { kind: 'unprintable' }
   if (!path.startsWith(API_PREFIX)) return { kind: 'elsewhere' }
-  if (path.includes('//') || path.includes('/.')) {
-    const clean = cleanPath(path)
-    if (clean !== path) return { kind: 'unclean', location: locationOf(clean, rawQuery) }
+  if (path === SYS) return { kind: 'unclean', location: locationOf(`${SYS}/`, rawQuery) }
+  // Go cleans the path as it was sent, so an escaped dot or slash stays.
+  if (rawPath.includes('//') || rawPath.includes('/.')) {
+    const clean = cleanPath(rawPath)
+    if (clean !== rawPath) return { kind: 'unclean', location: locationOf(unescape(clean) ?? clean, rawQuery) }
   }
   return { kind: 'vault', path: path.slice(API_PREFIX.length), query: queryOf(rawQuery), rawQuery }
 }

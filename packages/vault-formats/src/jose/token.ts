@@ -9,6 +9,7 @@ import {
   type JsonValue,
   type RsaPort,
 } from '@fourtwelve/protocol'
+import { decodeGoBase64 } from '../go/base64.ts'
 import type { PublicKey } from './public-key.ts'
 import { isAlgorithm, verifySignature, type Algorithm } from './verify-signature.ts'
 
@@ -30,6 +31,14 @@ export function parseToken(text: string): SignedToken | null {
   const algorithm = head?.['alg']
   if (claims === null || bytes === null || !isAlgorithm(algorithm)) return null
   return { text, algorithm, claims, signed: utf8(`${header}.${payload}`), signature: bytes }
+}
+
+/** Returns go-jose's error for a text that `parseToken` rejects. */
+export function describeMalformedToken(text: string): string {
+  const parts = text.split('.')
+  if (parts.length !== 3) return 'go-jose/go-jose: compact JWS format must have three parts'
+  const illegal = parts.map((part) => decodeGoBase64(part, 'url')).find((decoded) => 'error' in decoded)
+  return illegal?.error ?? 'go-jose/go-jose: invalid header or claims'
 }
 
 /** The jobs of a workload all log in with one token, and verifying it takes far longer than the rest of a job. */

@@ -69,8 +69,6 @@ function describeUri({ path, headerNamespace, query }: VaultRequest): string {
   return pairs.length === 0 ? '' : `/v1/${path.slice(headerNamespace.length)}?${pairs.join('&')}`
 }
 
-const AUDITED_BY_DEFAULT: AuditedHeaders = { 'user-agent': { hmac: false } }
-
 /** A node knows only the headers that it needs. */
 function describeHeaders(audited: AuditedHeaders, http: VaultRequest, hash: Hash): JsonObject {
   const known = new Map<string, readonly string[]>([
@@ -80,12 +78,10 @@ function describeHeaders(audited: AuditedHeaders, http: VaultRequest, hash: Hash
     ['x-vault-index', http.index],
     ['x-vault-wrap-ttl', [http.wrapTtl]],
   ])
-  const logged = Object.entries({ ...AUDITED_BY_DEFAULT, ...audited }).map(
-    ([name, { hmac }]): [string, readonly string[]] => {
-      const values = (known.get(name) ?? []).filter((value) => value !== '')
-      return [name, hmac ? values.map(hash) : values]
-    },
-  )
+  const logged = Object.entries(audited).map(([name, { hmac }]): [string, readonly string[]] => {
+    const values = (known.get(name) ?? []).filter((value) => value !== '')
+    return [name, hmac ? values.map(hash) : values]
+  })
   return withoutEmpty(Object.fromEntries(logged))
 }
 

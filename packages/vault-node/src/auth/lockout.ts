@@ -23,7 +23,7 @@ export const FAILURES_KEPT = 10_000
 const keyOf = ({ mountAccessor, name }: LoginAlias): string => lockedUserKey(mountAccessor, name)
 
 /** Vault must know whose login it is before it calls the method, so a missing name is an error of its own. */
-export const isLockoutEnabled = ({ turn, mount }: RequestContext): boolean =>
+export const isLockoutEnabled = ({ turn, mount }: Pick<RequestContext, 'turn' | 'mount'>): boolean =>
   turn.node.config.switches.user_lockout === 'on' && mount.lockout?.isDisabled !== true
 
 /** Whether a user is locked, as far as this node knows. The mount's present settings decide, also for an older lock. */

@@ -34,7 +34,7 @@ import type { NewToken, TokenType } from '../records/token-entry.ts'
 import { write, type Turn } from '../state/turn.ts'
 import { aliasKey, entityKey } from '../storage/keys.ts'
 import { grantToken } from '../tokens/mint-token.ts'
-import { calculateTtl, limitsOf } from '../tokens/ttl.ts'
+import { calculateTtl, limitsOf, NEGATIVE_MAX_TTL } from '../tokens/ttl.ts'
 import { refreshExternalGroups } from './external-groups.ts'
 import { clearFailures } from './lockout.ts'
 
@@ -94,7 +94,7 @@ function grantLogin(turn: Turn, request: RequestId, draft: LoginDraft, entityId:
   const { ttl, period, explicitMaxTtl, maxTtl, numUses } = parameters
   const limits = limitsOf(node.config, mountWithAccessor(node, alias.mountAccessor) ?? null)
   const grant = calculateTtl(limits, { backendTtl: ttl, backendMaxTtl: maxTtl, period, explicitMaxTtl, now })
-  if (grant.kind === 'past-max') throw new Error(`the login ${path} is past its maximum: check the limits of its mount`)
+  if (grant.kind === 'past-max') return errorOutcome(500, NEGATIVE_MAX_TTL)
   const isService = type === 'service'
   const token: NewToken = {
     type,

@@ -21,10 +21,10 @@ export interface NamedEntries<T extends object> extends Entries<T, RequestContex
   readonly names: (node: Source, mount: Mount) => readonly string[]
 }
 
-/** Names keep their case. `builtIn` returns an entry that exists before it is stored. */
+/** Names keep their case. `builtIn` has the entries that exist before they are stored. */
 export function namedEntries<T extends object>(
   prefix: (mount: Mount) => string,
-  builtIn?: (name: string) => T | undefined,
+  builtIn?: ReadonlyMap<string, T>,
 ): NamedEntries<T> {
   const open = (context: RequestContext): Storage => new WritableView(context, prefix(context.mount))
   const entries = defineEntries<T, RequestContext, Outcome>(open, '', 'any', builtIn)

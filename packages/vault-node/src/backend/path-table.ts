@@ -55,7 +55,7 @@ export function matchPath(table: PathTable, relative: string): PathMatch | null 
   for (const { spec, segments } of table.patterns) {
     const isListed = fileParts !== null && spec.operations.list !== undefined
     const params = matchSegments(segments, parts) ?? (isListed ? matchSegments(segments, fileParts) : null)
-    if (params !== null) return { spec, params }
+    if (params !== null && spec.except?.test(relative) !== true) return { spec, params }
   }
   return null
 }

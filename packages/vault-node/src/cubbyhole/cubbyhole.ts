@@ -4,7 +4,14 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { entrySizeError, errorOutcome, withTrailingSlash, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import {
+  entrySizeError,
+  errorOutcome,
+  refuseRelativePath,
+  withTrailingSlash,
+  wrappedErrorOutcome,
+  type PathOperation,
+} from '@fourtwelve/vault-sdk'
 import { bodyOf, pathBelowMount, put, tokenOf, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { compilePaths, type Backend } from '../backend/path-table.ts'
@@ -17,18 +24,24 @@ const SECRET: PathSpec = {
   path: ':path*',
   exists: (context) => tokenOf(context).entry.type === 'service' && context.turn.node.store.has(keyOf(context)),
   operations: {
-    read: { on: 'any', handle: forServiceTokens(read) },
-    list: { on: 'any', handle: forServiceTokens(list) },
-    write: { on: 'active', handle: forServiceTokens(write) },
-    delete: { on: 'active', handle: forServiceTokens(remove) },
+    read: { on: 'any', handle: checked('read', read) },
+    list: { on: 'any', handle: checked('list', list) },
+    write: { on: 'active', handle: checked('write', write) },
+    delete: { on: 'active', handle: checked('delete', remove) },
   },
 }
 
-function forServiceTokens(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
-  return (context) =>
-    tokenOf(context).entry.type === 'service'
-      ? handle(context)
-      : errorOutcome(400, 'cubbyhole operations are only supported by "service" type tokens')
+function checked(
+  operation: PathOperation,
+  handle: (context: RequestContext) => Outcome,
+): (context: RequestContext) => Outcome {
+  return (context) => {
+    if (tokenOf(context).entry.type !== 'service')
+      return errorOutcome(400, 'cubbyhole operations are only supported by "service" type tokens')
+    const relative = refuseRelativePath(operation, pathBelowMount(context))
+    // Earlier releases stored such paths, so what exists stays within reach.
+    return relative === null || context.turn.node.store.has(keyOf(context)) ? handle(context) : relative
+  }
 }
 
 const tokenPrefix = (context: RequestContext): string => cubbyholePrefix(tokenOf(context).entry.saltedId)

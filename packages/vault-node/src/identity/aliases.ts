@@ -8,6 +8,7 @@ import { mountWithAccessor } from '../mounts/mount.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
 import {
   aliasData,
+  copyEntity,
   createAlias,
   createEntity,
   entitiesIn,
@@ -85,7 +86,7 @@ function remove(context: RequestContext): Outcome {
 }
 
 const removalOf = (entity: Entity, alias: Alias): readonly Change[] => [
-  [entityKey(entity.id), { ...entity, aliases: entity.aliases.filter((one) => one !== alias) }],
+  [entityKey(entity.id), copyEntity({ ...entity, aliases: entity.aliases.filter((one) => one !== alias) })],
   [aliasKey(alias.mountAccessor, alias.name), null],
 ]
 

@@ -18,6 +18,7 @@ import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
 import {
   aliasData,
+  copyEntity,
   createEntity,
   entitiesIn,
   entityOf,
@@ -75,8 +76,8 @@ export const ENTITIES_PATHS: readonly PathSpec[] = [
     fields: BATCH_DELETE_FIELDS,
     operations: { write: { on: 'active', handle: removeSeveral } },
   },
-  { path: 'entity/id', operations: { list: { on: 'any', handle: (context) => list(context, 'id') } } },
-  { path: 'entity/name', operations: { list: { on: 'any', handle: (context) => list(context, 'name') } } },
+  { path: 'entity/id', operations: { list: { on: 'any', handle: listIds } } },
+  { path: 'entity/name', operations: { list: { on: 'any', handle: listNames } } },
   entityPath('entity/id/:id', byId),
   entityPath('entity/name/:name*', byName),
 ]
@@ -90,7 +91,11 @@ export function entityIn({ turn, mount }: RequestContext, id: string): Entity | 
 export const entityNamed = ({ turn, mount }: RequestContext, name: string): Entity | undefined =>
   entitiesIn(turn.node, mount.namespace).find((entity) => hasName(entity, name))
 
-function list({ turn: { node }, mount }: RequestContext, key: 'id' | 'name'): Outcome {
+function listNames({ turn: { node }, mount }: RequestContext): Outcome {
+  return { kind: 'keys', keys: entitiesIn(node, mount.namespace).map(({ name }) => name) }
+}
+
+function listIds({ turn: { node }, mount }: RequestContext): Outcome {
   const rows = entitiesIn(node, mount.namespace).map((entity) => {
     const aliases = entity.aliases.map((alias) => ({
       id: alias.id,
@@ -99,7 +104,7 @@ function list({ turn: { node }, mount }: RequestContext, key: 'id' | 'name'): Ou
       ...mountOfAlias(node, alias),
     }))
     const info = { ...(aliases.length === 0 ? {} : { aliases }), name: entity.name }
-    return { key: entity[key], infoKey: entity.id, info }
+    return { key: entity.id, info }
   })
   return listWithInfo(rows)
 }
@@ -134,7 +139,7 @@ function write(context: RequestContext): Outcome {
   const withName = name === '' ? undefined : entityNamed(context, name)
   if (withId !== undefined && withName !== undefined && withId.id !== withName.id)
     return errorOutcome(400, 'entity name is already in use')
-  const before = withId ?? withName ?? createEntity(crypto, now, context.mount.namespace)
+  const before = copyEntity(withId ?? withName ?? createEntity(crypto, now, context.mount.namespace))
   const entity: Entity = {
     ...before,
     name: name === '' ? before.name : name,

@@ -14,7 +14,7 @@ import { put, putAll, type Change, type RequestContext } from '../backend/contex
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import { aliasData, entityOf, hasName, mountOfAlias, randomName } from '../records/entity.ts'
+import { aliasData, entityOf, hasName, mountOfAlias, nullIfEmpty, randomName } from '../records/entity.ts'
 import { changedGroup, groupIndex, withoutDuplicates, type Group } from '../records/group.ts'
 import { groupKey } from '../storage/keys.ts'
 
@@ -44,8 +44,8 @@ const groupPath = (path: string, find: Find): PathSpec => ({
 
 export const GROUPS_PATHS: readonly PathSpec[] = [
   { path: 'group', fields: FIELDS, operations: { write: { on: 'active', handle: write } } },
-  { path: 'group/id', operations: { list: { on: 'any', handle: (context) => list(context, 'id') } } },
-  { path: 'group/name', operations: { list: { on: 'any', handle: (context) => list(context, 'name') } } },
+  { path: 'group/id', operations: { list: { on: 'any', handle: listIds } } },
+  { path: 'group/name', operations: { list: { on: 'any', handle: listNames } } },
   groupPath('group/id/:id', byId),
   groupPath('group/name/:name*', byName),
 ]
@@ -60,7 +60,11 @@ export const groupWithId = (context: RequestContext, id: string): Group | undefi
 export const groupNamed = (context: RequestContext, name: string): Group | undefined =>
   groupsIn(context).find((group) => hasName(group, name))
 
-function list(context: RequestContext, key: 'id' | 'name'): Outcome {
+function listNames(context: RequestContext): Outcome {
+  return { kind: 'keys', keys: groupsIn(context).map(({ name }) => name) }
+}
+
+function listIds(context: RequestContext): Outcome {
   const { node } = context.turn
   const rows = groupsIn(context).map((group) => {
     const { alias } = group
@@ -81,7 +85,7 @@ function list(context: RequestContext, key: 'id' | 'name'): Outcome {
       num_member_entities: group.memberEntityIds.length,
       num_parent_groups: parentsOf(context, group).length,
     }
-    return { key: group[key], infoKey: group.id, info }
+    return { key: group.id, info }
   })
   return listWithInfo(rows)
 }
@@ -125,7 +129,8 @@ function write(context: RequestContext): Outcome {
   const existing = withId ?? withName
   if (given.policies?.includes('root') === true) return errorOutcome(400, 'policies cannot contain root')
   const before = existing ?? createGroup(context, given.type === 'external' ? 'external' : 'internal')
-  const { type = before.type, member_entity_ids: entities, member_group_ids: groups } = given
+  const type = existing === undefined ? given.type || 'internal' : (given.type ?? before.type)
+  const { member_entity_ids: entities, member_group_ids: groups } = given
   if (existing !== undefined && type !== existing.type) return errorOutcome(400, 'group type cannot be changed')
   if (type !== before.type) return errorOutcome(400, `invalid group type "${type}"`)
   if (type === 'external' && entities !== undefined)
@@ -136,7 +141,7 @@ function write(context: RequestContext): Outcome {
     ...before,
     name: name === '' ? before.name : name,
     policies: given.policies === undefined ? before.policies : withoutDuplicates(given.policies),
-    metadata: given.metadata ?? before.metadata,
+    metadata: given.metadata ?? nullIfEmpty(before.metadata),
     memberEntityIds: entities === undefined ? before.memberEntityIds : withoutDuplicates(entities),
     memberGroupIds: groups === undefined ? before.memberGroupIds : withoutDuplicates(groups),
   }

@@ -6,7 +6,7 @@
  */
 
 import { micros, MICROS_PER_SECOND, randomBase62, wholeSeconds } from '@fourtwelve/protocol'
-import { errorOutcome, type CreatedSecret } from '@fourtwelve/vault-sdk'
+import { errorOutcome, wrappedErrorOutcome, type CreatedSecret } from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { ActiveResult, NewSecret } from '../messages/active-call.ts'
 import { invalidToken, type Outcome } from '../messages/outcome.ts'
@@ -17,7 +17,7 @@ import { expireTimeOf, REVOCATION_PENDING } from '../records/token-entry.ts'
 import { write, type Turn } from '../state/turn.ts'
 import { leaseKey, ownedLeasePrefix } from '../storage/keys.ts'
 import { findBySaltedId } from '../tokens/find-token.ts'
-import { calculateTtl, limitsOf } from '../tokens/ttl.ts'
+import { calculateTtl, limitsOf, NEGATIVE_MAX_TTL } from '../tokens/ttl.ts'
 import { leaseIdOf } from './lease-id.ts'
 
 /** The outcome of a request for a secret. Its operation must be `on: 'shared'`. */
@@ -47,8 +47,7 @@ export function storeSecret(turn: Turn, request: RequestId, secret: NewSecret): 
   if (rejection !== null) return rejection
   const mount = mountOver(node, `${path}/`) ?? null
   const grant = calculateTtl(limitsOf(node.config, mount), { backendTtl: secret.ttl, backendMaxTtl: maxTtl, now })
-  if (grant.kind === 'past-max')
-    throw new Error(`a new secret of ${path} is past its maximum: check its mount's limits`)
+  if (grant.kind === 'past-max') return wrappedErrorOutcome(500, NEGATIVE_MAX_TTL)
   const wanted = micros(now + grant.ttl * MICROS_PER_SECOND)
   const expireTime = latest !== null && latest < wanted ? latest : wanted
   const lease: Lease = {

@@ -20,15 +20,13 @@ export type Outcome =
   /** Of a standby that has noticed that it must write: the active node handles the whole request. */
   | { readonly kind: 'forward' }
 
-/** A list whose names have details: 404 when it is empty. `infoKey`: the key of the details, by default the name. */
-export function listWithInfo(
-  rows: readonly { readonly key: string; readonly infoKey?: string; readonly info: JsonObject }[],
-): Content {
+/** A list whose names have details: 404 when it is empty. */
+export function listWithInfo(rows: readonly { readonly key: string; readonly info: JsonObject }[]): Content {
   const keys = rows.map(({ key }) => key)
   if (keys.length === 0) return { kind: 'keys', keys }
   return {
     kind: 'data',
-    data: { key_info: Object.fromEntries(rows.map((row) => [row.infoKey ?? row.key, row.info])), keys },
+    data: { key_info: Object.fromEntries(rows.map((row) => [row.key, row.info])), keys },
   }
 }
 

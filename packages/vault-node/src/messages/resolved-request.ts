@@ -85,6 +85,8 @@ export type RequestedOperation = PathOperation | 'help' | 'unsupported' | 'bad-l
 export interface PathTraits extends InputTraits {
   /** Every node answers it about itself, without a token and before all checks. */
   readonly nodeLocal?: true
+  /** The Go struct that Vault decodes its body into. Such a path converts no field to its type. */
+  readonly struct?: string
   /** Answers HEAD like GET, without the body. */
   readonly allowsHead?: true
   /**

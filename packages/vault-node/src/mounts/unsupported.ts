@@ -33,13 +33,13 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
     audit audit-hash config/auditing config/control-group config/cors config/group-policy-application
     config/reload config/state config/ui control-group decode-token events experiments
     generate-recovery-token generate-root host-info in-flight-req internal/counters internal/inspect
-    internal/specs internal/ui key-status leases license loggers managed-keys mfa monitor
+    internal/specs internal/ui key-status leases license loggers managed-keys mfa monitor namespaces/api-lock
     namespaces plugins policies/egp policies/password policies/rgp pprof quotas raw rekey rekey-recovery-key
     remount renew replication revoke revoke-force revoke-prefix rotate seal seal-backend-status sealwrap
     storage/raft sync tools unseal utilization-report version-history wrapping
   `),
   // Vault has the others in the root namespace only.
-  ns_system: words(`control-group internal/ui mfa policies/egp policies/password policies/rgp`),
+  ns_system: words(`control-group internal/ui mfa namespaces/api-lock policies/egp policies/password policies/rgp`),
   identity: words(`
     alias entity entity-alias group group-alias lookup mfa oidc persona
   `),

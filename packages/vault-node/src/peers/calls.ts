@@ -153,10 +153,12 @@ const contentOf = (result: ActiveResult): Content =>
  */
 export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCause): void {
   const active = knownActive(turn.node)
-  if (request.route?.spec?.neverForward === true)
+  const isLocal = request.route?.spec?.neverForward === true
+  if (isLocal && cause !== 'plain-standby')
     return respond(turn, request, errorReply(400, 'cannot forward local-only request'), 'nothing')
   if (active === null) return respond(turn, request, errorReply(500, NO_ACTIVE_NODE), 'nothing')
-  const isRedirected = request.route?.spec?.redirects === true || (cause !== 'write' && request.http.noForwarding)
+  const isRedirected =
+    isLocal || request.route?.spec?.redirects === true || (cause !== 'write' && request.http.noForwarding)
   if (isRedirected) return respond(turn, request, redirectTo(active), 'nothing')
   send(turn, request, { kind: 'relay', cause }, (call) => ({
     kind: 'forward',

@@ -38,8 +38,18 @@ export function parsePolicy(name: string, text: string): Policy | PolicyError {
 
 /** Clients may send the text in base64 (docs/vault/system.md#policy-paths). */
 export function decodePolicyText(given: string): string {
-  const bytes = fromBase64(given.replaceAll(/[\r\n]/g, ''))
+  const bytes = decodeBase64(given)
   return (bytes === null ? null : fromUtf8(bytes)) ?? given
+}
+
+const decodeBase64 = (given: string): Uint8Array | null => fromBase64(given.replaceAll(/[\r\n]/g, ''))
+
+/** A word such as `path` is base64, too, but not of a text. Returns Vault's error for its bytes, or null. */
+export function findEncodingError(given: string): string | null {
+  const bytes = decodeBase64(given)
+  if (bytes === null || fromUtf8(bytes) !== null) return null
+  const parsed = parsePolicy('', Array.from(bytes, (byte) => String.fromCharCode(byte < 0x80 ? byte : 0xfffd)).join(''))
+  return 'error' in parsed ? parsed.error : 'failed to parse policy: illegal UTF-8 encoding'
 }
 
 const TOP_LEVEL_KEYS: ReadonlySet<string> = new Set(['name', 'path'])

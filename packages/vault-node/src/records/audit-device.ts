@@ -14,3 +14,9 @@ export interface AuditDevice {
 
 /** Stored at AUDITED_HEADERS_KEY: request headers that are logged, in lower case, and whether as hashes. */
 export type AuditedHeaders = Readonly<Record<string, { readonly hmac: boolean }>>
+
+export const DEFAULT_AUDITED_HEADERS: AuditedHeaders = {
+  'correlation-id': { hmac: false },
+  'user-agent': { hmac: false },
+  'x-correlation-id': { hmac: false },
+}

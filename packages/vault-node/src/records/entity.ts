@@ -109,6 +109,16 @@ export const entitiesIn = ({ store }: Stored, namespace: string): readonly Entit
     .flatMap((id) => store.get<Entity>(entityKey(id)) ?? [])
     .filter((entity) => entity.namespace === namespace)
 
+export const nullIfEmpty = (map: Metadata | null): Metadata | null =>
+  map === null || Object.keys(map).length === 0 ? null : map
+
+/** Vault changes a copy that it makes through protobuf, in which an empty map becomes null. */
+export const copyEntity = (entity: Entity): Entity => ({
+  ...entity,
+  metadata: nullIfEmpty(entity.metadata),
+  aliases: entity.aliases.map((alias) => ({ ...alias, customMetadata: nullIfEmpty(alias.customMetadata) })),
+})
+
 /** Names are compared without case. */
 export const hasName = (thing: { readonly name: string }, name: string): boolean =>
   thing.name.toLowerCase() === name.toLowerCase()
@@ -153,6 +163,7 @@ export const aliasInfo = (node: MountSource, alias: Alias, canonicalId: string):
   canonical_id: canonicalId,
   custom_metadata: alias.customMetadata,
   local: false,
+  metadata: alias.metadata,
   mount_accessor: alias.mountAccessor,
   name: alias.name,
   ...mountOfAlias(node, alias),

@@ -22,14 +22,14 @@ export interface RateLimitQuota {
 
 /** Stored at QUOTA_CONFIG_KEY, with the names of the API. */
 export interface QuotaConfig {
-  readonly absolute_rate_limit_exempt_paths: readonly string[]
+  readonly absolute_rate_limit_exempt_paths: readonly string[] | null
   readonly enable_rate_limit_audit_logging: boolean
   readonly enable_rate_limit_response_headers: boolean
   readonly rate_limit_exempt_paths: readonly string[]
 }
 
 export const DEFAULT_QUOTA_CONFIG: QuotaConfig = {
-  absolute_rate_limit_exempt_paths: [],
+  absolute_rate_limit_exempt_paths: null,
   enable_rate_limit_audit_logging: false,
   enable_rate_limit_response_headers: false,
   rate_limit_exempt_paths: [

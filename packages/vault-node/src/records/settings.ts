@@ -2,7 +2,7 @@
 
 import { AUDIT_PREFIX, AUDITED_HEADERS_KEY, QUOTA_CONFIG_KEY, QUOTA_PREFIX } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
-import type { AuditDevice, AuditedHeaders } from './audit-device.ts'
+import { DEFAULT_AUDITED_HEADERS, type AuditDevice, type AuditedHeaders } from './audit-device.ts'
 import { DEFAULT_QUOTA_CONFIG, type QuotaConfig, type RateLimitQuota } from './quota.ts'
 
 export interface Settings {
@@ -22,7 +22,7 @@ export const settingsOf = (node: SettingsSource): Settings => (node.settings ??=
 
 const readSettings = (store: Store): Settings => ({
   auditDevices: store.list(AUDIT_PREFIX).flatMap((name) => store.get<AuditDevice>(AUDIT_PREFIX + name) ?? []),
-  auditedHeaders: store.get<AuditedHeaders>(AUDITED_HEADERS_KEY) ?? {},
+  auditedHeaders: store.get<AuditedHeaders>(AUDITED_HEADERS_KEY) ?? DEFAULT_AUDITED_HEADERS,
   quotas: store.list(QUOTA_PREFIX).flatMap((name) => store.get<RateLimitQuota>(QUOTA_PREFIX + name) ?? []),
   quotaConfig: store.get<QuotaConfig>(QUOTA_CONFIG_KEY) ?? DEFAULT_QUOTA_CONFIG,
 })

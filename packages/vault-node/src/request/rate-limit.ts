@@ -40,7 +40,7 @@ export function checkRateLimit(
 /** Paths are exempt in each namespace, and absolute ones as a whole. */
 const isExempt = (config: QuotaConfig, namespace: string, path: string): boolean =>
   config.rate_limit_exempt_paths.some((start) => pathWithin(namespace, path).startsWith(start)) ||
-  config.absolute_rate_limit_exempt_paths.some((start) => path.startsWith(start))
+  (config.absolute_rate_limit_exempt_paths ?? []).some((start) => path.startsWith(start))
 
 function quotaFor(quotas: readonly RateLimitQuota[], path: string): RateLimitQuota | null {
   let best: RateLimitQuota | null = null

@@ -7,16 +7,23 @@
  * - Each request gets one response.
  */
 
-import type { VaultRequest } from '@fourtwelve/protocol'
+import type { JsonObject, VaultRequest } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
-import { errorOutcome, pathSizeError, validateFields, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import {
+  errorOutcome,
+  pathSizeError,
+  validateFields,
+  wrappedErrorOutcome,
+  type ErrorResult,
+} from '@fourtwelve/vault-sdk'
 import { auditRequest } from '../audit/audit-log.ts'
 import { authenticate, checkBodyToken, checkEntity, checkTokenOfLogin } from '../auth/authenticate.ts'
 import { MISSING_STATE } from '../auth/index-checks.ts'
+import { isLockoutEnabled } from '../auth/lockout.ts'
 import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
 import { reject, type Decision, type Outcome } from '../messages/outcome.ts'
 import { requestedPath, type RequestId, type ResolvedRequest } from '../messages/resolved-request.ts'
-import { pathWithin } from '../mounts/mount.ts'
+import { pathWithin, type Mount } from '../mounts/mount.ts'
 import { namespaceOver } from '../namespaces/namespace.ts'
 import { callPrimary } from '../peers/call-primary.ts'
 import { complete, forward } from '../peers/calls.ts'
@@ -34,6 +41,7 @@ import { authorize, isCreating } from './authorize.ts'
 import { pathHelp } from './path-help.ts'
 import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
+import { validateStruct } from './struct-fields.ts'
 
 /** Of a client of this node. Its rate limit comes before everything else. */
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
@@ -159,8 +167,12 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
   const { spec, mount, params } = route
   if (spec === null) return respondWith(turn, request, wrappedErrorOutcome(404, 'unsupported path'))
   const operation = operationSpec(spec, request)
-  if (operation === undefined)
-    return respondWith(turn, request, spec.nodeLocal === true ? errorOutcome(405, '') : UNSUPPORTED_OPERATION)
+  if (operation === undefined) return respondWith(turn, request, rejectOperation(turn, mount, spec, data))
+  const mistyped =
+    spec.struct === undefined
+      ? null
+      : validateStruct(spec.struct, spec.fields ?? {}, received.operation === 'write' ? data : {})
+  if (mistyped !== null) return respondWith(turn, request, errorOutcome(400, mistyped))
   const invalid = spec.fields === undefined ? null : validateFields(spec.fields, data)
   if (invalid !== null) return respondWith(turn, request, errorOutcome(400, `Field validation failed: ${invalid}`))
   if (spec.needsUpgrade === true && isUpgrading(turn, mount)) return respondWith(turn, request, WAITING_FOR_UPGRADE)
@@ -207,4 +219,12 @@ const operationSpec = ({ operations }: PathSpec, { operation }: ResolvedRequest)
     ? undefined
     : operations[operation]
 
-const UNSUPPORTED_OPERATION = wrappedErrorOutcome(405, 'unsupported operation')
+/** On a login path, Vault first asks whose login it is, to see whether that user is locked. */
+function rejectOperation(turn: Turn, mount: Mount, spec: PathSpec, data: JsonObject): ErrorResult {
+  if (spec.nodeLocal === true) return errorOutcome(405, '')
+  if (spec.unauthenticated !== true) return wrappedErrorOutcome(405, 'unsupported operation')
+  const alias = spec.aliasField === undefined ? null : (data[spec.aliasField] ?? '')
+  return typeof alias === 'string' && (alias === '' || alias.endsWith('/')) && isLockoutEnabled({ turn, mount })
+    ? errorOutcome(500, 'failed to determine alias name from login request')
+    : errorOutcome(405, 'unsupported operation')
+}

@@ -140,8 +140,8 @@ interface EnvelopeParts {
 }
 
 function enveloped(turn: Turn, { route, audit }: ResolvedRequest, status: number, parts: EnvelopeParts): VaultReply {
-  // Vault sets the type after it has written out a 404, and not at all for paths that need no token.
-  const hasType = status !== 404 && route?.spec?.unauthenticated !== true
+  // Vault sets the type after it has written out a 202 or a 404, and not at all for paths that need no token.
+  const hasType = status === 200 && route?.spec?.unauthenticated !== true && route?.spec?.kvPreflight !== true
   return {
     status,
     index: null,

@@ -61,15 +61,11 @@ function readHaStatus({ turn }: RequestContext): Outcome {
   return { kind: 'data', data: { nodes } }
 }
 
-/** Standbys send them to the active node. Only Enterprise has the canary. */
+/** Standbys send them to the active node. */
 function gaugesFrom(node: NodeState, id: NodeId): JsonObject {
   const { echo_duration_ms, clock_skew_ms, replication_primary_canary_age_ms } =
     node.echo.standbys.get(id)?.gauges ?? NO_GAUGES
-  return {
-    echo_duration_ms,
-    clock_skew_ms,
-    ...(node.config.switches.edition === 'enterprise' ? { replication_primary_canary_age_ms } : {}),
-  }
+  return { echo_duration_ms, clock_skew_ms, replication_primary_canary_age_ms }
 }
 
 /** Over Consul, there is no raft cluster. */
@@ -98,6 +94,7 @@ function readConfiguration({ turn }: RequestContext): Outcome {
 function readAutopilot({ turn }: RequestContext): Outcome {
   const { node, now } = turn
   const nodes = knownNodes(node, now)
+  const isEnterprise = node.config.switches.edition === 'enterprise'
   const servers = nodes.map(({ id, lastContact, lastIndex, healthy, stableSince }): [string, JsonObject] => [
     id,
     {
@@ -113,8 +110,7 @@ function readAutopilot({ turn }: RequestContext): Outcome {
       stable_since: rfc3339Nano(stableSince),
       status: id === node.id ? 'leader' : 'voter',
       version: bareVersion(node.config),
-      upgrade_version: bareVersion(node.config),
-      meta: null,
+      ...(isEnterprise ? { upgrade_version: bareVersion(node.config) } : {}),
     },
   ])
   const data: JsonObject = {
@@ -122,9 +118,8 @@ function readAutopilot({ turn }: RequestContext): Outcome {
     failure_tolerance: failureTolerance(nodes),
     leader: node.id,
     voters: node.raft.voters,
-    non_voters: null,
     servers: Object.fromEntries(servers),
-    ...(node.config.switches.edition === 'enterprise' ? { optimistic_failure_tolerance: failureTolerance(nodes) } : {}),
+    ...(isEnterprise ? { optimistic_failure_tolerance: failureTolerance(nodes) } : {}),
   }
   return { kind: 'data', data }
 }

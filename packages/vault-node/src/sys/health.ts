@@ -12,6 +12,7 @@ import { gaugesOf } from '../peers/echo.ts'
 import { replicationRole } from '../records/replication-role.ts'
 import { effectiveRole, isSealed } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
+import { describeRemoval } from '../state/version.ts'
 import { LICENSE_IN_HEALTH } from './enterprise.ts'
 
 export const HEALTH: PathSpec = {
@@ -59,6 +60,7 @@ function read(context: RequestContext): Outcome {
     ...(enterprise && role === 'active' ? { last_wal: node.raft.log.lastIndex } : {}),
     ...(enterprise ? { license: LICENSE_IN_HEALTH } : {}),
     ...gaugesOf(node, now),
+    ...describeRemoval(node.config),
   }
   const status = statuses[parameterOf(node, standbyOk, perfStandbyOk)]
   return { kind: 'plain', status, body: context.request.http.method === 'HEAD' ? null : body }

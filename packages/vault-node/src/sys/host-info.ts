@@ -8,7 +8,11 @@ import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
 
-export const HOST_INFO: PathSpec = { path: 'host-info', operations: { read: { on: 'any', handle: readHost } } }
+export const HOST_INFO: PathSpec = {
+  path: 'host-info',
+  neverForward: true,
+  operations: { read: { on: 'any', handle: readHost } },
+}
 
 const all = <V extends number | string>(names: string, value: V): Readonly<Record<string, V>> =>
   Object.fromEntries(

@@ -40,6 +40,10 @@ const ID_FIELDS = { lease_id: readString, url_lease_id: readString } as const
 const RENEW_FIELDS = { ...ID_FIELDS, increment: readSeconds } as const
 const REVOKE_FIELDS = { ...ID_FIELDS, sync: readBool } as const
 const PREFIX_FIELDS = { prefix: readString, sync: readBool } as const
+const FORCE_FIELDS = {
+  ...PREFIX_FIELDS,
+  sync: withoutEffect(readBool, quietly('the response always waits, as in Vault')),
+} as const
 const TYPE_FIELDS = {
   type: readString,
   include_child_namespaces: withoutEffect(readBool, NO_IRREVOCABLE),
@@ -66,10 +70,10 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
   ...['revoke-prefix', 'revoke-force'].map((name): PathSpec => ({
     path: `${name}/:prefix*`,
     subject: 'lease-prefix',
-    fields: PREFIX_FIELDS,
+    fields: name === 'revoke-force' ? FORCE_FIELDS : PREFIX_FIELDS,
     sudo: true,
     revokes: true,
-    operations: { write: { on: 'active', handle: revokePrefix } },
+    operations: { write: { on: 'active', handle: (context) => revokePrefix(context, name === 'revoke-force') } },
   })),
 ]
 
@@ -157,22 +161,26 @@ function revoke(context: RequestContext): Outcome {
   return revokeAll(context, found === undefined ? [] : [frameOfLease(found.key, found.lease)])
 }
 
-/** Without a `/` at the end, the prefix may be the id of a lease. No revocation fails here, so none must be forced. */
-function revokePrefix(context: RequestContext): Outcome {
+/** Without a `/` at the end, the prefix may be the id of a lease. A forced revocation ignores `sync`. */
+function revokePrefix(context: RequestContext, isForced: boolean): Outcome {
   const { node, now } = context.turn
   const { prefix = '' } = fieldsOf(context.data, PREFIX_FIELDS)
   const found = prefix.endsWith('/') ? undefined : findLease(node, prefix)
-  if (found !== undefined) return revokeAll(context, [frameOfLease(found.key, found.lease)])
+  if (found !== undefined) return revokeAll(context, [frameOfLease(found.key, found.lease)], isForced)
   const { namespace } = context.mount
   const path = namespace + withTrailingSlash(prefix)
-  return revokeAll(context, namespaceOver(node, path) === namespace ? leasesUnder(node.store, path, now) : [])
+  return revokeAll(context, namespaceOver(node, path) === namespace ? leasesUnder(node.store, path, now) : [], isForced)
 }
 
 /** With `sync: false` the response does not wait for the revocation. */
-function revokeAll(context: RequestContext, roots: Iterable<NonNullable<RevokeJob['root']> | null>): Outcome {
+function revokeAll(
+  context: RequestContext,
+  roots: Iterable<NonNullable<RevokeJob['root']> | null>,
+  isForced = false,
+): Outcome {
   const { turn, request, data } = context
   if (!canRevoke(turn.node)) return TOO_MANY_REVOCATIONS
-  const { sync = true } = fieldsOf(data, REVOKE_FIELDS)
+  const sync = isForced || (fieldsOf(data, REVOKE_FIELDS).sync ?? true)
   const job = createCleanupJob([], roots[Symbol.iterator](), sync ? request : null)
   if (sync) {
     startJob(turn, job)

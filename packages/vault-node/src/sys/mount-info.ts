@@ -8,7 +8,7 @@ import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
-import type { Outcome } from '../messages/outcome.ts'
+import { invalidToken, type Outcome } from '../messages/outcome.ts'
 import {
   isAuthMount,
   mountOver,
@@ -26,6 +26,7 @@ import type { Permissions } from '../policy/policy.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { findToken } from '../tokens/find-token.ts'
 import { builtinVersion } from '../state/version.ts'
+import { limitsOf } from '../tokens/ttl.ts'
 
 /** Vault shows these settings outside of `config`. */
 const SHOWN_OUTSIDE_CONFIG: readonly string[] = ['external_entropy_access', 'seal_wrap']
@@ -53,7 +54,8 @@ export const shownLockout = ({ lockout }: Mount): JsonObject =>
 /** A mount's entry in `sys/mounts` and `sys/auth`. Lease TTLs of 0 are the system's. */
 export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   const engine = node.catalog.secret.find(({ type }) => type === mount.type)
-  const isInCatalog = engine !== undefined || node.catalog.auth.some(({ type }) => type === mount.type)
+  const isInCatalog =
+    engine === undefined ? node.catalog.auth.some(({ type }) => type === mount.type) : engine.isCore !== true
   const settings = mount.config ?? {}
   return {
     accessor: mount.accessor,
@@ -75,16 +77,23 @@ export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   }
 }
 
+/** Below `sys/internal/ui`, a lease TTL of 0 is replaced by the system's. */
+function describeForUi(node: NodeState, mount: Mount): JsonObject {
+  const { defaultTtl, maxTtl } = limitsOf(node.config, mount)
+  return { ...mountInfo(node, mount), config: shownConfig(mount, defaultTtl, maxTtl) }
+}
+
 export const tableInfo = (
   node: NodeState,
   table: MountTable,
   namespace: string,
   only: (mount: Mount) => boolean = () => true,
+  describe: (node: NodeState, mount: Mount) => JsonObject = mountInfo,
 ): JsonObject =>
   Object.fromEntries(
     mountsIn(node, table, namespace)
       .filter(only)
-      .map((mount) => [nameIn(table, mount), mountInfo(node, mount)]),
+      .map((mount) => [nameIn(table, mount), describe(node, mount)]),
   )
 
 /** Clients ask these which version of KV is mounted, before they send a request to it. */
@@ -108,10 +117,11 @@ function readVisible(context: RequestContext): Outcome {
     return { kind: 'data', data: { auth: listed(context, 'auth'), secret: listed(context, 'secret') } }
   }
   const found = findToken(node, crypto, now, presented)
-  if (found.kind !== 'found') return errorOutcome(403, 'permission denied')
+  if (found.kind !== 'found') return errorOutcome(403, invalidToken(node.config))
   const acl = aclOf(node, found.token.entry)
   const visible = (mount: Mount): boolean => isListed(mount) || hasMountAccess(acl, mount.path)
-  const infoOf = (table: MountTable): JsonObject => tableInfo(node, table, context.mount.namespace, visible)
+  const infoOf = (table: MountTable): JsonObject =>
+    tableInfo(node, table, context.mount.namespace, visible, describeForUi)
   return { kind: 'data', data: { auth: infoOf('auth'), secret: infoOf('secret') } }
 }
 
@@ -135,7 +145,7 @@ function readOne(context: RequestContext): Outcome {
     const advice = "please ensure client's policies grant access to path"
     return errorOutcome(403, `preflight capability check returned 403, ${advice} "${path}"`)
   }
-  return { kind: 'data', data: { ...mountInfo(node, mount), path: pathWithin(namespace, mount.path) } }
+  return { kind: 'data', data: { ...describeForUi(node, mount), path: pathWithin(namespace, mount.path) } }
 }
 
 /** Whether the token may access anything in the mount. `path` ends in `/`. */

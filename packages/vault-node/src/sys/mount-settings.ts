@@ -54,11 +54,7 @@ export function hasRightTypes(config: JsonObject): boolean {
 /** `system` gives 0, the system's TTL. Undefined is "not given". The error is only a part of a 400 text. */
 export function readLeaseTtl(raw: JsonValue | undefined): Result<number | undefined> {
   if (raw === undefined || raw === null || raw === '') return { value: undefined }
-  if (raw === 'system') return { value: 0 }
-  const seconds = parseSeconds(raw)
-  return 'value' in seconds && seconds.value < 0
-    ? { error: `cannot provide negative value '${seconds.value}'` }
-    : seconds
+  return raw === 'system' ? { value: 0 } : parseSeconds(raw)
 }
 
 /** With the error texts of `sys/mounts` (docs/vault/system.md#mounts). */

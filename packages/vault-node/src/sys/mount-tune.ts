@@ -11,6 +11,7 @@ import {
   readPairs,
   readString,
   withoutEffect,
+  type ErrorResult,
   type FieldTable,
 } from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../backend/context.ts'
@@ -66,15 +67,32 @@ export function writeTune(context: RequestContext, path: string): Outcome {
   if (UNTUNABLE_PATHS.some((untunable) => path.startsWith(untunable))) return errorOutcome(400, `cannot tune "${path}"`)
   const mount = mountOver(context.turn.node, context.mount.namespace + path)
   if (mount === undefined) return errorOutcome(400, `tune of path "${path}" failed: no mount entry found`)
-  const changes = readChanges(context.data, mount)
-  if ('error' in changes) return errorOutcome(400, changes.error)
-  const { user_lockout_config: given = {} } = fieldsOf(context.data, FIELDS)
-  const lockout = Object.keys(given).length === 0 ? null : tuneLockout(given, mount)
-  if (lockout !== null && 'error' in lockout) return lockout
-  if (lockout === null && Object.keys(changes.value).length === 0) return { kind: 'done' }
-  const tuned: Mount = { ...mount, ...changes.value, ...(lockout === null ? {} : { lockout }) }
+  let tuned = mount
+  for (const tune of STEPS) {
+    const next = tune(context.data, tuned)
+    if ('error' in next) {
+      if (tuned !== mount) store(context, tuned)
+      return 'status' in next ? next : errorOutcome(400, next.error)
+    }
+    if (Object.keys(next.value).length > 0) tuned = { ...tuned, ...next.value }
+  }
+  if (tuned === mount) return { kind: 'done' }
   return versionOf(tuned) > versionOf(mount) ? upgrade(context, mount, tuned) : store(context, tuned)
 }
+
+type TuneStep = (data: JsonObject, mount: Mount) => Result<Partial<Mount>> | ErrorResult
+
+/** Vault stores the settings one after another, so those before an invalid one are changed despite the error. */
+const STEPS: readonly TuneStep[] = [
+  readTtlChanges,
+  readLockoutChange,
+  readDescriptionChange,
+  readConfigChange('audit_non_hmac_request_keys', 'audit_non_hmac_response_keys'),
+  readConfigChange('listing_visibility'),
+  readTokenTypeChange,
+  readConfigChange('passthrough_request_headers', 'allowed_response_headers', 'allowed_managed_keys'),
+  (data, mount) => changeOptions(fieldsOf(data, FIELDS).options ?? {}, mount),
+]
 
 function store(context: RequestContext, tuned: Mount): Outcome {
   put(context, mountKey(tuned.path), tuned)
@@ -99,25 +117,26 @@ function upgrade({ turn, request }: RequestContext, before: Mount, tuned: Mount)
 /** 0 for a mount that was enabled without one. */
 const versionOf = ({ options }: Mount): number => Number(options?.['version'] ?? 0)
 
-function readChanges(data: JsonObject, mount: Mount): Result<Partial<Mount>> {
-  const ttls = readTtlChanges(data, mount)
-  if ('error' in ttls) return ttls
-  const { description, options: given } = fieldsOf(data, FIELDS)
-  const settings = readShownSettings(data)
-  if ('error' in settings) return settings
-  const tokenType = readTokenTypeChange(data, mount)
-  if ('error' in tokenType) return tokenType
-  const options = changeOptions(given ?? {}, mount)
-  if ('error' in options) return options
-  const config = withoutEmpty({ ...mount.config, ...settings.value })
-  return {
-    value: {
-      ...ttls.value,
-      ...(description === undefined ? {} : { description }),
-      ...(Object.keys(settings.value).length === 0 ? {} : { config }),
-      ...tokenType.value,
-      ...options.value,
-    },
+function readLockoutChange(data: JsonObject, mount: Mount): ReturnType<TuneStep> {
+  const { user_lockout_config: given = {} } = fieldsOf(data, FIELDS)
+  if (Object.keys(given).length === 0) return { value: {} }
+  const lockout = tuneLockout(given, mount)
+  return 'error' in lockout ? lockout : { value: { lockout } }
+}
+
+function readDescriptionChange(data: JsonObject): Result<Partial<Mount>> {
+  const { description } = fieldsOf(data, FIELDS)
+  return { value: description === undefined ? {} : { description } }
+}
+
+function readConfigChange(...names: readonly string[]): TuneStep {
+  return (data, mount) => {
+    const settings = readShownSettings(
+      Object.fromEntries(Object.entries(data).filter(([name]) => names.includes(name))),
+    )
+    if ('error' in settings) return settings
+    const isChanged = Object.keys(settings.value).length > 0
+    return { value: isChanged ? { config: withoutEmpty({ ...mount.config, ...settings.value }) } : {} }
   }
 }
 
@@ -130,7 +149,7 @@ function readTtlChanges(data: JsonObject, mount: Mount): Result<Partial<Mount>> 
   const defaultLeaseTtl = newDefault.value ?? mount.defaultLeaseTtl
   const maxLeaseTtl = newMax.value ?? mount.maxLeaseTtl
   if (defaultLeaseTtl === mount.defaultLeaseTtl && maxLeaseTtl === mount.maxLeaseTtl) return { value: {} }
-  if (defaultLeaseTtl > 0 && maxLeaseTtl > 0 && maxLeaseTtl < defaultLeaseTtl) {
+  if (defaultLeaseTtl !== 0 && maxLeaseTtl !== 0 && maxLeaseTtl < defaultLeaseTtl) {
     const why = `would be less than backend default lease TTL of ${defaultLeaseTtl}`
     return { error: `backend max lease TTL of ${maxLeaseTtl} ${why}` }
   }

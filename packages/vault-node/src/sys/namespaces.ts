@@ -48,6 +48,7 @@ export const NAMESPACES_PATHS: readonly PathSpec[] = [
   { path: 'namespaces', operations: { list: { on: 'any', handle: onEnterprise(list) } } },
   {
     path: 'namespaces/:name*',
+    except: /^namespaces\/api-lock\//,
     fields: FIELDS,
     operations: {
       read: { on: 'any', handle: onEnterprise(forNamespace(read)) },

@@ -18,7 +18,7 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import type { StoredPolicy } from '../policy/acl-cache.ts'
 import { IMMUTABLE_POLICIES, NON_ASSIGNABLE_POLICIES } from '../policy/built-in-policies.ts'
-import { decodePolicyText, parsePolicy } from '../policy/parse-policy.ts'
+import { decodePolicyText, findEncodingError, parsePolicy } from '../policy/parse-policy.ts'
 import { policyKey, policyPrefix } from '../storage/keys.ts'
 
 /** Finds a key of a path's stanza, in HCL or JSON. */
@@ -98,6 +98,8 @@ function writePolicy(context: RequestContext, olderField: 'rules' | null): Outco
     warnings.push("'rules' is deprecated, please use 'policy' instead")
   }
   if (written === '') return errorOutcome(400, "'policy' parameter not supplied or empty")
+  const unreadable = findEncodingError(written)
+  if (unreadable !== null) return errorOutcome(400, unreadable)
   const text = decodePolicyText(written)
   const parsed = parsePolicy(name, text)
   if ('error' in parsed) return errorOutcome(400, parsed.error)

@@ -8,7 +8,7 @@ import {
   readFloat,
   readSeconds,
   readString,
-  readStringList,
+  readStrings,
   withoutEffect,
 } from '@fourtwelve/vault-sdk'
 import { put, type Change, type RequestContext } from '../backend/context.ts'
@@ -32,10 +32,10 @@ const QUOTA_FIELDS = {
   inheritable: readBool,
 } as const
 const CONFIG_FIELDS = {
-  absolute_rate_limit_exempt_paths: readStringList,
+  absolute_rate_limit_exempt_paths: readStrings,
   enable_rate_limit_audit_logging: withoutEffect(readBool, { instead: 'rejected requests are not in the audit log' }),
   enable_rate_limit_response_headers: readBool,
-  rate_limit_exempt_paths: readStringList,
+  rate_limit_exempt_paths: readStrings,
 } as const
 
 export const QUOTA_PATHS: readonly PathSpec[] = [
@@ -101,6 +101,9 @@ function writeQuota(context: RequestContext): Outcome {
   if (role !== '') return errorOutcome(400, 'quotas for roles are not simulated: omit the role')
   const path = limitedPath(node, given)
   if (path === null) return errorOutcome(400, `invalid mount path "${sanitizePath(given)}"`)
+  if (inheritable === false && path === '') return errorOutcome(400, 'all global quotas must be inheritable')
+  if (inheritable === true && path !== '' && namespaceAt(node, path) === undefined)
+    return errorOutcome(400, 'only namespace quotas can be configured as inheritable')
   const similar = settingsOf(node).quotas.find((quota) => quota.path === path && quota.name !== name)
   if (similar !== undefined)
     return errorOutcome(400, `quota rule with similar properties exists under the name "${similar.name}"`)

@@ -2,7 +2,7 @@
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-formats'
-import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { errorOutcome, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
@@ -16,10 +16,12 @@ const readPath = (path: string, handle: (context: RequestContext) => Outcome): P
   operations: { read: { on: 'any', handle } },
 })
 
+const EXPERIMENTS = ['events.alpha1', 'core.audit.events.alpha1', 'secrets.import.alpha1']
+
 export const SERVER_INFO_PATHS: readonly PathSpec[] = [
   { path: 'version-history', operations: { list: { on: 'any', handle: listVersions } } },
   { ...readPath('config/state/sanitized', readConfig), neverForward: true },
-  readPath('experiments', () => ({ kind: 'data', data: { available: ['events.alpha1'], enabled: [] } })),
+  readPath('experiments', () => ({ kind: 'data', data: { available: EXPERIMENTS, enabled: [] } })),
   readPath('plugins/catalog', listPlugins),
   {
     path: 'plugins/catalog/:type',
@@ -97,7 +99,9 @@ function listPlugins({ turn }: RequestContext): Outcome {
 }
 
 function listPluginsOfType({ turn, params }: RequestContext): Outcome {
-  return { kind: 'keys', keys: namesOf(catalogOf(turn.node), params['type'] ?? '') }
+  const { type = '' } = params
+  if (!['auth', 'database', 'secret'].includes(type)) return wrappedErrorOutcome(405, 'unsupported operation')
+  return { kind: 'keys', keys: namesOf(catalogOf(turn.node), type) }
 }
 
 function count({ turn }: RequestContext, name: string, prefix: string): Outcome {

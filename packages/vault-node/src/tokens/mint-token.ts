@@ -72,7 +72,9 @@ const EMPTY: ReadonlyMap<string, StoredValue> = new Map()
 export function sealToken(turn: Turn, token: NewToken): MintedToken {
   const { node, crypto } = turn
   const entry = entryOf(turn, token, '', '')
-  const sealed = sealEntry(crypto, entry, {
+  // The format has no negative TTL, so such a token is sealed as one that has expired already.
+  const expired = token.ttl < 0 ? { ...entry, creationTime: micros(turn.now - 2 * MICROS_PER_SECOND), ttl: 1 } : null
+  const sealed = sealEntry(crypto, expired ?? entry, {
     parent: token.parent === '' ? '' : (node.store.getIn<TokenEntry>(TOKEN_PREFIX, token.parent)?.accessor ?? ''),
     namespaceId: namespaceIdOf(node, token.namespace),
     legacy: node.config.switches.consistent_tokens === 'off',

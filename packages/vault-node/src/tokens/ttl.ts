@@ -28,6 +28,9 @@ export type TtlGrant =
   /** Vault: 500 `past the max TTL, cannot renew`. */
   | { readonly kind: 'past-max' }
 
+/** The error when something new is past its maximum, which only a mount with a negative one causes. */
+export const NEGATIVE_MAX_TTL = 'max TTL must be greater than zero'
+
 export function calculateTtl(limits: TtlLimits, wish: TtlRequest): TtlGrant {
   const { increment = 0, backendTtl = 0, backendMaxTtl = 0, explicitMaxTtl = 0, period = 0 } = wish
   const { now, issueTime = now } = wish

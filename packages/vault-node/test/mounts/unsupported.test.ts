@@ -10,6 +10,10 @@ describe('a request that needs what only a real Vault has', () => {
   it('gets an error that says so, in addition to the error for an unknown path', () => {
     const node = oneNode()
     expect(errorsOf(node, 'GET', 'sys/pprof/heap')).toEqual([expect.any(String), 'not simulated: sys/pprof'])
+    expect(errorsOf(node, 'POST', 'sys/namespaces/api-lock/lock/n1')).toEqual([
+      expect.any(String),
+      'not simulated: sys/namespaces/api-lock',
+    ])
     expect(errorsOf(node, 'POST', 'pki/issue/web')).toEqual([
       expect.any(String),
       expect.stringMatching(/^not simulated: pki \(available: .*\bkv\b.*\)$/),

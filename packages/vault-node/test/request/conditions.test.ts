@@ -166,13 +166,10 @@ describe('a plain standby', () => {
     expect(ask(FOLLOWS)).toBe(412)
   })
 
-  it('cannot forward a request that only this node may serve', () => {
+  it.each(['sys/metrics', 'sys/host-info', 'sys/config/state/sanitized'])('redirects %s to the active node', (path) => {
     const made = group()
     become(made, FOLLOWS, 'plain-standby')
-    expect(made.ask(FOLLOWS, 'GET', 'sys/metrics').reply).toMatchObject({
-      status: 400,
-      body: { errors: ['cannot forward local-only request'] },
-    })
+    expect(made.ask(FOLLOWS, 'GET', path).reply).toMatchObject({ status: 307, redirectTo: 'n0' })
   })
 
   it('knows of no active node if it was the active one, and rejects forwarded requests', () => {

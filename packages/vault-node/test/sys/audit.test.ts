@@ -139,14 +139,20 @@ describe('sys/audit', () => {
       options: { file_path: '/var/log/audit.log', mode: '0640' },
     }
     expect(node.ask('GET', 'sys/audit').body).toMatchObject({ data: { 'file/': device }, 'file/': device })
-    expect(enable({}, 'file/x')).toMatchObject({ status: 400, body: { errors: ['path already in use'] } })
+    expect(enable({}, 'file/x')).toMatchObject({
+      status: 400,
+      body: { errors: ['path already in use: invalid configuration'] },
+    })
   })
 
   it.each([
-    [{ type: 'nosuch' }, 'unknown backend type: "nosuch"'],
+    [{ type: 'nosuch' }, 'unknown backend type: "nosuch": invalid configuration'],
     [{ type: 'socket' }, 'audit devices of type socket are not simulated: use file'],
-    [{ type: 'file' }, 'file_path is required'],
-    [{ type: 'file', options: { file_path: 'x', format: 'xml' } }, 'unknown format type "xml"'],
+    [{ type: 'file' }, 'unable to create new audit backend: "file_path" is required: invalid configuration'],
+    [
+      { type: 'file', options: { file_path: 'x', format: 'xml' } },
+      'unable to create new audit backend: unsupported "format": invalid configuration',
+    ],
   ])('rejects %j', (body, error) => {
     expect(node.ask('POST', 'sys/audit/x', body)).toMatchObject({ status: 400, body: { errors: [error] } })
   })
@@ -162,7 +168,7 @@ it.each([
   ['prefix', 'a', 'allow_audit_log_prefixing'],
   ['mode', '0755', 'executable'],
   ['mode', '0601', 'executable'],
-  ['file_path', '', 'file_path is required'],
+  ['file_path', '', 'file path is required'],
 ])('a device with the %s %j is refused', (name, value, why) => {
   expect(enable({ [name]: value })).toMatchObject({ status: 400, body: { errors: [expect.stringContaining(why)] } })
   expect(node.auditLines).toEqual([])

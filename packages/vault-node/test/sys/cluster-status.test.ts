@@ -100,7 +100,6 @@ describe('sys/storage/raft/autopilot/state', () => {
       optimistic_failure_tolerance: 1,
       leader: 'n0',
       voters: ['n0', 'n1', 'n2'],
-      non_voters: null,
     })
     expect(objectAt(reply, 'data.servers.n1')).toEqual({
       id: 'n1',
@@ -116,7 +115,6 @@ describe('sys/storage/raft/autopilot/state', () => {
       status: 'voter',
       version: '1.18.5',
       upgrade_version: '1.18.5',
-      meta: null,
     })
     expect(part(reply, 'data.servers.n0.status')).toBe('leader')
   })

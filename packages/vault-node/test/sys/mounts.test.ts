@@ -156,7 +156,6 @@ describe('tune of a mount', () => {
       { default_lease_ttl: 3600, max_lease_ttl: 1800 },
       'backend max lease TTL of 1800 would be less than backend default lease TTL of 3600',
     ],
-    ['secret', { default_lease_ttl: '-5s' }, "cannot provide negative value '-5'"],
     ['secret', { token_type: 'batch' }, "'token_type' can only be modified on auth mounts"],
     ['secret', { options: { version: '1' } }, 'cannot downgrade mount from version 2'],
     ['secret', { options: { version: '3' } }, 'invalid version provided: 3'],
@@ -165,5 +164,38 @@ describe('tune of a mount', () => {
     ['none', { default_lease_ttl: 1 }, 'tune of path "none/" failed: no mount entry found'],
   ])('rejects for %s: %j', (path, body, error) => {
     expect(node.ask('POST', `sys/mounts/${path}/tune`, body)).toMatchObject(refusal(error))
+  })
+})
+
+describe('as in Vault 1.19.0', () => {
+  it('a tune keeps the settings before an invalid one', () => {
+    const body = { max_lease_ttl: '1h', listing_visibility: 'all', passthrough_request_headers: 'a' }
+    expect(node.ask('POST', 'sys/mounts/secret/tune', body)).toMatchObject(refusal('invalid listing_visibility all'))
+    expect(dataOf('sys/mounts/secret')['config']).toEqual({
+      default_lease_ttl: 0,
+      force_no_cache: false,
+      max_lease_ttl: 3600,
+    })
+  })
+
+  it.each(['service', 'batch'])('a negative default TTL makes a %s token that has expired', (type) => {
+    expect(node.ask('POST', 'sys/auth/token/tune', { default_lease_ttl: '-100' }).status).toBe(204)
+    const auth = node.ask('POST', 'auth/token/create', { type, policies: ['default'] }).body?.['auth'] as JsonObject
+    expect(auth['lease_duration']).toBe(-100)
+    expect(node.ask('GET', 'auth/token/lookup-self', undefined, auth['client_token'] as string).status).toBe(403)
+  })
+
+  it('a negative maximum TTL allows no token', () => {
+    expect(node.ask('POST', 'sys/auth/token/tune', { max_lease_ttl: '-1' }).status).toBe(204)
+    expect(node.ask('POST', 'auth/token/create', { policies: ['default'] }).body).toEqual({
+      errors: [expect.stringContaining('max TTL must be greater than zero')],
+    })
+  })
+
+  it('the preflight request of a client shows the TTLs in effect, and no type of mount', () => {
+    expect(node.ask('GET', 'sys/internal/ui/mounts/secret').body).toMatchObject({
+      data: { config: { default_lease_ttl: 2_764_800, max_lease_ttl: 2_764_800 } },
+      mount_type: '',
+    })
   })
 })

@@ -21,7 +21,7 @@ it('sys/plugins/catalog lists what can be enabled', () => {
     detailed: expect.arrayContaining([expect.objectContaining({ name: 'kv', type: 'secret', builtin: true })]),
   })
   expect(dataOf('sys/plugins/catalog/auth', 'LIST')).toMatchObject({ keys: expect.arrayContaining(['userpass']) })
-  expect(node.ask('LIST', 'sys/plugins/catalog/other').status).toBe(404)
+  expect(node.ask('LIST', 'sys/plugins/catalog/other').status).toBe(405)
 })
 
 it('sys/internal/counters counts tokens', () => {

@@ -5,6 +5,7 @@ import { parseSeconds } from '@fourtwelve/vault-formats'
 import {
   entrySizeError,
   errorOutcome,
+  refuseRelativePath,
   withTrailingSlash,
   wrappedErrorOutcome,
   type Outcome,
@@ -28,7 +29,9 @@ const keyOf = (context: PluginContext): StorageKey<JsonObject> => context.path
 
 function read(context: PluginContext): Outcome {
   const data = context.storage.get(keyOf(context))
-  return data === undefined ? { kind: 'missing' } : { kind: 'data', data, leaseDuration: leaseDuration(context, data) }
+  // Earlier releases stored such paths, so what exists stays within reach.
+  if (data === undefined) return refuseRelativePath('read', context.path) ?? { kind: 'missing' }
+  return { kind: 'data', data, leaseDuration: leaseDuration(context, data) }
 }
 
 /** Seconds until clients read again: the secret's own `ttl` or `lease`, or the mount's. */
@@ -40,12 +43,14 @@ function leaseDuration(context: PluginContext, data: JsonObject): number {
 }
 
 function list(context: PluginContext): Outcome {
-  const prefix = withTrailingSlash(context.path)
-  return { kind: 'keys', keys: context.storage.list(prefix) }
+  const keys = context.storage.list(withTrailingSlash(context.path))
+  return (keys.length === 0 ? refuseRelativePath('list', context.path) : null) ?? { kind: 'keys', keys }
 }
 
 function write(context: PluginContext): Outcome {
   if (context.path === '') return errorOutcome(400, 'missing path')
+  const relative = refuseRelativePath('write', context.path)
+  if (relative !== null && !context.storage.has(keyOf(context))) return relative
   const body = context.body
   if (Object.keys(body).length === 0) return errorOutcome(400, 'missing data fields')
   const tooLarge = entrySizeError(body)
@@ -55,6 +60,8 @@ function write(context: PluginContext): Outcome {
 }
 
 function remove(context: PluginContext): Outcome {
+  const relative = refuseRelativePath('delete', context.path)
+  if (relative !== null && !context.storage.has(keyOf(context))) return relative
   context.storage.put(keyOf(context), null)
   return { kind: 'done' }
 }

@@ -4,7 +4,7 @@ import { MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import { parseMicros, type Result } from '@fourtwelve/vault-formats'
 import type { TtlLimits } from '@fourtwelve/vault-sdk'
 import type { TokenEntry, TokenType } from '../../records/token-entry.ts'
-import { calculateTtl } from '../../tokens/ttl.ts'
+import { calculateTtl, NEGATIVE_MAX_TTL } from '../../tokens/ttl.ts'
 import type { CreateRequest } from './create-request.ts'
 import type { TokenRole } from './token-roles.ts'
 
@@ -54,8 +54,7 @@ export function chooseTtls(
       : ttls(max.value, before)
   }
   const grant = calculateTtl(limits, { explicitMaxTtl: max.value, period: every.value, increment: ttl.value, now })
-  if (grant.kind === 'past-max')
-    throw new Error(`a new token of ${ttl.value} s is past its maximum: check the mount's limits`)
+  if (grant.kind === 'past-max') return { error: NEGATIVE_MAX_TTL }
   return ttls(grant.ttl, [...before, ...grant.warnings])
 }
 

@@ -67,7 +67,6 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
     sudo: true,
     operations: {
       list: { on: 'any', handle: listAccessors },
-      read: { on: 'any', handle: () => wrappedErrorOutcome(404, 'unsupported path') },
     },
   },
 ]

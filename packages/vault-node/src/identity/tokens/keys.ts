@@ -15,7 +15,7 @@ import {
 import type { RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
-import { DEFAULT_KEY, NAMED_KEYS, NEW_KEY, newRing, rotated, type NamedKey } from './named-key.ts'
+import { DEFAULT_KEY, NAMED_KEYS, NEW_KEY, replaceRing, rotated, type NamedKey } from './named-key.ts'
 import { rolesWith } from './token-role.ts'
 
 /** hvac and Terraform send the default of a day with every key. */
@@ -56,9 +56,9 @@ function show(key: NamedKey): JsonObject {
   }
 }
 
-/** An update keeps what it does not name. Another algorithm replaces the keys. */
+/** An update keeps what it does not name. Another algorithm retires both keys. */
 function write(context: RequestContext, name: string): Outcome {
-  const { node, crypto } = context.turn
+  const { node, crypto, now } = context.turn
   const before = NAMED_KEYS.named(context, name) ?? NEW_KEY
   const given = fieldsOf(context.data, FIELDS)
   const { rotation_period: rotationPeriod = before.rotationPeriod } = given
@@ -79,7 +79,7 @@ function write(context: RequestContext, name: string): Outcome {
     verificationTtl,
     algorithm,
     allowedClientIds: given.allowed_client_ids ?? before.allowedClientIds,
-    ring: keepsRing ? before.ring : newRing(crypto, algorithm),
+    ring: keepsRing ? before.ring : replaceRing(crypto, before, algorithm, now),
   })
 }
 

@@ -37,8 +37,9 @@ export const NEW_KEY: NamedKey = {
 /** Every namespace has it. */
 export const DEFAULT_KEY = 'default'
 
-export const NAMED_KEYS: NamedEntries<NamedKey> = namedEntries<NamedKey>(below('oidc/key/'), (name) =>
-  name === DEFAULT_KEY ? { ...NEW_KEY, allowedClientIds: ['*'] } : undefined,
+export const NAMED_KEYS: NamedEntries<NamedKey> = namedEntries<NamedKey>(
+  below('oidc/key/'),
+  new Map([[DEFAULT_KEY, { ...NEW_KEY, allowedClientIds: ['*'] }]]),
 )
 
 export const newRing = (crypto: CryptoPort, algorithm: SigningAlgorithm): KeyRing => ({
@@ -56,6 +57,15 @@ export function rotated(crypto: CryptoPort, { ring, algorithm }: NamedKey, ttl: 
   const last = { key: current, expiresAt: micros(now + ttl * MICROS_PER_SECOND) }
   const kept = [last, ...retired.filter(({ expiresAt }) => expiresAt > now)].slice(0, RETIRED_MAX)
   return { current: next, next: newSigningKey(crypto, algorithm), retired: kept }
+}
+
+/** Makes keys of another algorithm. The tokens of the old ones can still be checked. */
+export function replaceRing(crypto: CryptoPort, key: NamedKey, algorithm: SigningAlgorithm, now: Micros): KeyRing {
+  const expiresAt = micros(now + key.verificationTtl * MICROS_PER_SECOND)
+  const { ring } = key
+  const retired =
+    ring === null ? [] : [{ key: ring.next, expiresAt }, { key: ring.current, expiresAt }, ...ring.retired]
+  return { ...newRing(crypto, algorithm), retired: retired.slice(0, RETIRED_MAX) }
 }
 
 /** Those whose tokens may be valid. */

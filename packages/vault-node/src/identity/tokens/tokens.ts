@@ -6,6 +6,7 @@
 import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import {
   ANY_CLAIMS,
+  describeMalformedToken,
   goQuote,
   isSignedBy,
   jwkOf,
@@ -96,14 +97,28 @@ function introspect({ turn, mount, data }: RequestContext): Outcome {
     body: error === null ? { active: true } : { active: false, error },
   })
   const token = parseToken(text)
-  if (token === null) return answer('error parsing token: go-jose/go-jose: compact JWS format must have three parts')
+  if (token === null) return answer(`error parsing token: ${describeMalformedToken(text)}`)
   if (!isSignedBy(token, publishedKeys(node, mount, now).map(publicKeyOf), turn.crypto.rsa))
     return answer('unable to validate the token signature')
   const audiences = clientId === '' ? [] : [clientId]
   const invalid = registeredClaimsError(token.claims, { ...ANY_CLAIMS, issuer: issuerOf(node, mount), audiences }, now)
-  if (invalid !== null) return answer(`error validating claims: ${invalid}`)
+  if (invalid !== null) return answer(`error validating claims: ${describeAsGoJose(invalid)}`)
   const { sub } = token.claims
   const entity = typeof sub === 'string' ? entityOf(node, sub) : undefined
   if (entity === undefined) return answer('entity was not found')
   return answer(entity.disabled ? 'entity is disabled' : null)
+}
+
+/** Vault checks identity tokens with another library than logins, which has other words for each claim. */
+const GO_JOSE_ERRORS: Readonly<Record<string, string>> = {
+  iss: 'invalid issuer claim (iss)',
+  aud: 'invalid audience claim (aud)',
+  exp: 'token is expired (exp)',
+  nbf: 'token not valid yet (nbf)',
+  iat: 'token issued in the future (iat)',
+}
+
+function describeAsGoJose(error: string): string {
+  const text = GO_JOSE_ERRORS[/\((\w+)\) claim/.exec(error)?.[1] ?? '']
+  return text === undefined ? error : `go-jose/go-jose/jwt: validation failed, ${text}`
 }

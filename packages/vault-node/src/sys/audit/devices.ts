@@ -49,6 +49,8 @@ function listDevices({ turn }: RequestContext): Outcome {
 
 const pathOf = ({ params }: RequestContext): string => sanitizePath(params['path'] ?? '')
 
+const INVALID = 'invalid configuration'
+
 /** A new device gets a test entry first. */
 function enableDevice(context: RequestContext): Outcome {
   const { turn, data } = context
@@ -59,7 +61,7 @@ function enableDevice(context: RequestContext): Outcome {
   const isTaken = settingsOf(turn.node).auditDevices.some(
     (one) => one.path.startsWith(path) || path.startsWith(one.path),
   )
-  if (isTaken) return errorOutcome(400, 'path already in use')
+  if (isTaken) return errorOutcome(400, `path already in use: ${INVALID}`)
   const error =
     typeError(type) ??
     optionError(options) ??
@@ -82,17 +84,19 @@ function typeError(type: string): string | null {
   if (type === 'file') return null
   return type === 'socket' || type === 'syslog'
     ? `audit devices of type ${type} are not simulated: use file`
-    : `unknown backend type: "${type}"`
+    : `unknown backend type: "${type}": ${INVALID}`
 }
 
 function optionError(options: Readonly<Record<string, string>>): string | null {
   const { file_path = options['path'], format = 'json', mode = '600' } = options
-  if (file_path === undefined || file_path.trim() === '') return 'file_path is required'
+  const refuse = (why: string): string => `unable to create new audit backend: ${why}: ${INVALID}`
+  if (file_path === undefined) return refuse('"file_path" is required')
+  if (file_path.trim() === '') return refuse('file path is required')
   if (format === 'jsonx') return 'the format jsonx is not simulated: use json'
-  if (format !== 'json') return `unknown format type "${format}"`
+  if (format !== 'json') return refuse('unsupported "format"')
   for (const name of ['hmac_accessor', 'log_raw', 'elide_list_responses']) {
     const value = options[name] ?? 'true'
-    if (!TRUE.has(value) && !FALSE.has(value)) return `strconv.ParseBool: parsing "${value}": invalid syntax`
+    if (!TRUE.has(value) && !FALSE.has(value)) return refuse(`unable to parse "${name}"`)
   }
   if (!/^[0-7]{1,10}$/.test(mode)) return `strconv.ParseUint: parsing "${mode}": invalid syntax`
   return (Number.parseInt(mode, 8) & 0o111) === 0 ? null : `file mode ${mode} is executable: use one such as 0600`

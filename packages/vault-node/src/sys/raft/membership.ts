@@ -19,6 +19,7 @@ export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
 export const RAFT_JOIN: PathSpec = {
   path: 'storage/raft/join',
   fields: { leader_api_addr: withoutEffect(readString, FIXED), retry: withoutEffect(readBool, FIXED) },
+  struct: 'JoinRequest',
   operations: { write: { on: 'any', handle: join } },
 }
 

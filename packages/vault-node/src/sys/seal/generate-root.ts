@@ -1,7 +1,8 @@
 /** `sys/generate-root`, `sys/generate-recovery-token`, `sys/decode-token` (docs/vault/system.md#generate-root). */
 
-import { fromBase64, fromUtf8, randomBase62, utf8 } from '@fourtwelve/protocol'
-import { fieldsOf, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
+import { fromUtf8, randomBase62, utf8 } from '@fourtwelve/protocol'
+import { decodeGoBase64 } from '@fourtwelve/vault-formats'
+import { errorOutcome, fieldsOf, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
@@ -24,6 +25,7 @@ export const GENERATE_ROOT_PATHS: readonly PathSpec[] = [
   {
     path: 'generate-root/attempt',
     fields: START_FIELDS,
+    struct: 'GenerateRootInitRequest',
     openBefore2: 'generate-root',
     alwaysForward: true,
     operations: {
@@ -35,6 +37,7 @@ export const GENERATE_ROOT_PATHS: readonly PathSpec[] = [
   {
     path: 'generate-root/update',
     fields: SHARE_FIELDS,
+    struct: 'GenerateRootUpdateRequest',
     openBefore2: 'generate-root',
     alwaysForward: true,
     operations: {
@@ -81,11 +84,20 @@ function whileSealed(handle: (context: RequestContext) => Outcome): (context: Re
 function decode({ data }: RequestContext): Outcome {
   const { encoded_token: encoded = '', otp: password = '' } = fieldsOf(data, DECODE_FIELDS)
   const otp = utf8(password)
-  const bytes = fromBase64(encoded.padEnd(Math.ceil(encoded.length / 4) * 4, '='))
-  if (bytes === null) return wrappedErrorOutcome(500, "error decoding base64'd token: illegal base64 data")
+  if (password === '') return errorOutcome(500, `error xoring token: ${describeMissingOtp(encoded)}`)
+  const decoded = decodeGoBase64(encoded.padEnd(Math.ceil(encoded.length / 4) * 4, '='))
+  if ('error' in decoded) return errorOutcome(500, `error decoding base64'd token: ${decoded.error}`)
+  const bytes = decoded.value
   if (bytes.length !== otp.length) {
     const lengths = `${bytes.length} != ${otp.length}`
-    return wrappedErrorOutcome(500, `error xoring token: length of byte slices is not equivalent: ${lengths}`)
+    return errorOutcome(500, `error xoring token: length of byte slices is not equivalent: ${lengths}`)
   }
   return { kind: 'data', data: { token: fromUtf8(xor(bytes, otp)) ?? '' } }
+}
+
+/** Without a password, Vault tries an older format, in which both values are base64. */
+function describeMissingOtp(encoded: string): string {
+  const first = decodeGoBase64(encoded)
+  if ('error' in first) return `error decoding first base64 value: ${first.error}`
+  return `decoded ${first.value.length === 0 ? 'first' : 'second'} base64 value is nil or empty`
 }

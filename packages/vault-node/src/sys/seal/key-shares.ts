@@ -82,5 +82,8 @@ export function addShare(
   return { state: given.every((one) => valid.has(one)) ? 'complete' : 'wrong', shares: [] }
 }
 
-export const WRONG_SHARES =
-  'unable to retrieve stored keys: invalid key: failed to decrypt keys from storage: cipher: message authentication failed'
+/** A rekey tries the shares on a seal without a name. */
+export const describeWrongShares = (seal: string): string =>
+  `invalid key: failed to decrypt keys from storage: error decrypting seal wrapped value\nerror decrypting using seal ${seal}: cipher: message authentication failed`
+
+export const WRONG_SHARES: string = `unable to retrieve stored keys: ${describeWrongShares('shamir')}`

@@ -11,13 +11,13 @@ import { SEAL_KEY } from '../../storage/keys.ts'
 import { SHARE_REPEATED } from './generate-token.ts'
 import {
   addShare,
+  describeWrongShares,
   readShare,
   sealError,
   sealOf,
   SHARE_FIELDS,
   shareLists,
   sharesOf,
-  WRONG_SHARES,
 } from './key-shares.ts'
 import { PGP_NOT_SIMULATED } from './seal.ts'
 
@@ -29,8 +29,9 @@ const START_FIELDS = {
   require_verification: readBool,
 } as const
 
-const rekeyPath = (path: string, fields: FieldTable, operations: PathSpec['operations']): PathSpec => ({
+const rekeyPath = (path: string, struct: string, fields: FieldTable, operations: PathSpec['operations']): PathSpec => ({
   path,
+  struct,
   fields,
   openBefore2: 'rekey',
   alwaysForward: true,
@@ -38,13 +39,13 @@ const rekeyPath = (path: string, fields: FieldTable, operations: PathSpec['opera
 })
 
 export const REKEY_PATHS: readonly PathSpec[] = [
-  rekeyPath('rekey/init', START_FIELDS, {
+  rekeyPath('rekey/init', 'RekeyRequest', START_FIELDS, {
     read: { on: 'any', handle: ({ turn }) => status(turn.node) },
     write: { on: 'active', handle: start },
     delete: { on: 'active', handle: cancel },
   }),
-  rekeyPath('rekey/update', SHARE_FIELDS, { write: { on: 'active', handle: update } }),
-  rekeyPath('rekey/verify', SHARE_FIELDS, {
+  rekeyPath('rekey/update', 'RekeyUpdateRequest', SHARE_FIELDS, { write: { on: 'active', handle: update } }),
+  rekeyPath('rekey/verify', 'RekeyVerificationUpdateRequest', SHARE_FIELDS, {
     read: { on: 'any', handle: ({ turn }) => verificationStatus(turn.node) },
     write: { on: 'active', handle: verify },
     delete: { on: 'active', handle: restartVerification },
@@ -120,7 +121,7 @@ function update(context: RequestContext): Outcome {
   if (error !== null) return errorOutcome(400, error)
   const { state, shares } = addShare(crypto, sealOf(node), rekey, share)
   node.keyOperations.rekey = { ...rekey, shares }
-  if (state === 'wrong') return errorOutcome(500, `failed to read root key: ${WRONG_SHARES}`)
+  if (state === 'wrong') return errorOutcome(500, `failed to read root key: ${describeWrongShares('')}`)
   if (state === 'incomplete') return status(node)
   const verification = rekey.requiresVerification ? { nonce: randomUuid(crypto), shares: [] } : null
   if (verification === null) install(context, rekey)

@@ -27,7 +27,7 @@ import { effectiveRole, isSealed } from '../../state/node-condition.ts'
 import type { NodeState } from '../../state/node-state.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import { mintRootToken } from '../../tokens/mint-token.ts'
-import { BUILD_DATE } from '../../state/version.ts'
+import { BUILD_DATE, describeRemoval } from '../../state/version.ts'
 import {
   addShare,
   readShare,
@@ -59,10 +59,16 @@ export const SEAL_PATHS: readonly PathSpec[] = [
   {
     path: 'init',
     fields: { ...INIT_FIELDS, ...IDLE_INIT_FIELDS },
+    struct: 'InitRequest',
     operations: { read: { on: 'any', handle: readInit }, write: { on: 'any', handle: initialize } },
   },
   { path: 'seal', skipsCommitWait: true, operations: { write: { on: 'any', handle: seal } } },
-  { path: 'unseal', fields: UNSEAL_FIELDS, operations: { write: { on: 'any', handle: unseal } } },
+  {
+    path: 'unseal',
+    fields: UNSEAL_FIELDS,
+    struct: 'UnsealRequest',
+    operations: { write: { on: 'any', handle: unseal } },
+  },
   { path: 'seal-status', operations: { read: { on: 'any', handle: ({ turn }) => sealStatus(turn.node) } } },
 ]
 
@@ -89,6 +95,7 @@ function sealStatus(node: NodeState): Outcome {
     ...(isSealed(node) ? {} : { cluster_name: node.clusterName, cluster_id: node.cluster }),
     recovery_seal: false,
     storage_type: node.config.switches.storage,
+    ...describeRemoval(node.config),
   }
   return { kind: 'plain', status: 200, body }
 }

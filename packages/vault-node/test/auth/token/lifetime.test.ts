@@ -128,8 +128,8 @@ describe('a revocation', () => {
 describe('the other paths', () => {
   it('list accessors, but do not read one', () => {
     expect(node.ask('GET', 'auth/token/accessors')).toMatchObject({
-      status: 404,
-      body: { errors: ['1 error occurred:\n\t* unsupported path\n\n'] },
+      status: 405,
+      body: { errors: ['1 error occurred:\n\t* unsupported operation\n\n'] },
     })
     expect(node.ask('LIST', 'auth/token/accessors/')).toMatchObject({ status: 200 })
   })

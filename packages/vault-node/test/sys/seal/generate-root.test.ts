@@ -81,10 +81,10 @@ describe('sys/generate-recovery-token', () => {
 
 describe('sys/decode-token', () => {
   it.each([
-    [{ encoded_token: '!' }, "error decoding base64'd token: illegal base64 data"],
+    [{ encoded_token: '!', otp: 'a' }, "error decoding base64'd token: illegal base64 data at input byte 0"],
     [{ encoded_token: 'YWJj', otp: 'ab' }, 'error xoring token: length of byte slices is not equivalent: 3 != 2'],
   ])('rejects %j', (body, error) => {
     const reply = oneNode().ask('PUT', 'sys/decode-token', body, null)
-    expect(reply).toMatchObject(rejection(500, `1 error occurred:\n\t* ${error}\n\n`))
+    expect(reply).toMatchObject(rejection(500, error))
   })
 })

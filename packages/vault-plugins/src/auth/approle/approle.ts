@@ -27,7 +27,13 @@ import { TIDY_PATH } from './tidy.ts'
 
 const LOGIN_FIELDS = { role_id: readString, secret_id: readString } as const
 
-const PATHS = [loginPath(LOGIN_FIELDS, login), TIDY_PATH, ...ROLE_PATHS, ...SETTING_PATHS, ...SECRET_ID_PATHS]
+const PATHS = [
+  { ...loginPath(LOGIN_FIELDS, login), aliasField: 'role_id' },
+  TIDY_PATH,
+  ...ROLE_PATHS,
+  ...SETTING_PATHS,
+  ...SECRET_ID_PATHS,
+]
 
 export const approle: AuthMethod = { type: 'approle', paths: () => PATHS, renewalTerms }
 

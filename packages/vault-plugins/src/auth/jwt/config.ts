@@ -15,6 +15,7 @@ import {
   readString,
   readStringList,
   withoutEffect,
+  type FieldValues,
   type Outcome,
   type PathSpec,
   type PluginContext,
@@ -43,6 +44,8 @@ const REMOTE_FIELDS = {
   oidc_response_mode: withoutEffect(readString, NO_BROWSER),
   oidc_response_types: withoutEffect(readStringList, NO_BROWSER),
   provider_config: withoutEffect(readMap, NO_REQUESTS),
+  namespace_in_state: withoutEffect(readBool, NO_BROWSER),
+  unsupported_critical_cert_extensions: withoutEffect(readStringList, NO_REQUESTS),
 } as const
 
 const FIELDS = {
@@ -50,8 +53,6 @@ const FIELDS = {
   jwt_supported_algs: readStringList,
   bound_issuer: readString,
   default_role: readString,
-  namespace_in_state: withoutEffect(readBool, NO_BROWSER),
-  unsupported_critical_cert_extensions: withoutEffect(readStringList, NO_REQUESTS),
   oidc_client_secret: withoutEffect(readString, NO_BROWSER),
   jwks_url: readString,
   jwks_pairs: withoutEffect((data, field) => ({ value: data[field] }), NO_REQUESTS),
@@ -96,6 +97,7 @@ function read(context: PluginContext): Outcome {
     oidc_response_mode: '',
     oidc_response_types: [],
     provider_config: {},
+    unsupported_critical_cert_extensions: [],
     ...config.remote,
   }
   return { kind: 'data', data }
@@ -115,6 +117,8 @@ function write(context: PluginContext): Outcome {
   if (remote.length + Math.min(1, keys.length) !== 1) return errorOutcome(400, ONE_SOURCE)
   const { oidc_client_id: client = '', oidc_client_secret: secret = '' } = given
   if ((client === '') !== (secret === '')) return errorOutcome(400, HALF_A_CLIENT)
+  if (client !== '' && (given.oidc_discovery_url ?? '') === '')
+    return errorOutcome(400, "'oidc_discovery_url' must be set for OIDC")
   for (const name of remote)
     if (context.keysPublishedAt(given[name] ?? '') === null) return errorOutcome(400, `${name} ${NO_NETWORK}`)
   if (keys.some((key) => parsePublicKey(key) === null))
@@ -122,18 +126,34 @@ function write(context: PluginContext): Outcome {
   const unknown = algorithms.find((name) => !isAlgorithm(name))
   if (unknown !== undefined)
     return errorOutcome(400, `invalid jwt_supported_algs: unsupported signing algorithm ${goQuote(unknown)}`)
+  const invalid = checkBrowserSettings(given)
+  if (invalid !== null) return errorOutcome(400, invalid)
   const config: JwtConfig = {
     keys,
     algorithms,
     boundIssuer: given.bound_issuer ?? '',
     defaultRole: given.default_role ?? '',
     remote: Object.fromEntries(
-      [...REMOTE_URLS, ...Object.keys(REMOTE_FIELDS)].flatMap((name) => {
-        const value = context.data[name]
-        return value === undefined ? [] : [[name, value]]
-      }),
+      Object.entries(given).flatMap(([name, value]) =>
+        value !== undefined && (name in REMOTE_FIELDS || REMOTE_URLS.some((url) => url === name))
+          ? [[name, value]]
+          : [],
+      ),
     ),
   }
   context.storage.put(CONFIG_KEY, config)
   return { kind: 'done' }
+}
+
+/** Logins in a browser are not simulated, but a configuration that Vault rejects must not pass here. */
+function checkBrowserSettings(given: FieldValues<typeof FIELDS>): string | null {
+  const { oidc_response_mode: mode = '', oidc_response_types: types = [], provider_config: provider = {} } = given
+  if (!types.every((type) => type === 'code' || type === 'id_token'))
+    return `invalid response_types [${types.join(' ')}]. 'code' and 'id_token' are allowed`
+  if (!['', 'query', 'form_post'].includes(mode)) return `invalid response_mode: ${goQuote(mode)}`
+  if (mode !== 'form_post' && types.includes('id_token'))
+    return 'query response_mode may not be used with an id_token response_type'
+  return Object.keys(provider).length > 0 && typeof provider['provider'] !== 'string'
+    ? "invalid provider_config: 'provider' field not found in provider_config"
+    : null
 }

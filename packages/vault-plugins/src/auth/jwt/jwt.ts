@@ -5,6 +5,7 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import {
+  describeMalformedToken,
   goQuote,
   isSignedBy,
   parseToken,
@@ -55,11 +56,14 @@ function login(context: PluginContext): Outcome {
   const token = parseToken(given.jwt)
   const invalid =
     token === null || !isSignedBy(token, keysOf(config, context), context.crypto.rsa)
-      ? 'error verifying token signature: no known key successfully validated the token signature'
+      ? `error verifying token signature: ${token === null && !HAS_THREE_PARTS.test(given.jwt) ? describeMalformedToken(given.jwt) : NO_KEY}`
       : (algorithmError(token, config) ?? registeredClaimsError(token.claims, expectedBy(role, config), now))
   if (token === null || invalid !== null) return errorOutcome(400, `error validating token: ${invalid}`)
   return grant(name, role, token.claims)
 }
+
+const HAS_THREE_PARTS = /^(?:[\w-]{2,}\.){2}[\w-]*$/
+const NO_KEY = 'no known key successfully validated the token signature'
 
 const algorithmError = ({ algorithm }: SignedToken, { algorithms }: JwtConfig): string | null =>
   algorithms.length === 0 || algorithms.includes(algorithm)

@@ -27,6 +27,7 @@ import { hashPassword, USERS, USERS_PATHS } from './users.ts'
 const LOGIN: PathSpec = {
   path: 'login/:username*',
   unauthenticated: true,
+  aliasField: 'username',
   fields: { username: readString, password: readString },
   operations: { write: { on: 'shared', handle: forName('username', login) } },
 }
@@ -42,13 +43,12 @@ function login(context: PluginContext, name: string): Outcome {
   if (!isName(name)) return errorOutcome(404, 'unsupported path')
   if (context.isLocked(name)) return errorOutcome(403, 'permission denied')
   const { password = '' } = fieldsOf(context.data, { password: readString })
-  // On login paths, Vault does not print `1 error occurred:`.
-  if (password === '') return errorOutcome(500, 'missing password')
   const user = USERS.named(context, name)
+  const response = password === '' ? errorOutcome(400, 'invalid credentials') : INVALID_CREDENTIALS
   // Only users that exist are counted, so that made-up names fill no storage.
-  if (user === undefined) return INVALID_CREDENTIALS
+  if (user === undefined) return response
   const passwordHash = hashPassword(context, name, password)
-  if (passwordHash !== user.passwordHash) return { kind: 'failed-login', alias: name, response: INVALID_CREDENTIALS }
+  if (password === '' || passwordHash !== user.passwordHash) return { kind: 'failed-login', alias: name, response }
   if (!mayLogInFrom(context, user.token)) return errorOutcome(403, 'permission denied')
   return { kind: 'login', alias: name, displayName: name, meta: { username: name }, parameters: user.token }
 }

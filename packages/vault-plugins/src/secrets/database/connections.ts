@@ -5,7 +5,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote, type Result } from '@fourtwelve/vault-formats'
+import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
 import {
   entriesBelow,
   errorOutcome,
@@ -22,6 +22,7 @@ import {
   type Outcome,
   type PathSpec,
   type PluginContext,
+  type StorageReader,
 } from '@fourtwelve/vault-sdk'
 import { newPassword } from './credentials.ts'
 import { NO_DATABASE } from './no-database.ts'
@@ -32,6 +33,8 @@ export interface Connection {
   readonly allowedRoles: readonly string[]
   readonly rootRotationStatements: readonly string[]
   readonly passwordPolicy: string
+  /** Absent in older data, where it counts as true. */
+  readonly isVerified?: boolean
   /** Whatever else was sent: `connection_url`, `username`, `password`. */
   readonly details: JsonObject
 }
@@ -60,9 +63,16 @@ const DETAIL_FIELDS = {
 const CONNECTIONS: Entries<Connection> = entriesBelow('config/', 'any')
 
 /** The error is that of a 500. */
-export function findConnection(context: PluginContext, name: string): Result<Connection> {
-  const value = CONNECTIONS.named(context, name)
+export function findConnection(storage: StorageReader, name: string): Result<Connection> {
+  const value = CONNECTIONS.get(storage, name)
   return value === undefined ? { error: `failed to find entry for connection with name: ${goQuote(name)}` } : { value }
+}
+
+/** Returns the error for a role whose connection is missing or does not allow it, or null. */
+export function checkRole(storage: StorageReader, role: string, dbName: string): string | null {
+  const connection = findConnection(storage, dbName)
+  if ('error' in connection) return connection.error
+  return matchesGlob(connection.value.allowedRoles, role) ? null : `${goQuote(role)} is not an allowed role`
 }
 
 export const CONNECTION_PATHS: readonly PathSpec[] = [
@@ -95,6 +105,13 @@ function show(connection: Connection): JsonObject {
     allowed_roles: allowedRoles,
     root_credentials_rotate_statements: rootRotationStatements,
     password_policy: passwordPolicy,
+    verify_connection: connection.isVerified ?? true,
+    // Automatic rotation of the root password is not simulated.
+    disable_automated_rotation: false,
+    rotation_period: 0,
+    rotation_schedule: '',
+    rotation_window: 0,
+    skip_static_role_import_rotation: false,
   }
 }
 
@@ -114,6 +131,7 @@ function write(context: PluginContext, name: string): Outcome {
     allowedRoles: given.allowed_roles ?? before.allowedRoles,
     rootRotationStatements: given.root_rotation_statements ?? before.rootRotationStatements,
     passwordPolicy: given.password_policy ?? before.passwordPolicy,
+    isVerified: given.verify_connection ?? before.isVerified ?? true,
     details: { ...before.details, ...details },
   }
   if (connection.pluginName === '') return errorOutcome(400, 'empty plugin name')
@@ -137,13 +155,13 @@ const PASSWORD_IN_URL =
 
 /** Vault connects again. */
 function reset(context: PluginContext, name: string): Outcome {
-  const found = findConnection(context, name)
+  const found = findConnection(context.storage, name)
   return 'error' in found ? wrappedErrorOutcome(500, found.error) : { kind: 'done' }
 }
 
 /** From now on, only Vault knows the password. */
 function rotate(context: PluginContext, name: string): Outcome {
-  const found = findConnection(context, name)
+  const found = findConnection(context.storage, name)
   if ('error' in found) return wrappedErrorOutcome(500, found.error)
   const { details } = found.value
   const missing = ['username', 'password'].find((field) => typeof details[field] !== 'string' || details[field] === '')

@@ -5,7 +5,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
+import { goQuote, type Result } from '@fourtwelve/vault-formats'
 import {
   errorOutcome,
   readString,
@@ -17,7 +17,7 @@ import {
   type SecretsEngine,
   type StorageReader,
 } from '@fourtwelve/vault-sdk'
-import { CONNECTION_PATHS, findConnection } from './connections.ts'
+import { CONNECTION_PATHS, checkRole, findConnection } from './connections.ts'
 import { newPassword, newUsername } from './credentials.ts'
 import { ROLE_PATHS, ROLES } from './roles.ts'
 import { STATIC_ROLE_PATHS } from './static-roles.ts'
@@ -30,17 +30,15 @@ const CREDS: PathSpec = {
 
 const PATHS = [...CONNECTION_PATHS, ...ROLE_PATHS, ...STATIC_ROLE_PATHS, CREDS]
 
-export const database: SecretsEngine = { type: 'database', paths: () => PATHS, leaseTerms }
+export const database: SecretsEngine = { type: 'database', isCore: true, paths: () => PATHS, leaseTerms }
 
 function createUser(context: PluginContext): Outcome {
   const { params, crypto, now } = context
   const name = params['name'] ?? ''
   const role = ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, `unknown role: ${name}`)
-  const connection = findConnection(context, role.dbName)
-  if ('error' in connection) return wrappedErrorOutcome(500, connection.error)
-  if (!matchesGlob(connection.value.allowedRoles, name))
-    return wrappedErrorOutcome(500, `${goQuote(name)} is not an allowed role`)
+  const refusal = checkRole(context.storage, name, role.dbName)
+  if (refusal !== null) return wrappedErrorOutcome(500, refusal)
   if (role.credentialType !== 'password')
     return errorOutcome(400, `unsupported credential_type: ${goQuote(role.credentialType)}`)
   const username = newUsername(crypto, now, context.displayName, name)
@@ -57,7 +55,7 @@ function createUser(context: PluginContext): Outcome {
 function leaseTerms(storage: StorageReader, { role: stored }: JsonObject): Result<LeaseTerms> {
   const name = typeof stored === 'string' ? stored : ''
   const role = ROLES.get(storage, name)
-  return role === undefined
-    ? { error: `error during renew: could not find role with name ${goQuote(name)}` }
-    : { value: { ttl: role.defaultTtl, maxTtl: role.maxTtl } }
+  if (role === undefined) return { error: `error during renew: could not find role with name ${goQuote(name)}` }
+  const connection = findConnection(storage, role.dbName)
+  return 'error' in connection ? connection : { value: { ttl: role.defaultTtl, maxTtl: role.maxTtl } }
 }

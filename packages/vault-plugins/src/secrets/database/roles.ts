@@ -45,7 +45,7 @@ const FIELDS = {
   rollback_statements: withoutEffect(readStrings, NO_DATABASE),
 } as const
 
-const CREDENTIAL_TYPES: ReadonlySet<string> = new Set(['password', 'rsa_private_key', 'client_certificate'])
+export const CREDENTIAL_TYPES: ReadonlySet<string> = new Set(['password', 'rsa_private_key', 'client_certificate'])
 
 export const ROLES: Entries<Role> = entriesBelow('role/', 'any')
 

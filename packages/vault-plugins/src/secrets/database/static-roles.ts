@@ -4,7 +4,7 @@
  */
 
 import { hex, micros, MICROS_PER_SECOND, utf8, wholeSeconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
-import { goQuote, matchesGlob, rfc3339Nano } from '@fourtwelve/vault-formats'
+import { rfc3339Nano } from '@fourtwelve/vault-formats'
 import {
   entriesBelow,
   errorOutcome,
@@ -21,10 +21,10 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { findConnection } from './connections.ts'
+import { checkRole } from './connections.ts'
 import { OF_EACH_KIND, PASSWORD_LENGTH } from './credentials.ts'
-import { ROLES } from './roles.ts'
 import { NO_DATABASE } from './no-database.ts'
+import { CREDENTIAL_TYPES, ROLES } from './roles.ts'
 
 interface StaticRole {
   readonly dbName: string
@@ -81,6 +81,7 @@ function show(role: StaticRole, context: PluginContext): JsonObject {
     last_vault_rotation: rfc3339Nano(lastRotation(role, context.now)),
     rotation_period: role.period,
     rotation_statements: role.statements,
+    skip_import_rotation: false,
     username: role.username,
   }
 }
@@ -100,11 +101,15 @@ function write(context: PluginContext, name: string): Outcome {
     return errorOutcome(400, 'username is a required field to create a static account')
   if (before !== undefined && before.username !== username)
     return errorOutcome(400, 'cannot update static account username')
+  if (!CREDENTIAL_TYPES.has(given.credential_type ?? 'password'))
+    return errorOutcome(400, `invalid credential_type "${given.credential_type}"`)
   if ((given.rotation_schedule ?? '') !== '' || (given.credential_type ?? 'password') !== 'password')
     return errorOutcome(400, 'static roles are simulated with rotation_period and passwords only')
   if (period === undefined)
     return errorOutcome(400, 'one of rotation_schedule or rotation_period must be provided to create a static account')
   if (period < PERIOD_MIN) return errorOutcome(400, `rotation_period must be ${PERIOD_MIN} seconds or more`)
+  const refusal = before === undefined ? checkRole(context.storage, name, dbName) : null
+  if (refusal !== null) return wrappedErrorOutcome(500, refusal)
   const role: StaticRole = {
     dbName,
     username,
@@ -119,10 +124,8 @@ function readCredentials(context: PluginContext, name: string): Outcome {
   const { now, crypto } = context
   const role = STATIC_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, `unknown role: ${name}`)
-  const connection = findConnection(context, role.dbName)
-  if ('error' in connection) return wrappedErrorOutcome(500, connection.error)
-  if (!matchesGlob(connection.value.allowedRoles, name))
-    return wrappedErrorOutcome(500, `${goQuote(name)} is not an allowed role`)
+  const refusal = checkRole(context.storage, name, role.dbName)
+  if (refusal !== null) return wrappedErrorOutcome(500, refusal)
   const rotated = lastRotation(role, now)
   const random = hex(crypto.mac(utf8(`password of ${context.mountUuid} ${name} since ${rotated}`)))
   const data: JsonObject = {
@@ -135,8 +138,13 @@ function readCredentials(context: PluginContext, name: string): Outcome {
   return { kind: 'data', data }
 }
 
+const ROTATION_FAILED =
+  'unable to finish rotating credentials; retries will continue in the background but it is also safe to retry manually'
+
 function rotate(context: PluginContext, name: string): Outcome {
   const role = STATIC_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, 'no static role found for role name')
+  const refusal = checkRole(context.storage, name, role.dbName)
+  if (refusal !== null) return wrappedErrorOutcome(500, `${ROTATION_FAILED}: ${refusal}`)
   return STATIC_ROLES.store(context, name, { ...role, rotatedAt: context.now })
 }

@@ -26,7 +26,6 @@ import {
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
 import { configOf, DELETE_VERSION_AFTER_DISABLED, type Kv2Config } from './config.ts'
-import { invalidPath, unlessTrailingSlash } from './invalid-path.ts'
 import { DATA_MISSING, readVersion, versionData, versionFields } from './read-version.ts'
 import {
   emptyMetadata,
@@ -44,17 +43,15 @@ const DATA_FIELDS = { options: readMap, data: readMap } as const
 
 export const DATA: PathSpec = {
   path: 'data/:path*',
+  // The path of a secret never ends in a slash.
+  except: /\/$/,
   fields: { path: readString, version: readInt, ...DATA_FIELDS },
   exists: (context) => metadataOf(context) !== undefined,
   operations: {
-    read: {
-      on: 'any',
-      handle: unlessTrailingSlash('get', (context) => readVersion(context, 'data', (data) => data)),
-    },
-    list: { on: 'any', handle: (context) => invalidPath(context, 'list') },
+    read: { on: 'any', handle: (context) => readVersion(context, 'data', (data) => data) },
     write: { on: 'active', handle: write },
     patch: { on: 'active', handle: patch },
-    delete: { on: 'active', handle: unlessTrailingSlash('delete', remove) },
+    delete: { on: 'active', handle: remove },
   },
 }
 

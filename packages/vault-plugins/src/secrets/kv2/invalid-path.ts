@@ -22,7 +22,7 @@ export const INVALID_PATH: PathSpec = {
 
 const ROOTS: ReadonlySet<string> = new Set(['metadata', 'data', 'delete', 'undelete', 'destroy'])
 
-export function invalidPath(context: PluginContext, command: KvCommand): Outcome {
+function invalidPath(context: PluginContext, command: KvCommand): Outcome {
   const warning = ROOTS.has(context.path)
     ? 'Non-listing operations on the root of a K/V v2 mount are not supported.'
     : `Invalid path for a versioned K/V secrets engine. See the API docs for the appropriate API endpoints to use. If using the Vault CLI, use 'vault kv ${command}' for this operation.`
@@ -34,9 +34,3 @@ export const unlessRoot =
   (command: KvCommand, handle: (context: PluginContext) => Outcome): ((context: PluginContext) => Outcome) =>
   (context) =>
     ROOTS.has(context.path) ? invalidPath(context, command) : handle(context)
-
-/** The path of a secret never ends in `/`. */
-export const unlessTrailingSlash =
-  (command: KvCommand, handle: (context: PluginContext) => Outcome): ((context: PluginContext) => Outcome) =>
-  (context) =>
-    context.path.endsWith('/') ? invalidPath(context, command) : handle(context)

@@ -61,7 +61,7 @@ describe('a userpass login', () => {
     expect(logIn('ann', { password: 'no' })).toMatchObject(refusal)
     expect(logIn('unknown')).toMatchObject(refusal)
     for (const body of [{}, { password: '' }]) {
-      expect(logIn('ann', body)).toMatchObject({ status: 500, body: { errors: ['missing password'] } })
+      expect(logIn('ann', body)).toMatchObject({ status: 400, body: { errors: ['invalid credentials'] } })
     }
   })
 

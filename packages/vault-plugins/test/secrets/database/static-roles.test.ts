@@ -36,6 +36,8 @@ test.each<[body: JsonObject, error: string]>([
 test('its name and its user are not those of others', () => {
   const node = nodeWithDatabase()
   expect(node.ask('POST', 'database/static-roles/app', ROLE).status).toBe(400)
+  expect(node.ask('POST', 'database/static-roles/fixed', ROLE).status).toBe(500)
+  node.ask('POST', 'database/config/db', { ...CONNECTION, allowed_roles: '*' })
   node.ask('POST', 'database/static-roles/fixed', ROLE)
   expect(node.ask('POST', 'database/static-roles/fixed', { ...ROLE, username: 'other' }).status).toBe(400)
   expect(node.ask('GET', 'database/static-creds/none').status).toBe(400)
