@@ -22,7 +22,7 @@ export function checkAutoRotatePeriod(seconds: number): void {
     reject('auto rotate period must be 0 to disable or at least an hour')
 }
 
-export const KEY_DEFAULTS: Omit<Key, 'type'> = {
+const KEY_DEFAULTS: Omit<Key, 'type'> = {
   size: 0,
   derived: false,
   convergent: false,
