@@ -39,14 +39,14 @@ const HEADERS = fc.subarray([
   'Empty:',
 ])
 
-/** An empty line may precede a request. */
-const newlines = fc.constantFrom('', '', '\r\n')
+/** These may follow a POST. */
+const newlines = fc.constantFrom('', '', '\r\n', '\n', '\r\n\r\n')
 
 const withLength = fc
   .tuple(METHOD, TARGET, HEADERS, BODY, newlines, fc.constantFrom('Content-Length', 'content-length', 'CONTENT-LENGTH'))
-  .map(([method, target, headers, body, before, name]): SentRequest => {
+  .map(([method, target, headers, body, after, name]): SentRequest => {
     const fields = [...headers, ...(body === '' ? [] : [`${name}: ${body.length}`])]
-    return { method, target, body, wire: `${before}${head(method, target, fields)}${body}` }
+    return { method, target, body, wire: `${head(method, target, fields)}${body}${method === 'POST' ? after : ''}` }
   })
 
 const EXTENSION = fc.constantFrom('', '', ';a=b', ';q="x;y"', ';LIST')

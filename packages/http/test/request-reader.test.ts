@@ -62,7 +62,8 @@ const CHUNKED = `${POST}Transfer-Encoding: chunked\r\n\r\n`
 const NEXT = 'GET /v1/next HTTP/1.1\r\nHost: x\r\n\r\n'
 
 test.each([
-  ['an empty line before it', `\r\n${POST}\r\n`, ''],
+  ['an empty line after it', `${POST}\r\n\r\n`, ''],
+  ['two line ends after its body', `${POST}Content-Length: 2\r\n\r\n{}\r\n\r\n`, '{}'],
   ['a length with spaces after it', `${POST}Content-Length: 5  \t\r\n\r\nLIST `, 'LIST '],
   ['a length after a tab', `${POST}Content-Length:\t5\r\n\r\nLIST `, 'LIST '],
   ['a length with leading zeros', `${POST}Content-Length: 0005\r\n\r\nLIST `, 'LIST '],
@@ -80,6 +81,7 @@ test.each([
 })
 
 test.each([
+  ['an empty line before it', `\r\n${POST}\r\n`],
   ['bare newlines', 'GET /v1/odd HTTP/1.1\nHost: x\n\n'],
   ['a repeated length', `${POST}Content-Length: 5\r\nContent-Length: 5\r\n\r\nLIST `],
   ['two lengths in one header', `${POST}Content-Length: 5, 5\r\n\r\nLIST `],
@@ -100,6 +102,12 @@ test.each([
   ['HTTP/0.9', 'GET /v1/odd\r\n\r\n'],
 ])('%s is invalid, and nothing after it is read', (_, sent) => {
   for (const pieces of [[sent + NEXT], (sent + NEXT).split('')]) expect(read(pieces)).toEqual([['invalid']])
+})
+
+test.each(['POST', 'PUT'])('a line end after the body of a %s leaves the connection idle', (method) => {
+  const reader = new RequestReader(LIMITS)
+  reader.add(Buffer.from(`${method} /v1/a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}\r\n`))
+  expect([reader.next().kind, reader.next().kind, reader.incompletePart]).toEqual(['request', 'incomplete', null])
 })
 
 test.each([false, true])('a large snapshot is kept only if it is admitted (chunks: %s)', (isChunked) => {

@@ -189,6 +189,7 @@ describe('paths', () => {
     ['/v1/secret/data/a%20b', 'secret/data/a b'],
     ['/v1/secret/data/a%2Fb', 'secret/data/a/b'],
     ['/v1/secret/data/%C3%A9t%C3%A9', 'secret/data/été'],
+    ['/v1/secret/data/\xc3\xa9t%C3\xa9', 'secret/data/été'],
     ['/v1/secret/data/a+b', 'secret/data/a+b'],
     ['/v1/secret/data/%25', 'secret/data/%'],
     ['/v1/secret/data/%ff', 'secret/data/\ufffd'],
@@ -614,6 +615,13 @@ describe('listen and close', () => {
     expect(await received).toContain('204 No Content')
     await closed
     socket.destroy()
+  })
+
+  test('plain HTTP to a TLS port gets an explanation', async () => {
+    const secure = await serveNode({ tls: { key: KEY, cert: CERTIFICATE } })
+    const response = await fetch(`http://127.0.0.1:${secure.port}/v1/sys/health`)
+    expect([response.status, await response.text()]).toEqual([400, 'Client sent an HTTP request to an HTTPS server.\n'])
+    await secure.close()
   })
 
   test('TLS returns the same responses', async () => {

@@ -3,11 +3,11 @@
  * and each response is a stream, and its parser rejects the method LIST.
  */
 
-import { createServer as createPlainServer, type Server, type Socket } from 'node:net'
-import { createServer as createTlsServer } from 'node:tls'
+import { createServer, type Socket } from 'node:net'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { CLOSE_GRACE_MS } from './options.ts'
+import { createTlsHandshake } from './tls-handshake.ts'
 
 export interface HttpServer {
   /** Returns the port: 0 picks a free one. Rejects if the operating system does. */
@@ -31,13 +31,15 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
     connections.set(socket, new Connection(socket, options))
     socket.on('close', () => connections.delete(socket))
   }
-  // A client that has sent its last request still reads the response.
-  const shared = { allowHalfOpen: true, noDelay: true }
-  const server: Server =
-    tls === undefined
-      ? createPlainServer(shared, accept)
-      : createTlsServer({ ...shared, ...tls, ALPNProtocols: ['http/1.1'] }, accept)
   const { readHeaders, readRequest, response, idle } = options.limits
+  const begin = tls === undefined ? accept : createTlsHandshake(tls, readHeaders / MICROS_PER_MS, accept)
+  /** Also those whose handshake has not ended. */
+  const sockets = new Set<Socket>()
+  // A client that has sent its last request still reads the response.
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    sockets.add(socket.on('close', () => sockets.delete(socket)))
+    begin(socket)
+  })
   const shortestMs = Math.min(readHeaders, readRequest, response, idle) / MICROS_PER_MS
   const interval = Math.min(CHECK_INTERVAL_MAX_MS, Math.max(CHECK_INTERVAL_MIN_MS, shortestMs / 4))
   const timer = setInterval(() => {
@@ -62,7 +64,7 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
     close: () =>
       new Promise((resolve) => {
         const grace = setTimeout(() => {
-          for (const socket of connections.keys()) socket.destroy()
+          for (const socket of sockets) socket.destroy()
         }, CLOSE_GRACE_MS)
         server.close(() => {
           clearTimeout(grace)

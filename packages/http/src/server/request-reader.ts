@@ -66,6 +66,11 @@ const LINE_END = Buffer.from('\r\n')
 const HEAD_END = Buffer.from('\r\n\r\n')
 /** Bytes of a line with the size of a chunk and its extensions. */
 const CHUNK_LINE_MAX = 4096
+/**
+ * Between two requests, Go waits as an idle connection for this many bytes. After a POST, it skips those of them that
+ * are CR or LF, which old clients send after a body. Anywhere else, an empty line is an invalid request.
+ */
+const PEEKED_BYTES = 4
 
 export class RequestReader {
   readonly #limits: SizeLimits
@@ -79,6 +84,8 @@ export class RequestReader {
   /** It is decided once for a request, when its body passes the usual limit. */
   #use: BodyUse | null = null
   #dropped = 0
+  /** Of the last request, until the next one begins. */
+  #lastMethod: string | null = null
 
   constructor(limits: SizeLimits, admitSnapshot?: AdmitSnapshot) {
     this.#admitSnapshot = admitSnapshot
@@ -93,7 +100,7 @@ export class RequestReader {
   /** Where the next request stops; null if there is nothing of it. */
   get incompletePart(): 'head' | 'body' | null {
     if (this.#head !== null) return 'body'
-    return this.length > 0 ? 'head' : null
+    return this.length > 0 && this.#lastMethod === null ? 'head' : null
   }
 
   add(bytes: Buffer): void {
@@ -111,6 +118,7 @@ export class RequestReader {
       this.#use = null
       this.#dropped = 0
       const { method, target, headers, version, isLast } = head
+      this.#lastMethod = method
       return { kind: 'request', request: { method, target, headers, body, version, isLast } }
     }
     this.#head = head
@@ -118,6 +126,11 @@ export class RequestReader {
   }
 
   #readHead(): Head | typeof INCOMPLETE | ReadError {
+    if (this.#lastMethod !== null) {
+      if (this.length < PEEKED_BYTES) return INCOMPLETE
+      if (this.#lastMethod === 'POST') this.#received.take(this.#received.text(0, PEEKED_BYTES).search(/[^\r\n]|$/))
+      this.#lastMethod = null
+    }
     const { length } = this
     const end = this.#received.find(HEAD_END, Math.max(0, this.#searched - HEAD_END.length))
     if ((end === -1 ? length : end) > this.#limits.headers) return { kind: 'headers-too-large' }
@@ -157,8 +170,8 @@ export class RequestReader {
   }
 }
 
-/** An empty line may precede a request. */
-const REQUEST_LINE = /^(?:\r\n)?([\w!#$%&'*+.^`|~-]+) ([!-~]+) HTTP\/(1\.[01])\r\n/
+/** Go accepts bytes above ASCII in the target. */
+const REQUEST_LINE = /^([\w!#$%&'*+.^`|~-]+) ([!-~\x80-\xff]+) HTTP\/(1\.[01])\r\n/
 const HEADER = /([\w!#$%&'*+.^`|~-]+):[\t ]*([\t -~\x80-\xff]*)\r\n/y
 const LENGTH = /^\d{1,15}$/
 /** These bytes are invalid in every head, so there is no need to wait for its end. */
