@@ -1,13 +1,13 @@
 # cut blocks all traffic between two nodes: replication, acknowledgements, forwarding. Clients still reach both.
 question: What does a standby return during a partition from the active node, and after it heals?
 answer:
-  Stale reads for one to two election timeouts, and 412 for newer indexes. Writes are redirected to the active node
-  with 307, or fail with 500. Then every request fails with 500. When the partition heals, the standby catches up by
+  Stale reads for one to three election timeouts, and 412 for newer indexes. Writes are redirected to the active node
+  with 307, or fail with 500. Then every request is redirected. When the partition heals, the standby catches up by
   itself.
 runtime: simulation # the cut must happen between a write and its response
 topology: { standbys: 2 }
 lag: 50ms
-server: { election_timeout: 10s } # n1 notices the loss of the active node after one to two timeouts
+server: { election_timeout: 10s } # n1 notices the loss of the active node after one to three timeouts
 network: { forwarding: 10ms }
 given:
   secrets: { secret/data/app: { v: 1 } }
@@ -60,11 +60,11 @@ steps:
     post: auth/token/create
     body: { type: batch, policies: [default] }
     expect: { status: 200, served_by: n1 }
-  - { wait: 15s }
-  - note: n1 has given up the active node. Now it cannot serve reads either.
+  - { wait: 25s }
+  - note: n1 has given up the active node. Now it redirects reads, too.
     node: n1
     get: secret/data/app
-    expect: { status: 500, error: local node not active but active cluster node not found, within: 1ms }
+    expect: { status: 200, served_by: n0, body: { data.data.v: 3 }, within: 1ms }
   - { heal: n0->n1 }
   - { wait_until: applied, node: n1 }
   - { node: n1, get: secret/data/app, index: written, expect: { status: 200, served_by: n1, body: { data.data.v: 3 } } }
@@ -77,4 +77,4 @@ steps:
     get: secret/data/app
     expect: { status: 200, served_by: n1, body: { data.data.v: 4, data.metadata.version: 5 } }
 expect:
-  must_happen: [http_412 == 4, http_500 == 2, ok == 12]
+  must_happen: [http_412 == 4, http_500 == 1, ok == 13]

@@ -1,11 +1,10 @@
-# `vault operator step-down` before maintenance. The active node transfers its leadership to the most up-to-date
-# standby,
-# so there is no election timeout.
+# `vault operator step-down` before maintenance. The active node pauses for half a second, then transfers its leadership
+# to the most up-to-date standby, so there is no election timeout. That node sets itself up before it serves requests.
 question: What do clients see when the active node steps down under load?
 answer:
-  Writes are unavailable for about 30ms, as long as a single write takes here. Requests at that moment fail with 500,
-  or are redirected to a node that is no longer active. One retry of the Go client is enough. Tokens and indexes stay
-  valid.
+  Writes are unavailable for about 600ms, and a standby can redirect them for a second longer. Requests hang, then
+  fail with 500 or are redirected to a node that is no longer active. The Go client's retries save almost every write; it
+  gives up at a second redirect. Tokens and indexes stay valid.
 topology: { standbys: 2 }
 lag: 50ms
 server:
@@ -48,10 +47,10 @@ steps:
   - { node: active, get: secret/data/app, index: written, expect: 200 }
 expect:
   thresholds:
-    write_outage: [max<100ms]
-    unexpected{client:go}: [count==0]
+    write_outage: [max>500ms, max<800ms]
+    unexpected{client:go}: [rate<0.01]
   live:
     thresholds:
-      write_outage: [max<1s]
-      unexpected{client:go}: [count==0]
+      write_outage: [max>400ms, max<2s]
+      unexpected{client:go}: [rate<0.05]
   must_happen: [elections == 1, http_500 >= 1, 'retries{client:go} >= 1']

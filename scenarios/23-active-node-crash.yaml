@@ -1,34 +1,33 @@
 # kill -9 on the active node while three of four standbys lag by two seconds. The lag delays when a standby applies
-# entries,
-# not when it persists them: every acknowledged write is on the disks of a majority.
+# entries, not when it persists them: every acknowledged write is on the disks of a majority.
 question: The active node crashes while standbys lag. Is anything lost? How long do writes fail?
 answer:
-  No acknowledged write is lost, even if no standby had applied it. Writes are unavailable for one to two election
-  timeouts. The Go client's retries are enough; without retries, requests fail or are redirected to the crashed node.
+  No acknowledged write is lost, even if no standby had applied it. Writes are unavailable for about ten seconds,
+  or two election timeouts. Standbys redirect them to the crashed node. The Go client's two retries end long before
+  that.
 topology: { standbys: 4 }
 lag:
   default: 2s
   links: { n0->n4: 20ms }
 server:
-  election_timeout: 1s # Vault's default is about 5s
   # Responses do not wait for the lagging standby. Otherwise earlier writes would be acknowledged after the crash.
   replication: { best_effort_wal_wait_duration: 50ms }
   service_time: { read: 200us, write: 500us }
-duration: 9s
+duration: 22s
 cooldown: 6s
 given:
   secrets: { secret/data/app: { v: 0 } }
 clients:
   - name: go
-    sessions: 40
-    arrival: { rate: 60/s }
+    sessions: 100
+    arrival: { rate: 15/s }
     mitigation: go
     flow: &write
       - { put: 'secret/data/${session}', body: { data: { v: 1 } } }
-  - { name: bare, sessions: 40, arrival: { rate: 60/s }, flow: *write }
+  - { name: bare, sessions: 40, arrival: { rate: 15/s }, flow: *write }
   - name: reader
     sessions: 20
-    arrival: { rate: 60/s }
+    arrival: { rate: 15/s }
     flow:
       - { get: secret/data/app }
 steps:
@@ -46,7 +45,6 @@ steps:
     node: n1
     get: secret/data/app
     expect: { status: 200, served_by: n1 }
-  - { wait: 3s }
   - { wait_until: active }
   - note: The new active node has applied its whole log.
     node: active
@@ -61,10 +59,5 @@ steps:
   - { node: n0, get: auth/token/lookup-self, token: tok, expect: 200 }
 expect:
   thresholds:
-    write_outage: [max>500ms, max<3s]
-    unexpected{client:go}: [count==0]
-  live:
-    thresholds:
-      write_outage: [max>500ms, max<6s]
-      unexpected{client:go}: [rate<0.05]
-  must_happen: [kills == 1, elections >= 1, 'unexpected{client:bare} >= 1', 'retries{client:go} >= 1', http_412 >= 1]
+    write_outage: [max>4500ms, max<20s]
+  must_happen: [kills == 1, elections >= 1, 'unexpected{client:bare} >= 1', 'unexpected{client:go} >= 1', http_412 >= 1]

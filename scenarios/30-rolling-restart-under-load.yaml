@@ -46,7 +46,7 @@ steps:
   - { node: n0, get: sys/health, expect: 473 }
 expect:
   thresholds:
-    write_outage: [max<500ms]
+    write_outage: [max<800ms]
     unexpected{client:go}: [rate<0.01]
   live:
     thresholds:

@@ -135,7 +135,7 @@ const results = (name: string): ReturnType<typeof readResult<{ sections: readonl
 
 function measuredOn(name: string): string {
   const { date, machine } = results(name)
-  const script = name === 'package' || name === 'probe' ? `bench:${name}` : name
+  const script = ['package', 'probe', 'failover'].includes(name) ? `bench:${name}` : name
   const hardware = `${machine.cores} cores (${machine.cpu})`
   return `\`npm run ${script}\` measured this on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}:`
 }
@@ -205,6 +205,7 @@ const LISTS: Readonly<Record<string, string>> = {
   commands: await writeCommandReference(),
   bench: resultText('bench'),
   soak: resultText('soak'),
+  failover: resultText('failover'),
   scenarios: Object.entries(TOPICS)
     .map(([topic, numbers]) => `\n## ${topic}\n\n${scenarioList(numbers)}`)
     .join(''),

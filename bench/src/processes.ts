@@ -25,8 +25,13 @@ export function newFolder(): string {
   return folder
 }
 
-export function startProcess(file: string, words: readonly string[], stderr: 'inherit' | 'ignore' = 'inherit'): Child {
-  const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr] })
+export function startProcess(
+  file: string,
+  words: readonly string[],
+  stderr: 'inherit' | 'ignore' = 'inherit',
+  env: NodeJS.ProcessEnv = process.env,
+): Child {
+  const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr], env })
   running.add(child)
   child.stdout.resume()
   return child.on('exit', () => running.delete(child))
@@ -37,13 +42,13 @@ export async function firstLine(child: Child): Promise<string> {
   throw new Error(`this command ended before it was ready: ${child.spawnargs.join(' ')}`)
 }
 
-/** With SIGINT, so that a profile is written. */
-export async function stopProcess(child: Child): Promise<void> {
+/** By default with SIGINT, so that a profile is written. */
+export async function stopProcess(child: Child, signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
   if (!running.has(child)) return
-  child.kill('SIGINT')
+  child.kill(signal)
   await once(child, 'exit')
 }
 
 export async function stopProcesses(): Promise<void> {
-  await Promise.all(Array.from(running, stopProcess))
+  await Promise.all(Array.from(running, (child) => stopProcess(child)))
 }

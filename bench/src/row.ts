@@ -10,8 +10,12 @@ export interface Spread {
   readonly high: number
 }
 
-/** `ratio`: to the rival in the same round. */
-export type Target = { readonly ratio: number } | { readonly atLeast: number } | { readonly atMost: number }
+/** `ratio`: to the rival in the same round. `within`: how far that ratio may be from 1. */
+export type Target =
+  | { readonly ratio: number }
+  | { readonly within: number }
+  | { readonly atLeast: number }
+  | { readonly atMost: number }
 
 /** Of a cost that must not grow: two runs of the same server differ by this much. */
 export const FLAT: Target = { atMost: 1.2 }
@@ -41,6 +45,7 @@ function isMet({ value, ratio, target }: Row): boolean | null {
   if (target === undefined) return null
   if ('atMost' in target) return value <= target.atMost
   if ('atLeast' in target) return value >= target.atLeast
+  if ('within' in target) return ratio !== undefined && Math.abs(ratio.median - 1) <= target.within
   return ratio !== undefined && ratio.median >= target.ratio
 }
 
@@ -106,6 +111,7 @@ function cellsOf(row: Row): readonly string[] {
 
 function targetText({ target }: Row): string {
   if (target === undefined) return ''
+  if ('within' in target) return `${(1 - target.within).toFixed(1)}-${(1 + target.within).toFixed(1)}`
   if ('ratio' in target) return target.ratio.toFixed(2)
   return 'atLeast' in target ? `>${rounded(target.atLeast)}` : `<${rounded(target.atMost)}`
 }

@@ -21,7 +21,7 @@ const file = {
   topology: { standbys: 2 },
   duration: `${FAULT_NAMES.length * INTERVAL_MS}ms`,
   cooldown: '2s',
-  server: { election_timeout: '500ms' },
+  server: { election_timeout: '500ms', switches: { failover: 'quick' } },
   clients: [
     {
       name: 'writer',

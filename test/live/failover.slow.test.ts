@@ -21,7 +21,7 @@ topology: { standbys: 2 }
 lag: 50ms
 duration: 2500ms
 cooldown: 4s
-server: { election_timeout: 800ms }
+server: { election_timeout: 800ms, switches: { failover: quick } }
 clients:
   - name: writers
     sessions: 8

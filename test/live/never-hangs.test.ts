@@ -65,7 +65,7 @@ test('wait_until: applied does not wait for a write that was rolled back', async
     { wait_until: 'active' },
     { wait_until: 'applied', node: 'n1' },
   ]
-  const file = { topology: { standbys: 2 }, server: { election_timeout: '1s' }, steps }
+  const file = { topology: { standbys: 2 }, server: { election_timeout: '1s', switches: { failover: 'quick' } }, steps }
   const parsed = parseScenario(JSON.stringify(file), { file: 'rolled-back.yaml' })
   if ('problems' in parsed) throw new Error(JSON.stringify(parsed.problems))
   expect(explainVerdict(await runLive(parsed.scenario))).toEqual(['pass'])

@@ -9,7 +9,9 @@ import { serveCluster } from '../../packages/server/dist/cluster/cluster.js'
 const [, , data, storage] = process.argv
 // The canary would write while the nodes stop, so that their disks could differ by one entry.
 const quiet = 'replication: { replication_canary_write_interval_seconds: 0 }'
-const read = parseServeConfig(`{ standbys: 2, lag: 20ms, ${quiet} }`, { file: 'serve-often' })
+const read = parseServeConfig(`{ standbys: 2, lag: 20ms, switches: { failover: quick }, ${quiet} }`, {
+  file: 'serve-often',
+})
 if ('problems' in read) throw new Error(JSON.stringify(read.problems))
 
 const unlock = lockDataDir(data)

@@ -51,6 +51,7 @@ function scenarioOf(mitigation: Mitigation, withFaults: boolean, seed: number): 
     lag: pick(['80ms', '300ms', { dist: 'lognormal', median: '100ms', sigma: 0.8 }]),
     server: {
       election_timeout: '500ms',
+      switches: { failover: 'quick' },
       // Responses that wait for the standby to apply each write would leave little time for other requests.
       replication: { allow_forwarding_via_header: true, best_effort_wal_wait_duration: '10ms' },
     },

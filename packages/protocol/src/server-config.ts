@@ -35,7 +35,7 @@ export interface ServerConfig {
   readonly max_lease_ttl: Micros
   readonly max_request_duration: Micros
   /**
-   * A standby campaigns after one to two of these without the active node. The leader lease is half of it, and
+   * A standby campaigns after one to three of these without the active node. The leader lease is half of it, and
    * heartbeats are ten times as frequent: the timeouts of Raft with Vault's default performance_multiplier.
    */
   readonly election_timeout: Micros

@@ -1,7 +1,13 @@
-/** When a follower campaigns. */
+/**
+ * When a follower campaigns.
+ *
+ * In hashicorp/raft, a message from the leader does not restart the timer. The timer fires every one to two timeouts,
+ * and the follower campaigns if the leader has been silent for a whole one by then. So it notices a crash after one to
+ * three timeouts. With quick elections every message restarts the timer, which makes that one to two.
+ */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
-import type { RaftState } from './state.ts'
+import { electsQuickly, type RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
 /** A random time of at least `least`, and less than `least + spread`. */
@@ -14,17 +20,30 @@ export function randomDelay(raft: RaftState, least: number, spread: number): Mic
   return micros(Math.floor(least + (raft.random / 2 ** 32) * spread))
 }
 
+/** One to two timeouts. */
+export const randomTimeout = (raft: RaftState): Micros =>
+  randomDelay(raft, raft.config.electionTimeout, raft.config.electionTimeout)
+
 /** Restarts the timer with a new random timeout. */
 export function resetElectionTimer({ raft, monotonicNow }: RaftTurn): void {
-  const { electionTimeout } = raft.config
-  raft.electionTimeout = randomDelay(raft, electionTimeout, electionTimeout)
-  heardFromLeader(raft, monotonicNow)
+  raft.electionTimeout = randomTimeout(raft)
+  raft.lastContactAt = monotonicNow
+  setElectionDeadline(raft, monotonicNow + raft.electionTimeout)
 }
 
-/** Restarts the timer. */
+/** After so many, the time to the next check no longer depends on when the timer was started. */
+const EARLIER_TIMEOUTS = 20
+
+/** Sets the timer as if the node had run for long, so that a failover takes as long at the start of a run as later. */
+export function ageElectionTimer({ raft, monotonicNow }: RaftTurn): void {
+  let next = -EARLIER_TIMEOUTS * raft.config.electionTimeout
+  while (next <= 0) next += randomTimeout(raft)
+  setElectionDeadline(raft, monotonicNow + next)
+}
+
 export function heardFromLeader(raft: RaftState, now: Micros): void {
   raft.lastContactAt = now
-  setElectionDeadline(raft, now + raft.electionTimeout)
+  if (electsQuickly(raft)) setElectionDeadline(raft, now + raft.electionTimeout)
 }
 
 export function setElectionDeadline(raft: RaftState, at: number): void {

@@ -8,15 +8,15 @@
  */
 
 import { micros, term as asTerm, type NodeId, type Term, type WalIndex } from '@fourtwelve/protocol'
-import { randomDelay, resetElectionTimer, setElectionDeadline } from './election-timer.ts'
+import { randomDelay, randomTimeout, resetElectionTimer, setElectionDeadline } from './election-timer.ts'
 import { enterTerm, loseLeader } from './follower.ts'
 import { becomeLeader, leaseDuration } from './leader.ts'
 import { lastTerm } from './log.ts'
 import type { MessageOf } from './messages.ts'
-import { quorum, type RaftState } from './state.ts'
+import { electsQuickly, quorum, type RaftState } from './state.ts'
 import { persistHardState, type RaftTurn } from './turn.ts'
 
-/** Parts of the election timeout. A lost election is soon repeated: a pre-vote disrupts nothing. */
+/** Parts of the election timeout. A quick election that is lost is soon repeated: a pre-vote disrupts nothing. */
 const RETRY_AFTER = 0.1
 const RETRY_SPREAD = 0.5
 /** A follower that reaches a quorum without a leader waits at most this long: the whole cluster has just started. */
@@ -24,7 +24,7 @@ const COLD_START_SPREAD = 0.02
 
 /** A new connection may complete a quorum. If there is no leader, there is no reason to wait for a timeout. */
 export function hastenElection({ raft, monotonicNow }: RaftTurn): void {
-  if (raft.role !== 'follower' || raft.leader !== null || !canReachQuorum(raft)) return
+  if (!electsQuickly(raft) || raft.role !== 'follower' || raft.leader !== null || !canReachQuorum(raft)) return
   const soon = monotonicNow + randomDelay(raft, 0, raft.config.electionTimeout * COLD_START_SPREAD)
   setElectionDeadline(raft, Math.min(raft.electionDeadline, soon))
 }
@@ -33,10 +33,14 @@ export function hastenElection({ raft, monotonicNow }: RaftTurn): void {
 export function campaignIfTimedOut(turn: RaftTurn): void {
   const { raft, monotonicNow } = turn
   if (raft.role === 'leader' || monotonicNow < raft.electionDeadline) return
-  loseLeader(turn)
   const { electionTimeout } = raft.config
-  const retryIn = randomDelay(raft, electionTimeout * RETRY_AFTER, electionTimeout * RETRY_SPREAD)
+  const isQuick = electsQuickly(raft)
+  const retryIn = isQuick
+    ? randomDelay(raft, electionTimeout * RETRY_AFTER, electionTimeout * RETRY_SPREAD)
+    : randomTimeout(raft)
   raft.electionDeadline = micros(monotonicNow + retryIn)
+  if (!isQuick && monotonicNow - raft.lastContactAt < electionTimeout) return
+  loseLeader(turn)
   if (!raft.canCampaign || !canReachQuorum(raft)) return
   if (raft.voters.length === 1) return campaign(turn, false)
   becomeCandidate(raft, 'pre-candidate')
@@ -49,6 +53,10 @@ export function campaign(turn: RaftTurn, transfer: boolean): void {
   enterTerm(turn, asTerm(raft.term + 1), raft.id)
   becomeCandidate(raft, 'candidate')
   raft.campaignStartedAt = turn.monotonicNow
+  if (!electsQuickly(raft)) {
+    raft.noCampaignUntil = turn.monotonicNow
+    setElectionDeadline(raft, turn.monotonicNow + randomTimeout(raft))
+  }
   if (raft.votes.size >= quorum(raft)) return becomeLeader(turn)
   requestVotes(turn, raft.term, transfer)
 }
@@ -83,11 +91,11 @@ export function receiveVoteRequest(turn: RaftTurn, from: NodeId, request: Messag
     })
   const isUpToDate = isLogUpToDate(raft, request.lastLogTerm, request.lastLogIndex)
   if (preVote) {
-    const granted = term > raft.term && isUpToDate && !holdsToLeader(turn)
+    const granted = term > raft.term && isUpToDate && !holdsToLeader(turn, from)
     return respond(granted, granted ? term : raft.term)
   }
   if (term > raft.term) {
-    if (!transfer && holdsToLeader(turn)) return
+    if (!transfer && holdsToLeader(turn, from)) return
     enterTerm(turn, term, null)
   }
   const granted = term === raft.term && isUpToDate && (raft.votedFor === null || raft.votedFor === from)
@@ -126,9 +134,13 @@ function isLogUpToDate({ log }: RaftState, lastLogTerm: Term, lastLogIndex: WalI
   return lastLogTerm > own || (lastLogTerm === own && lastLogIndex >= log.lastIndex)
 }
 
-/** Whether a leader may still count on this node: then it votes for no other. */
-function holdsToLeader({ raft, monotonicNow }: RaftTurn): boolean {
+/**
+ * Whether a leader may still count on this node: then it votes for no other. hashicorp/raft holds to a leader until its
+ * own timer notices the silence, so a majority must have noticed a crash before anyone wins.
+ */
+function holdsToLeader({ raft, monotonicNow }: RaftTurn, candidate: NodeId): boolean {
   if (raft.role === 'leader' || monotonicNow <= raft.noVoteUntil) return true
+  if (!electsQuickly(raft)) return raft.leader !== null && raft.leader !== candidate
   return raft.leader !== null && monotonicNow - raft.lastContactAt < raft.config.electionTimeout
 }
 

@@ -57,6 +57,7 @@ function follow(turn: RaftTurn, leader: NodeId): void {
   const { log } = raft
   assert(log.undoLog.rollback() === null, 'a former leader has undone its uncommitted entries')
   raft.leader = leader
+  raft.isClusterStart = false
   raft.role = 'follower'
   resetElectionTimer(turn)
   // Uncommitted entries may be a former leader's.

@@ -39,6 +39,7 @@ export function becomeLeader(turn: RaftTurn): void {
   sendHeartbeats(turn)
   raft.firstIndexOfTerm = walIndex(log.lastIndex + 1)
   machine.onBecameLeader(turn)
+  raft.isClusterStart = false
   if (log.lastIndex < raft.firstIndexOfTerm)
     throw new Error(`${raft.id} leads, and its state machine proposed no first entry`)
   emitAppend(turn, effects.length)

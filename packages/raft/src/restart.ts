@@ -6,10 +6,10 @@
 
 import { micros, term as asTerm, walIndex, type StoredValue, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
 import { applyCommitted } from './apply.ts'
-import { resetElectionTimer } from './election-timer.ts'
+import { ageElectionTimer, randomTimeout, resetElectionTimer } from './election-timer.ts'
 import { leaseDuration } from './leader.ts'
 import { append, compact, lastTerm, type LogPosition } from './log.ts'
-import type { HardState } from './state.ts'
+import { electsQuickly, type HardState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
 /** What a node's disk holds: a checkpoint, and the log after it. */
@@ -46,6 +46,7 @@ export function startTimeouts(turn: RaftTurn): void {
   const { raft, monotonicNow } = turn
   for (const peer of raft.peers.values()) peer.lastContactAt = monotonicNow
   resetElectionTimer(turn)
+  if (!raft.config.electsQuickly) ageElectionTimer(turn)
   if (raft.role !== 'leader') return
   raft.nextHeartbeatAt = monotonicNow
   raft.leaseEnd = micros(monotonicNow + leaseDuration(raft.config))
@@ -53,6 +54,9 @@ export function startTimeouts(turn: RaftTurn): void {
 
 /** Entries that are read before they are applied, so that a long log is never in memory as a whole. */
 const REPLAYED_AT_ONCE = 256
+
+/** The first timeout of a node that starts is so much longer (Vault's `initialTimeoutMultiplier`). */
+const FIRST_TIMEOUT_FACTOR = 3
 
 /** Continues from what a disk held. `isClusterStart`: all nodes start together, so no leader counts on this one. */
 export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStart: boolean): void {
@@ -85,8 +89,11 @@ export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStar
   raft.votedFor = hardState?.term === raft.term ? hardState.votedFor : null
   raft.isCatchingUp = true
   const isSingle = raft.voters.length === 1
-  if (!isSingle && !isClusterStart) raft.noVoteUntil = micros(monotonicNow + leaseDuration(raft.config))
-  raft.noCampaignUntil = raft.noVoteUntil
+  raft.isClusterStart = isSingle || isClusterStart
+  if (!raft.isClusterStart) raft.noVoteUntil = micros(monotonicNow + leaseDuration(raft.config))
+  raft.noCampaignUntil = electsQuickly(raft)
+    ? raft.noVoteUntil
+    : micros(monotonicNow + FIRST_TIMEOUT_FACTOR * randomTimeout(raft))
   resetElectionTimer(turn)
   if (isSingle) raft.electionDeadline = monotonicNow
 }

@@ -11,10 +11,12 @@ import { createLog, type Log, type Snapshot } from './log.ts'
 
 export interface RaftConfig {
   /**
-   * A follower campaigns when it has not heard from a leader for one to two of these. A leader's lease lasts half of
+   * A follower campaigns when it has not heard from a leader for one to three of these. A leader's lease lasts half of
    * one.
    */
   readonly electionTimeout: Micros
+  /** Elections take only as long as safety requires. Otherwise they have the timers of hashicorp/raft. */
+  readonly electsQuickly: boolean
   /** Applies entries when they are committed, and does not wait for `release`. */
   readonly appliesOnCommit: boolean
 }
@@ -48,8 +50,10 @@ export interface RaftState {
   lastContactAt: Micros
   /** Random, and chosen again for each leader and each vote. */
   electionTimeout: Micros
-  /** When it campaigns, unless it hears from a leader before. */
+  /** When it campaigns, unless it hears from a leader before. With hashicorp/raft's timers: when it checks that. */
   electionDeadline: Micros
+  /** All nodes have started together, and this one has not seen a leader yet. */
+  isClusterStart: boolean
   /** It does not campaign before: it handed its leadership over, or has restarted. */
   noCampaignUntil: Micros
   /** Whether it may become the leader. It votes and acknowledges in any case. */
@@ -124,6 +128,7 @@ export function createRaft({ id, voters, leader, term, config, trailingLogs, see
     lastContactAt: never,
     electionTimeout: never,
     electionDeadline: never,
+    isClusterStart: false,
     noCampaignUntil: never,
     canCampaign: true,
     noVoteUntil: never,
@@ -149,6 +154,9 @@ const createProgress = (id: NodeId): Progress => ({
   matchIndex: NO_INDEX,
   lastContactAt: micros(0),
 })
+
+/** The first election of a cluster is always quick: it is no failover. */
+export const electsQuickly = ({ config, isClusterStart }: RaftState): boolean => config.electsQuickly || isClusterStart
 
 /** How many voters are a majority. */
 export const quorum = ({ voters }: RaftState): number => Math.floor(voters.length / 2) + 1

@@ -10,7 +10,7 @@ test.each([
   ['a quorum elects a leader', becomeLeader],
   ['a follower acknowledges only entries that it has', (turn) => receiveEntries(turn, walIndex(5), [])],
 ])('a node stops unless %s', (invariant, misuse) => {
-  const config = { electionTimeout: 1000, appliesOnCommit: false }
+  const config = { electionTimeout: 1000, electsQuickly: true, appliesOnCommit: false }
   const raft = createRaft({
     id: 'n0',
     voters: ['n0', 'n1', 'n2'],

@@ -1,15 +1,15 @@
 /** What a cluster reports of a node. */
 
 import type { NodeStatus } from '@fourtwelve/cluster'
-import { followedPrimary, type NodeState } from '@fourtwelve/vault-node'
+import { followedPrimary, reportedRole, type NodeState } from '@fourtwelve/vault-node'
 
 export function statusOf(state: NodeState, running: boolean): NodeStatus {
-  const { id, role, raft } = state
+  const { id, raft } = state
   const primary = followedPrimary(state)
   return {
     node: id,
     running,
-    role,
+    role: reportedRole(state),
     term: raft.term,
     persisted: raft.log.persisted,
     committed: raft.log.committed,

@@ -7,6 +7,7 @@ import type { CallMessage, PeerMessage } from './messages/peer-message.ts'
 import { callPrimary, identityCall } from './peers/call-primary.ts'
 import { failCall, NO_ACTIVE_NODE, performCall, receiveReply } from './peers/calls.ts'
 import { receiveEcho, receiveEchoReply } from './peers/echo.ts'
+import { backOff, refusesCall } from './peers/failover.ts'
 import { epochOf } from './records/consistent-token.ts'
 import { isSecondary } from './records/replication-role.ts'
 import { failPrimaryCall, receiveFromPrimary } from './replication/after-primary.ts'
@@ -27,6 +28,7 @@ export function receiveMessage(turn: Turn, from: NodeId, message: PeerMessage): 
         ? undefined
         : receiveReply(turn, message.call, message.reply)
     case 'decline':
+      if (message.isRefused === true) backOff(turn, from)
       return loseCall(turn, message.call)
     case 'wal-request':
       return receiveWalRequest(turn, from, message)
@@ -43,6 +45,7 @@ export function receiveMessage(turn: Turn, from: NodeId, message: PeerMessage): 
       // A sealed node accepts no calls: the standby treats this one as lost.
       if (isSealed(turn.node))
         return void turn.effects.push({ kind: 'send', to: from, message: { kind: 'decline', call: message.call } })
+      if (refusesCall(turn, from, message.call)) return
       return message.kind === 'forward'
         ? receiveForwarded(turn, from, message)
         : message.kind === 'call'

@@ -6,7 +6,7 @@
  * - Effects are in the order in which the runtime must perform them.
  */
 
-import { micros, seconds, type CryptoPort, type Micros } from '@fourtwelve/protocol'
+import { micros, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import {
   checkQuorum,
   connected,
@@ -17,11 +17,11 @@ import {
   persisted,
   release,
   tick,
-  transferLeadership,
 } from '@fourtwelve/raft'
 import type { NodeEvent } from './event.ts'
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue, nextEcho } from './peers/echo.ts'
+import { endTransitionIfDue, stepDown } from './peers/failover.ts'
 import { loseCall, receiveMessage } from './receive-message.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
@@ -31,7 +31,7 @@ import {
   nextRequestToPrimary,
   releaseFromPrimary,
 } from './replication/follow-primary.ts'
-import { receiveRequest } from './request/serve.ts'
+import { canReleaseHeld, receiveOrHold, releaseHeld } from './request/hold.ts'
 import { timeOutWaits } from './response/respond.ts'
 import type { NodeState } from './state/node-state.ts'
 import { nextDeadline } from './state/pending.ts'
@@ -65,7 +65,7 @@ function handle(turn: Turn, event: NodeEvent): void {
   const { node } = turn
   switch (event.kind) {
     case 'request':
-      return receiveRequest(turn, event.id, event.request)
+      return receiveOrHold(turn, event.id, event.request)
     case 'message':
       return receiveMessage(turn, event.from, event.message)
     case 'persisted':
@@ -77,12 +77,13 @@ function handle(turn: Turn, event: NodeEvent): void {
       timeOutWaits(turn)
       timeOutCalls(turn)
       timeOutPrimaryCalls(turn)
+      endTransitionIfDue(turn)
       tick(turn)
       echoIfDue(turn)
       askPrimaryIfDue(turn)
       return revokeExpired(turn)
     case 'continue':
-      return continueRevocations(turn)
+      return canReleaseHeld(node) ? releaseHeld(turn) : continueRevocations(turn)
     case 'release-primary':
       return releaseFromPrimary(turn, event.through)
     case 'call-lost':
@@ -105,11 +106,6 @@ function handle(turn: Turn, event: NodeEvent): void {
       node.raft.canCampaign = true
   }
 }
-
-/** How long a node that has stepped down leaves the election to the others (Vault's `manualStepDownSleepPeriod`). */
-const STEP_DOWN_PERIOD: Micros = seconds(10)
-
-const stepDown = (turn: Turn): void => transferLeadership(turn, STEP_DOWN_PERIOD)
 
 export const beginTurn = (
   node: NodeState,
@@ -136,8 +132,12 @@ export function endTurn(turn: Turn): readonly Effect[] {
   const { node, effects } = turn
   emitAppend(turn, 0)
   // At the limit, the next commit continues revocations.
-  if (node.revocations.length > 0 && !isAtUncommittedLimit(node.raft)) effects.push({ kind: 'continue' })
-  const tickAt = earlier(earlier(nextTick(node.raft), nextEcho(node)), nextRequestToPrimary(node))
+  if (canReleaseHeld(node) || (node.revocations.length > 0 && !isAtUncommittedLimit(node.raft)))
+    effects.push({ kind: 'continue' })
+  const tickAt = earlier(
+    earlier(nextTick(node.raft), nextEcho(node)),
+    earlier(nextRequestToPrimary(node), node.failover.transition?.endsAt ?? null),
+  )
   const deadline = earlier(
     earlier(nextDeadline(node.waiting), canRevokeExpired(node) ? node.expiries.next() : null),
     tickAt === null ? null : micros(tickAt + node.clockSkew),

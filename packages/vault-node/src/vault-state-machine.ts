@@ -5,6 +5,7 @@ import type { StateMachine } from '@fourtwelve/raft'
 import { NO_REQUEST } from './messages/resolved-request.ts'
 import { failCalls } from './peers/calls.ts'
 import { restartEchoes } from './peers/echo.ts'
+import { abandonTransition, beginSetup, continueSetup, findActive } from './peers/failover.ts'
 import { isNonExpiringRoot, REVOCATION_PENDING, type TokenEntry } from './records/token-entry.ts'
 import { copyReleased, restartFeed } from './replication/follow-primary.ts'
 import { shipLog } from './replication/ship-log.ts'
@@ -13,9 +14,9 @@ import { applyChange, rebuildDerived, replaceStore } from './state/apply-change.
 import { createKeyOperations } from './state/key-operations.ts'
 import type { NodeState } from './state/node-state.ts'
 import { queueRevocation } from './state/revoke-job.ts'
-import { write, type Turn } from './state/turn.ts'
+import type { Turn } from './state/turn.ts'
 import { noteUpgrade } from './state/upgrading-mounts.ts'
-import { LEADER_KEY, TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'
+import { TOKEN_PREFIX, leasePrefix } from './storage/keys.ts'
 import { abandonRevocations } from './tokens/revoke-tree.ts'
 
 export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
@@ -28,6 +29,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
   onApplied(turn, entries) {
     const { node } = turn
     const { term, log } = node.raft
+    if (node.role !== 'active') findActive(node)
     if (node.isLocalIndexUnknown) {
       const isKnown = entries.some((entry) => entry.term === term && entry.request !== String(NO_REQUEST))
       if (!isKnown && node.role !== 'active') return
@@ -42,6 +44,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     releaseCommitWaits(turn, through)
     shipLog(turn)
     copyReleased(turn)
+    continueSetup(turn)
   },
   onBecameLeader(turn) {
     const { node, now } = turn
@@ -52,11 +55,12 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     node.upgradingMounts.clear()
     rebuildDerived(node)
     resumeRevocations(node)
-    write(turn, NO_REQUEST, LEADER_KEY, { node: node.id, term: node.raft.term })
+    beginSetup(turn)
   },
   onSteppedDown(turn) {
     const { node } = turn
     node.activeSince = null
+    abandonTransition(turn)
     abandonRevocations(turn)
     failCommitWaits(turn)
     restartFeed(turn)
@@ -64,6 +68,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     node.expiries.clear()
   },
   onLeaderFound({ node }) {
+    findActive(node)
     restartEchoes(node)
     if (node.config.switches.index_after_election !== 'unknown') return
     node.isLocalIndexUnknown = true

@@ -71,7 +71,7 @@ export interface GroupOptions {
   readonly given?: readonly VaultRequest[]
 }
 
-/** Vault's defaults with these changes, and no elections. */
+/** Vault's defaults with these changes, and no elections. A failover is quick, so that it needs no time to pass. */
 export const withConfig = (
   switches: Partial<Switches>,
   replication: Partial<ReplicationStanza> = {},
@@ -80,7 +80,7 @@ export const withConfig = (
   ...DEFAULT_SERVER_CONFIG,
   election_timeout: CALM,
   ...rest,
-  switches: { ...DEFAULT_SERVER_CONFIG.switches, ...switches },
+  switches: { ...DEFAULT_SERVER_CONFIG.switches, failover: 'quick', ...switches },
   replication: { ...DEFAULT_SERVER_CONFIG.replication, ...replication },
 })
 

@@ -6,7 +6,14 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { SendResult } from '@fourtwelve/cluster'
 import type { VaultRequest, WalIndex } from '@fourtwelve/protocol'
-import { committedState, epochOf, followedPrimary, replicationRole, type NodeState } from '@fourtwelve/vault-node'
+import {
+  committedState,
+  epochOf,
+  followedPrimary,
+  replicationRole,
+  reportedRole,
+  type NodeState,
+} from '@fourtwelve/vault-node'
 import { createLiveNode } from './live-node.ts'
 import type { LiveNode } from './node-operations.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
@@ -165,7 +172,7 @@ const nodeStatus = (state: NodeState): LiveStatus => ({
   ...primaryStatus(state),
   node: state.id,
   running: true,
-  role: state.role,
+  role: reportedRole(state),
   term: state.raft.term,
   epoch: epochOf(state),
   replication: replicationRole(state),

@@ -7,7 +7,6 @@ import { activeNode, type Cluster, type SendResult } from '@fourtwelve/cluster'
 import {
   clusterOf,
   micros,
-  milliseconds,
   seconds,
   type HistoryRecord,
   type Micros,
@@ -19,7 +18,7 @@ import { Measurements } from '../evaluate/measurements.ts'
 import { runClients } from './clients.ts'
 import { createFaultRunner } from './faults.ts'
 import type { RunCounters } from '../requests/operation.ts'
-import { runSteps, type StepResult } from './steps.ts'
+import { pollUntil, runSteps, type StepResult } from './steps.ts'
 import type { Scenario } from '../model/scenario.ts'
 
 export interface ScenarioRun {
@@ -95,8 +94,10 @@ function start(
     isCooling = true
     cluster.after(micros(untilDuration() + cooldown), () => {
       const end = (): void => over({ steps, measurements, ended: cluster.now() })
-      if (cooldown > 0) recordFinalState(cluster, counters.operations - measurements.counts().operations, end)
-      else end()
+      if (cooldown === 0) return end()
+      // A late operation is pending even if it ends during the wait for an election.
+      const pending = counters.operations - measurements.counts().operations
+      awaitRecovery(scenario, cluster, measurements, () => recordFinalState(cluster, pending, end))
     })
   }
   const ended = (): void => {
@@ -131,10 +132,7 @@ const hasFaults = ({ faults, steps }: Scenario): boolean =>
   faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
 
 /** Records the state of all nodes after the cooldown, for the invariant that they converge. */
-function recordFinalState(cluster: Cluster, pending: number, done: () => void, polls: number = 0): void {
-  // On a busy machine, a live cluster can take longer to converge.
-  if (cluster.runtime === 'live' && polls < POLLS_MAX && !hasConverged(cluster))
-    return cluster.after(POLL_INTERVAL, () => recordFinalState(cluster, pending, done, polls + 1))
+function recordFinalState(cluster: Cluster, pending: number, done: () => void): void {
   for (const { node, running, role, term, persisted, applied, chain } of cluster.state()) {
     cluster.record({
       kind: 'final-state',
@@ -152,9 +150,25 @@ function recordFinalState(cluster: Cluster, pending: number, done: () => void, p
   done()
 }
 
-/** Ten seconds in total. */
-const POLLS_MAX = 100
-const POLL_INTERVAL: Micros = milliseconds(100)
+/**
+ * A real failover has no upper limit, so no cooldown is sure to outlast it. On a busy machine, a live cluster can take
+ * longer to converge, too.
+ */
+function awaitRecovery({ server }: Scenario, cluster: Cluster, measurements: Measurements, done: () => void): void {
+  const isReal = server.switches.failover === 'real'
+  const clusters = new Set(cluster.nodes.map(clusterOf)).size
+  const isElected = (): boolean => !isReal || activeNodes(cluster).length === clusters
+  const longest = micros(Math.min(ELECTION_TIMEOUTS_MAX * server.election_timeout, ELECTION_WAIT_MAX))
+  pollUntil(cluster, isElected, longest, () => {
+    const waits = cluster.runtime === 'live' || (isReal && measurements.counts().elections > 0)
+    pollUntil(cluster, () => !waits || hasConverged(cluster), CONVERGENCE_WAIT_MAX, done)
+  })
+}
+
+/** Time to notice the loss of the leader, and for four elections. */
+const ELECTION_TIMEOUTS_MAX = 12
+const ELECTION_WAIT_MAX: Micros = seconds(60)
+const CONVERGENCE_WAIT_MAX: Micros = seconds(10)
 
 function hasConverged(cluster: Cluster): boolean {
   const statuses = cluster.state()

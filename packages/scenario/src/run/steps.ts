@@ -221,7 +221,12 @@ function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {
 }
 
 /** `done(false)` after the timeout. */
-function pollUntil(cluster: Cluster, isTrue: () => boolean, timeout: Micros, done: (isTrue: boolean) => void): void {
+export function pollUntil(
+  cluster: Cluster,
+  isTrue: () => boolean,
+  timeout: Micros,
+  done: (isTrue: boolean) => void,
+): void {
   const began = cluster.now()
   const poll = (): void => {
     if (isTrue()) return done(true)

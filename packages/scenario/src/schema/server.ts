@@ -90,7 +90,7 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
   max_request_duration: limit(DEFAULT_SERVER_CONFIG.max_request_duration, 'Timeout of a request.'),
   election_timeout: limit(
     DEFAULT_SERVER_CONFIG.election_timeout,
-    'A standby starts an election after one to two of these without the active node. At least 500ms on a live cluster.',
+    'A crash of the active node stops writes for about two of these. At least 500ms on a live cluster.',
   ),
   enable_unauthenticated_access: z
     .array(z.enum(UNAUTHENTICATED_ACCESS))

@@ -42,8 +42,8 @@ export type CallMessage =
       readonly sudo: boolean
     }
   | { readonly kind: 'reply'; readonly call: number; readonly reply: PeerReply }
-  /** The call was not executed, as if the connection had lost it. */
-  | { readonly kind: 'decline'; readonly call: number }
+  /** The call was not executed, as if the connection had lost it. `isRefused`: the node has no server for calls. */
+  | { readonly kind: 'decline'; readonly call: number; readonly isRefused?: true }
   /** Standby: its lag and its clock. `sentAt` is its monotonic time, which the reply returns. */
   | { readonly kind: 'echo'; readonly sentAt: Micros; readonly gauges: Gauges }
   /** With the clock of the active node. */

@@ -35,6 +35,7 @@ import type { AfterCall, AfterReply, PendingCall } from '../state/pending.ts'
 import type { Turn } from '../state/turn.ts'
 import { storeWrapped, wrapIfWanted } from '../wrapping/wrap-response.ts'
 import { callPrimary, identityCall } from './call-primary.ts'
+import { reachableActive } from './failover.ts'
 import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from './overload.ts'
 
 export const NO_ACTIVE_NODE = 'local node not active but active cluster node not found'
@@ -170,10 +171,10 @@ export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCaus
 
 function send(turn: Turn, request: ResolvedRequest, next: AfterReply, messageOf: (call: number) => CallMessage): void {
   const { node } = turn
-  const { active, waiting } = node
+  const { waiting } = node
+  const active = reachableActive(turn)
   // What is not sent is not reported as forwarded: no other node has seen it.
-  if (active === null || node.raft.peers.get(active)?.isConnected !== true)
-    return respond(turn, request, failureReply(turn, next), 'nothing')
+  if (active === null) return respond(turn, request, failureReply(turn, next), 'nothing')
   if (waiting.calls.size >= WAITING_MAX)
     return respond(turn, request, errorReply(503, 'too many requests wait for the active node'), 'nothing')
   const call = waiting.nextCall++
@@ -286,7 +287,8 @@ function respondUnanswered(turn: Turn, { request, next }: PendingCall, reply: Va
  * A request that cannot be forwarded is redirected to the active node. A failed RPC is an internal error
  * (docs/vault/requests.md#forwarding-failure).
  */
-function failureReply({ node: { active } }: Turn, next: AfterReply): VaultReply {
+function failureReply({ node }: Turn, next: AfterReply): VaultReply {
+  const active = knownActive(node)
   return next.kind === 'relay' && active !== null ? redirectTo(active) : errorReply(500, errorList('internal error'))
 }
 

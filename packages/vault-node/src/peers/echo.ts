@@ -40,7 +40,12 @@ export function echoIfDue(turn: Turn): void {
   node.echo.dueAt = micros(monotonicNow + (isActive ? interval : ECHO_INTERVAL))
   if (!isActive) return sendEcho(turn)
   // A secondary has the canary of its primary.
-  if (isActiveAndNormal(node) && !isSecondary(node) && !isAtUncommittedLimit(node.raft))
+  if (
+    isActiveAndNormal(node) &&
+    node.failover.transition === null &&
+    !isSecondary(node) &&
+    !isAtUncommittedLimit(node.raft)
+  )
     write(turn, NO_REQUEST, CANARY_KEY, { time: now })
 }
 

@@ -32,8 +32,13 @@ export function effectiveRole({ role, condition }: NodeState): Role {
 }
 
 /** The node that clients are redirected to; null for none. An active node that acts as a standby names no other. */
-export const knownActive = (node: NodeState): NodeId | null =>
-  node.active === node.id && effectiveRole(node) !== 'active' ? null : node.active
+export function knownActive(node: NodeState): NodeId | null {
+  const active = node.config.switches.failover === 'quick' ? node.active : node.failover.advertised
+  return active === node.id && effectiveRole(node) !== 'active' ? null : active
+}
+
+/** The role for a status. A leader does not count as active before its setup has ended, nor after a step-down began. */
+export const reportedRole = ({ role, failover }: NodeState): Role => (failover.transition === null ? role : 'standby')
 
 /** Whether the node revokes expired leases. */
 export const isActiveAndNormal = ({ role, condition }: NodeState): boolean =>

@@ -31,6 +31,7 @@ import type { Settings } from '../records/settings.ts'
 import { Store } from '../storage/store.ts'
 import { TokenCompactor } from './compact-tokens.ts'
 import { ExpiryQueue } from './expiry-queue.ts'
+import { createFailoverState, type FailoverState } from './failover-state.ts'
 import { createPrimaryFeed, type PrimaryFeed, type Secondary } from './feeds.ts'
 import { createKeyOperations, type KeyOperations } from './key-operations.ts'
 import { createWaiting, type Waiting } from './pending.ts'
@@ -92,6 +93,7 @@ export class NodeState {
   readonly secondaries: Map<NodeId, Secondary> = new Map()
   /** Active node of a secondary. */
   primaryFeed: PrimaryFeed = createPrimaryFeed()
+  readonly failover: FailoverState
   /** A request of this turn wants the node to step down after it. */
   stepsDown = false
   /** The time of the one timer that is set; null for none. */
@@ -107,13 +109,18 @@ export class NodeState {
     this.others = options.others ?? []
     this.addresses = options.addresses ?? {}
     this.compactor = options.compactsTokens === true ? new TokenCompactor(this.store) : null
+    this.failover = createFailoverState(options.active)
     this.raft = createRaft({
       id,
       voters: options.nodes,
       leader: options.active,
       term: options.term,
-      // Over Consul all nodes read the same storage: they see a write at once, and only their index lags.
-      config: { electionTimeout: config.election_timeout, appliesOnCommit: config.switches.storage === 'consul' },
+      config: {
+        electionTimeout: config.election_timeout,
+        electsQuickly: config.switches.failover === 'quick',
+        // Over Consul all nodes read the same storage: they see a write at once, and only their index lags.
+        appliesOnCommit: config.switches.storage === 'consul',
+      },
       trailingLogs: config.replication.logshipper_buffer_length,
       seed: options.electionSeed ?? mixText(DIGEST_START, id),
     })

@@ -83,10 +83,14 @@ export const plans: fc.Arbitrary<readonly Command[]> = fc.array(
 )
 
 export const configs: fc.Arbitrary<ServerConfig> = fc
-  .record({ buffer: fc.constantFrom(2, 8, 16_384), storage: fc.constantFrom('raft' as const, 'consul' as const) })
-  .map(({ buffer, storage }) =>
+  .record({
+    buffer: fc.constantFrom(2, 8, 16_384),
+    storage: fc.constantFrom('raft' as const, 'consul' as const),
+    failover: fc.constantFrom('real' as const, 'quick' as const),
+  })
+  .map(({ buffer, storage, failover }) =>
     withConfig(
-      { storage },
+      { storage, failover },
       { allow_forwarding_via_header: true, logshipper_buffer_length: buffer },
       { election_timeout: seconds(5), max_request_duration: seconds(8) },
     ),

@@ -1,0 +1,194 @@
+/**
+ * `npm run bench:failover`: how long writes stop after a step-down and after a crash, in a real Vault, in `serve` and
+ * in the simulation. A failover mostly waits for timers, so several clusters of both kinds run side by side.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { startCluster } from './cluster-process.ts'
+import { count, run } from './command.ts'
+import type { Server } from './load.ts'
+import { addStandby, ask, startLeader, unseal, until, versionOf } from './raft-node.ts'
+import { showProgress, writeResult } from './result.ts'
+import { printRows, spreadOf, type Row, type Section, type Target } from './row.ts'
+import { simulateFailovers } from './simulated-failover.ts'
+import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
+
+const VAULT = process.env['VAULT'] ?? 'vault'
+const STEP_DOWNS = 4
+const CRASHES = 4
+const SIMULATED_RUNS = 200
+/** A node that has stepped down does not become active for 10 s. */
+const STEP_DOWN_PERIOD_MS = 10_000
+/** A node that has started checks for its leader later than usual, for so long. */
+const SETTLING_MS = 30_000
+/** Faults come at a random time within this, so that they fall in step with no timer and no other cluster. */
+const JITTER_MS = 4_000
+const OUTAGE_MS_MAX = 90_000
+const NEAR: Target = { within: 0.3 }
+const REASON =
+  'A busy machine slows real processes down, and the simulation does not have that. Measure again when it is quiet.'
+
+interface Subject {
+  readonly nodes: readonly Server[]
+  kill(node: number): Promise<void>
+  /** Resolves when the node serves requests. */
+  restart(node: number): Promise<void>
+}
+
+async function startVault(): Promise<Subject> {
+  const leader = await startLeader(VAULT)
+  await ask(leader, 'POST', 'sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' })
+  await ask(leader, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
+  const nodes = [leader, await addStandby(VAULT, 'n1', leader), await addStandby(VAULT, 'n2', leader)]
+  await until(async () => {
+    const { data } = await ask(leader, 'GET', 'sys/storage/raft/configuration')
+    if (JSON.stringify(data).includes('"voter":false')) throw new Error('a node is no voter yet')
+  })
+  return {
+    nodes,
+    kill: async (at) => nodes[at]?.kill(),
+    async restart(at) {
+      const node = nodes[at]
+      if (node === undefined) return
+      await node.restart()
+      await unseal(node, leader.unsealKey)
+    },
+  }
+}
+
+/** Like the real one, its standbys forward every request. */
+async function startServe(): Promise<Subject> {
+  const cluster = await startCluster({ standbys: 2, lag: 'raft', flags: ['--set', 'switches.edition=community'] })
+  return {
+    nodes: cluster.addresses.map((address) => ({ ...cluster.active, address })),
+    kill: (at) => cluster.inject('kill', { node: `n${at}` }),
+    restart: (at) => until(() => cluster.inject('restart', { node: `n${at}` })),
+  }
+}
+
+/** Without retries or redirects. */
+async function tryWrite({ address, token }: Server): Promise<boolean> {
+  const request = { method: 'POST', headers: { 'X-Vault-Token': token }, body: '{"data":{"v":1}}' }
+  try {
+    const response = await fetch(`${address}/v1/${WRITTEN_PATH}`, { ...request, redirect: 'manual' })
+    await response.arrayBuffer()
+    return response.ok
+  } catch {
+    return false
+  }
+}
+
+async function findActive({ nodes }: Subject): Promise<number> {
+  let active = -1
+  await until(async () => {
+    const answers = await Promise.all(nodes.map((node) => ask(node, 'GET', 'sys/leader')))
+    active = answers.findIndex((answer) => answer['is_self'] === true)
+    if (active < 0) throw new Error('no node is active')
+  })
+  return active
+}
+
+async function failOver(subject: Subject, kind: FailoverKind): Promise<Outage & { readonly former: number }> {
+  const { nodes } = subject
+  await sleep(Math.random() * JITTER_MS)
+  const active = await findActive(subject)
+  const times = new WriteTimes(nodes.length, active)
+  let isWriting = true
+  const keepWriting = async (node: Server, at: number): Promise<void> => {
+    for (;;) {
+      const sentAt = performance.now()
+      if (await tryWrite(node)) times.add(at, sentAt, performance.now())
+      if (!isWriting) return
+      await sleep(PAUSE_MS[kind])
+    }
+  }
+  const waitFor = async (isDone: () => boolean): Promise<void> => {
+    for (const end = performance.now() + OUTAGE_MS_MAX; !isDone(); await sleep(PAUSE_MS[kind]))
+      if (performance.now() > end) throw new Error(`writes fail for ${OUTAGE_MS_MAX / 1000} s around a ${kind}`)
+  }
+  const writers = nodes.map(keepWriting)
+  await waitFor(() => times.haveAllWritten())
+  const former = nodes[active]
+  if (kind === 'crash') await subject.kill(active)
+  else if (former !== undefined) await ask(former, 'PUT', 'sys/step-down')
+  times.failedAt(performance.now())
+  await waitFor(() => times.hasRecovered())
+  isWriting = false
+  await Promise.all(writers)
+  return { ...times.outage(), former: active }
+}
+
+async function failOverOften(subject: Subject, kind: FailoverKind, rounds: number): Promise<readonly Outage[]> {
+  const outages: Outage[] = []
+  for (;;) {
+    const { former, ...outage } = await failOver(subject, kind)
+    if (outages.push(outage) === rounds) return outages
+    if (kind === 'crash') await subject.restart(former)
+    await sleep(kind === 'crash' ? SETTLING_MS : STEP_DOWN_PERIOD_MS)
+  }
+}
+
+type Samples = Readonly<Record<FailoverKind, Outage[]>>
+
+function sectionOf(title: string, [vault, ...ours]: readonly (readonly number[])[], target?: Target): Section {
+  const reference = spreadOf(vault ?? []).median
+  const rowOf = (name: string, samples: readonly number[] = []): Row => {
+    const { median, low, high } = spreadOf(samples)
+    const ratio = { median: median / reference, low: low / reference, high: high / reference }
+    return { name: `${name}, ${samples.length} times`, value: median, unit: 'ms', ratio }
+  }
+  const rows = ['serve', 'simulation'].map((name, at) => ({
+    ...rowOf(name, ours[at]),
+    ...(target && { target, reason: REASON }),
+  }))
+  return { title, rows: [rowOf(versionOf(VAULT) ?? VAULT, vault), ...rows] }
+}
+
+await run(
+  'bench:failover',
+  (command) =>
+    command
+      .description(
+        'Takes about four minutes. It needs `vault` in PATH, or VAULT. Without options, it writes bench/results/failover.json.',
+      )
+      .option('--clusters <n>', 'clusters of each kind that run side by side', count, 5),
+  async ({ clusters }: { readonly clusters: number }, isComplete) => {
+    if (versionOf(VAULT) === null)
+      throw new Error(`${VAULT} does not run: put Vault into PATH, or set VAULT to its path`)
+    showProgress(`starting ${2 * clusters} clusters`)
+    const vault: Samples = { 'step-down': [], crash: [] }
+    const serve: Samples = { 'step-down': [], crash: [] }
+    const subjects = await Promise.all(
+      Array.from({ length: 2 * clusters }, async (_, at) =>
+        at < clusters
+          ? { subject: await startVault(), samples: vault }
+          : { subject: await startServe(), samples: serve },
+      ),
+    )
+    for (const [kind, rounds] of [
+      ['step-down', STEP_DOWNS],
+      ['crash', CRASHES],
+    ] as const) {
+      showProgress(`${rounds} times a ${kind} in each cluster`)
+      await Promise.all(
+        subjects.map(async ({ subject, samples }) => {
+          samples[kind].push(...(await failOverOften(subject, kind, rounds)))
+        }),
+      )
+    }
+    showProgress('simulating')
+    const simulated: Samples = {
+      'step-down': simulateFailovers('step-down', SIMULATED_RUNS),
+      crash: simulateFailovers('crash', SIMULATED_RUNS),
+    }
+    const of = (kind: FailoverKind, figure: keyof Outage): readonly (readonly number[])[] =>
+      [vault, serve, simulated].map((samples) => samples[kind].map((outage) => outage[figure]))
+    const sections = [
+      sectionOf('Step-down, until any node accepts a write.', of('step-down', 'anyNode'), NEAR),
+      sectionOf('Step-down, until both former standbys accept one.', of('step-down', 'allStandbys')),
+      sectionOf('Crash, until any node accepts a write.', of('crash', 'anyNode'), NEAR),
+    ]
+    if (isComplete) writeResult('failover', { sections })
+    printRows(sections)
+  },
+)

@@ -1,0 +1,57 @@
+/** The outage of one failover, from the successful writes of one client for each node. Times are in milliseconds. */
+
+export type FailoverKind = 'step-down' | 'crash'
+
+export const WRITTEN_PATH = 'secret/data/failover'
+/** Between a response and the client's next write. */
+export const PAUSE_MS: Readonly<Record<FailoverKind, number>> = { 'step-down': 25, crash: 100 }
+/** Vault responds to `sys/step-down` before it stops, so a write that is sent just after that can still succeed. */
+const STOPS_WITHIN_MS = 300
+
+/** The longest time between two successful writes. */
+export interface Outage {
+  readonly anyNode: number
+  /** Of the former standby for which it is longest. */
+  readonly allStandbys: number
+}
+
+export class WriteTimes {
+  /** By node. */
+  readonly #writes: { readonly sentAt: number; readonly doneAt: number }[][]
+  readonly #active: number
+  #failedAt = Number.POSITIVE_INFINITY
+
+  constructor(nodes: number, active: number) {
+    this.#writes = Array.from({ length: nodes }, () => [])
+    this.#active = active
+  }
+
+  add(node: number, sentAt: number, doneAt: number): void {
+    this.#writes[node]?.push({ sentAt, doneAt })
+  }
+
+  haveAllWritten(): boolean {
+    return this.#writes.every((writes) => writes.length > 0)
+  }
+
+  failedAt(time: number): void {
+    this.#failedAt = time
+  }
+
+  hasRecovered(): boolean {
+    return this.#writes.every(
+      (writes, node) => node === this.#active || (writes.at(-1)?.sentAt ?? 0) > this.#failedAt + STOPS_WITHIN_MS,
+    )
+  }
+
+  outage(): Outage {
+    const times = this.#writes.map((writes) => writes.map(({ doneAt }) => doneAt))
+    const standbys = times.filter((_, node) => node !== this.#active)
+    return { anyNode: longestGap(times.flat()), allStandbys: Math.max(...standbys.map(longestGap)) }
+  }
+}
+
+function longestGap(times: readonly number[]): number {
+  const sorted = times.toSorted((a, b) => a - b)
+  return Math.max(...sorted.map((time, at) => time - (sorted[at - 1] ?? time)))
+}
