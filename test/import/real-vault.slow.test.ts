@@ -52,7 +52,7 @@ describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { ti
     ])
     expect(clients[1]?.steps[1]?.pause_ms).toBeGreaterThanOrEqual(DEPLOY_PAUSE_MS - 2)
     expect(clients.find(({ name }) => name === 'ada')?.traits).toEqual(['children', 'renews', 'uses-token', 'writes'])
-    expect(scenario).toContain('auth/machines/role/deploy')
+    expect(scenario).toContain('post: auth/machines/role/deploy/secret-id')
     for (const secret of [...real.tokens, 'hmac-sha256', 'hunter2', 'correct-horse', 'battery-staple'])
       expect(out).not.toContain(secret)
     const files = { 'mine.yaml': scenario }

@@ -12,6 +12,7 @@ export const startVault = () =>
 
 interface Answer {
   auth: { client_token: string }
+  data: { secret_id: string }
   wrap_info: { token: string }
 }
 
@@ -63,6 +64,8 @@ export async function recordTraffic(url: string) {
     await send(token, 'POST', 'auth/token/revoke-self')
     await send(token, 'GET', 'secret/data/registry')
   }
+  const { data } = await put('auth/machines/role/deploy/secret-id', {})
+  await logIn('auth/machines/login', { role_id: 'deploy', secret_id: data.secret_id })
   await send('', 'POST', 'auth/people/login/ada', { password: 'wrong' })
   const token = await logIn('auth/people/login/ada', { password: 'correct-horse' })
   await send(token, 'GET', 'secret/data/missing')

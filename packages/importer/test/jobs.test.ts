@@ -72,6 +72,17 @@ test('each child of an old token is a job with a new token', async () => {
   expect(imported.text).toContain('{ get: secret/data/task, token: child, pause: 40ms }')
 })
 
+test('a job that logs in with a new secret ID creates it first', async () => {
+  const [token, data] = [makeToken('app', { at: 0 }), { secret_id: 'hmac-sha256:1' }]
+  const approle = { operation: 'update', engine: 'approle' }
+  const { text } = await importLines([
+    ...send(makeToken('jenkins'), { at: 0, ...approle, path: 'auth/m role/app/secret-id', response: { data } }),
+    ...send(token, { at: 52, ...approle, path: 'auth/m login', data, response: { auth: token.auth } }, {}),
+  ])
+  expect(text).toContain('{ post: auth/m/role/app/secret-id, token: old, save: { id: data.secret_id } }')
+  expect(text).toContain('{ post: auth/m/login, token: none, pause: 50ms, body: { role_id: app, secret_id: "${id}" }')
+})
+
 test('a token that seems to be used before its login, by the clock of another node, has no pause', async () => {
   const imported = await importLines(repeat(3, (nth) => writeJob('ci', 1000 + nth * 1000, { pause: -200 })))
   expect(countJobs(imported)).toEqual({ ci: 3 })

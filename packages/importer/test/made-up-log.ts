@@ -21,6 +21,7 @@ interface Request {
   /** The mount, a space, and the path below it. */
   readonly path: string
   readonly engine?: string
+  readonly data?: Record<string, unknown>
   readonly response?: Record<string, unknown>
   readonly error?: string
 }
@@ -44,7 +45,7 @@ export function makeToken(role: string, { at = -3_600_000, namespace = '', agent
 /** Returns the two lines of a request. */
 export function send(
   token: Token,
-  { at, operation = 'read', path, engine = 'kv', response, error }: Request,
+  { at, operation = 'read', path, engine = 'kv', data, response, error }: Request,
   auth = token.auth,
 ) {
   const { namespace, agent, name } = token
@@ -55,6 +56,7 @@ export function send(
     headers: { 'user-agent': [agent] },
     ...mount,
     namespace: namespace === '' ? { id: 'root' } : { id: 'a1b2c', path: namespace },
+    data,
     operation,
     path: path.replace(' ', '/'),
     remote_address: '10.0.0.1',

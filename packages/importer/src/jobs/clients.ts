@@ -121,6 +121,7 @@ function takeName({ role, steps }: Kind, taken: Set<string>, loggingIn: Readonly
 }
 
 const WORDS: Readonly<Partial<Record<Trait, string>>> = {
+  'new-secret-id': 'new secret ID',
   'reads-back': 'reads back',
   children: 'child token',
   'batch-children': 'batch child',

@@ -1,9 +1,9 @@
 /** Cuts the requests of a log into jobs, by following each token from the response that issued it. */
 
 import type { Caller } from '../log/caller.ts'
-import { isWrite, type Operation } from '../log/operation.ts'
+import { canGiveSecretId, isWrite, type Operation } from '../log/operation.ts'
 import { NO_TOKEN, type LoggedRequest, type RequestLog } from '../log/request-log.ts'
-import { findLogin, findTrait, type Job, type Step } from './job.ts'
+import { BEFORE_JOB, findLogin, findTrait, type Job, type Step } from './job.ts'
 
 /** After this many milliseconds, a token counts as old: what it does then is a job of its own. */
 const JOB_TIME_MAX = 30_000
@@ -50,6 +50,8 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
   let closed = 0
   const jobOfToken = new Map<number, OpenJob>()
   const placedEarly = new Set<number>()
+  /** When each was handed out. */
+  const secretIds = new Map<number, number>()
   let missingLogins = 0
 
   const openJob = ({ began, caller }: Pick<LoggedRequest, 'began' | 'caller'>): OpenJob => {
@@ -88,9 +90,12 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
     const { token, issued, wrapping, operation, began } = request
     if (wrapping !== NO_TOKEN)
       openChildJob({ ...request, operation: WRAPPING, caller: { ...request.caller, role: 'unwrap' } }, wrapping)
+    if (canGiveSecretId(operation)) secretIds.set(request.path, request.ended)
     if (operation.action === 'login') {
       const job = openJob(request)
       addStep(job, request, 0)
+      const age = Math.max(0, began - (secretIds.get(request.path) ?? -Infinity))
+      if (age <= JOB_TIME_MAX) job.steps[0] = { operation, token: 0, pause: age, readsBack: BEFORE_JOB }
       return adopt(job, issued)
     }
     if (token === NO_TOKEN) return

@@ -3,13 +3,16 @@
 import type { Caller } from '../log/caller.ts'
 import { isWrite, type Action, type Operation } from '../log/operation.ts'
 
+/** A login reads back a secret ID that was written just before its job. Its pause is the age of that ID. */
+export const BEFORE_JOB = -1
+
 export interface Step {
   readonly operation: Operation
   /** 0 is the job's own token, and 1 the first child that it creates. */
   readonly token: number
   /** Milliseconds since the response to the step before. It is NaN if the log does not tell. */
   readonly pause: number
-  /** The position of the step that wrote what this step reads. */
+  /** The position of the step that wrote what this step reads, or BEFORE_JOB. */
   readonly readsBack: number | null
 }
 
@@ -32,6 +35,7 @@ export type Trait =
   | 'cubbyhole'
   | 'writes'
   | 'reads-back'
+  | 'new-secret-id'
 
 const TRAIT_OF_ACTION: Readonly<Partial<Record<Action, Trait>>> = {
   renew: 'renews',
@@ -42,7 +46,7 @@ const TRAIT_OF_ACTION: Readonly<Partial<Record<Action, Trait>>> = {
 }
 
 export function findTrait({ operation: { action, engine }, readsBack }: Step): Trait | null {
-  if (readsBack !== null) return 'reads-back'
+  if (readsBack !== null) return readsBack === BEFORE_JOB ? 'new-secret-id' : 'reads-back'
   if (engine === 'cubbyhole') return 'cubbyhole'
   return TRAIT_OF_ACTION[action] ?? (isWrite(action) || action === 'delete' ? 'writes' : null)
 }

@@ -55,6 +55,17 @@ export function readOperation(entry: JsonObject): Operation {
   return { action: readAction(entry, engine, key), namespace, engine, mount, key }
 }
 
+/** A job gets its secret ID from AppRole, or from a wrapping token. */
+export const canGiveSecretId = ({ engine, key }: Operation): boolean =>
+  engine === 'approle' ? key.endsWith('secret-id') : engine === 'system' && key === 'wrapping/unwrap'
+
+/** Returns the hash of the secret ID that a request gets or logs in with, or the empty string. */
+export function readSecretId(entry: JsonObject, operation: Operation): string {
+  const isLogin = operation.action === 'login'
+  if (!isLogin && !canGiveSecretId(operation)) return ''
+  return asText(asObject(asObject(entry[isLogin ? 'request' : 'response'])['data'])['secret_id'])
+}
+
 /** These requests are sent with POST, but store nothing, so a standby handles them. */
 const ONLY_COMPUTING: Readonly<Record<string, RegExp>> = {
   transit: /^(?:encrypt|decrypt|rewrap|datakey|sign|verify|hmac|cmac|hash|random)\b/,

@@ -2,7 +2,7 @@
 
 import { formatDuration, milliseconds, type JsonObject } from '@fourtwelve/protocol'
 import { WRAPPING } from '../jobs/find-jobs.ts'
-import { findLogin } from '../jobs/job.ts'
+import { BEFORE_JOB, findLogin } from '../jobs/job.ts'
 import type { Kind, TypicalStep } from '../jobs/kinds.ts'
 import { isWrite, type Operation } from '../log/operation.ts'
 import { cleanName, ID } from '../log/safe-text.ts'
@@ -52,17 +52,34 @@ export function writeFlow(kind: Kind, role: Role, setup: Setup, isVersioned: Flo
   const login = findLogin(steps)
   const tokens = [login === null ? setup.addOldToken() : 'tok']
   const state = { setup, namespace: login?.namespace ?? '', tokens, written: new Map(), isVersioned, hasLease: false }
-  return steps.map((step, at): FlowLine => {
+  const hasNewSecretId = login?.engine === 'approle' && steps[0]?.readsBack === BEFORE_JOB
+  const lines = steps.map((step, at): FlowLine => {
     const { request, comment = '', replaces = null } = writeStep(steps, step, at, role, state)
     const [verb = [], ...rest] = Object.entries(request)
     const token = step.operation.action === 'login' ? 'none' : (tokens[step.token] ?? tokens[0])
-    const pause = at === 0 || step.pause < 1 ? [] : [['pause', formatDuration(milliseconds(roundPause(step.pause)))]]
+    const pause =
+      (at === 0 && !hasNewSecretId) || step.pause < 1
+        ? []
+        : [['pause', formatDuration(milliseconds(roundPause(step.pause)))]]
     return {
       request: Object.fromEntries([verb, ['token', token], ...pause, ...rest]) as JsonObject,
       comment: step.isLate ? 'older tokens of this role do this' : comment,
       replaces,
     }
   })
+  return hasNewSecretId ? addSecretId(lines, login, role, setup) : lines
+}
+
+/** A standby that lacks the secret ID refuses the login, whatever the type of the token is. */
+function addSecretId([first, ...rest]: readonly FlowLine[], login: Operation, role: Role, setup: Setup): FlowLine[] {
+  const post = `${setup.addMount(login.namespace, login.mount, 'approle')}/role/${role.name}/secret-id`
+  const request = { post, token: setup.addOldToken(), save: { id: 'data.secret_id' } }
+  const body = { role_id: role.name, secret_id: '${id}' }
+  return [
+    { request, comment: 'another program may do this for the job', replaces: null },
+    { request: { ...first?.request, body }, comment: '', replaces: null },
+    ...rest,
+  ]
 }
 
 /** Rounds down to two digits, or to tenths of a second. */
