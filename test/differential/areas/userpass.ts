@@ -39,10 +39,13 @@ const PARAMETERS = fields({
 })
 /** One or two parameters: with more, most users are invalid. */
 const FEW = PARAMETERS.map((all): JsonObject => Object.fromEntries(Object.entries(all).slice(0, 2)))
-/** No duration is so short that a lock could end between the two servers' answers. */
+/**
+ * No duration is so short that a lock could end between the two servers' answers. Texts that do not parse are left to
+ * `test/lines/logins.slow.test.ts`, because Vault keeps a part of such a tune in its memory.
+ */
 const LOCKOUT = fields({
-  lockout_threshold: fc.constantFrom<JsonObject[string]>('1', 1, '2', '0', '', 'x', '-1', true),
-  lockout_duration: fc.constantFrom<JsonObject[string]>('1h', 600, 'system', '', 'x'),
+  lockout_threshold: fc.constantFrom<JsonObject[string]>('1', 1, '2', '0', '', true),
+  lockout_duration: fc.constantFrom<JsonObject[string]>('1h', 600, 'system', ''),
   lockout_counter_reset_duration: fc.constantFrom<JsonObject[string]>('1h', 'system', []),
   lockout_disable: fc.constantFrom<JsonObject[string]>(true, false, false, null, 'true'),
 })

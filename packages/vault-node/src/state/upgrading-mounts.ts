@@ -28,7 +28,9 @@ export function noteUpgrade({ node, monotonicNow }: Turn, { key, value }: KeyCha
   if (value === null || !key.startsWith(MOUNT_PREFIX) || node.config.switches.new_kv2_mount === 'ready') return
   const mount = value as Mount
   const waits = node.role === 'performance-standby' || (node.role === 'active' && !mount.local && isSecondary(node))
-  if (!waits || !isVersioned(mount) || isVersioned(mountWithAccessor(node, mount.accessor))) return
+  // After a restart of the cluster, a standby serves requests while it applies what earlier terms have stored.
+  const isStored = node.raft.log.appliedTerm < node.raft.term
+  if (!waits || isStored || !isVersioned(mount) || isVersioned(mountWithAccessor(node, mount.accessor))) return
   for (const [uuid, readyAt] of node.upgradingMounts) if (readyAt <= monotonicNow) node.upgradingMounts.delete(uuid)
   node.upgradingMounts.set(mount.uuid, micros(monotonicNow + POLL_INTERVAL))
 }
