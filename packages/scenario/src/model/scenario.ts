@@ -223,3 +223,6 @@ export interface Expectation {
   /** If one of these does not hold, the run is inconclusive. */
   readonly mustHappen: readonly CountCondition[]
 }
+
+/** It is not beside its schema, because the script of a page would then contain zod. */
+export const USUAL_SITUATION: Situation = { programs: [], canChange: PARTS, balancing: null, activeBusy: 0 }

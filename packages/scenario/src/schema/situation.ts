@@ -2,7 +2,7 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import { z } from 'zod'
-import { PARTS, type Part, type Situation } from '../model/scenario.ts'
+import { PARTS, USUAL_SITUATION, type Part, type Situation } from '../model/scenario.ts'
 import { addIssue } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
@@ -38,8 +38,6 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .describe('For compare and sweep: for what the load balancer picks a node. Default: as `routing` says.'),
   active_busy: share.optional().describe('For compare and sweep: other load on the active node, as in 60%.'),
 }
-
-export const USUAL_SITUATION: Situation = { programs: [], canChange: PARTS, balancing: null, activeBusy: 0 }
 
 /** A file without these keys gets no field, so that its digest in saved parts stays the same. */
 export function readSituation(written: WrittenSituation): { readonly situation?: Situation } {
