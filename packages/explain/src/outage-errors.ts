@@ -11,7 +11,7 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     meaning: 'This standby knows no active node. An election is running, or the standby is cut off.',
     lag: ['no', 'It is a failover or a partition.'],
     retry: ['safe', `${NOT_EXECUTED}. After a crash, an election can take 10 seconds or more.`],
-    scenario: '21-partitioned-standby',
+    scenario: '31-random-faults',
     page: 'docs/vault/failover.md#failover-timeline',
   },
   {

@@ -51,6 +51,14 @@ it('says that a mistyped name is no file', async () => {
   expect(await command(['explain', 'job.lgo'])).toMatchObject({ code: 2, out: expect.stringMatching(/^No file/) })
 })
 
+it("names the command for a server's configuration", async () => {
+  const files = { 'vault.hcl': 'storage "raft" {\n  path = "/data"\n}\n' }
+  expect(await command(['explain', 'vault.hcl'], { files })).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/fourtwelve\s+import/),
+  })
+})
+
 it('lets token decode read a file', async () => {
   const files = { token: 'token    hvs.ABCDEFGHIJKLMNOPQRSTUVWX\r\n' }
   expect((await command(['token', 'decode', 'token'], { files })).out).toMatch(/^Service token \(short form/)

@@ -1,7 +1,7 @@
 /** `fourtwelve explain [TEXT|FILE|-]...` */
 
 import { explain, formatExplanation, isEmpty } from '@fourtwelve/explain'
-import { INPUT_BYTES_MAX } from '@fourtwelve/files'
+import { explainMistake, INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { exactJson } from '@fourtwelve/report'
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
 import type { Command } from 'commander'
@@ -27,8 +27,14 @@ const NOTHING =
 
 /** A word with a dot or a slash is more likely a mistyped file name than an error message. */
 function describeNothing(inputs: readonly string[], { readText }: Io): string {
-  const isMissing = inputs.some((input) => /^\S*[./]\S+$/.test(input) && 'error' in readText(input, INPUT_BYTES_MAX))
-  return isMissing ? `No file of that name can be read, so the name was taken as text. ${NOTHING}` : NOTHING
+  const [mistake] = inputs.flatMap((input) => {
+    const read = readText(input, INPUT_BYTES_MAX)
+    if ('text' in read) return explainMistake(input, read.text) ?? []
+    return /^\S*[./]\S+$/.test(input)
+      ? `No file of that name can be read, so the name was taken as text. ${NOTHING}`
+      : []
+  })
+  return mistake ?? NOTHING
 }
 
 export function addExplainCommand(program: Command, { io, finish }: CommandContext): void {
