@@ -179,7 +179,12 @@ async function readHelp(...words: readonly string[]): Promise<string> {
 
 /** Returns the name and the summary of each command. A long summary continues on an indented line. */
 function listCommands(help: string): readonly (readonly string[])[] {
-  const list = (help.split('\nCommands:\n')[1]?.split('\n\n')[0] ?? '').replaceAll(/\n {3,}/g, ' ')
+  const groups = help.split('\n\n').filter((block) => /^(?!Options|Arguments).*:\n {2}[a-z][a-z-]*\b/.test(block))
+  const isMain = help.startsWith('Usage: fourtwelve [')
+  const list = groups
+    .filter((block) => isMain || block.startsWith('Commands:'))
+    .join('\n')
+    .replaceAll(/\n {3,}/g, ' ')
   return [...list.matchAll(/^ {2}(?!help)([\w-]+).*? {2,}(.+)/gm)].map((match) => match.slice(1))
 }
 

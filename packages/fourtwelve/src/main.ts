@@ -33,7 +33,7 @@ export async function main(argv: readonly string[], machine: Io = nodeIo()): Pro
     const mutant = requestedMutant(argv)
     if (mutant !== null) (await import('./inputs/mutant-option.ts')).loadRequestedMutant(mutant)
     const program = createProgram(context)
-    for (const add of await commandsFor(argv)) add(program, context)
+    for (const { group, add } of await commandsFor(argv)) add(program.commandsGroup(group), context)
     addLegacyFlags(program)
     pointToHelp(program, program.name())
     await program.parseAsync(upgradeVerbs(argv), { from: 'user' })
@@ -53,7 +53,7 @@ export async function main(argv: readonly string[], machine: Io = nodeIo()): Pro
 const EXAMPLES = `
 Start here:
   $ fourtwelve compare --lag 2s                  which mitigation, at my lag?
-  $ fourtwelve serve --standbys 2 --lag 400ms    does my client survive a 412?
+  $ fourtwelve grade -- python client.py         does my client survive?
   $ fourtwelve explain job.log                   what does this error mean?
 
 Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.
@@ -68,6 +68,7 @@ function createProgram(context: CommandContext): Command {
     )
     .version(VERSION, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show help')
+    .commandsGroup('Help:')
     .helpCommand('help [command]', 'show help')
     .enablePositionalOptions()
     .addHelpText('after', EXAMPLES)
@@ -100,34 +101,50 @@ async function reproOf(argv: readonly string[]): Promise<string> {
 type AddCommand = (program: Command, context: CommandContext) => void
 
 /** In the order of the help. Loaded on demand, because loading all takes longer than most commands. */
-const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  run: async () => (await import('./run/command.ts')).addRunCommand,
-  probe: async () => (await import('./probe/command.ts')).addProbeCommand,
-  compare: async () => (await import('./compare/command.ts')).addCompareCommand,
-  sweep: async () => (await import('./sweep/command.ts')).addSweepCommand,
-  playground: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
-  import: async () => (await import('./import/command.ts')).addImportCommand,
-  merge: async () => (await import('./merge/command.ts')).addMergeCommand,
-  check: async () => (await import('./history/command-check.ts')).addCheckCommand,
-  export: async () => (await import('./history/command-export.ts')).addExportCommand,
-  fuzz: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
-  mutants: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
-  serve: async () => (await import('./serve/command.ts')).addServeCommand,
-  exec: async () => (await import('./exec/command.ts')).addExecCommand,
-  grade: async () => (await import('./grade/command.ts')).addGradeCommand,
-  ctl: async () => (await import('./ctl/command.ts')).addCtlCommand,
-  explain: async () => (await import('./explain/command.ts')).addExplainCommand,
-  token: async () => (await import('./explain/decode-commands.ts')).addTokenCommand,
-  index: async () => (await import('./explain/decode-commands.ts')).addIndexCommand,
-  schema: async () => (await import('./scenario-files/commands.ts')).addSchemaCommand,
-  init: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
+const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddCommand>>>>> = {
+  'Choose a mitigation:': {
+    probe: async () => (await import('./probe/command.ts')).addProbeCommand,
+    import: async () => (await import('./import/command.ts')).addImportCommand,
+    compare: async () => (await import('./compare/command.ts')).addCompareCommand,
+    sweep: async () => (await import('./sweep/command.ts')).addSweepCommand,
+    playground: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
+  },
+  'Test a client:': {
+    grade: async () => (await import('./grade/command.ts')).addGradeCommand,
+    exec: async () => (await import('./exec/command.ts')).addExecCommand,
+    serve: async () => (await import('./serve/command.ts')).addServeCommand,
+    ctl: async () => (await import('./ctl/command.ts')).addCtlCommand,
+  },
+  'Understand an error:': {
+    explain: async () => (await import('./explain/command.ts')).addExplainCommand,
+    token: async () => (await import('./explain/decode-commands.ts')).addTokenCommand,
+    index: async () => (await import('./explain/decode-commands.ts')).addIndexCommand,
+  },
+  'Play and check scenarios:': {
+    run: async () => (await import('./run/command.ts')).addRunCommand,
+    init: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
+    schema: async () => (await import('./scenario-files/commands.ts')).addSchemaCommand,
+    check: async () => (await import('./history/command-check.ts')).addCheckCommand,
+    export: async () => (await import('./history/command-export.ts')).addExportCommand,
+    fuzz: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
+    mutants: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
+    merge: async () => (await import('./merge/command.ts')).addMergeCommand,
+  },
 }
 
+const COMMANDS = Object.entries(GROUPS).flatMap(([group, commands]) =>
+  Object.entries(commands).map(([name, load]) => ({ group, name, load })),
+)
+
 /** The requested command. All of them for the general help, and for an unknown command. */
-async function commandsFor([word = '']: readonly string[]): Promise<readonly AddCommand[]> {
+async function commandsFor([word = '']: readonly string[]): Promise<
+  readonly { readonly group: string; readonly add: AddCommand }[]
+> {
   if (word === '-V' || word === '--version') return []
-  const requested = Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined
-  return Promise.all((requested === undefined ? Object.values(COMMANDS) : [requested]).map((load) => load()))
+  const requested = COMMANDS.filter(({ name }) => name === word)
+  return Promise.all(
+    (requested.length === 0 ? COMMANDS : requested).map(async ({ group, load }) => ({ group, add: await load() })),
+  )
 }
 
 /** The mutant of `run`: it must be loaded before the node. Other commands load it in their threads. */

@@ -123,7 +123,7 @@ function Picture({ state }: { readonly state: Playground }): JSX.Element {
               zero={began}
               cursor={cursor}
               onMove={moveTo}
-              label={isPhone ? null : 'time since login'}
+              label={isPhone ? null : 'time in the job'}
             />
           </>
         )}
