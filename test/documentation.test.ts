@@ -211,6 +211,7 @@ const LISTS: Readonly<Record<string, string>> = {
   bench: resultText('bench'),
   soak: resultText('soak'),
   failover: resultText('failover'),
+  probe: resultText('probe'),
   scenarios: Object.entries(TOPICS)
     .map(([topic, numbers]) => `\n## ${topic}\n\n${scenarioList(numbers)}`)
     .join(''),

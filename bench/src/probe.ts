@@ -1,6 +1,7 @@
 /** `npm run bench:probe`: how far the median of `fourtwelve probe` is from a lag that is known in another way. */
 
 import { execFile } from 'node:child_process'
+import { loadavg } from 'node:os'
 import { promisify } from 'node:util'
 import { BIN, startCluster } from './cluster-process.ts'
 import { count, run } from './command.ts'
@@ -32,6 +33,7 @@ function createRow(name: string, { standbys }: Probed, truth: number): Row {
     name: `${name}: ${Math.round(worst)} ms`,
     value: Math.abs(worst - truth),
     unit: 'ms',
+    reason: `The load average of the machine was ${loadavg()[0]?.toFixed(1)}. A busy machine adds lag.`,
     target: { atMost: Math.max(ERROR_MS_MAX, ERROR_SHARE_MAX * truth) },
   }
 }

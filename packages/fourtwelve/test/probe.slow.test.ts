@@ -93,7 +93,7 @@ describe.concurrent('probe', TIMEOUT, () => {
   test('sees no writes on an idle cluster, unless a standby is stuck behind it', async (context) => {
     const { cluster, nodes } = await start(context, { replication: { replication_canary_write_interval_seconds: 0 } })
     await cluster.waitUntilApplied('all')
-    const look = () => probe([...nodes, '--duration', '1s', '--json'])
+    const look = () => startProbe(context, [...nodes, '--duration', '1s', '--json']).ended
     expect(await look()).toMatchObject({ code: 2, json: { outcome: 'no-writes', lag: null } })
     await cluster.hold('n2')
     await call(nodes[0], cluster.token, 'secret/data/a', { data: { a: 'b' } })
@@ -134,7 +134,9 @@ describe.concurrent('probe', TIMEOUT, () => {
 
   test('measures through a load balancer, with and without a key', async (context) => {
     const { cluster, env, listKeys } = await start(context, { balancer: 'perfstandbyok' })
-    const probes = [[], WRITE].map((words) => probe([cluster.url, ...words, '--duration', '5s', '--json'], env))
+    const probes = [[], WRITE].map(
+      (words) => startProbe(context, [cluster.url, ...words, '--duration', '8s', '--json'], env).ended,
+    )
     for (const { json } of await Promise.all(probes)) {
       expect(json.standbys).toMatchObject([{ address: cluster.url, balancer: true, state: 'measured' }])
       expect(json.standbys[0].lag_ms?.p50).toBeGreaterThan(150)
@@ -212,7 +214,7 @@ describe.concurrent('probe', TIMEOUT, () => {
     }
     const addresses = await Promise.all(nodes.map(async (node) => (await watchNode(context, node, { refuse })).address))
     const [status, written] = await Promise.all(
-      [['--json'], WRITE].map((words) => probe([...addresses, ...words, ...SHORT], env)),
+      [['--json'], WRITE].map((words) => startProbe(context, [...addresses, ...words, ...SHORT], env).ended),
     )
     expect(status).toMatchObject({ code: 2, json: { outcome: 'no-index' } })
     expect(written).toMatchObject({ code: 1, out: expect.stringMatching(/^The slowest standby lags by/) })
@@ -267,8 +269,8 @@ describe.concurrent('probe', TIMEOUT, () => {
     const nodes = await startOpenBaoCluster({ disable_standby_reads: true })
     await prepareNodes(nodes)
     const { address, token } = nodes.active
-    const words = [...nodes.addresses, '--write', 'plain/canary', ...SHORT, '--json']
-    const { code, json } = await probe(words, { BAO_TOKEN: token })
+    const words = [...nodes.addresses, '--write', 'plain/canary', '--duration', '8s', '--json']
+    const { code, json } = await startProbe(context, words, { BAO_TOKEN: token }).ended
     expect({ code, ...json }).toMatchObject({ code: 0, product: 'openbao', outcome: 'lag', inferred: [] })
     expect(json.standbys).toMatchObject([{ state: 'measured' }, { state: 'serves-no-reads' }])
     expect((await call(address, token, 'plain/canary?list=true')).status).toBe(404)

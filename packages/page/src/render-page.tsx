@@ -9,6 +9,8 @@ import type { PageData } from './page-data.ts'
 /** In the template that the build makes. */
 export const APP_MARK = '<!-- app -->'
 export const DATA_MARK = '<!-- data -->'
+/** Most of the template's size. The report of a probe simulates nothing. */
+const SIMULATOR = /(?<=<script type="text\/plain" id="simulator">)[^]*?(?=<\/script>)/
 
 /** The console and the report of `grade` have templates of their own. */
 export function renderPage(template: string, data: PageData): string {
@@ -19,8 +21,9 @@ export function renderPage(template: string, data: PageData): string {
         ? createGradeApp(data)
         : createApp(data, null)
   const app = renderToString(view)
+  const page = data.view === 'probe' ? template.replace(SIMULATOR, '') : template
   // A function, because a text would be searched for `$&`.
-  return template.replace(APP_MARK, () => app).replace(DATA_MARK, () => escapeScript(JSON.stringify(data)))
+  return page.replace(APP_MARK, () => app).replace(DATA_MARK, () => escapeScript(JSON.stringify(data)))
 }
 
 /** Inside of a script, only its end tag and a comment have a meaning. */

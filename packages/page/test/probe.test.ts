@@ -15,7 +15,7 @@ const createData = (highest: number): ProbeData => ({
   standbys: [1, 2].map((node) => ({
     address: `https://vault-${node}`,
     state: null,
-    isStuck: false,
+    stuckAt: null,
     figures: [['p50', '100ms']],
     medianMs: 100,
     points: Array.from({ length: 480 }, (_, at) => ({
@@ -28,11 +28,11 @@ const createData = (highest: number): ProbeData => ({
   nextSteps: [],
 })
 
-test('the report of a long probe has every point, keeps text as text, and has at most 450 KB', () => {
+test('the report of a long probe has every point, keeps text as text, and lacks the simulator', () => {
   const html = renderPage(TEMPLATE, createData(150))
   expect(html.match(/<circle cx=/g)).toHaveLength(960)
   expect(html).not.toContain('<img src=x>')
-  expect(gzipSync(html).length).toBeLessThan(450_000)
+  expect(gzipSync(html).length).toBeLessThan(150_000)
 })
 
 test('a stall makes the axis logarithmic', () => {

@@ -123,6 +123,8 @@ async function measure(cluster: Cluster, canary: Canary | null, options: ProbeOp
   let measuredMs = 0
   try {
     await runWhile(() => measureElapsed() < durationMs && !(measureElapsed() > FIRST_LOOK_MS && isFutile(watch)))
+    // A short probe of a distant cluster still waits for the first answer of each address.
+    await runWhile(() => watch.nodes.some((node) => node.activeAnswers + node.standbyAnswers + node.failures === 0))
     measuredMs = measureElapsed()
     watch.isTakingWrites = false
     const isWaiting = (): boolean => watch.nodes.some((node) => node.hasPosition && node.tracker.isWaiting())

@@ -13,7 +13,7 @@ export const createProbeData = (result: ProbeResult, savedAs: string | null): Pr
   standbys: result.standbys.map((standby) => ({
     address: standby.address,
     state: describeState(standby),
-    isStuck: standby.state === 'never-catches-up',
+    stuckAt: standby.state === 'never-catches-up' ? (standby.timeline.at(-1)?.at_s ?? 0) : null,
     figures:
       standby.lag_ms === null
         ? []

@@ -58,10 +58,14 @@ export function LagChart({ data, standby, axis }: LagChartProps): JSX.Element {
   const x = scaleLinear([0, duration], [left, right]).clamp(true)
   const y = (ms: number): number => bottom - axis.place(ms) * (bottom - MARGIN.top)
   const step = TIME_STEPS.find((seconds) => (seconds / duration) * (right - left) >= TICK_GAP_MIN) ?? duration
+  const isCrowded = data.standbys.some(({ points }) => points.length > width / 6)
   const times = Array.from({ length: Math.floor(duration / step) + 1 }, (_, at) => at * step)
   return (
     <div ref={element}>
       <svg viewBox={`0 0 ${width} ${HEIGHT}`} role="img" aria-label={`The lag of ${standby.address} over time`}>
+        {standby.stuckAt === null ? null : (
+          <path class="stuck" d={`M${x(standby.stuckAt)} ${MARGIN.top}H${right}V${bottom}H${x(standby.stuckAt)}Z`} />
+        )}
         {axis.ticks.map((ms) => (
           <g key={ms}>
             <path class="rule" d={`M${left} ${y(ms)}H${right}`} />
@@ -83,7 +87,7 @@ export function LagChart({ data, standby, axis }: LagChartProps): JSX.Element {
           <g key={place} class="point">
             <title>{`${formatElapsed(at)}: ${formatLag(mean)}${max > mean ? `, at most ${formatLag(max)}` : ''}`}</title>
             <path d={`M${x(at).toFixed(1)} ${y(mean).toFixed(1)}V${y(max).toFixed(1)}`} />
-            <circle cx={x(at).toFixed(1)} cy={y(mean).toFixed(1)} r={standby.points.length > width / 6 ? 1.5 : 3} />
+            <circle cx={x(at).toFixed(1)} cy={y(mean).toFixed(1)} r={isCrowded ? 1.5 : 3} />
           </g>
         ))}
       </svg>

@@ -12,7 +12,8 @@ export interface ProbedStandby {
   readonly address: string
   /** Why it has no usual lag, or null. */
   readonly state: string | null
-  readonly isStuck: boolean
+  /** Seconds from the start to the first write that never arrived, or null. */
+  readonly stuckAt: number | null
   readonly figures: readonly (readonly [name: string, value: string])[]
   readonly medianMs: number
   readonly points: readonly LagPoint[]

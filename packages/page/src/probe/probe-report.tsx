@@ -5,6 +5,8 @@ import { Bar } from '../frame/bar.tsx'
 import { chooseLagAxis, LagChart } from './lag-chart.tsx'
 import type { ProbeData } from './probe-data.ts'
 
+const FLAG = /(?<=^| )(--[a-z]+)/
+
 export function ProbeReportView({ data }: { readonly data: ProbeData }): JSX.Element {
   const axis = chooseLagAxis(data)
   return (
@@ -17,14 +19,16 @@ export function ProbeReportView({ data }: { readonly data: ProbeData }): JSX.Ele
         <h1 class="sentence short">{data.summary}</h1>
         {data.notes.map((note) => (
           <p key={note} class="explanation">
-            {note}
+            {note.split(FLAG).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}
           </p>
         ))}
         {data.standbys.map((standby) => (
           <section key={standby.address}>
             <header>
               <h2>{standby.address}</h2>
-              {standby.state === null ? null : <p class={standby.isStuck ? 'bad' : undefined}>{standby.state}</p>}
+              {standby.state === null ? null : (
+                <p class={standby.stuckAt === null ? undefined : 'bad'}>{standby.state}</p>
+              )}
               <dl>
                 {standby.figures.map(([name, value]) => (
                   <div key={name}>
@@ -42,6 +46,9 @@ export function ProbeReportView({ data }: { readonly data: ProbeData }): JSX.Ele
             A dot is the mean lag of the writes at that time, and its stroke reaches up to the highest. The dashed line
             is the median.
             {data.failovers.length > 0 ? ' An upright line is a failover.' : ''}
+            {data.standbys.some(({ stuckAt, points }) => stuckAt !== null && points.length > 0)
+              ? ' The writes in a shaded time never arrived.'
+              : ''}
             {axis.isLogarithmic ? ' The axis of the lag is logarithmic.' : ''}
           </p>
         ) : null}

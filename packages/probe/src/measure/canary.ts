@@ -24,6 +24,8 @@ export interface Canary {
   write(target: Target, position: number): Promise<Timed | StatusFailure>
   /** The position is 0 before the key exists. */
   read(target: Target, signal: AbortSignal): Promise<(Timed & { readonly position: number }) | StatusFailure>
+  /** Whether an OpenBao standby admits that it lacks the last write. */
+  isMissing(target: Target, signal: AbortSignal): Promise<boolean>
   /** Returns null, or why the key may still exist. */
   remove(listTargets: () => readonly Target[]): Promise<string | null>
 }
@@ -153,6 +155,12 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       if ('error' in reply || !([200, 404, 412].includes(reply.status) || isBehind(reply))) return toFailure(reply)
       const data = paths.kvVersion === 1 ? readData(reply) : asObject(readData(reply)['data'])
       return { position: Number(data['position']) || 0, sentAt: reply.sentAt, receivedAt: reply.receivedAt }
+    },
+    async isMissing(target, signal) {
+      if (server.product !== 'openbao' || lastIndex === null) return false
+      const headers = { ...OWN_ANSWER, 'X-Vault-Index': lastIndex }
+      const reply = await send(target, { method: 'GET', path, headers, credentials, signal })
+      return 'status' in reply && isBehind(reply)
     },
     async remove(listTargets) {
       if (!isCreated && doubtedAt === null) return null

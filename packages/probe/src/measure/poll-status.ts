@@ -1,26 +1,23 @@
 /** Polls the status of one address. Without `--write`, that is the whole measurement. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { askForReads, canAskForReads, readStatus } from './status.ts'
-import { hasReader, noteFailure, noteReads, noteStatus, type Watch, type Watched } from './watch.ts'
+import { readStatus } from './status.ts'
+import { hasReader, noteFailure, noteStatus, type Watch, type Watched } from './watch.ts'
 
 /** Where only the role matters, the polls are this many times rarer. */
 const ROLE_ONLY_FACTOR = 12
 export const AFTER_ERROR_MS = 250
 /** The user's clients share the quota. */
 export const AFTER_RATE_LIMIT_MS = 2_000
-const ASK_READER_MS = 10_000
-const ASK_OTHER_MS = 200
 
 /** Ends early at the signal. */
 export const pause = (ms: number, signal: AbortSignal): Promise<void> =>
   sleep(Math.max(0, ms), undefined, { signal }).catch(() => undefined)
 
-/** Polls at fixed times would meet the cluster's timers at the same phase every time. */
-export const vary = (ms: number): number => ms * (1 + Math.random() / 2)
+/** A little more on average. With less spread, a round-robin load balancer would round all samples the same way. */
+export const vary = (ms: number): number => ms * (0.6 + Math.random())
 
 export async function pollStatus(watch: Watch, node: Watched, signal: AbortSignal): Promise<void> {
-  let askAt = 0
   while (!signal.aborted) {
     const began = performance.now()
     const status = await readStatus(node, watch.server, signal)
@@ -32,11 +29,6 @@ export async function pollStatus(watch: Watch, node: Watched, signal: AbortSigna
       continue
     }
     noteStatus(watch, node, status)
-    if (!status.isActive && canAskForReads(watch.server) && began >= askAt) {
-      const servesReads = await askForReads(node, watch.server, signal)
-      if (servesReads !== null) noteReads(node, servesReads)
-      askAt = began + (node.servesReads ? ASK_READER_MS : ASK_OTHER_MS)
-    }
     const isMeasured = watch.method === 'index' && (status.isActive || node.servesReads)
     const interval = watch.intervalMs * (isMeasured || !hasReader(watch) ? 1 : ROLE_ONLY_FACTOR)
     await pause(began + vary(interval) - performance.now(), signal)

@@ -98,32 +98,10 @@ function isAtLeast({ version }: Server, major: number, minor: number): boolean {
   return first > major || (first === major && second >= minor)
 }
 
-/** OpenBao has the index header since 2.7. */
-export const canAskForReads = (server: Server): boolean => server.product === 'openbao' && isAtLeast(server, 2, 7)
-
-/** For a server that cannot be asked. OpenBao's standbys serve reads since 2.5, unless that is disabled. */
-export const assumeReads = (server: Server, status: Status): boolean =>
+/** OpenBao's standbys serve reads since 2.5. No status path tells whether that is disabled, so only `--write` does. */
+export const expectReads = (server: Server, status: Status): boolean =>
   server.product === 'openbao' ? isAtLeast(server, 2, 5) : status.isPerformanceStandby
 
 /** How an OpenBao standby refuses an index that it has not reached. The 429 of a quota has an error text. */
 export const isBehind = ({ status, body }: Reply): boolean =>
   status === 429 && Array.isArray(body['errors']) && body['errors'].length === 0
-
-/**
- * Whether an OpenBao standby serves reads, which none of its status fields tells. One that does refuses an index from
- * the future, and one that forwards ignores it. Null if the answer was not a standby's.
- */
-export async function askForReads(target: Target, server: Server, signal: AbortSignal): Promise<boolean | null> {
-  const future = btoa(JSON.stringify({ cluster: server.clusterId, value: String(Number.MAX_SAFE_INTEGER) }))
-  const reply: Reply | Failure = await target.endpoint.send({
-    method: 'GET',
-    path: target.hasLeaderPath ? 'sys/leader' : HEALTH,
-    headers: { ...OWN_ANSWER, 'X-Vault-Index': future },
-    isNewConnection: target.isShared,
-    signal,
-  })
-  if ('error' in reply) return null
-  const { status, body } = reply
-  if (isBehind(reply)) return true
-  return status === 200 && body['is_self'] !== true && body['standby'] !== false ? false : null
-}

@@ -3,7 +3,7 @@
 import { createLagRecord, type LagRecord } from '../samples/lag-record.ts'
 import { createTracker, type Tracker, type Write } from '../samples/tracker.ts'
 import type { Cluster } from './discover.ts'
-import { assumeReads, canAskForReads, type Server, type Status, type Target } from './status.ts'
+import { expectReads, type Server, type Status, type Target } from './status.ts'
 
 /** Behind a load balancer, one slow standby among four is missed in 1 of 100 samples. */
 const CONFIRMATIONS_SHARED = 16
@@ -24,6 +24,10 @@ export interface Watched extends Target {
   hasPosition: boolean
   activeAnswers: number
   standbyAnswers: number
+  /** Reads that lacked a write that was complete before them. */
+  staleReads: number
+  /** Reads that showed a write that the standby did not have. */
+  forwardedReads: number
   failures: number
   lastError: string | null
 }
@@ -32,7 +36,7 @@ export interface Watch {
   readonly server: Server
   readonly method: Method
   readonly nodes: readonly Watched[]
-  /** The shortest time between two polls of an address. */
+  /** The time between two polls of an address, at the highest rate. */
   readonly intervalMs: number
   readonly startedAt: number
   /** The last answer of the active node. */
@@ -60,7 +64,17 @@ export function createWatch({ server, targets }: Cluster, method: Method, rate: 
       onSample: (sample) => record.add({ ...sample, at: sample.at - startedAt }),
     })
     const unknown = { role: null, servesReads: false, hasServedReads: false, hasPosition: false, lastError: null }
-    return { ...target, tracker, record, ...unknown, activeAnswers: 0, standbyAnswers: 0, failures: 0 }
+    return {
+      ...target,
+      tracker,
+      record,
+      ...unknown,
+      activeAnswers: 0,
+      standbyAnswers: 0,
+      staleReads: 0,
+      forwardedReads: 0,
+      failures: 0,
+    }
   })
   const counts = { writes: 0, failedWrites: 0, lastWriteError: null, failoverCount: 0, failovers: [] }
   return {
@@ -84,7 +98,7 @@ export function noteFailure(node: Watched, error: string): void {
   node.lastError = error
 }
 
-export function noteReads(node: Watched, servesReads: boolean): void {
+function noteReads(node: Watched, servesReads: boolean): void {
   // One answer from behind a load balancer says nothing about the other nodes there.
   if (!servesReads && node.isShared) return
   node.servesReads = servesReads
@@ -101,7 +115,7 @@ export function noteStatus(watch: Watch, node: Watched, status: Status): void {
     return noteActive(watch, limitToCommitted(watch, status))
   }
   node.standbyAnswers += 1
-  if (!canAskForReads(watch.server)) noteReads(node, assumeReads(watch.server, status))
+  noteReads(node, expectReads(watch.server, status))
   if (watch.method === 'write' || !node.servesReads || status.position === null) return
   node.hasPosition = true
   node.tracker.observe(status.position, status)

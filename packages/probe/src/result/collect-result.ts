@@ -3,7 +3,7 @@
 import type { CanaryPaths } from '../measure/canary-path.ts'
 import type { Watch, Watched } from '../measure/watch.ts'
 import { fitLag, fitStalls } from '../samples/fit-lag.ts'
-import { findStallThreshold, type FinishedRecord } from '../samples/lag-record.ts'
+import { createLagRecord, findStallThreshold, type FinishedRecord } from '../samples/lag-record.ts'
 import { roundTenth } from '../samples/timeline.ts'
 import { PROBE_FORMAT, PROBE_KIND } from '../saved/saved-probe.ts'
 import { listInferences, listNotes, summarize } from './findings.ts'
@@ -14,6 +14,9 @@ const STUCK_MS_MIN = 5_000
 const STUCK_MEDIAN_FACTOR = 1.5
 /** It must also be about as far behind as it ever was. Otherwise this is one more stall. */
 const STUCK_MAX_SHARE = 0.9
+
+/** One read can fall into the moment between a write and its index. */
+const FORWARDED_READS_MIN = 2
 
 interface Run {
   readonly startedAt: Date
@@ -85,25 +88,28 @@ const describeAddress = (node: Watched): AddressResult => ({
   last_error: node.lastError,
 })
 
-function judgeStandby(node: Watched, { startedAt }: Watch): Judged {
-  const { all } = node.record
+function judgeStandby(node: Watched, { startedAt, method }: Watch): Judged {
+  const isForwarding = node.staleReads === 0 && node.forwardedReads >= FORWARDED_READS_MIN
+  const samplesOfNode = isForwarding ? createLagRecord() : node.record
+  const { all } = samplesOfNode
   const behind = node.tracker.measureBehind()
   const median = all.quantile(0.5)
   const isStuck = behind >= Math.max(STUCK_MS_MIN, STUCK_MEDIAN_FACTOR * median, STUCK_MAX_SHARE * all.quantile(1))
   // A stall that the end of the probe has cut short counts with the length that it had by then.
   if (!isStuck && all.count() > 0 && behind > findStallThreshold(median)) {
     const at = Math.max(0, node.tracker.findOldestWrite() - startedAt)
-    node.record.add({ at, lag: behind, low: behind, high: behind, weight: 1 })
+    samplesOfNode.add({ at, lag: behind, low: behind, high: behind, weight: 1 })
   }
-  const record = node.record.finish()
+  const record = samplesOfNode.finish()
   const quantile = (p: number): number => roundTenth(all.quantile(p))
   const samples = all.count()
-  const withoutSamples = node.hasServedReads ? 'no-writes' : 'serves-no-reads'
+  const withoutSamples = node.hasServedReads && !isForwarding ? 'no-writes' : 'serves-no-reads'
   const standby: StandbyResult = {
     address: node.endpoint.address,
     state: isStuck ? 'never-catches-up' : samples > 0 ? 'measured' : withoutSamples,
     samples,
     lag_ms: samples === 0 ? null : { p50: quantile(0.5), p90: quantile(0.9), p99: quantile(0.99), max: quantile(1) },
+    stale_reads: method === 'write' ? node.staleReads : null,
     behind_ms: Math.round(behind),
     balancer: isBalancer(node),
     standby_share: Number((node.standbyAnswers / (node.standbyAnswers + node.activeAnswers)).toFixed(2)),

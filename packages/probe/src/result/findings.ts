@@ -61,7 +61,11 @@ export function listNotes(result: Measured): readonly string[] {
     result.outcome === 'lag' &&
       listIn(result, 'measured').every(({ samples }) => samples < SAMPLES_MIN) &&
       'There are few samples, so the figures are rough. A longer --duration gives more.',
-    ...result.standbys.map((standby) => describeBalancer(standby, result)),
+    ...listIn(result, 'measured').map(
+      ({ address, stale_reads: stale }) =>
+        stale === 0 && `No read of ${address} was stale: its lag is shorter than a request, or it forwards reads.`,
+    ),
+    ...result.standbys.map((standby) => describeBalancer(standby)),
     failovers > 0 &&
       `The active node changed ${failovers === 1 ? 'once' : `${failovers} times`}. Writes that were under way then are left out.`,
     describeLostActive(result),
@@ -81,7 +85,7 @@ function explainOutcome(result: Measured): string | null {
   switch (outcome) {
     case 'lag':
       return product === 'openbao' && method === 'index'
-        ? 'This is the lag of the log. --write measures how long reads are stale.'
+        ? 'This is the lag of the log. A standby with disable_standby_reads lags too, but no client sees that. --write tells them apart.'
         : null
     case 'never-catches-up':
       return 'No retry helps a client there. Take it out of the load balancer, and read its log. If it is only slow, a longer --duration measures it.'
@@ -119,18 +123,18 @@ function describeStalls(
   return `${address} stalled ${what} ${formatMs(longest.lag_ms)}, ${formatSeconds(longest.at_s)} after the start.${doubt}`
 }
 
-function describeBalancer(standby: StandbyResult, { method }: Measured): string | null {
+function describeBalancer(standby: StandbyResult): string | null {
   const { address, balancer, standby_share: share, samples } = standby
   if (!balancer || samples === 0) return null
-  const included = method === 'write' ? ', and include the time of one write' : ''
-  return `${address} is a load balancer, and standbys answered ${Math.round(share * 100)}% of its requests. The figures are those of the slowest standby${included}. The addresses of the nodes give more exact ones.`
+  return `${address} is a load balancer, and standbys answered ${Math.round(share * 100)}% of its requests. The figures are those of the slowest standby. The addresses of the nodes give more exact ones.`
 }
 
 function describeLostActive({ outcome, method, addresses }: Measured): string | null {
   const hasActive = addresses.some(({ role }) => role === 'active' || role === 'balancer')
-  return outcome === 'lag' && method === 'index' && !hasActive
+  if (outcome !== 'lag' || hasActive) return null
+  return method === 'index'
     ? 'At the end, none of these addresses was the active node. Without it, the probe sees no writes.'
-    : null
+    : 'None of these addresses is the active node, so the figures include the time of a forwarded write.'
 }
 
 export function listInferences({ enterprise, method, outcome }: Measured): readonly string[] {

@@ -17,6 +17,8 @@ export interface StandbyResult extends SavedStandby {
   readonly balancer: boolean
   /** The share of the status requests to this address that a standby answered. */
   readonly standby_share: number
+  /** Null without `--write`. */
+  readonly stale_reads: number | null
   /** For how long it had lacked a write at the end. */
   readonly behind_ms: number
   readonly stall_count: number
