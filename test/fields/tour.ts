@@ -195,7 +195,7 @@ const IDENTITY = [
       { alias_id: '$group_alias' },
       { alias_name: 'a', alias_mount_accessor: '$jwts' },
     ],
-  ].flatMap(([kind, ...bodies]) => bodies.map((body) => [`POST identity/lookup/${kind}`, body])),
+  ].flatMap(([kind, ...bodies]) => bodies.map((body) => [`POST identity/lookup/${kind as string}`, body])),
   [
     'POST identity/entity/merge',
     { from_entity_ids: '$other', to_entity_id: '$entity', conflicting_alias_ids_to_keep: '$alias' },
