@@ -44,6 +44,8 @@ export interface Explanation {
   readonly nodes: readonly NodeStatus[]
   readonly tokens: readonly ExplainedToken[]
   readonly indexes: readonly ExplainedIndex[]
+  /** An index header names a cluster that none of the nodes belongs to. */
+  readonly has_foreign_index: boolean
   readonly has_audit_hashes: boolean
 }
 
@@ -58,13 +60,18 @@ export function explain(pasted: string): Explanation {
   const errors = findErrors(text).filter(
     ({ error, isStatusOnly }) => !(isStatusOnly && HEALTH_STATUSES.has(error.status) && isHealth(text)),
   )
-  const required = [...tokens.flatMap(requirementOf('token')), ...indexes.flatMap(requirementOf('header'))]
+  const clusters = new Set(nodes.flatMap(({ cluster_id }) => cluster_id ?? []))
+  const ownIndexes = indexes.filter(
+    (index) => 'error' in index || clusters.size === 0 || clusters.has(index.cluster_id),
+  )
+  const required = [...tokens.flatMap(requirementOf('token')), ...ownIndexes.flatMap(requirementOf('header'))]
   return {
     distances: measureDistances(required, nodes),
     errors: errors.map(explainError),
     nodes,
     tokens,
     indexes,
+    has_foreign_index: ownIndexes.length < indexes.length,
     has_audit_hashes: text.includes('hmac-sha256:'),
   }
 }

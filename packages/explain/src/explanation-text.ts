@@ -19,6 +19,7 @@ type Paragraph = readonly string[]
 export function formatExplanation(explanation: Explanation, bold: (text: string) => string): string {
   const { distances, errors, nodes, tokens, indexes, has_audit_hashes } = explanation
   const paragraphs: readonly Paragraph[] = [
+    ...(explanation.has_foreign_index ? [FOREIGN_INDEX] : []),
     ...listFirst(distances, (distance) => describeDistance(distance, nodes), 'distances'),
     ...errors.map(describeError),
     ...listFirst(nodes, (node, at) => describeNode(node, at, explanation), 'statuses'),
@@ -83,7 +84,7 @@ const describeFinding = ({ meaning, lag, lag_reason, retry, retry_reason, scenar
 
 function describeError(error: ExplainedError): Paragraph {
   const { title, status, count, status_only, page } = error
-  const name = status_only ? `Status ${status}, probably "${title}"` : `"${title}"`
+  const name = status_only ? `Status ${status === 502 ? '502 or 504' : status}, probably "${title}"` : `"${title}"`
   return [
     count > 1 && !status_only ? `${name} (${count.toLocaleString('en-US')} times)` : name,
     ...describeFinding(error),
@@ -113,6 +114,11 @@ const ROLES: Readonly<Record<NodeStatus['role'], readonly [name: string, meaning
   active: ['the active node', 'It has every write, so lag does not affect its reads.'],
   'performance-standby': ['a performance standby', 'It serves reads itself, so lag causes 412s and stale reads here.'],
   standby: ['a standby', 'In Vault it forwards every request. In OpenBao it can serve reads, which may be stale.'],
+  'secondary-active': [
+    'the active node of a performance secondary',
+    'It copies the writes of the primary cluster, so that lag causes 412s and stale reads here, too.',
+  ],
+  'dr-secondary': ['a node of a disaster recovery secondary', 'It serves no clients until its cluster is promoted.'],
   single: ['a node without high availability', 'It has no standbys, so lag causes none of its errors.'],
   sealed: ['a sealed node', 'It serves nothing until it is unsealed. That is not lag.'],
 }
@@ -146,6 +152,12 @@ function describeCanary({ canary_age_ms: age, clock_skew_ms: skew }: NodeStatus)
   ]
 }
 
+const FOREIGN_INDEX: Paragraph = [
+  'The index header is from another cluster than the node',
+  '  Their indexes cannot be compared. Unless the node is in a performance secondary of that cluster, Vault always ' +
+    'returns 412 for the header, and retries do not help. Make the client forget the index.',
+]
+
 const AUDIT_LOG: Paragraph = [
   'Hashes from an audit log',
   '  A token cannot be recovered from its hash. A 412 is never in an audit log, so look for it in the logs of clients ' +
@@ -153,8 +165,9 @@ const AUDIT_LOG: Paragraph = [
   '  $ npx fourtwelve import audit.log --output mine.yaml',
 ]
 
-function suggestNext({ distances, errors, nodes, tokens, indexes }: Explanation): readonly string[] {
-  const hasIndex = [...tokens, ...indexes].some((found) => !('error' in found) && Number(found.local_index) > 0)
+function suggestNext({ distances, errors, nodes, tokens, indexes, has_foreign_index }: Explanation): readonly string[] {
+  const hasIndex =
+    !has_foreign_index && [...tokens, ...indexes].some((found) => !('error' in found) && Number(found.local_index) > 0)
   const isAboutLag = errors.some(({ lag }) => lag === 'yes') || nodes.some(({ role }) => role === 'performance-standby')
   return [
     ...(hasIndex && distances.length === 0

@@ -13,14 +13,15 @@ export interface FoundError {
   readonly isStatusOnly: boolean
 }
 
-/** hvac prints the name of an exception in place of the status. */
-const HVAC_STATUSES: ReadonlyMap<string, number> = new Map([
+/** hvac prints the name of an exception in place of the status, and a 504 is explained like a 502. */
+const STATUS_ALIASES: ReadonlyMap<string, number> = new Map([
   ['Forbidden', 403],
   ['InvalidPath', 404],
   ['RateLimitExceeded', 429],
   ['InternalServerError', 500],
   ['BadGateway', 502],
   ['VaultDown', 503],
+  ['504', 502],
 ])
 
 const NOT_A_STATUS = String.raw`(?![\w/-]|[.:,]\d| (?:ms|bytes)\b)`
@@ -69,7 +70,7 @@ function countStatuses(flat: string): ReadonlyMap<number | null, number> {
   const counts = new Map<number | null, number>()
   for (const [, ...groups] of flat.matchAll(STATUS)) {
     const named = groups.join('')
-    const status = HVAC_STATUSES.get(named) ?? Number(named)
+    const status = STATUS_ALIASES.get(named) ?? Number(named)
     counts.set(status, (counts.get(status) ?? 0) + 1)
   }
   return counts

@@ -1,7 +1,15 @@
 /** Finds what nodes say of themselves: in sys/health, sys/leader, sys/ha-status, and the table of `vault status`. */
 
 export interface NodeStatus {
-  readonly role: 'active' | 'performance-standby' | 'standby' | 'sealed' | 'single'
+  readonly role:
+    | 'active'
+    | 'performance-standby'
+    | 'standby'
+    | 'sealed'
+    | 'single'
+    | 'secondary-active'
+    | 'dr-secondary'
+  readonly cluster_id: string | null
   /** Only sys/ha-status names the node that it describes. */
   readonly address: string | null
   /** The newest WAL index that the node has. Only Vault Enterprise reports one. */
@@ -21,6 +29,7 @@ const LABELS: Readonly<Record<string, string>> = {
   'Performance Standby Last Remote WAL': 'performance_standby_last_remote_wal',
   'Performance Standby Node': 'performance_standby',
   'Raft Applied Index': 'raft_applied_index',
+  'Cluster ID': 'cluster_id',
   'Last WAL': 'last_wal',
   'HA Mode': 'ha_mode',
   'HA Enabled': 'ha_enabled',
@@ -31,6 +40,8 @@ const KEYS = [
   'replication_primary_canary_age_ms',
   'clock_skew_ms',
   'api_address',
+  'replication_performance_mode',
+  'replication_dr_mode',
   'active_node',
   'is_self',
   'standby',
@@ -73,8 +84,9 @@ function readNode(fields: Fields): NodeStatus | null {
   if (role === null) return null
   return {
     role,
+    cluster_id: /^[\da-f-]{36}$/.exec(fields.get('cluster_id') ?? '')?.[0] ?? null,
     address: /^https?:\/\/[\w.:-]+/.exec(fields.get('api_address') ?? '')?.[0] ?? null,
-    wal_index: readNumber(role === 'active' ? 'last_wal' : 'performance_standby_last_remote_wal'),
+    wal_index: readNumber(role.endsWith('active') ? 'last_wal' : 'performance_standby_last_remote_wal'),
     raft_applied_index: readNumber('raft_applied_index'),
     canary_age_ms: role === 'active' ? null : readNumber('replication_primary_canary_age_ms'),
     clock_skew_ms: readNumber('clock_skew_ms'),
@@ -86,11 +98,14 @@ function readRole(fields: Fields): NodeStatus['role'] | null {
   const isPositive = (key: string): boolean => Number(fields.get(key)) > 0
   if (has('sealed', 'true')) return 'sealed'
   if (has('ha_enabled', 'false')) return 'single'
+  if (has('replication_dr_mode', 'secondary')) return 'dr-secondary'
   if (has('performance_standby', 'true') || isPositive('performance_standby_last_remote_wal')) {
     return 'performance-standby'
   }
   const isActive = has('is_self', 'true') || has('active_node', 'true') || has('ha_mode', 'active')
-  if (isActive || has('standby', 'false') || isPositive('last_wal')) return 'active'
+  if (isActive || has('standby', 'false') || isPositive('last_wal')) {
+    return has('replication_performance_mode', 'secondary') ? 'secondary-active' : 'active'
+  }
   if (isPositive('replication_primary_canary_age_ms')) return 'performance-standby'
   const isStandby = has('is_self', 'false') || has('active_node', 'false') || has('ha_mode', 'standby')
   return isStandby || has('standby', 'true') ? 'standby' : null

@@ -202,11 +202,22 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     page: 'docs/412.md#tokens-without-412',
   },
   {
+    name: 'missing-token',
+    title: 'missing client token',
+    status: 400,
+    pattern: /missing client token/,
+    meaning: 'The request has no token, or it is a login to a path where no auth method is mounted.',
+    lag: ['possibly', 'A standby lacks an auth method that was just enabled. Usually, the path or namespace is wrong.'],
+    retry: ['safe', `${NOT_EXECUTED}.`],
+    scenario: null,
+    page: 'docs/vault/auth.md#logins',
+  },
+  {
     name: 'permission-denied',
     title: 'permission denied',
     status: 403,
-    // The operating system says the same of files, after a path or EACCES.
-    pattern: /(?<!(?:EACCES|(?:open|mkdir|stat|exec) \S{1,200}): )permission denied/,
+    // The operating system says the same of files and sockets, in the middle of its sentences.
+    pattern: /(?:^ ?|\* |["']|(?:Forbidden|Error|403): )permission denied(?! while|:)/,
     explainsStatus: true,
     meaning:
       'No policy of the token allows the request, or the token is missing or invalid. At a login, it is a lockout.',

@@ -104,6 +104,9 @@ describe('errors', () => {
     ['10.0.0.1 - - [05/Jan/2026:10:00:00 +0000] "GET /v1/a HTTP/1.1" 412 48', 'index-not-present'],
     ['vault~ vault/n2 0/0/1/2/3 412 210 - - ---- 1/1/0/0/0 0/0 "GET /v1/a HTTP/1.1"', 'index-not-present'],
     ['vault_core_response_status_code{code="412",type="4xx"} 7', 'index-not-present'],
+    ['Code: 504. Raw Message:', 'no-response'],
+    ['{"errors":["missing client token"]}', 'missing-token'],
+    ['Error: permission denied', 'permission-denied'],
     ['412', 'index-not-present'],
     [String.raw`HTTP/1.1 412 {"errors":["missing \"X-Vault-Request\" header"]}`, 'missing-request-header'],
     [String.raw`{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`, 'invalid-token'],
@@ -126,6 +129,8 @@ describe('errors', () => {
   it.each([
     'took 412 ms, read 412 bytes at 10:00:00.412 from /v1/412/a in line 412',
     'error: 412 ms',
+    'docker: permission denied while trying to connect to the Docker daemon',
+    'zsh: permission denied: ./deploy',
     `s.${'a'.repeat(100)}1`,
     'open /etc/vault.hcl: permission denied',
     "EACCES: permission denied, open 'a'",
@@ -192,6 +197,28 @@ describe('the status of nodes', () => {
       expect(explain(text).nodes).toMatchObject([{ role: 'single' }])
     },
   )
+
+  it("does not say that a secondary's active node has every write", () => {
+    const text = words(
+      '{"standby":false,"replication_performance_mode":"secondary","replication_primary_canary_age_ms":45000}',
+    )
+    expect(text).toMatch(/^Status of the active node of a performance secondary.*between 44000 and 45000 ms behind/s)
+    expect(explain('{"standby":false,"replication_dr_mode":"secondary"}').nodes).toMatchObject([
+      { role: 'dr-secondary' },
+    ])
+  })
+
+  it("does not measure a standby against another cluster's header", () => {
+    const health = (cluster) => `{"performance_standby":true,"cluster_id":"${cluster}-71fb-97a6-9c5a-46fa6715d6e4"}`
+    expect(explain(`${HEADER} ${health('00000000')} ${standby(2000)}`)).toMatchObject({
+      distances: [],
+      has_foreign_index: true,
+    })
+    expect(explain(`${HEADER} ${health('9f82e03b')} ${standby(2000)}`)).toMatchObject({
+      distances: [{ behind: 0 }],
+      has_foreign_index: false,
+    })
+  })
 
   it('reads tables of vault status, and dictionaries of Python', () => {
     const tables =

@@ -46,7 +46,7 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
         'Says what each means, whether lag can cause it, and whether a retry is safe.',
     )
     .argument('[input...]', 'text, a file, or - for standard input (default: -)')
-    .option('--json', 'print one JSON object: distances, errors, nodes, tokens, indexes, has_audit_hashes')
+    .option('--json', 'print one JSON object: distances, errors, nodes, tokens, indexes, and more')
     .addHelpText('after', EXAMPLES)
     .action(async (inputs: readonly string[], { json }: { readonly json?: true }) => {
       const explanation = explain(await readInputs(inputs.length === 0 ? ['-'] : inputs, io))
