@@ -72,6 +72,9 @@ test.each([
   ['check audit.log', 'is an audit log', 'import audit.log'],
   ['check vault.hcl', 'is the configuration of a Vault server', 'serve --config vault.hcl'],
   ['export lag.json', 'is the result of a probe', 'import lag.json'],
+  ['compare --lag lag.json', 'is the result of a probe', 'import lag.json'],
+  ['serve --lag lag.json', 'is the result of a probe', 'import lag.json'],
+  ['probe vault.hcl', 'is the configuration of a Vault server', 'import vault.hcl'],
   ['merge audit.log', 'is an audit log', 'import audit.log'],
   ['serve --config audit.log', 'is an audit log', 'import audit.log'],
 ])('`%s` says that the file %s', async (words, what, next) => {

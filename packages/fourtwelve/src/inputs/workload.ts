@@ -12,6 +12,7 @@ import { GivenError } from '@fourtwelve/runner'
 import type { Scenario, Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/files'
 import { loadScenario } from './load-scenario.ts'
+import { refuseVaultFile } from './mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface WorkloadOptions {
@@ -59,6 +60,7 @@ export function loadWorkload(
   readText: Io['readText'],
 ): LoadedWorkload {
   const { flow = DEFAULT_FLOW, seed, set = [] } = options
+  refuseVaultFile(options.lag, readText)
   const settings = [...set, ...listFlags(options)]
   const stalls = options.stalls === undefined ? undefined : parseStalls(options.stalls)
   if (stalls === null)

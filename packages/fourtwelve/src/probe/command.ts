@@ -18,6 +18,7 @@ import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import { count, textWidth } from '@fourtwelve/report/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { openReport, writeReport } from '../page/write-page.ts'
+import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io, TextSink } from '../terminal/io.ts'
@@ -84,6 +85,7 @@ function readRate(text: string): number {
 }
 
 async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): Promise<ExitCode> {
+  for (const address of addresses) refuseVaultFile(address, io.readText)
   const { duration: durationMs, rate, write = null, save = null } = flags
   const interruption = new AbortController()
   void io.untilSignal().then(() => interruption.abort())

@@ -21,6 +21,7 @@ import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { validateChoices, PORT_MAX, type BalancerMode, type TlsChoice } from '@fourtwelve/server/preflight'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
+import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface ServeFlags extends TlsChoice {
@@ -80,6 +81,7 @@ export function readServeConfig(
   const config = { ...read.cluster.config, starts_uninitialized: uninitialized === true }
   const served = { ...read.cluster, config }
   if (lag === undefined) return served
+  refuseVaultFile(lag, readText)
   const plan = parseLagText(lag, read.cluster.topology, createTraceSource('.', readText), (warning) =>
     warn?.(`--lag: warning: ${warning}`),
   )
