@@ -34,7 +34,7 @@ interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' |
 
 /** See docs/vault/requests.md#kv-preflight. */
 export const KV_PREFLIGHT =
-  'With a new token, `vault kv get` may get a 403 that is not retried (inferred; switch kv_preflight): use `vault read`.'
+  'Use "vault read": with a new token, "vault kv get" may get a 403 that is not retried (inferred; switch kv_preflight).'
 
 const mayUseCli = ({ clients }: Scenario): boolean => clients.some(({ program = 'cli' }) => program === 'cli')
 
