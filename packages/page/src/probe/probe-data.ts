@@ -1,6 +1,6 @@
 /** What the report of a probe shows. */
 
-export interface LagPoint {
+interface LagPoint {
   /** Seconds since the start. */
   readonly at: number
   /** Of the samples near this time, in milliseconds. */

@@ -35,7 +35,7 @@ export interface AddressResult {
   readonly last_error: string | null
 }
 
-export interface KeyResult {
+interface KeyResult {
   readonly path: string
   readonly removal_path: string
   readonly removed: boolean

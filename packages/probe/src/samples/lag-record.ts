@@ -11,7 +11,7 @@ const STALLS_LISTED_MAX = 100
 const STALL_MS_MIN = 1_000
 const STALL_FACTOR = 4
 
-export interface Stall {
+interface Stall {
   /** The time of its first write. */
   readonly at: number
   /** The highest lag in it. */

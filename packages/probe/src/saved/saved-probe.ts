@@ -10,7 +10,7 @@ export const PROBE_FORMAT = 1
 
 export type Product = 'vault' | 'openbao'
 
-export interface Percentiles {
+interface Percentiles {
   readonly p50: number
   readonly p90: number
   readonly p99: number
