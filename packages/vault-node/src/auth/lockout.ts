@@ -37,7 +37,7 @@ export function isLocked(context: RequestContext, name: string): boolean {
   return (own !== undefined && locks(own)) || (stored !== undefined && locks(readFailures(stored)))
 }
 
-/** The outcome of a failed login of a user that exists. One failure too many locks the user through the active node. */
+/** The outcome of a failed login that counts. One failure too many locks the user through the active node. */
 export function failedLogin(context: RequestContext, name: string, response: Content): Outcome {
   if (!isLockoutEnabled(context)) return response
   const { turn, mount } = context

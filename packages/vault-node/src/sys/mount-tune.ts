@@ -58,6 +58,7 @@ export function readTune(context: RequestContext, path: string): Outcome {
     ...shownConfig(mount, defaultTtl, maxTtl),
     ...shownLockout(mount),
     description: mount.description,
+    ...(mount.config?.['external_entropy_access'] === true ? { external_entropy_access: true } : {}),
     ...(mount.options !== null && Object.keys(mount.options).length > 0 ? { options: mount.options } : {}),
   }
   return { kind: 'data', data }
