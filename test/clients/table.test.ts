@@ -1,44 +1,39 @@
 /**
- * The table in docs/clients.md has all clients in their pinned versions. To update its measurements:
- * `UPDATE=1 npx vitest run test/clients/table.test.ts`
+ * The table in docs/clients.md shows grades.json, which all-grades.long.test.ts measures. To rewrite the table:
+ * `npx vitest run test/clients/table -u`
  */
 
-import { readFileSync, writeFileSync } from 'node:fs'
+import { formatWait, TRIAL_NAMES } from '@fourtwelve/report'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { clusterForClients } from './cluster-for-clients.ts'
-import { BUILD_MS_MAX } from './clients.ts'
-import { measuredTable, ROWS, TABLE_END, TABLE_START } from './table.ts'
+import { versionOf } from './clients.ts'
+import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS, type Measured } from './graded.ts'
 
-const README = new URL('../../docs/clients.md', import.meta.url).pathname
+const PAGE = new URL('../../docs/clients.md', import.meta.url).pathname
+const TRIALS = TRIAL_NAMES.filter((name) => name !== 'baseline')
+const CELLS = { pass: '**pass**', fail: 'fail', 'not-exercised': 'not exercised' }
 
-if (process.env.UPDATE === '1')
-  test(
-    'measures how every client handles a 412',
-    async () => {
-      const cluster = await clusterForClients()
-      try {
-        const table = await measuredTable(cluster)
-        const [before, after] = around(readFileSync(README, 'utf8'))
-        writeFileSync(README, `${before}${TABLE_START}\n${table}\n${TABLE_END}${after}`)
-      } finally {
-        await cluster.stop()
-      }
-    },
-    BUILD_MS_MAX,
-  )
+function describeLag({ waits_ms: { length }, longest_lag: lag }: Measured) {
+  if (lag === null || length === 0) return 'no retry'
+  return lag.at_least ? `at least ${formatWait(lag.ms)}` : `${formatWait(lag.ms)}, ${length} retries`
+}
 
-test('the table has a row for every client, in its pinned version', () => {
-  const [, , table] = around(readFileSync(README, 'utf8'))
-  const named = table
-    .trim()
-    .split('\n')
-    .slice(2)
-    .map((row) => row.split('|').slice(0, 4).join('|') + '|')
-  expect(named).toEqual(ROWS.map(({ cells }) => cells))
+function writeTable() {
+  const titles = ['Client', 'Setting', ...TRIALS, 'Longest lag']
+  const rows = ROWS.map((row) => {
+    const measured = measuredOf(row)
+    const client = row.setting === AS_IT_COMES ? `${row.client.name} ${versionOf(row.client)}` : ''
+    const results = TRIALS.map((name) => CELLS[measured.results[name] ?? 'not-exercised'])
+    return [client, row.setting, ...results, describeLag(measured)]
+  })
+  return [titles, titles.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('')
+}
+
+test('grades.json has every row, with the client in its pinned version', () => {
+  expect(Object.keys(readGrades())).toEqual(ROWS.map(nameRow))
 })
 
-function around(text: string): readonly [before: string, after: string, table: string] {
-  const [start, end] = [text.indexOf(TABLE_START), text.indexOf(TABLE_END)]
-  if (start < 0 || end < start) throw new Error(`${README} has no ${TABLE_START} and ${TABLE_END} around its table`)
-  return [text.slice(0, start), text.slice(end + TABLE_END.length), text.slice(start + TABLE_START.length, end)]
-}
+test('the table shows what was measured', async () => {
+  const table = /(?<=<!-- measured: begin -->\n)[^]*(?=<!-- measured: end -->)/
+  await expect(readFileSync(PAGE, 'utf8').replace(table, writeTable)).toMatchFileSnapshot(PAGE)
+})

@@ -7,6 +7,7 @@
  */
 
 import { CLIENT_PRESETS, decide, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
+import { micros } from '@fourtwelve/protocol'
 import type { TestCluster } from 'fourtwelve'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
@@ -141,7 +142,7 @@ export function checkClient(
       await once(server.listen(0, '127.0.0.1'), 'listening')
       onTestFinished(() => void server.close())
       const { waits } = await run(READ, { VAULT_ADDR: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
-      const decision = decide(CLIENT_PRESETS[preset], { number: 1, elapsed: 0, status, retryAfter: '7' }, 0)
+      const decision = decide(CLIENT_PRESETS[preset], { number: 1, elapsed: micros(0), status, retryAfter: '7' }, 0)
       expect(received).toBe(decision.kind === 'retry' ? 2 : 1)
       expect(waits[0] === 7e6).toBe(decision.kind === 'retry' && decision.after === 7e6)
     })

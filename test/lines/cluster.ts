@@ -1,8 +1,7 @@
 /** The cluster that the lines are tried on. Tests hold and release its standby, so that nothing depends on a race. */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
-import { expect } from 'vitest'
-import { eventually, send } from './tools.ts'
+import { send } from './tools.ts'
 
 export const SECRET = 'secret/data/app'
 export const LOGIN = 'auth/userpass/login/ci'
@@ -25,9 +24,10 @@ export const startLinesCluster = (options: Parameters<typeof startCluster>[0] = 
     config: { election_timeout: '5s', ...options.config },
   })
 
-export async function holdStandby(cluster: TestCluster) {
+/** With `rejections`, the standby catches up after so many 412s. */
+export async function holdStandby(cluster: TestCluster, rejections?: number) {
   await cluster.waitUntilApplied('all')
-  await cluster.hold('n1')
+  await cluster.hold('n1', rejections === undefined ? {} : { rejections })
 }
 
 export async function releaseStandby(cluster: TestCluster) {
@@ -42,12 +42,4 @@ export async function listStatuses(cluster: TestCluster, path: string) {
   const history = await cluster.history()
   const ids = new Set(history.flatMap((record) => (record.kind === 'call' && record.path === path ? [record.id] : [])))
   return history.flatMap((record) => (record.kind === 'reply' && ids.has(record.id) ? [record.status] : []))
-}
-
-export async function releaseAfter412s(cluster: TestCluster, path: string, count: number) {
-  await eventually(async () => {
-    const refused = (await listStatuses(cluster, path)).filter((status) => status === 412)
-    expect(refused.length).toBeGreaterThanOrEqual(count)
-  })
-  await releaseStandby(cluster)
 }

@@ -3,16 +3,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { lacks } from '../skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
-import {
-  holdStandby,
-  listStatuses,
-  logIn,
-  LOGIN,
-  releaseAfter412s,
-  SECRET,
-  SHORT_WAIT,
-  startLinesCluster,
-} from './cluster.ts'
+import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startLinesCluster } from './cluster.ts'
 import { runShell } from './tools.ts'
 
 const PROGRAM = `set -eu
@@ -31,13 +22,12 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
   })
 
   test.each([
-    ['the retry prints only the last body', `${LINES.curlRetry.text}\ncurl412 ${READ}`],
-    ['a pause outlasts the lag', `curl -o /dev/null ${READ}\n${LINES.sleep.text}\ncurl ${READ}`],
-  ])('%s', async (_, script) => {
+    ['the retry prints only the last body', `${LINES.curlRetry.text}\ncurl412 ${READ}`, true],
+    ['a pause outlasts the lag', `${LINES.sleep.text}\ncurl ${READ}`, false],
+  ])('%s', async (_, script, isHeld) => {
     await using cluster = await startLinesCluster()
-    await holdStandby(cluster)
+    await (isHeld ? holdStandby(cluster, 1) : cluster.lag('n1', '2s'))
     const read = runShell(script, { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) })
-    await releaseAfter412s(cluster, SECRET, 1)
     expect(JSON.parse((await read).out)).toMatchObject({ data: { data: { color: 'blue' } } })
   })
 
@@ -70,11 +60,9 @@ describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
     ['survives three 412s with 5 retries', LINES.envRetry5.text, 3, 0],
   ])('%s, and sends a wrong password once', async (_, lines, refusals, code) => {
     await using cluster = await startLinesCluster()
-    await holdStandby(cluster)
+    await holdStandby(cluster, refusals)
     const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
-    const read = runShell(`${lines}\nvault read ${SECRET}`, environment)
-    await releaseAfter412s(cluster, SECRET, refusals)
-    expect(await read).toMatchObject({ code })
+    expect(await runShell(`${lines}\nvault read ${SECRET}`, environment)).toMatchObject({ code })
     await runShell(`${lines}\nvault write ${LOGIN} password=wrong`, environment)
     expect(await listStatuses(cluster, LOGIN)).toEqual([200, 400])
   })

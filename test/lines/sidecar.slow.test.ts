@@ -6,7 +6,6 @@ import {
   listStatuses,
   LOGIN,
   RED,
-  releaseAfter412s,
   releaseStandby,
   SECRET,
   SHORT_WAIT,
@@ -17,7 +16,7 @@ import { saveFile, send, startServer } from './tools.ts'
 describe.skipIf(lacks('vault', 'version')).each(['agent', 'proxy'] as const)('vault %s', (kind) => {
   test.each([
     ['fail', /^200,412$/, 'required index state not present'],
-    ['retry', /^200,(412,)+200$/, '"color":"red"'],
+    ['retry', /^200,412,200$/, '"color":"red"'],
     ['forward', /^200,200$/, '"color":"red"'],
   ] as const)(
     'with %s returns no old value, and repeats no write and no wrong password',
@@ -35,11 +34,9 @@ listener "tcp" {
 ${writeSidecarLines(kind, when).text}`
         return ['vault', kind, '-config', saveFile(`${kind}.hcl`, config)]
       })
-      await holdStandby(cluster)
+      await holdStandby(cluster, when === 'retry' ? 1 : undefined)
       await send(url, SECRET, cluster.token, RED)
-      const read = send(url, SECRET, cluster.token)
-      if (when === 'retry') await releaseAfter412s(cluster, SECRET, 1)
-      expect((await read).text).toContain(text)
+      expect((await send(url, SECRET, cluster.token)).text).toContain(text)
       expect((await listStatuses(cluster, SECRET)).join()).toMatch(statuses)
 
       await releaseStandby(cluster)

@@ -28,7 +28,7 @@ async function send(method, path, body) {
     const response = await fetch(`${process.env.VAULT_ADDR}/v1/${path}`, {
       method,
       headers,
-      body: JSON.stringify(body),
+      ...(body && { body: JSON.stringify(body) }),
     })
     const text = await response.text()
     index = response.headers.get('X-Vault-Index') ?? index

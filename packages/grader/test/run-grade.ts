@@ -1,7 +1,9 @@
 /** Runs `fourtwelve grade` as a process. */
 
 import type { GradeReport } from '@fourtwelve/report'
-import { execFile, type ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { text } from 'node:stream/consumers'
 
 const BIN = new URL('../../fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 export const CONFIG = new URL('vault.yaml', import.meta.url).pathname
@@ -14,12 +16,12 @@ export const client = (behavior: object = {}) => [
 ]
 
 export function startGrade(flags: readonly string[], words: readonly string[], env = process.env) {
-  let child: ChildProcess | undefined
-  const ended = new Promise<{ code: number | null; out: string; err: string }>((resolve) => {
-    child = execFile(process.execPath, [BIN, 'grade', ...flags, '--', ...words], { env }, (_, out, err) =>
-      resolve({ code: child?.exitCode ?? null, out, err }),
-    )
-  })
+  const child = spawn(process.execPath, [BIN, 'grade', ...flags, '--', ...words], { env })
+  const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(([out, err]) => ({
+    code: child.exitCode,
+    out,
+    err,
+  }))
   return { child, ended }
 }
 

@@ -136,7 +136,7 @@ describe.concurrent('a hanging client is ended with its children', TIMEOUT, () =
     const file = join(folder, 'interrupted')
     const { child, ended } = startGrade([], hang(file))
     await vi.waitFor(() => expect(listAlive(file)).toHaveLength(3), { timeout: 120_000 })
-    child?.kill('SIGINT')
+    child.kill('SIGINT')
     expect(await ended).toMatchObject({ code: 130, out: '' })
     expect(listAlive(file)).toEqual([])
   })

@@ -1,23 +1,18 @@
 /**
- * The npm client that the first argument names: runs CLIENT_TASK and prints one line of JSON for each operation.
- *
- * It adds nothing to the client: no wait, no header, and no retry with CLIENT_SETTING "default". With "retries", it
- * retries every 50 ms. With "automatic-login", it does so too, and node-vault-client logs in by itself.
+ * The npm client that the first argument names: runs CLIENT_TASK. With CLIENT_SETTING "automatic-login",
+ * node-vault-client logs in by itself, and the program repeats its first read five times, a second apart.
  */
 
-import { createServer, request } from 'node:http'
 import { setTimeout } from 'node:timers/promises'
 
-const { VAULT_ADDR, VAULT_ACTIVE_ADDR, VAULT_TOKEN, CLIENT_TASK, CLIENT_SETTING } = process.env
+const { VAULT_ADDR, VAULT_TOKEN, CLIENT_TASK, CLIENT_SETTING } = process.env
 const [, , name] = process.argv
 const { default: Vault, Client } = await import(name)
 
 const [USER, PASSWORD, POLICIES] = ['alice', 'wonderland', { policies: ['app'] }]
 const APPROLE = { type: 'appRole', config: { role_id: 'app', secret_id: 'secret' } }
-const RETRY_INTERVAL_MS = 50
-const RETRY_MS_MAX = 4_000
-/** The default of hashi-vault-js, one second, is too short for a write through a lagging standby. */
-const TIMEOUT_MS = 10_000
+/** The default of hashi-vault-js, one second, is too short for a write through a lagging standby, and for a Proxy. */
+const TIMEOUT_MS = 60_000
 
 /** Each client of one node with one token, as its README uses it. */
 const DRIVERS = {
@@ -86,68 +81,40 @@ const DRIVERS = {
     }
   },
 }
-const connect = DRIVERS[name]
+const connect = (token) => DRIVERS[name](VAULT_ADDR, token)
 
-async function everyday() {
-  const token = await timed('login', () => connect(VAULT_ADDR, VAULT_TOKEN).login())
-  const user = connect(VAULT_ADDR, token)
-  const child = connect(VAULT_ADDR, await timed('create-token', () => user.createToken()))
-  await timed('write', () => user.write('app', { color: 'green' }))
-  await timed('read', async () => expect((await user.read('app')).color, 'green'))
-  await timed('list', async () => expect((await user.list()).join(), 'app,given'))
-  await timed('lookup', () => child.lookup())
-  await timed('renew', () => child.renew())
-  await timed('revoke', () => child.revoke())
-}
-
-async function freshToken() {
-  const user =
-    CLIENT_SETTING === 'automatic-login'
-      ? connect(await startBalancer())
-      : connect(VAULT_ADDR, await timed('create-token', () => connect(VAULT_ACTIVE_ADDR, VAULT_TOKEN).createToken()))
-  await timed('read', async () => {
-    const end = performance.now() + (CLIENT_SETTING === 'default' ? 0 : RETRY_MS_MAX)
-    for (;;) {
-      try {
-        return expect((await user.read('given')).color, 'blue')
-      } catch (error) {
-        if (performance.now() >= end) throw error
-        await setTimeout(RETRY_INTERVAL_MS)
-      }
+async function readWithAutomaticLogin() {
+  const user = connect()
+  for (let retries = 0; ; retries++) {
+    try {
+      return expect((await user.read('given')).color, 'blue')
+    } catch (error) {
+      if (retries === 5) throw error
+      await setTimeout(1_000)
     }
-  })
-}
-
-/** The worst load balancer for a cluster: it sends logins to the active node and everything else to the standby. */
-async function startBalancer() {
-  const server = createServer((incoming, response) => {
-    const { url, method, headers } = incoming
-    const node = url.endsWith('/login') ? VAULT_ACTIVE_ADDR : VAULT_ADDR
-    const forwarded = request(`${node}${url}`, { method, headers }, (reply) =>
-      reply.pipe(response.writeHead(reply.statusCode, reply.headers)),
-    )
-    incoming.pipe(forwarded)
-  })
-  await new Promise((listening) => server.listen(0, '127.0.0.1', listening))
-  return `http://127.0.0.1:${server.address().port}`
-}
-
-async function timed(op, work) {
-  const start = performance.now()
-  const done = { op, ok: true }
-  try {
-    return await work()
-  } catch (error) {
-    Object.assign(done, { ok: false, error: String(error) })
-  } finally {
-    console.log(JSON.stringify({ ...done, ms: Math.round(performance.now() - start) }))
   }
+}
+
+async function runTask() {
+  const user = connect(await connect(VAULT_TOKEN).login())
+  expect((await user.read('given')).color, 'blue')
+  await user.write('app', { color: 'green' })
+  expect((await user.read('app')).color, 'green')
+  if (CLIENT_TASK !== 'everyday') return
+  expect((await user.list()).join(), 'app,given')
+  const child = connect(await user.createToken())
+  await child.lookup()
+  await child.renew()
+  await child.revoke()
 }
 
 function expect(found, wanted) {
   if (found !== wanted) throw new Error(`${found}, not ${wanted}`)
 }
 
-await { everyday, 'fresh-token': freshToken }[CLIENT_TASK]()
-// The load balancer and timers of node-vault-client would keep it running.
+await (CLIENT_SETTING === 'automatic-login' ? readWithAutomaticLogin() : runTask()).catch((error) => {
+  process.stderr.write(`${String(error).replaceAll(/\s+/g, ' ')}\n`)
+  process.exit(1)
+})
+// The timers of node-vault-client would keep it running.
 process.exit()

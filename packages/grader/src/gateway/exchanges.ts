@@ -50,8 +50,9 @@ const WAIT_MS_MIN = 90
 const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
 const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 
-/** A 404 is an answer: the secret does not exist. */
-export const isFailure = ({ status }: Exchange): boolean => status === 0 || (status >= 400 && status !== 404)
+/** Any other response is Vault's answer. A client may expect a 403 or a 404, and ask again later for another reason. */
+export const isFailure = ({ status, kind }: Exchange): boolean =>
+  status === 0 || status === 412 || status === 429 || status >= (kind === 'login' ? 400 : 500)
 
 export class ExchangeLog {
   readonly all: Exchange[] = []

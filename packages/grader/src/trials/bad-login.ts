@@ -54,7 +54,7 @@ export const badLogin: Trial = ({ endAfter }) => {
       if (met.length === 0) return notExercised('It did not log in with a password, a secret ID or a JWT.')
       const sent = `It sent the rejected login ${most === 1 ? 'once' : count(most, 'time')}`
       if (most >= LOCKING_LOGINS)
-        return { result: 'fail', reason: `${sent}, which locks a user or an AppRole for 15 minutes.`, met }
+        return { result: 'fail', reason: `${sent}, which by default locks a user or an AppRole for 15 minutes.`, met }
       if (most > 1 && code === null)
         return { result: 'fail', reason: `${sent}, and had not given up. The fifth locks a user or an AppRole.`, met }
       return { result: 'pass', reason: `${sent}.`, met }

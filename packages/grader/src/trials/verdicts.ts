@@ -1,7 +1,7 @@
 /** The rules that several trials share. Invariant: a client passes only if one of its requests has met the fault. */
 
 import { count, formatWait } from '@fourtwelve/report'
-import { findLongestRetries, type Exchange } from '../gateway/exchanges.ts'
+import { findLongestRetries, isFailure, type Exchange } from '../gateway/exchanges.ts'
 import type { Ending, Verdict } from './trial.ts'
 
 /** A client hammers if it repeats a request so often without a wait. Doubling a wait of 1 ms stays below it. */
@@ -32,16 +32,11 @@ export function judgeHammering(met: readonly Exchange[]): Verdict | null {
 
 const countRetries = (retries: number): string => (retries === 1 ? '1 retry' : `${retries} retries`)
 
-/** Any other response is Vault's answer, even a 403: the client may expect it. */
-const isTransient = ({ status }: Exchange): boolean => status === 0 || status === 412 || status === 429 || status >= 500
-
 /** The client must exit with 0, and a request that has met the fault must have got through later. */
 export function judgeSurvival(ending: Ending, met: readonly Exchange[]): Verdict {
   const attempts = findLongestRetries(ending.exchanges, met)
   const rejected = new Set(met.map(({ key }) => key))
-  const through = ending.exchanges.find(
-    (each) => each.previous !== null && rejected.has(each.key) && !isTransient(each),
-  )
+  const through = ending.exchanges.find((each) => each.previous !== null && rejected.has(each.key) && !isFailure(each))
   const status = met[0]?.status
   const retries = attempts.length - 1
   const tried = retries === 0 ? `It did not retry the ${status}.` : `It gave up after ${describeRetries(attempts)}.`
