@@ -1,5 +1,6 @@
 /** No registered operation escapes the comparison with Vault. This needs no server, so `npm test` tells at once. */
 
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { AREAS } from './areas/all-areas.ts'
 import { NOT_DRAWN } from './not-drawn.ts'
@@ -19,4 +20,9 @@ test('every registered operation is drawn, or listed with its reason', () => {
 
 test('every reason not to draw an operation is about a registered one', () => {
   expect(NOT_DRAWN.filter(({ operations }) => !OPERATIONS.some(({ name }) => operations.test(name)))).toEqual([])
+})
+
+test('the manual has every listed difference', () => {
+  const manual = readFileSync(new URL('../../docs/compatibility.md', import.meta.url), 'utf8')
+  expect(findReferee().rows.filter(({ name }) => !manual.includes(`\n| ${name} |`))).toEqual([])
 })

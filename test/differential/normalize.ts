@@ -4,6 +4,7 @@
  */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { parseSeconds } from '../../packages/vault-formats/dist/index.js'
 import { textAt, type Saved, type StepRequest } from './sequence.ts'
 import { findOwnValues } from './own-values.ts'
 
@@ -69,6 +70,7 @@ export function normalize(value: JsonValue, around: Surroundings): JsonValue {
       return Object.fromEntries(entries.map(([key, item]) => [normalizeText(key, around), visit(item, `${at}.${key}`)]))
     }
     if (!Array.isArray(inside)) return inside
+    if (at === '.warnings') return roundCaps(inside as readonly string[], around)
     const items = (inside as readonly JsonValue[])
       .filter((item) => (typeof item === 'string' ? !isForeign(item) : !isOfDefaultKey(item)))
       .map((item) => visit(item, at))
@@ -83,6 +85,24 @@ export function normalize(value: JsonValue, around: Surroundings): JsonValue {
 
 /** No sequence makes an RSA key. Vault makes those of `default` in the background, and publishes them. */
 const isOfDefaultKey = (key: JsonValue): boolean => textAt(key, 'kty') === 'RSA'
+
+const CAP = /^TTL of "(\w+)" exceeded the effective max_ttl of "(\w+)"/
+
+/** A maximum counts down, so a slow request finds `767h59m59s` where a quick one finds `768h`. Minutes are compared. */
+function roundCaps(warnings: readonly string[], around: Surroundings): JsonValue {
+  const minutesOf = (duration: string): number => {
+    const read = parseSeconds(duration)
+    return 'value' in read ? Math.round(read.value / 60) : Number.NaN
+  }
+  const rounded = warnings.flatMap((warning) => {
+    const [cap, wanted = '', max = ''] = CAP.exec(warning) ?? []
+    if (cap === undefined) return [normalizeText(warning, around)]
+    return minutesOf(wanted) === minutesOf(max)
+      ? []
+      : [warning.replace(`max_ttl of "${max}"`, `max_ttl of <${minutesOf(max)}m>`)]
+  })
+  return rounded.length === 0 && warnings.length > 0 ? null : rounded
+}
 
 const algorithmOf = (key: JsonValue): string => textAt(key, 'alg') ?? ''
 

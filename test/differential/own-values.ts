@@ -17,7 +17,7 @@ const OWN_VALUES: readonly (readonly [path: RegExp, at: RegExp])[] = [
   [/^sys\/metrics/, /\.(?:Timestamp|Gauges|Counters|Samples)$/],
   [/^sys\/ha-status/, /\.hostname$/],
   [/^sys\/(?:seal-status|unseal|version-history)/, /\.build_date$/],
-  [/^sys\/config\/state\//, /\.raft\.path$/],
+  [/^sys\/config\/state\//, /\.storage\.raft$/],
   // How much a server has written, which includes its background work. A snapshot is all of that.
   [/^sys\/(?:leader|key-status|storage\/raft\/)/, /\.(?:raft_\w+_index|last_index|last_term|encryptions)$/],
   [/^sys\/leases\/lookup$/, /\.keys$/],

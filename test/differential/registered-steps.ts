@@ -20,6 +20,7 @@ const BY_TYPE = new Map<unknown, readonly JsonValue[]>([
   [sdk.readSignedSeconds, [...DURATIONS, -1]],
   [sdk.readStrings, LISTS],
   [sdk.readStringList, LISTS],
+  [sdk.readAddresses, ['127.0.0.0/8', ['127.0.0.1/32'], []]],
   [sdk.readIntList, [[1], [1, 2], '1,2']],
   [sdk.readPairs, [{ team: 'core' }, ['team=core'], {}]],
   [sdk.readMap, [{ team: 'core' }, {}]],

@@ -146,7 +146,7 @@ function update(
 ): Outcome {
   const moves = canonicalId !== '' && canonicalId !== entity.id
   const isRenamed = wanted.name !== alias.name || wanted.mountAccessor !== alias.mountAccessor
-  if (!moves && !isRenamed && JSON.stringify(customMetadata) === JSON.stringify(alias.customMetadata))
+  if (!moves && !isRenamed && JSON.stringify(customMetadata ?? {}) === JSON.stringify(alias.customMetadata ?? {}))
     return { kind: 'done' }
   if (!moves && wanted.mountAccessor !== alias.mountAccessor && isOnMount(entity, wanted.mountAccessor)) {
     const why = "the entity already has an alias for the given 'mount_accessor' "

@@ -51,6 +51,7 @@ function readQuery(context: RequestContext): Query | string {
     const value = given[by]
     if (value !== undefined) return { by, value }
   }
+  if (name === '' && mountAccessor === '') return { by: 'id', value: '' }
   return "both 'alias_name' and 'alias_mount_accessor' needs to be set"
 }
 

@@ -35,6 +35,8 @@ export interface Rekey extends ShareCollection {
   readonly requiresVerification: boolean
   /** Shares of the new key that were given back, once there are any to verify. */
   readonly verification: ShareCollection | null
+  /** Restarting a verification that has not begun makes a nonce, which Vault only shows. */
+  readonly early?: ShareCollection
 }
 
 export const NO_SHARES: ShareCollection = { nonce: '', shares: [] }

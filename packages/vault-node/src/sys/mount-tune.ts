@@ -3,7 +3,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { weakInt, type Result } from '@fourtwelve/vault-formats'
+import { validateVersion, weakInt, type Result } from '@fourtwelve/vault-formats'
 import {
   errorOutcome,
   fieldsOf,
@@ -88,10 +88,12 @@ const STEPS: readonly TuneStep[] = [
   readTtlChanges,
   readLockoutChange,
   readDescriptionChange,
+  checkPluginVersion,
   readConfigChange('audit_non_hmac_request_keys', 'audit_non_hmac_response_keys'),
   readConfigChange('listing_visibility'),
   readTokenTypeChange,
-  readConfigChange('passthrough_request_headers', 'allowed_response_headers', 'allowed_managed_keys'),
+  readConfigChange('passthrough_request_headers', 'allowed_response_headers'),
+  (data, mount) => (isAuthMount(mount) ? { value: {} } : readConfigChange('allowed_managed_keys')(data, mount)),
   (data, mount) => changeOptions(fieldsOf(data, FIELDS).options ?? {}, mount),
 ]
 
@@ -128,6 +130,12 @@ function readLockoutChange(data: JsonObject, mount: Mount): ReturnType<TuneStep>
 function readDescriptionChange(data: JsonObject): Result<Partial<Mount>> {
   const { description } = fieldsOf(data, FIELDS)
   return { value: description === undefined ? {} : { description } }
+}
+
+function checkPluginVersion(data: JsonObject): Result<Partial<Mount>> {
+  const { plugin_version: version } = fieldsOf(data, FIELDS)
+  const error = version === undefined ? null : validateVersion(version)
+  return error === null ? { value: {} } : { error }
 }
 
 function readConfigChange(...names: readonly string[]): TuneStep {

@@ -7,9 +7,10 @@ import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { keyringOf } from '../records/keyring.ts'
-import { addressOf, type NodeState } from '../state/node-state.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { ENTITY_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
 import { BUILD_DATE, builtinVersion } from '../state/version.ts'
+import { SANITIZED_CONFIG } from './sanitized-config.ts'
 
 const readPath = (path: string, handle: (context: RequestContext) => Outcome): PathSpec => ({
   path,
@@ -20,7 +21,7 @@ const EXPERIMENTS = ['events.alpha1', 'core.audit.events.alpha1', 'secrets.impor
 
 export const SERVER_INFO_PATHS: readonly PathSpec[] = [
   { path: 'version-history', operations: { list: { on: 'any', handle: listVersions } } },
-  { ...readPath('config/state/sanitized', readConfig), neverForward: true },
+  SANITIZED_CONFIG,
   readPath('experiments', () => ({ kind: 'data', data: { available: EXPERIMENTS, enabled: [] } })),
   readPath('plugins/catalog', listPlugins),
   {
@@ -38,31 +39,6 @@ function listVersions({ turn: { node } }: RequestContext): Outcome {
   const installed = micros(wholeSeconds(keyringOf(node).created) * MICROS_PER_SECOND)
   const info = { build_date: BUILD_DATE, previous_version: null, timestamp_installed: rfc3339Nano(installed) }
   return listWithInfo([{ key: node.config.version, info }])
-}
-
-function readConfig({ turn: { node } }: RequestContext): Outcome {
-  const { config } = node
-  const { replication } = config
-  const address = addressOf(node, node.id)
-  const data: JsonObject = {
-    api_addr: address.api,
-    cluster_addr: address.cluster,
-    cluster_name: node.clusterName,
-    default_lease_ttl: wholeSeconds(config.default_lease_ttl),
-    default_max_request_duration: wholeSeconds(config.max_request_duration),
-    disable_performance_standby: config.disable_performance_standby,
-    enable_unauthenticated_access: config.enable_unauthenticated_access,
-    max_lease_ttl: wholeSeconds(config.max_lease_ttl),
-    replication: {
-      allow_forwarding_via_header: replication.allow_forwarding_via_header,
-      allow_forwarding_via_token: replication.allow_forwarding_via_token,
-      best_effort_wal_wait_duration: wholeSeconds(replication.best_effort_wal_wait_duration),
-      logshipper_buffer_length: replication.logshipper_buffer_length,
-    },
-    seals: [{ disabled: false, type: 'shamir' }],
-    storage: { type: config.switches.storage },
-  }
-  return { kind: 'data', data }
 }
 
 interface CatalogEntry {
@@ -86,6 +62,15 @@ function catalogOf({ config, catalog }: NodeState): readonly CatalogEntry[] {
 const namesOf = (plugins: readonly CatalogEntry[], wanted: string): readonly string[] =>
   plugins.filter(({ type }) => type === wanted).map(({ name }) => name)
 
+/** Those of Vault. The database engine accepts each, because it runs none. */
+const DATABASE_PLUGINS = `
+  cassandra couchbase elasticsearch hana influxdb mongodb mongodbatlas mssql mysql-aurora mysql mysql-legacy mysql-rds
+  postgresql redis redis-elasticache redshift snowflake
+`
+  .trim()
+  .split(/\s+/)
+  .map((name) => `${name}-database-plugin`)
+
 function listPlugins({ turn }: RequestContext): Outcome {
   const plugins = catalogOf(turn.node)
   const detailed = plugins.map(({ name, type, version }): JsonObject => ({
@@ -95,13 +80,16 @@ function listPlugins({ turn }: RequestContext): Outcome {
     type,
     version,
   }))
-  return { kind: 'data', data: { auth: namesOf(plugins, 'auth'), detailed, secret: namesOf(plugins, 'secret') } }
+  return {
+    kind: 'data',
+    data: { auth: namesOf(plugins, 'auth'), database: DATABASE_PLUGINS, detailed, secret: namesOf(plugins, 'secret') },
+  }
 }
 
 function listPluginsOfType({ turn, params }: RequestContext): Outcome {
   const { type = '' } = params
   if (!['auth', 'database', 'secret'].includes(type)) return wrappedErrorOutcome(405, 'unsupported operation')
-  return { kind: 'keys', keys: namesOf(catalogOf(turn.node), type) }
+  return { kind: 'keys', keys: type === 'database' ? DATABASE_PLUGINS : namesOf(catalogOf(turn.node), type) }
 }
 
 function count({ turn }: RequestContext, name: string, prefix: string): Outcome {

@@ -34,10 +34,14 @@ export function claimsFrom(template: string, subject: TokenSubject): Result<Json
   try {
     const claims = JSON.parse(text) as JsonValue
     return isJsonObject(claims) ? { value: claims } : { error: 'error parsing template JSON: it is not an object' }
-  } catch (error) {
-    return { error: `error parsing template JSON: ${error instanceof Error ? error.message : goQuote(text)}` }
+  } catch {
+    // The engine's own message would differ between Node.js and browsers.
+    const why = isUnclosed(text) ? 'unexpected end of JSON input' : `invalid JSON: ${goQuote(text)}`
+    return { error: `error parsing template JSON: ${why}` }
   }
 }
+
+const isUnclosed = (json: string): boolean => json.split('{').length > json.split('}').length
 
 const ENTITY = 'identity.entity.'
 const ALIAS = /^aliases\.([^.]+)\.(.+)$/

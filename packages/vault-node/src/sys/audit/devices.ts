@@ -58,12 +58,13 @@ function enableDevice(context: RequestContext): Outcome {
   const { type = '', description = '', local = false } = given
   const options = given.options ?? {}
   const path = pathOf(context)
+  const unknown = typeError(type)
+  if (unknown !== null) return errorOutcome(400, unknown)
   const isTaken = settingsOf(turn.node).auditDevices.some(
     (one) => one.path.startsWith(path) || path.startsWith(one.path),
   )
   if (isTaken) return errorOutcome(400, `path already in use: ${INVALID}`)
   const error =
-    typeError(type) ??
     optionError(options) ??
     checkPrefix(options['prefix'] ?? '', turn.node.config) ??
     turn.prepareAuditFile?.(readTarget(options)) ??

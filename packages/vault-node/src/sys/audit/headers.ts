@@ -19,6 +19,7 @@ export const AUDITED_HEADERS_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'config/auditing/request-headers/:header',
+    inject: true,
     sudo: true,
     fields: FIELDS,
     operations: {

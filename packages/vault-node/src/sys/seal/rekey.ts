@@ -74,7 +74,7 @@ function status(node: NodeState): Outcome {
     pgp_fingerprints: null,
     backup: false,
     verification_required: rekey?.requiresVerification ?? false,
-    ...verificationNonce(rekey?.verification),
+    ...verificationNonce(rekey?.verification ?? rekey?.early),
   })
 }
 
@@ -155,7 +155,7 @@ function verificationStatus({ keyOperations: { rekey } }: NodeState): Outcome {
   if (rekey === null) return errorOutcome(400, 'no rekey configuration found')
   const { seal, verification } = rekey
   return plain({
-    nonce: verification?.nonce ?? '',
+    nonce: (verification ?? rekey.early)?.nonce ?? '',
     started: verification !== null,
     t: seal.threshold,
     n: seal.shares,
@@ -193,7 +193,10 @@ function verify(context: RequestContext): Outcome {
 function restartVerification({ turn }: RequestContext): Outcome {
   const { node, crypto } = turn
   const { rekey } = node.keyOperations
-  if (rekey !== null && rekey.verification !== null)
-    node.keyOperations.rekey = { ...rekey, verification: { nonce: randomUuid(crypto), shares: [] } }
+  if (rekey !== null) {
+    const restarted = { nonce: randomUuid(crypto), shares: [] }
+    node.keyOperations.rekey =
+      rekey.verification === null ? { ...rekey, early: restarted } : { ...rekey, verification: restarted }
+  }
   return verificationStatus(node)
 }

@@ -43,12 +43,13 @@ function login(context: PluginContext, name: string): Outcome {
   if (!isName(name)) return errorOutcome(404, 'unsupported path')
   if (context.isLocked(name)) return errorOutcome(403, 'permission denied')
   const { password = '' } = fieldsOf(context.data, { password: readString })
+  // Vault counts this failure even for a name that no user has.
+  if (password === '') return { kind: 'failed-login', alias: name, response: errorOutcome(400, 'invalid credentials') }
   const user = USERS.named(context, name)
-  const response = password === '' ? errorOutcome(400, 'invalid credentials') : INVALID_CREDENTIALS
-  // Only users that exist are counted, so that made-up names fill no storage.
-  if (user === undefined) return response
+  // A wrong password counts only for a user that exists.
+  if (user === undefined) return INVALID_CREDENTIALS
   const passwordHash = hashPassword(context, name, password)
-  if (password === '' || passwordHash !== user.passwordHash) return { kind: 'failed-login', alias: name, response }
+  if (passwordHash !== user.passwordHash) return { kind: 'failed-login', alias: name, response: INVALID_CREDENTIALS }
   if (!mayLogInFrom(context, user.token)) return errorOutcome(403, 'permission denied')
   return { kind: 'login', alias: name, displayName: name, meta: { username: name }, parameters: user.token }
 }

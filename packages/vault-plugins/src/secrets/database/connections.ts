@@ -5,7 +5,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-formats'
+import { goQuote, matchesGlob, validateVersion, type Result } from '@fourtwelve/vault-formats'
 import {
   entriesBelow,
   errorOutcome,
@@ -135,6 +135,8 @@ function write(context: PluginContext, name: string): Outcome {
     details: { ...before.details, ...details },
   }
   if (connection.pluginName === '') return errorOutcome(400, 'empty plugin name')
+  const invalid = (given.plugin_version ?? '') === '' ? null : validateVersion(connection.pluginVersion)
+  if (invalid !== null) return errorOutcome(400, invalid)
   CONNECTIONS.store(context, name, connection)
   const url = connection.details['connection_url']
   const isShown = typeof url === 'string' && URL_PASSWORD.test(url)

@@ -21,7 +21,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { checkRole } from './connections.ts'
+import { checkRole, findConnection } from './connections.ts'
 import { OF_EACH_KIND, PASSWORD_LENGTH } from './credentials.ts'
 import { NO_DATABASE } from './no-database.ts'
 import { CREDENTIAL_TYPES, ROLES } from './roles.ts'
@@ -108,6 +108,8 @@ function write(context: PluginContext, name: string): Outcome {
   if (period === undefined)
     return errorOutcome(400, 'one of rotation_schedule or rotation_period must be provided to create a static account')
   if (period < PERIOD_MIN) return errorOutcome(400, `rotation_period must be ${PERIOD_MIN} seconds or more`)
+  const connection = findConnection(context.storage, dbName)
+  if ('error' in connection) return wrappedErrorOutcome(500, connection.error)
   const refusal = before === undefined ? checkRole(context.storage, name, dbName) : null
   if (refusal !== null) return wrappedErrorOutcome(500, refusal)
   const role: StaticRole = {
