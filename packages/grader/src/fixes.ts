@@ -27,7 +27,8 @@ export function recognizeClient(words: readonly string[], userAgent: string): Pr
   const all = words.flatMap((word) => word.split(/[\s;&|()=]+/))
   const at = all.findIndex((word, place) => BY_COMMAND.has(basename(word, '.exe')) && place < all.length - 1)
   if (all[at + 1] === 'agent' || all[at + 1] === 'proxy') return 'other'
-  return BY_COMMAND.get(basename(all[at] ?? '', '.exe')) ?? 'go'
+  const isScript = all.some((word) => word.endsWith('.sh'))
+  return BY_COMMAND.get(basename(all[at] ?? '', '.exe')) ?? (isScript ? 'cli' : 'go')
 }
 
 type Lines = Readonly<Partial<Record<ProgramName, Snippet>>>

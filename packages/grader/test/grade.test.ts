@@ -49,6 +49,7 @@ test.each([
   [['./deploy.sh'], 'curl/7.88.1', 'curl'],
   [['go', 'run', './cmd/vault'], 'Go-http-client/1.1', 'go'],
   [['sh', '-c', 'T=$(/usr/bin/vault login -token-only)'], 'Go-http-client/1.1', 'cli'],
+  [['./deploy.sh'], 'Go-http-client/1.1', 'cli'],
   [['tofu', 'apply'], 'Go-http-client/1.1', 'terraform'],
   [['vault', 'agent', '-config=agent.hcl'], 'Go-http-client/1.1', 'other'],
   [['node', 'app.js'], 'node', 'other'],
