@@ -1,3 +1,4 @@
+import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { probe, watchNode } from './probing.ts'
 
@@ -19,4 +20,14 @@ test('a server that is no Vault gets no token, and no file is replaced', async (
   expect([code, files.size]).toEqual([4, 0])
   expect(text).toContain('does not answer like a Vault (404')
   expect(requests.map(({ token }) => token)).toEqual([undefined])
+})
+
+test('a Vault with redact_version is one', async (context) => {
+  const health = { initialized: true, sealed: false, standby: false, enterprise: false, version: '' }
+  const create = () => createServer((_, response) => response.end(JSON.stringify({ ...health, ha_enabled: false })))
+  const { address } = await watchNode(context, '', { create })
+  expect(await probe([address, '--duration', '1s'])).toMatchObject({
+    code: 2,
+    text: expect.stringContaining('Probing Vault for'),
+  })
 })

@@ -221,6 +221,19 @@ describe.concurrent('probe', TIMEOUT, () => {
     expect(written.out).toContain(`vault delete secret/metadata/canary/${(await listKeys())[0]}\n`)
   })
 
+  test('names its key, and keeps the last result, if it fails after a write that may have happened', async (context) => {
+    const { nodes, env } = await start(context)
+    let writes = 0
+    const refuse = ({ method }: Seen) => {
+      if (method === 'POST' && ++writes === 1) return 502
+      return writes > 0 && method !== 'GET' ? 403 : null
+    }
+    const addresses = await Promise.all(nodes.map(async (node) => (await watchNode(context, node, { refuse })).address))
+    const { code, text, files } = await probe([...addresses, ...WRITE, ...LONG, '--save', 'lag.json'], env)
+    expect([code, files.size]).toEqual([1, 0])
+    expect(text).toMatch(/cannot write.*the key may remain: delete secret\/metadata\/canary\/fourtwelve-probe-/)
+  })
+
   test('survives a failover, and removes its key on the new active node', async (context) => {
     const { cluster, nodes, env, listKeys } = await start(context, { config: { election_timeout: '2s' } })
     const watched = await Promise.all(nodes.map((node) => watchNode(context, node)))
@@ -233,7 +246,7 @@ describe.concurrent('probe', TIMEOUT, () => {
     await eventually(() => expect(listWrites(requests).filter(({ at }) => at > killedAt).length).toBeGreaterThan(7))
     for (const { child } of probes) child.kill('SIGTERM')
     for (const { json } of await Promise.all(probes.map(({ ended }) => ended))) {
-      expect(json).toMatchObject({ outcome: 'lag', addresses: [{ role: 'unreachable' }, {}, {}] })
+      expect(json).toMatchObject({ outcome: 'lag', standby_count: 2, addresses: [{ role: 'unreachable' }, {}, {}] })
       const [failover] = json.failovers_at_s
       expect(json.standbys.some(({ timeline }) => timeline.some(({ at_s }) => at_s > failover))).toBe(true)
     }

@@ -2,7 +2,15 @@
 
 export { createEndpoint, describeReply, type Endpoint } from './connection/endpoint.ts'
 export { readConnectionSettings, readCredentials } from './connection/settings.ts'
-export { DEFAULT_RATE, DURATION_DAYS_MAX, probeCluster, RATE_MAX, RATE_MIN, type Progress } from './probe.ts'
+export {
+  DEFAULT_RATE,
+  DURATION_DAYS_MAX,
+  KeyRemainsError,
+  probeCluster,
+  RATE_MAX,
+  RATE_MIN,
+  type Progress,
+} from './probe.ts'
 export { formatSeconds, nameServer } from './result/findings.ts'
 export { listNextSteps } from './result/next-steps.ts'
 export { describePlan } from './result/plan-text.ts'

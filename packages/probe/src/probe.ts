@@ -42,6 +42,9 @@ export interface ProbeOptions {
   readonly onProgress: (progress: Progress) => void
 }
 
+/** The probe has failed, and its key may still exist. */
+export class KeyRemainsError extends Error {}
+
 export interface Progress {
   readonly elapsedMs: number
   readonly writes: number
@@ -138,7 +141,12 @@ async function measure(cluster: Cluster, canary: Canary | null, options: ProbeOp
   const removalError = (await canary?.remove(() => listWritable(watch))) ?? null
   polling.abort()
   await polls
-  if (errors.length > 0) throw errors[0]
+  const [error] = errors
+  if (errors.length > 0 && canary !== null && removalError !== null) {
+    const cause = error instanceof Error ? error.message : String(error)
+    throw new KeyRemainsError(`${cause}\nIts removal failed with ${removalError}`, { cause: error })
+  }
+  if (errors.length > 0) throw error
   const key = canary === null ? null : { ...canary.paths, removalError }
   return collectResult(watch, { startedAt, durationMs: measuredMs, rate, isInterrupted: signal.aborted, key })
 }

@@ -1,5 +1,6 @@
 /** `fourtwelve probe [ADDRESS...]` */
 
+import { UserError } from '@fourtwelve/files'
 import {
   DEFAULT_RATE,
   describePlan,
@@ -7,6 +8,7 @@ import {
   formatMs,
   formatSeconds,
   isConclusive,
+  KeyRemainsError,
   probeCluster,
   RATE_MAX,
   RATE_MIN,
@@ -17,11 +19,12 @@ import {
 import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import { count, textWidth } from '@fourtwelve/report/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
+import { dirname } from 'node:path'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
-import type { Io, TextSink } from '../terminal/io.ts'
+import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { createProbeData } from './probe-data.ts'
 
@@ -86,10 +89,16 @@ function readRate(text: string): number {
 
 async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): Promise<ExitCode> {
   for (const address of addresses) refuseVaultFile(address, io.readText)
-  const { duration: durationMs, rate, write = null, save = null } = flags
+  const { duration: durationMs, rate, write = null } = flags
   const interruption = new AbortController()
   void io.untilSignal().then(() => interruption.abort())
-  const files: { saved: TextSink | null; page: TextSink | null } = { saved: null, page: null }
+  for (const path of [flags.save, flags.report]) if (path !== undefined) checkWritable(path, io)
+  let removalPath: string | null = null
+  const warnOfKey = (): void => {
+    if (removalPath !== null) io.stderr.write(`fourtwelve: the key may remain: delete ${removalPath}\n`)
+  }
+  // A second Ctrl-C exits at once.
+  process.once('exit', warnOfKey)
   const line = startProgressLine(io)
   let loggedAt = 0
   let result: ProbeResult | null
@@ -101,10 +110,8 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
       rate,
       write,
       signal: interruption.signal,
-      // The files are opened now: a wrong path must not cost hours, and a wrong address must not cost the last result.
       onPlan(plan) {
-        files.page = openReport(flags.report, io)
-        files.saved = save === null ? null : io.createFile(save, 'replace')
+        removalPath = plan.paths?.removal ?? null
         io.stderr.write(describePlan(plan, textWidth(io.stderr)))
       },
       onProgress(progress) {
@@ -116,31 +123,38 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
       },
     })
   } catch (error) {
-    files.saved?.discard()
-    files.page?.discard()
-    throw error
+    if (!(error instanceof KeyRemainsError)) throw error
+    line.end()
+    io.stderr.write(`fourtwelve: ${error.message}\n`)
+    warnOfKey()
+    return EXIT.fail
   } finally {
+    process.off('exit', warnOfKey)
     line.end()
   }
   if (result === null) return EXIT.interrupted
-  return deliver(result, files.saved, files.page, flags, io)
+  return deliver(result, flags, io)
 }
 
-function deliver(
-  result: ProbeResult,
-  saved: TextSink | null,
-  page: TextSink | null,
-  flags: ProbeFlags,
-  io: Io,
-): ExitCode {
+/** A wrong path must not cost hours. The file is replaced only at the end, so a failed probe keeps the last. */
+function checkWritable(path: string, io: Io): void {
+  const problem = io.dirError(dirname(path))
+  if (problem !== null) throw new UserError(`${path} cannot be written: ${dirname(path)} ${problem}`)
+  const read = io.readText(path, 0)
+  if ('error' in read && read.error.includes('is a directory'))
+    throw new UserError(`${path} is a directory: name a file`)
+}
+
+function deliver(result: ProbeResult, flags: ProbeFlags, io: Io): ExitCode {
   const { save = null } = flags
   const json = `${JSON.stringify(result)}\n`
   io.stdout.write(flags.json === true ? json : writeResultText(result, save, textStyle(io.stdout, io.env)))
   const { key } = result
   if (key?.removed === false) io.stderr.write(`fourtwelve: the key remains: delete ${key.removal_path}\n`)
+  const saved = save === null ? null : io.createFile(save, 'replace')
   saved?.write(json)
   saved?.close()
-  writeReport(page, () => createProbeData(result, save))
+  writeReport(openReport(flags.report, io), () => createProbeData(result, save))
   if (key?.removed === false) return EXIT.fail
   if (result.interrupted) return EXIT.interrupted
   return isConclusive(result) ? EXIT.pass : EXIT.inconclusive

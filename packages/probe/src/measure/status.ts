@@ -50,8 +50,9 @@ export async function readServer(endpoint: Endpoint, signal: AbortSignal): Promi
   const reply = await endpoint.send({ method: 'GET', path: HEALTH, headers: OWN_ANSWER, signal })
   if ('error' in reply) return reply
   const { body, status } = reply
-  const version = readText(body['version'])
-  if (version === null || typeof body['sealed'] !== 'boolean') {
+  // A listener with redact_version leaves it empty.
+  const version = readText(body['version']) ?? ''
+  if (typeof body['initialized'] !== 'boolean' || typeof body['sealed'] !== 'boolean') {
     const hint = status === 400 && endpoint.address.startsWith('http:') ? ': try https://' : ''
     return { error: `sys/health does not answer like a Vault (${describeReply(reply)})${hint}` }
   }

@@ -7,6 +7,7 @@ import { createLagRecord, findStallThreshold, type FinishedRecord } from '../sam
 import { roundTenth } from '../samples/timeline.ts'
 import { PROBE_FORMAT, PROBE_KIND } from '../saved/saved-probe.ts'
 import { listInferences, listNotes, summarize } from './findings.ts'
+import { countStandbys } from './next-steps.ts'
 import type { AddressResult, Measured, Outcome, ProbeResult, StandbyResult } from './probe-result.ts'
 
 /** A standby never catches up if it lacks a write at the end for this long, and for clearly longer than is usual. */
@@ -77,7 +78,13 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
     addresses: nodes.map(describeAddress),
     standbys,
   }
-  return { ...measured, summary: summarize(measured), notes: listNotes(measured), inferred: listInferences(measured) }
+  return {
+    ...measured,
+    standby_count: countStandbys(measured),
+    summary: summarize(measured),
+    notes: listNotes(measured),
+    inferred: listInferences(measured),
+  }
 }
 
 const describeAddress = (node: Watched): AddressResult => ({

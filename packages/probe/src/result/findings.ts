@@ -13,7 +13,7 @@ const STALLS_MIN = 3
 export const formatSeconds = (time: number): string => formatDuration(seconds(Math.round(time)))
 
 export const nameServer = ({ product, version }: Pick<Measured, 'product' | 'version'>): string =>
-  `${product === 'vault' ? 'Vault' : 'OpenBao'} ${version}`
+  `${product === 'vault' ? 'Vault' : 'OpenBao'} ${version}`.trimEnd()
 
 const listIn = ({ standbys }: Measured, wanted: StandbyResult['state']): readonly StandbyResult[] =>
   standbys.filter(({ state }) => state === wanted)

@@ -53,7 +53,7 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
 }
 
 /** Null if an address may hide several nodes. A node that is down counts, because it will come back. */
-function countStandbys({ addresses, standbys }: Measured): number | null {
+export function countStandbys({ addresses, standbys }: Measured): number | null {
   if (addresses.length === 1 || standbys.some(({ balancer }) => balancer)) return null
   const active = addresses.some(({ role }) => role === 'active') ? 1 : 0
   const forwarding = standbys.filter(({ state }) => state === 'serves-no-reads').length

@@ -38,6 +38,8 @@ export interface SavedProbe {
   readonly product: Product
   readonly version: string
   readonly standbys: readonly SavedStandby[]
+  /** The standbys that serve reads. After a failover, `standbys` has more rows. Null behind a load balancer. */
+  readonly standby_count?: number | null | undefined
   /** Null if nothing was measured. */
   readonly lag: LagValue | null
   /** As for `compare --stalls`: `5s/1h`. */
@@ -62,6 +64,7 @@ const SAVED: z.ZodType<SavedProbe> = z.object({
       balancer: z.boolean().optional(),
     }),
   ),
+  standby_count: z.int().min(1).nullable().optional(),
   lag: z.union([z.string(), z.record(z.string(), z.union([z.string(), z.number()]))]).nullable(),
   stalls: z.string().optional(),
   summary: z.string().optional(),
