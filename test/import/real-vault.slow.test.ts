@@ -4,7 +4,7 @@ import { startCluster } from 'fourtwelve'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { lacks } from '../skip.ts'
-import { DEPLOY_PAUSE_MS, recordTraffic, ROOT, startVault } from './traffic.ts'
+import { DEPLOY_PAUSE_MS, recordTraffic, recordTransit, ROOT, startVault } from './traffic.ts'
 
 interface Client {
   name: string
@@ -63,5 +63,18 @@ describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { ti
     onTestFinished(() => cluster.stop())
     const own = await recordTraffic(cluster.url)
     expect(normalize(own.text)).toEqual(normalize(real.text))
+  })
+
+  test('gives the requests to transit, which lag can hurt', async () => {
+    const { out, scenario } = await importLog(await recordTransit((await startVault()).url))
+    expect(out).not.toMatch(/Edit the scenario|KV stands for (?:crypto|transit)/)
+    for (const path of ['rewrap/orders', 'keys/orders/rotate', 'sign/releases', 'verify/releases', 'hmac/orders'])
+      expect(scenario).toContain(`post: crypto/${path},`)
+    for (const path of ['keys/tenant-1', 'datakey/plaintext/tenant-1', 'encrypt/user-1', 'decrypt/user-1'])
+      expect(scenario).toContain(`post: "crypto/${path}-\${session}"`)
+    const flags = ['--set', 'duration=5s', '--set', 'lag=5s']
+    const run = await command(['run', 'mine.yaml', ...flags], { files: { 'mine.yaml': scenario } })
+    expect(run.code).toBe(3)
+    expect(run.out).toMatch(/encryption key not found|version is too new/)
   })
 })

@@ -16,6 +16,47 @@ interface Answer {
   wrap_info: { token: string }
 }
 
+/** Returns the audit log of jobs that use transit in each way. */
+export async function recordTransit(url: string) {
+  const post = async (token: string, path: string, body: object = {}) => {
+    const request = { method: 'POST', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
+    const response = await fetch(`${url}/v1/${path}`, request)
+    const text = await response.text()
+    if (!response.ok) throw new Error(`${path}: ${text}`)
+    return JSON.parse(text || '{}') as { auth: Answer['auth']; data: Record<string, string> }
+  }
+  const [input, plaintext] = ['Ymx1ZQ==', 'Ymx1ZQ==']
+  await post(ROOT, 'sys/policies/acl/app', { policy: 'path "crypto/*" { capabilities = ["create", "update"] }' })
+  await post(ROOT, 'sys/mounts/crypto', { type: 'transit' })
+  await post(ROOT, 'sys/auth/userpass', { type: 'userpass' })
+  await post(ROOT, 'crypto/keys/releases', { type: 'ecdsa-p256' })
+  const old = (await post(ROOT, 'crypto/encrypt/orders', { plaintext })).data
+  type Use = (path: string, body?: object) => Promise<Record<string, string>>
+  const jobs: Record<string, (use: Use, nth: number) => Promise<unknown>> = {
+    reader: async (use) => [await use('decrypt/orders', old), await use('rewrap/orders', old)],
+    rotator: async (use) => [
+      await use('keys/orders/rotate'),
+      await use('decrypt/orders', await use('encrypt/orders', { plaintext })),
+    ],
+    signer: async (use) => [
+      await use('verify/releases', { input, ...(await use('sign/releases/sha2-256', { input })) }),
+      await use('hmac/orders', { input }),
+    ],
+    tenant: async (use, nth) => [await use(`keys/tenant-${nth}`), await use(`datakey/wrapped/tenant-${nth}`)],
+    upsert: async (use, nth) => use(`decrypt/user-${nth}`, await use(`encrypt/user-${nth}`, { plaintext })),
+  }
+  for (const user of Object.keys(jobs))
+    await post(ROOT, `auth/userpass/users/${user}`, { password: 'a', token_policies: ['app'], token_type: 'batch' })
+  const file = saveFile('audit.log', '')
+  await post(ROOT, 'sys/audit/file', { type: 'file', options: { file_path: file } })
+  for (const [user, job] of Object.entries(jobs))
+    for (const nth of [1, 2]) {
+      const token = (await post('', `auth/userpass/login/${user}`, { password: 'a' })).auth.client_token
+      await job(async (path, body) => (await post(token, `crypto/${path}`, body)).data, nth)
+    }
+  return readFileSync(file, 'utf8')
+}
+
 /** Returns the text of the audit log, and every token that the server has issued. */
 export async function recordTraffic(url: string) {
   const tokens: string[] = []

@@ -2,6 +2,7 @@
 
 import { rehearse } from '@fourtwelve/comparison'
 import { UserError } from '@fourtwelve/files'
+import type { JsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/report/text'
 import { GivenError } from '@fourtwelve/runner'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
@@ -9,10 +10,21 @@ import { CLIENTS_DEFAULT } from './jobs/clients.ts'
 import { createExampleWorkload, findWorkload } from './jobs/workload.ts'
 import { REQUESTS_MAX } from './log/request-log.ts'
 import { readInputs, type Input, type ReadFile } from './read-inputs.ts'
-import { GUESSED_LAG, writeScenario, type Sources, type WrittenScenario } from './scenario/write-scenario.ts'
+import {
+  chooseServer,
+  describeGaps,
+  findsForwarding,
+  GUESSED_LAG,
+  STANDBYS_FORWARD,
+  writeScenario,
+  type Sources,
+  type WrittenScenario,
+} from './scenario/write-scenario.ts'
 
 export interface Imported extends Sources, WrittenScenario {
   readonly files: readonly ReadFile[]
+  /** The scenario's settings. */
+  readonly server: JsonObject
   readonly skippedLines: number
   /** Each tells the user of something that the scenario lacks or assumes. */
   readonly warnings: readonly string[]
@@ -30,7 +42,7 @@ export async function importFiles(inputs: readonly Input[], clientsMax: number =
   if (log?.isCutOff === true)
     warnings.push(`The log has more than ${count(REQUESTS_MAX, 'request')}, so only its earliest part is used.`)
   warnings.push(...listWarnings(sources), ...checkScenario(written.text))
-  return { ...sources, ...written, files, skippedLines, warnings }
+  return { ...sources, ...written, files, server: chooseServer(sources), skippedLines, warnings }
 }
 
 function listWarnings({ log, clients, config, probe }: Sources): readonly string[] {
@@ -40,11 +52,16 @@ function listWarnings({ log, clients, config, probe }: Sources): readonly string
   const candidates = [
     log === null && 'There is no audit log, so the jobs are an example.',
     probe === null && `There is no probe's file, ${guess}. Measure it with \`fourtwelve probe --save FILE\`.`,
-    probe?.lag === null && `The probe measured no lag, ${guess}. ${probe.summary ?? ''}`.trim(),
+    log !== null && log.gaps > 0 && describeGaps(log),
+    findsForwarding(probe) && STANDBYS_FORWARD,
+    probe?.lag === null &&
+      !findsForwarding(probe) &&
+      `The probe measured no lag, ${guess}. ${probe.summary ?? ''}`.trim(),
     probe?.lag != null &&
       probe.standbys.some(({ state = 'measured' }) => state !== 'measured') &&
       `The lag is only that of the standbys that the probe could measure. ${probe.summary ?? ''}`.trim(),
     probe?.product === 'openbao' &&
+      probe.lag !== null &&
       'The lag is that of OpenBao, but the scenario plays Vault Enterprise, whose standbys follow other rules.',
     missing > 0 &&
       `The log lacks the login or creation of ${count(missing, 'new token')}. Each node has a log of its own: pass all of them.`,

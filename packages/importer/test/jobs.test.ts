@@ -98,8 +98,64 @@ test('jobs that start together arrive in bursts', async () => {
 })
 
 test('rates are those of the busiest time of a long log', async () => {
-  const lines = [...repeat(300, (nth) => writeJob('ci', nth * 2000)), ...writeJob('ci', 24 * 60 * MINUTE)]
-  expect((await importLines(lines)).clients[0]?.rate).toBeCloseTo(0.5, 1)
+  const calm = repeat(200, (nth) => writeJob('ci', 10 * MINUTE + nth * 25_000))
+  const { clients, text } = await importLines([...repeat(300, (nth) => writeJob('ci', nth * 2000)), ...calm])
+  expect(clients[0]?.rate).toBeCloseTo(0.5, 1)
+  expect(text).toContain('busiest')
+})
+
+const HOUR = 60 * MINUTE
+const list = (length: number, find: (nth: number) => number) => Array.from({ length }, (_, nth) => find(nth))
+const TIMER = list(120, (nth) => Math.floor(nth / 20) * 10 * MINUTE + (nth % 20) * 7)
+
+test.each<[string, number[], string, number]>([
+  ['a stray job', [-HOUR, ...list(40, (nth) => nth * 1000)], '{ rate: 1/s }', 1],
+  ['a stray job and a short sample', [-HOUR, ...list(5, (nth) => nth * 1000)], '{ rate: 1/s }', 1],
+  ['a sample of each hour', list(80, (nth) => Math.floor(nth / 20) * HOUR + (nth % 20) * 1000), '{ rate: 1/s }', 3],
+  ['a job every ten minutes', list(12, (nth) => nth * 10 * MINUTE), '{ rate: 6/h }', 0],
+  [
+    'a job every ten minutes and a stray one',
+    [-48 * HOUR, ...list(12, (nth) => nth * 10 * MINUTE)],
+    '{ rate: 6/h }',
+    1,
+  ],
+  ['a burst every ten minutes', TIMER, '{ rate: 2/min, burst: 20 }', 0],
+  ['two jobs', [0, HOUR], '{ rate: 2/h, executor: poisson }', 0],
+])('a log with %s has the rate of its jobs', async (_, starts, arrival, gaps) => {
+  const { text, log, warnings } = await importLines(starts.flatMap((at) => writeJob('ci', at)))
+  expect(text).toContain(`arrival: ${arrival}`)
+  expect(log?.gaps).toBe(gaps)
+  expect(warnings.some((warning) => warning.includes('long gap'))).toBe(gaps > 0)
+})
+
+test('a token from a gap is old, and no login is missing', async () => {
+  const token = makeToken('ci', { at: -10 * MINUTE })
+  const imported = await importLines([...writeJob('ci', -HOUR), ...send(token, { at: 0, path: 'secret data/a' })])
+  expect(imported.log?.missingLogins).toBe(0)
+})
+
+test('transit is played with its own requests, also on old values and new keys', async () => {
+  const play = (role: string, paths: readonly string[], creates = '') => {
+    const token = makeToken(role, { at: 0 })
+    const steps = paths.flatMap((path, at) => {
+      const operation = path === creates ? 'create' : 'update'
+      return send(token, { at: 10 + 10 * at, operation, path: `transit ${path}`, engine: 'transit' })
+    })
+    return [...logIn(token, 0), ...steps]
+  }
+  const { text, replaced, clients } = await importLines([
+    ...play('reader', ['decrypt/a', 'rewrap/a', 'verify/b/sha2-256', 'keys/a/trim']),
+    ...play('rotator', ['keys/b/rotate', 'sign/b', 'verify/b', 'datakey/wrapped/a', 'sign/a']),
+    ...play('tenant', ['encrypt/c', 'decrypt/c'], 'encrypt/c'),
+  ])
+  expect(text).toMatch(/post: transit\/decrypt\/a,.*vault:v1:.*# an old ciphertext/)
+  expect(text).toMatch(/post: transit\/verify\/b,.*signature: "\$\{signature1\}"/)
+  expect(text).toContain('post: "transit/decrypt/c-${session}"')
+  expect(replaced).toEqual(['transit/keys/a/trim'])
+  expect(clients.flatMap(({ name, kind }) => (kind.traits.includes('reads-back') ? name : []))).toEqual([
+    'rotator',
+    'tenant',
+  ])
 })
 
 test('many roles share a few clients, and a rare way to fail keeps its own', async () => {
@@ -164,12 +220,16 @@ test('tokens and IDs in paths and names are replaced', async () => {
     's.abcdefghijklmnopqrstuvwx',
     '475f6f76-9004-30a2-660c-5f1fe4a9fbcd',
     'hmac-sha256:ab12',
+    '10.2.3.4',
+    'ghp_AbCdEf-ghIJkl_0123456789',
+    'AKIAIOSFODNN7EXAMPLE',
   ]
   const token = makeToken('hvs.CAESIJ1x')
   const imported = await importLines(
     secrets.flatMap((secret, at) => send(token, { at, path: `auth/token lookup/${secret}`, engine: 'token' })),
   )
   for (const secret of secrets) expect(JSON.stringify(imported)).not.toContain(secret)
+  expect(imported.text).toContain('Read them before you share this file.')
 })
 
 test('whatever jobs do, and whatever their names are, they succeed without lag', { timeout: 900_000 }, async () => {
@@ -180,6 +240,9 @@ test('whatever jobs do, and whatever their names are, they succeed without lag',
   const engine = fc.constantFrom('kv', 'pki', 'transit', 'database', '')
   const path = fc.oneof(
     fc.tuple(name, fc.constantFrom('', 'data/', 'metadata/', 'destroy/'), name).map(([a, b, c]) => `${a} ${b}${c}`),
+    fc
+      .tuple(fc.constantFrom('keys', 'encrypt', 'decrypt', 'rewrap', 'sign', 'verify'), name)
+      .map((parts) => `t ${parts.join('/')}`),
     fc.constantFrom(
       'secret data/a',
       'cubbyhole a',
@@ -225,3 +288,31 @@ test("a probe's file gives the lag, its stalls and the standbys", async () => {
   })
   expect(warnings).toEqual(['There is no audit log, so the jobs are an example.'])
 })
+
+const writeProbe = (state: string, rest: object) => {
+  const standbys = list(3, (nth) => nth).map((nth) => ({
+    address: `https://vault-${nth}`,
+    samples: 0,
+    lag_ms: null,
+    state,
+  }))
+  return JSON.stringify({ kind: 'fourtwelve-probe', format: 1, product: 'vault', version: '1.19.0', standbys, ...rest })
+}
+
+test('standbys that serve no reads forward in the scenario, and no lag is guessed', async () => {
+  const { text, warnings, server } = await importTexts(writeProbe('serves-no-reads', { lag: null }))
+  expect(server).toEqual({ disable_performance_standby: true })
+  expect(text).toContain('server:\n  disable_performance_standby: true')
+  expect(text).not.toMatch(/^lag:/m)
+  expect(warnings).toEqual([expect.stringContaining('no audit log'), expect.stringContaining('forward every request')])
+})
+
+test.each([
+  [2, '{ standbys: 2 } # as probed'],
+  [null, '{ standbys: 2 } # a guess'],
+])(
+  "the probe's count of %s goes before its rows, which list each node after a step-down",
+  async (standby_count, line) => {
+    expect((await importTexts(writeProbe('measured', { lag: '100ms', standby_count }))).text).toContain(line)
+  },
+)

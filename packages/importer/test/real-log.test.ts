@@ -51,6 +51,17 @@ test('jobs with cut lines still count for their role, also without the response 
   expect(imported.warnings).toContainEqual(expect.stringContaining('The log lacks the login'))
 })
 
+test('an entry from an hour earlier changes no rate', async () => {
+  const entry = JSON.parse(LINES.at(-1) ?? '')
+  const time = new Date(Date.parse(entry.time) - 3_600_000).toISOString()
+  const stray = { ...entry, time, auth: { client_token: 'a' }, request: { ...entry.request, id: 'stray' } }
+  const { clients, warnings } = await importTexts(TEXT, JSON.stringify(stray))
+  expect(clients.slice(0, 3).map(({ arrival }) => arrival)).toMatchObject(
+    expected.clients.map(({ rate }) => ({ rate: expect.closeTo(rate, 2), burst: 1 })),
+  )
+  expect(warnings).toContainEqual(expect.stringContaining('1 long gap'))
+})
+
 test('a cut archive gives the jobs of its start', async () => {
   expect(countJobs(await importTexts(PACKED.subarray(0, PACKED.length / 2)))['ci']).toBeGreaterThan(10)
 })

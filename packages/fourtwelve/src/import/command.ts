@@ -21,7 +21,7 @@ const STANDARD_INPUT = '-'
 
 const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content: audit logs give the jobs, a server's configuration in HCL or JSON gives the settings, and the file of probe --save gives the lag.
 
-Pass the audit logs of all nodes, in any order, plain or in gzip. The scenario has your mounts, roles and paths, but no hash, token or value.`
+Pass the audit logs of all nodes, in any order, plain or in gzip. Paths and names are copied into the scenario, so read it before you share it.`
 
 const EXAMPLES = `
 Examples:

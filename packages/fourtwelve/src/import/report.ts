@@ -2,10 +2,8 @@
 
 import { describeJob, formatRate, WHERE_412S_ARE, type Client, type Imported } from '@fourtwelve/importer'
 import type { JsonObject } from '@fourtwelve/protocol'
-import { shellQuote } from '@fourtwelve/report'
-import { count, textWidth, truncate, wrapText, type TextStyle } from '@fourtwelve/report/text'
-
-const NAME_WIDTH_MAX = 24
+import { shellQuote, textTable, type Column } from '@fourtwelve/report'
+import { count, textWidth, wrapText, type TextStyle } from '@fourtwelve/report/text'
 
 export function describeImport(imported: Imported, output: string | null, style: TextStyle): string {
   const { clients, log, config, probe, replaced, skippedLines, warnings } = imported
@@ -27,7 +25,7 @@ export function describeImport(imported: Imported, output: string | null, style:
     text.split(/\n(?= )/).flatMap((part) => (part.startsWith(' ') ? part : wrapText(part.replaceAll('\n', ' '), width)))
   const paragraphs = [
     wrap(`Wrote ${output ?? 'a scenario'} with ${found}.`).map(style.bold),
-    log === null ? [] : listClients(clients, width),
+    log === null ? [] : listClients(clients, style),
     facts.flatMap(wrap),
     ...warnings.map((warning) => wrap(warning).map(style.yellow)),
     log === null ? [] : wrap(WHERE_412S_ARE),
@@ -45,22 +43,23 @@ const listKeys = (object: JsonObject): readonly string[] =>
 
 const countOthers = ({ others }: Client): number => others.reduce((sum, { starts }) => sum + starts.length, 0)
 
-function listClients(clients: readonly Client[], width: number): readonly string[] {
-  const rows = [
-    ['client', 'jobs', 'rate', 'steps'],
-    ...clients.map((client) => [
-      truncate(client.name, NAME_WIDTH_MAX),
+const COLUMNS: readonly Column[] = [
+  { title: 'client', align: 'left' },
+  { title: 'jobs', align: 'right' },
+  { title: 'rate', align: 'right' },
+  { title: 'steps', align: 'left' },
+]
+
+function listClients(clients: readonly Client[], style: TextStyle): readonly string[] {
+  const rows = clients.map((client) => ({
+    cells: [
+      client.name,
       `${client.kind.starts.length}${client.others.length === 0 ? '' : `+${countOthers(client)}`}`,
       formatRate(client.arrival.rate),
       describeJob(client.kind),
-    ]),
-  ]
-  const measure = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
-  return rows.flatMap(([name = '', jobs = '', rate = '', steps = '']) => {
-    const start = `${name.padEnd(measure(0))}  ${jobs.padStart(measure(1))}  ${rate.padStart(measure(2))}  `
-    const lines = wrapText(steps, Math.max(1, width - start.length))
-    return lines.map((line, at) => (at === 0 ? start : ' '.repeat(start.length)) + line)
-  })
+    ].map((text) => ({ text })),
+  }))
+  return textTable(COLUMNS, rows, { style })
 }
 
 export function toImportJson(imported: Imported, output: string | null): object {
@@ -72,6 +71,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
     log: log && {
       from: new Date(log.from).toISOString(),
       to: new Date(log.to).toISOString(),
+      gap_seconds: Math.round(log.gapTime / 1_000),
       requests: log.requests,
       failed_requests: log.failed,
       jobs: log.jobs,
@@ -80,7 +80,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
       note: WHERE_412S_ARE,
     },
     storage: config?.storage ?? null,
-    server: config?.server ?? {},
+    server: imported.server,
     ignored: config?.ignored ?? [],
     lag: probe?.lag ?? null,
     replaced: imported.replaced,

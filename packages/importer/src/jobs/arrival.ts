@@ -19,8 +19,8 @@ const REGULAR = { tolerance: 0.25, share: 0.8, gapsMin: 3 }
 /** Jobs at even intervals have that rate if they go on for this share of the log. */
 const STEADY_SHARE = 1 / 3
 
-export function measureArrival(starts: readonly number[], logTime: number): Arrival {
-  const times = Float64Array.from(starts).toSorted()
+/** The times are sorted. */
+export function measureArrival(times: Float64Array, logTime: number): Arrival {
   const closeGap = Math.min(BURST_GAP.max, (BURST_GAP.share * logTime) / times.length)
   const leaders = times.filter((time, at) => time - (times[at - 1] ?? -Infinity) > closeGap)
   const burst = times.length / leaders.length >= BURST_MIN ? Math.round(times.length / leaders.length) : 1

@@ -4,6 +4,7 @@ import { count } from '@fourtwelve/report/text'
 import { isRead, isWrite } from '../log/operation.ts'
 import { measureArrival, type Arrival } from './arrival.ts'
 import { measureDelays, shortenDelays } from './delays.ts'
+import { closeGaps, type Gap } from './gaps.ts'
 import { findLogin, type Trait } from './job.ts'
 import type { Kind } from './kinds.ts'
 
@@ -29,8 +30,9 @@ export interface Client {
 }
 
 interface Choice {
-  /** In milliseconds. */
+  /** In milliseconds, without the gaps. */
   readonly logTime: number
+  readonly gaps: readonly Gap[]
   /** How much busier than its average the log is at its peak. */
   readonly peakFactor: number
   readonly clientsMax: number
@@ -41,16 +43,15 @@ const isExposed = ({ steps, traits }: Kind): boolean =>
   findLogin(steps) !== null || traits.includes('uses-token') || traits.includes('reads-back')
 
 /** `kinds` has the largest first. */
-export function chooseClients(kinds: readonly Kind[], { logTime, peakFactor, clientsMax }: Choice): readonly Client[] {
+export function chooseClients(kinds: readonly Kind[], choice: Choice): readonly Client[] {
+  const { logTime, gaps, peakFactor, clientsMax } = choice
   const [exposed, harmless] = [kinds.filter(isExposed), kinds.filter((kind) => !isExposed(kind))]
   const reserved = Math.min(harmless.length, Math.floor(HARMLESS_SHARE * clientsMax))
   const first = gather(exposed, clientsMax - reserved)
   const groups = [...first, ...gather(harmless, clientsMax - first.length)]
   const measured = groups.map(({ kind, others }) => {
-    const arrival = measureArrival(
-      [kind, ...others].flatMap(({ starts }) => starts),
-      logTime,
-    )
+    const times = [kind, ...others].flatMap(({ starts }) => starts)
+    const arrival = measureArrival(closeGaps(times, gaps), logTime)
     return { kind, others, arrival, rate: arrival.rate * peakFactor }
   })
   const sumRates = (clients: typeof measured): number => clients.reduce((sum, { rate }) => sum + rate, 0)

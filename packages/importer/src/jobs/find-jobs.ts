@@ -37,7 +37,9 @@ export interface Findings {
 
 /** `rows` are sorted by time. */
 export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) => void): Findings {
-  const start = log.at(rows[0] ?? 0).began
+  /** A token that is older may come from a time that the log does not cover. */
+  let start = log.at(rows[0] ?? 0).began
+  let previous = start
   const births = new Map<number, number>()
   const logins = new Map<string, LoggedRequest>()
   for (const row of rows) {
@@ -126,6 +128,8 @@ export function findJobs(log: RequestLog, rows: Uint32Array, onJob: (job: Job) =
 
   for (const row of rows) {
     const request = log.at(row)
+    if (request.began - previous > JOB_TIME_MAX) start = request.began - JOB_TIME_MAX
+    previous = request.began
     for (let job = open[closed]; job !== undefined; job = open[closed]) {
       if (request.began - job.began <= JOB_TIME_MAX && open.length - closed <= OPEN_JOBS_MAX) break
       close(job)

@@ -7,12 +7,17 @@ import type { RequestLog } from '../log/request-log.ts'
 import { countPeak } from './arrival.ts'
 import { chooseClients, type Client } from './clients.ts'
 import { findJobs, type Findings } from './find-jobs.ts'
+import { closeGaps, findGaps } from './gaps.ts'
 import { Kinds, type TypicalStep } from './kinds.ts'
 
 export interface LogSummary extends Findings {
   /** In milliseconds since 1970. */
   readonly from: number
   readonly to: number
+  /** Long times without a request, which do not count for the rates. */
+  readonly gaps: number
+  /** Of all gaps together, in milliseconds. */
+  readonly gapTime: number
   /** With the failed ones. */
   readonly requests: number
   readonly failed: number
@@ -44,28 +49,28 @@ export function findWorkload(log: RequestLog, clientsMax: number): LoggedWorkloa
     times[at] = began
     work += estimateWork(operation.action)
   }
-  const [from = 0, to = 0] = [times[0], times.at(-1)]
-  const logTime = Math.max(LOG_TIME_MIN, to - from)
-  const peak = countPeak(times, PEAK.window)
-  const factor = peak / PEAK.window / (rows.length / logTime)
-  const peakFactor = factor >= PEAK.factorMin && peak >= PEAK.requestsMin ? factor : 1
-
   const kinds = new Kinds()
-  let jobs = 0
+  const starts: number[] = []
   const findings = findJobs(log, rows, (job) => {
-    jobs += 1
+    starts.push(job.began)
     kinds.add(job)
   })
-  const clients = chooseClients(kinds.list(), { logTime, peakFactor, clientsMax })
+
+  const [from = 0, to = 0] = [times[0], times.at(-1)]
+  const gaps = findGaps(times, Float64Array.from(starts).toSorted())
+  const gapTime = gaps.reduce((sum, { length }) => sum + length, 0)
+  const logTime = Math.max(LOG_TIME_MIN, to - from - gapTime)
+  const peak = countPeak(closeGaps(times, gaps), PEAK.window)
+  const factor = peak / PEAK.window / (rows.length / logTime)
+  const peakFactor = factor >= PEAK.factorMin && peak >= PEAK.requestsMin ? factor : 1
+  const clients = chooseClients(kinds.list(), { logTime, gaps, peakFactor, clientsMax })
   const played = clients
     .flatMap(({ kind, rate }) => kind.steps.map(({ operation }) => rate * estimateWork(operation.action)))
     .reduce((sum, load) => sum + load, 0)
   const otherLoad = Math.max(0, (1_000 * work * peakFactor) / logTime - played)
   const failed = log.countFailed()
-  return {
-    clients,
-    log: { ...findings, from, to, requests: rows.length + failed, failed, jobs, peakFactor, otherLoad },
-  }
+  const counts = { requests: rows.length + failed, failed, jobs: starts.length, gaps: gaps.length }
+  return { clients, log: { ...findings, ...counts, from, to, gapTime, peakFactor, otherLoad } }
 }
 
 const SERVICE_TIMES = scaleServiceTimes('approle')

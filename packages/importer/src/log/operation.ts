@@ -66,6 +66,29 @@ export function readSecretId(entry: JsonObject, operation: Operation): string {
   return asText(asObject(asObject(entry[isLogin ? 'request' : 'response'])['data'])['secret_id'])
 }
 
+const TRANSIT_KEY_PATH =
+  /^(?:(encrypt|decrypt|rewrap|sign|verify|hmac|datakey)\/(?:(?<=datakey\/)(?:plaintext|wrapped)\/)?([^/]+)(?:\/[^/]+)?|keys\/([^/]+)(\/rotate)?)\/?$/
+
+export interface TransitRequest {
+  /** `keys` reads or creates the key. */
+  readonly verb: string
+  /** That of the key. */
+  readonly name: string
+}
+
+/** Returns null unless the request reads, creates, rotates or uses a key of transit. */
+export function readTransitRequest({ engine, key }: Operation): TransitRequest | null {
+  const [, verb, used, managed, rotates] = (engine === 'transit' ? TRANSIT_KEY_PATH.exec(key) : null) ?? []
+  const name = used ?? managed
+  return name === undefined ? null : { verb: verb ?? (rotates === undefined ? 'keys' : 'rotate'), name }
+}
+
+/** Returns the path below the mount whose data a request writes or reads. Each use of a transit key reads that key. */
+export function findStoredPath(operation: Operation): string {
+  const transit = readTransitRequest(operation)
+  return transit === null ? operation.key : `keys/${transit.name}`
+}
+
 /** These requests are sent with POST, but store nothing, so a standby handles them. */
 const ONLY_COMPUTING: Readonly<Record<string, RegExp>> = {
   transit: /^(?:encrypt|decrypt|rewrap|datakey|sign|verify|hmac|cmac|hash|random)\b/,
@@ -100,6 +123,8 @@ function readAction(entry: JsonObject, engine: string, key: string): Action {
   if (engine !== 'system' && asText(asObject(response['secret'])['lease_id']) !== '') return 'lease'
   const operation = asText(request['operation'])
   if (operation === 'list' || operation === 'scan') return 'list'
+  // An encryption with a key that does not exist creates it.
+  if (engine === 'transit' && operation === 'create') return 'create'
   if (Object.hasOwn(ONLY_COMPUTING, engine) && ONLY_COMPUTING[engine]?.test(key) === true) return 'read'
   if (operation === 'create' || operation === 'delete') return operation
   return operation === 'update' || operation === 'patch' ? 'update' : 'read'

@@ -5,7 +5,7 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { readCaller, type Caller } from './caller.ts'
-import { asObject, asText, readOperation, readSecretId, type Operation } from './operation.ts'
+import { asObject, asText, findStoredPath, readOperation, readSecretId, type Operation } from './operation.ts'
 import { cleanName, cleanPath, hideIds } from './safe-text.ts'
 
 /** When there are more, the later half of the time is dropped, so that the jobs that remain are whole. */
@@ -107,7 +107,7 @@ export class RequestLog {
       Date.parse(asText(auth['token_issue_time'])),
       isIssuing ? digestToken(asText(asObject(response['auth'])['client_token'])) : NO_TOKEN,
       digestToken(asText(asObject(response['wrap_info'])['token'])),
-      digest(readSecretId(entry, operation) || `${namespace} ${mount} ${key}`),
+      digest(readSecretId(entry, operation) || `${namespace} ${mount} ${findStoredPath(operation)}`),
       (readOutcome(entry) * BASE + operationAt) * BASE + callerAt,
     ]
   }

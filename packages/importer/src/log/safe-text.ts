@@ -3,10 +3,21 @@
 const NAME_LENGTH_MAX = 128
 const PATH_LENGTH_MAX = 200
 
-/** Hashes of an audit device, and Vault's tokens. */
-const SECRETS = /hmac-sha256:\w*|hv[sbr]\.[\w.-]+|\b[sbr]\.[A-Za-z0-9]{24}[\w.-]*|eyJ[\w.-]{16,}/g
+/** Hashes of an audit device, Vault's tokens, JWTs, and the keys of GitHub, GitLab, Slack, Stripe, AWS and Google. */
+const SECRETS = new RegExp(
+  [
+    /hmac-sha256:\w*|hv[sbr]\.[\w.-]+|\b[sbr]\.[A-Za-z0-9]{24}[\w.-]*|eyJ[\w.-]{16,}/,
+    /(?<![A-Za-z\d])(?:gh[pousr]_|github_pat_|glpat-|xox[abeprs]-|[sr]k_(?:live|test)_|AIza)[\w-]{16,}/,
+    /A[KS]IA[A-Z\d]{16}/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'g',
+)
 /** UUIDs, digests, and random texts such as accessors and the ends of lease IDs. */
 const IDS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,}|[a-z\d]{24,}/gi
+
+const IPV4_ADDRESSES = /(?<!\d\.?)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)/g
 
 export const ID = 'ID'
 
@@ -29,4 +40,4 @@ export const cleanPath = (text: string): string =>
     .join('/')
 
 /** Mounts and namespaces keep their IDs, because the lines of `compare` name them. */
-export const hideIds = (path: string): string => path.replaceAll(IDS, ID)
+export const hideIds = (path: string): string => path.replaceAll(IDS, ID).replaceAll(IPV4_ADDRESSES, ID)

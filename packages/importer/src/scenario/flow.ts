@@ -7,6 +7,7 @@ import type { Kind, TypicalStep } from '../jobs/kinds.ts'
 import { isWrite, type Operation } from '../log/operation.ts'
 import { cleanName, ID } from '../log/safe-text.ts'
 import { findLoginType, inNamespace, type Role, type Setup } from './setup.ts'
+import { writeTransitStep, type TransitState } from './transit.ts'
 
 export interface FlowLine {
   readonly request: JsonObject
@@ -18,8 +19,7 @@ export interface FlowLine {
 
 type Written = Pick<FlowLine, 'request'> & Partial<FlowLine>
 
-interface FlowState {
-  readonly setup: Setup
+interface FlowState extends TransitState {
   /** That of the job's token. */
   readonly namespace: string
   /** The names of the job's token and of its children. */
@@ -31,7 +31,7 @@ interface FlowState {
 }
 
 const VERSIONED_KEY = /^(?:data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(?:\/|$)|^config$/
-/** Built-in mounts cannot be replaced, so their stand-ins are below this one. */
+/** Built-in mounts and transit keep their engine, so their stand-ins are below this one. */
 const STAND_IN_MOUNT = 'stand-in'
 
 const isKv = ({ engine, mount }: Operation): boolean =>
@@ -47,11 +47,14 @@ export function detectVersions(kinds: readonly Kind[]): (operation: Operation) =
   return (operation) => isKv(operation) && !plain.includes(inNamespace(operation.namespace, operation.mount))
 }
 
-export function writeFlow(kind: Kind, role: Role, setup: Setup, isVersioned: FlowState['isVersioned']): FlowLine[] {
-  const { steps } = kind
+type SharedState = Pick<FlowState, 'setup' | 'isVersioned' | 'signingKeys'>
+
+export function writeFlow({ steps }: Kind, role: Role, shared: SharedState): FlowLine[] {
+  const { setup } = shared
   const login = findLogin(steps)
   const tokens = [login === null ? setup.addOldToken() : 'tok']
-  const state = { setup, namespace: login?.namespace ?? '', tokens, written: new Map(), isVersioned, hasLease: false }
+  const namespace = login?.namespace ?? ''
+  const state = { ...shared, namespace, tokens, written: new Map(), transitKeys: new Map(), hasLease: false }
   const hasNewSecretId = login?.engine === 'approle' && steps[0]?.readsBack === BEFORE_JOB
   const lines = steps.map((step, at): FlowLine => {
     const { request, comment = '', replaces = null } = writeStep(steps, step, at, role, state)
@@ -162,7 +165,7 @@ function writeStep(
         return { request: { post: inNamespace(namespace, 'sys/leases/renew'), body: { lease_id: '${lease}' } } }
       return engine === 'cubbyhole'
         ? writeCubbyholeStep(step, namespace)
-        : writeDataStep({ ...step, operation: reachable }, at, state)
+        : (writeTransitStep(reachable, step, state) ?? writeDataStep({ ...step, operation: reachable }, at, state))
   }
 }
 
@@ -176,13 +179,14 @@ function writeCubbyholeStep({ operation: { action, key }, readsBack }: TypicalSt
 function writeDataStep({ operation, readsBack, varies }: TypicalStep, at: number, state: FlowState): Written {
   const { action, namespace, engine, mount, key } = operation
   const { setup, written } = state
-  const isBuiltIn = /^(?:sys|identity|auth\/.*)$/.test(mount)
-  const isVersioned = state.isVersioned(operation) && !isBuiltIn
-  const base = setup.addMount(namespace, isBuiltIn ? STAND_IN_MOUNT : mount, isVersioned ? 'kv2' : 'kv1')
-  const name = isBuiltIn ? `${mount}/${key}`.replace(/\/$/, '') : isVersioned ? key.replace(VERSIONED_KEY, '') : key
+  const keepsMount = engine === 'transit' || /^(?:sys|identity|auth\/.*)$/.test(mount)
+  const isVersioned = state.isVersioned(operation) && !keepsMount
+  const base = setup.addMount(namespace, keepsMount ? STAND_IN_MOUNT : mount, isVersioned ? 'kv2' : 'kv1')
+  const name = keepsMount ? `${mount}/${key}`.replace(/\/$/, '') : isVersioned ? key.replace(VERSIONED_KEY, '') : key
   const pathOf = (folder: string, end: string): string =>
     [base, isVersioned ? folder : '', end].filter(Boolean).join('/')
-  const replaces = isKv(operation) && !isBuiltIn ? null : isBuiltIn ? mount : engine
+  const replaces =
+    isKv(operation) && !keepsMount ? null : engine === 'transit' ? `${mount}/${key}` : keepsMount ? mount : engine
   const said =
     replaces === null
       ? { comment: varies ? 'or another path' : '' }

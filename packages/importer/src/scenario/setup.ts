@@ -19,7 +19,7 @@ const POD_JWT = [
 
 const LOGIN_TYPES = ['approle', 'userpass', 'jwt', 'oidc', 'kubernetes'] as const
 type LoginType = (typeof LOGIN_TYPES)[number]
-type EngineType = 'kv1' | 'kv2' | 'database'
+type EngineType = 'kv1' | 'kv2' | 'database' | 'transit'
 
 /** Other logins are played as AppRole, which also stores a token and nothing else. */
 export const findLoginType = (engine: string): LoginType => LOGIN_TYPES.find((type) => type === engine) ?? 'approle'
@@ -92,6 +92,11 @@ export class Setup {
 
   addSecret(path: string, isVersioned: boolean): void {
     this.#put(path, isVersioned ? { data: { value: 'old' } } : { value: 'old' })
+  }
+
+  /** The request creates or restores the key. */
+  addTransitKey(path: string, body: JsonObject): void {
+    this.#put(path, body)
   }
 
   /** Returns the path that leases credentials. */

@@ -3,7 +3,7 @@
 import { parseStalls } from '@fourtwelve/comparison'
 import type { VaultConfig } from '@fourtwelve/files/vault-config'
 import type { SavedProbe } from '@fourtwelve/probe'
-import { formatDuration, seconds, type JsonValue } from '@fourtwelve/protocol'
+import { formatDuration, seconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { count, wrapText } from '@fourtwelve/report/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { stringify } from 'yaml'
@@ -12,6 +12,7 @@ import { findLogin } from '../jobs/job.ts'
 import type { LoggedWorkload, LogSummary } from '../jobs/workload.ts'
 import { detectVersions, writeFlow, type FlowLine } from './flow.ts'
 import { Setup, type Role } from './setup.ts'
+import { findSigningKeys } from './transit.ts'
 
 export interface Sources extends LoggedWorkload {
   readonly config: VaultConfig | null
@@ -28,6 +29,8 @@ export const WHERE_412S_ARE: string =
   'A 412 is never in an audit log: Vault rejects the request before it logs. Look for 412s in the logs of your ' +
   'clients or your load balancer, in the metric vault_core_response_status_code, or in the server log with ' +
   'log_requests_level.'
+
+const NAMES_ARE_COPIED = 'Paths and names are copied from the audit log. Read them before you share this file.'
 
 export const GUESSED_LAG = '1500ms'
 const STANDBYS_DEFAULT = 2
@@ -50,15 +53,16 @@ export function writeScenario(sources: Sources): WrittenScenario {
   const { clients, log } = sources
   const setup = new Setup(clients.flatMap(({ kind }) => kind.steps.map(({ operation }) => operation.namespace)))
   const isVersioned = detectVersions(clients.map(({ kind }) => kind))
-  const flows = clients.map((client) => writeFlow(client.kind, chooseRole(client, clients), setup, isVersioned))
+  const shared = { setup, isVersioned, signingKeys: findSigningKeys(clients.map(({ kind }) => kind)) }
+  const flows = clients.map((client) => writeFlow(client.kind, chooseRole(client, clients), shared))
   const rate = clients.reduce((sum, client) => sum + client.rate, 0)
   const duration = Math.max(RUN.timeMin, Math.min(RUN.timeMax, Math.ceil(RUN.jobs / rate / 5) * 5))
   const lines = [
     ...comment('Written by `fourtwelve import`. Next: npx fourtwelve compare FILE'),
-    ...(log === null ? [] : comment(WHERE_412S_ARE)),
+    ...(log === null ? [] : [...comment(NAMES_ARE_COPIED), ...comment(WHERE_412S_ARE)]),
     'question: Which mitigation keeps these jobs from failing?',
     ...writeLag(sources),
-    ...writeServer(sources.config),
+    ...writeServer(sources),
     `duration: ${formatDuration(seconds(duration))}`,
     ...writeOtherLoad(log),
     '',
@@ -82,8 +86,32 @@ export function writeScenario(sources: Sources): WrittenScenario {
   }
 }
 
+/** Whether the probe found only standbys that serve no reads, as those of Vault Community do. */
+export const findsForwarding = (probe: SavedProbe | null): boolean =>
+  probe?.lag === null && probe.standbys.length > 0 && probe.standbys.every(({ state }) => state === 'serves-no-reads')
+
+export const STANDBYS_FORWARD: string =
+  'The probed standbys serve no reads, so those of the scenario forward every request. Lag then causes no 412 and no ' +
+  'stale read, and there is nothing to mitigate.'
+
+/** Returns the settings of the scenario. The running cluster counts for more than its configuration. */
+export const chooseServer = ({ probe, config }: Sources): JsonObject => ({
+  ...config?.server,
+  ...(findsForwarding(probe) ? { disable_performance_standby: true } : {}),
+})
+
+/** Returns 0 if the probe does not tell. */
+function countProbed(probe: SavedProbe | null): number {
+  if (probe === null) return 0
+  const isForwarding = findsForwarding(probe)
+  if (probe.standby_count !== undefined && !isForwarding) return probe.standby_count ?? 0
+  return probe.standbys.filter(
+    ({ balancer, state }) => balancer !== true && (isForwarding || state !== 'serves-no-reads'),
+  ).length
+}
+
 function writeLag({ probe, config }: Sources): readonly string[] {
-  const probed = probe?.standbys.filter(({ balancer }) => balancer !== true).length ?? 0
+  const probed = countProbed(probe)
   const joined = config?.standbys ?? 0
   // A probe knows only the nodes that it was given.
   const [standbys, source] =
@@ -92,9 +120,11 @@ function writeLag({ probe, config }: Sources): readonly string[] {
       : probed >= joined
         ? [Math.min(probed, STANDBYS_MAX), 'as probed']
         : [joined, 'by the retry_join blocks']
+  const topology = `topology: { standbys: ${standbys} } # ${source}`
+  if (findsForwarding(probe)) return [topology, ...comment(STANDBYS_FORWARD)]
   const lag = probe?.lag ?? null
   return [
-    `topology: { standbys: ${standbys} } # ${source}`,
+    topology,
     lag === null
       ? `lag: ${GUESSED_LAG} # a guess: measure yours with \`fourtwelve probe\``
       : `lag: ${inline(addStalls(lag, probe?.stalls))} # as probed`,
@@ -108,9 +138,9 @@ function addStalls(lag: JsonValue, stalls: string | undefined): JsonValue {
   return { default: lag, spikes: { every: formatDuration(every), add: formatDuration(add), for: formatDuration(time) } }
 }
 
-function writeServer(config: VaultConfig | null): readonly string[] {
-  if (config === null) return []
-  const { server, storage, ignored, warnings } = config
+function writeServer(sources: Sources): readonly string[] {
+  const server = chooseServer(sources)
+  const { storage = null, ignored = [], warnings = [] } = sources.config ?? {}
   const facts = [
     ...(storage === null ? [] : [`The storage is ${storage}.`]),
     ...warnings,
@@ -129,10 +159,17 @@ function writeOtherLoad(log: LogSummary | null): readonly string[] {
   ]
 }
 
-function describeLog({ requests, failed, jobs, from, to, peakFactor }: LogSummary): string {
-  const time = formatDuration(seconds(Math.max(1, Math.round((to - from) / 1_000))))
+const formatTime = (time: number): string => formatDuration(seconds(Math.max(1, Math.round(time / 1_000))))
+
+export const describeGaps = ({ from, to, gaps, gapTime }: LogSummary): string =>
+  `The log has ${count(gaps, 'long gap')} without a request, ${formatTime(gapTime)} in all. ` +
+  `Rates are for the other ${formatTime(to - from - gapTime)}.`
+
+function describeLog(log: LogSummary): string {
+  const { requests, failed, jobs, from, to, gaps, peakFactor } = log
   return [
-    `The log has ${count(jobs, 'job')} and ${count(requests, 'request')} in ${time}.`,
+    `The log has ${count(jobs, 'job')} and ${count(requests, 'request')} in ${formatTime(to - from)}.`,
+    ...(gaps === 0 ? [] : [describeGaps(log)]),
     ...(failed === 0 ? [] : [`${count(failed, 'failed request')} ${failed === 1 ? 'is' : 'are'} left out.`]),
     ...(peakFactor === 1 ? [] : [`Rates are for its busiest 10 minutes: ${peakFactor.toFixed(1)} times the average.`]),
     'A client has the most common steps of its jobs, and pauses that 99 of 100 jobs exceed.',

@@ -1,0 +1,66 @@
+/** Finds the times that a log does not cover, such as that between two samples. All times are in milliseconds. */
+
+export interface Gap {
+  readonly from: number
+  readonly length: number
+}
+
+/** A gap lasts this long, and as many times the mean time between the jobs around it. Chance gives no such gap. */
+const GAP = { lengthMin: 30_000, factorMin: 20 }
+/** A silence that is as many times longer than the next may have another cause. */
+const STEP_FACTOR = 4
+/** Between gaps, a sample has this many jobs over this time. Less is the burst of a timer. */
+const SAMPLE = { jobsMin: 10, timeMin: 5_000 }
+/** Beside a part with this share of all jobs, the others are stray lines. */
+const MAIN_PART = { jobsMin: 3, share: 0.75 }
+
+/** The times of the requests and the starts of the jobs are sorted, and so is the result. */
+export function findGaps(requests: Float64Array, starts: Float64Array): readonly Gap[] {
+  const silences: Gap[] = []
+  for (const [at, from] of requests.entries()) {
+    const length = (requests[at + 1] ?? from) - from
+    if (length >= GAP.lengthMin) silences.push({ from, length })
+  }
+  silences.sort((a, b) => b.length - a.length)
+  let rest = (requests.at(-1) ?? 0) - (requests[0] ?? 0)
+  let found: readonly Gap[] = []
+  for (const [at, { length }] of silences.entries()) {
+    rest -= length
+    const intervals = starts.length - at - 2
+    if (intervals < 1) break
+    const [mean, next] = [rest / intervals, silences[at + 1]?.length ?? 0]
+    const isLast = next <= GAP.factorMin * mean || next <= length / STEP_FACTOR
+    if (length <= GAP.factorMin * mean || !isLast) continue
+    // The mean time between two jobs remains, so that the parts join without a burst.
+    const gaps = silences
+      .slice(0, at + 1)
+      .map((silence) => ({ from: silence.from, length: silence.length - mean }))
+      .toSorted((a, b) => a.from - b.from)
+    if (hasSample(starts, gaps)) found = gaps
+  }
+  return found
+}
+
+/** Without a sample, the silences belong to the jobs, as those of a timer do. */
+function hasSample(starts: Float64Array, gaps: readonly Gap[]): boolean {
+  let first = 0
+  return [...gaps.map(({ from }) => from), Infinity].some((end) => {
+    let next = first
+    while (next < starts.length && (starts[next] ?? 0) <= end) next += 1
+    const [jobs, time] = [next - first, (starts[next - 1] ?? 0) - (starts[first] ?? 0)]
+    first = next
+    if (jobs >= SAMPLE.jobsMin && time >= SAMPLE.timeMin) return true
+    return jobs >= MAIN_PART.jobsMin && jobs >= MAIN_PART.share * starts.length
+  })
+}
+
+/** Returns the times in order, each earlier by the gaps before it. */
+export function closeGaps(times: ArrayLike<number>, gaps: readonly Gap[]): Float64Array {
+  let [passed, skipped] = [0, 0]
+  return Float64Array.from(times)
+    .toSorted()
+    .map((time) => {
+      for (; (gaps[passed]?.from ?? Infinity) < time; passed += 1) skipped += gaps[passed]?.length ?? 0
+      return time - skipped
+    })
+}
