@@ -16,13 +16,13 @@ export interface TrialContext {
   readonly endAfter: (ms: number) => void
 }
 
-export interface TrialRun {
+interface TrialRun {
   /** Calls `send` once. It gets one request at a time, in the order of their arrival. */
   handle(arrival: Arrival, send: Send): Promise<unknown>
   judge(ending: Ending): Verdict
 }
 
-export interface Destination {
+interface Destination {
   /** Default: the active node. */
   readonly node?: NodeId
   /** Changes the body of the request. */
