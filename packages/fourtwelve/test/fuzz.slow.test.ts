@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { runs } from '../../../test/random-runs.ts'
 import { BIN, startIn, type EndedProcess } from './start-process.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-'))
@@ -12,6 +13,13 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const start = startIn(folder)
 
 describe('fuzz', () => {
+  it('finds no violation with the real timing of a failover, in other runs than with the quick one', () => {
+    const fuzz = (...flags) => start('fuzz', '--seeds', `1..${runs(25, 1000)}`, '--jobs', '1', '--json', ...flags)
+    const [real, quick] = [fuzz('--failover', 'real'), fuzz()]
+    expect([real.code, quick.code]).toEqual([0, 0])
+    expect(JSON.parse(real.out).events).not.toBe(JSON.parse(quick.out).events)
+  })
+
   it('prints a scenario that cannot be written', () => {
     const name = 'index-before-write-token-index-covers-write-1.yaml'
     // The file cannot be written, because a directory has its name.
