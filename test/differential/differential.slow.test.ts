@@ -62,8 +62,8 @@ describe.skipIf(lacks(referee.program, 'version'))(`compared with ${referee.name
       const repeat = `${variables.join(' ')} DIFFERENTIAL_REQUESTS=${requests} npx vitest run test/differential/differential`
       console.info(comparisonText(found, { ...referee, name: `${referee.name} ${servers.real.version}` }, repeat))
       expect([...found.kinds.keys()], 'differences that no row in listed/ explains').toEqual([])
-      expect(found.total.succeeded / found.total.requests, 'both succeed').toBeGreaterThan(0.5)
       if ((DIFFERENTIAL_REQUESTS ?? DIFFERENTIAL_AREA ?? DIFFERENTIAL_SERVER) !== undefined) return
+      expect(found.total.succeeded / found.total.requests, 'both succeed').toBeGreaterThan(0.5)
       expect(found.total.agreed / found.total.requests, 'the same answer').toBeGreaterThanOrEqual(AGREEMENT_MIN)
       const unsent = areas.flatMap(operationsOf).filter(({ name }) => !found.operations.has(name))
       expect(

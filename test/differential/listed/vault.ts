@@ -93,6 +93,22 @@ export const VAULT_ROWS: readonly ListedDifference[] = [
     reason: 'Vault revokes it in the background, so its accessor outlives it for a moment.',
   },
   {
+    name: 'a token that is used up',
+    request: /^POST auth\/token\/(?:lookup|renew|revoke)\S* \{"\w+":"\$\{[wv](?:_accessor)?\}/,
+    at: 'answer',
+    real: /^(?:200|400 token not found)$/,
+    ours: /^(?:403 bad token|400 .*invalid accessor)$/,
+    reason: 'Vault revokes it in the background, so its accessor outlives it for a moment.',
+  },
+  {
+    name: 'a key without a role',
+    request: /^POST identity\/oidc\/introspect$/,
+    at: 'error',
+    real: /^error validating claims: /,
+    ours: 'unable to validate the token signature',
+    reason: 'Vault keeps the key in its cache after its last role is deleted.',
+  },
+  {
     name: 'a second tidy',
     request: /^POST \S*tidy/,
     at: 'answer',

@@ -60,6 +60,7 @@ function read(context: RequestContext): Outcome {
 function write(context: RequestContext): Outcome {
   const { crypto, now } = context.turn
   const { id = '', name = '', mount_accessor = '', canonical_id = '' } = fieldsOf(context.data, FIELDS)
+  if (context.data['id'] === '') return errorOutcome(400, 'empty group alias ID')
   const owner = id === '' ? undefined : groupWithAlias(context, id)
   if (id !== '' && owner === undefined) return errorOutcome(400, 'invalid group alias ID')
   if (name === '') return errorOutcome(400, 'missing alias name')

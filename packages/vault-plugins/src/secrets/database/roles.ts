@@ -57,7 +57,12 @@ export const ROLE_PATHS: readonly PathSpec[] = ROLES.paths({
 })
 
 function show(role: Role): JsonObject {
-  const { dbName, credentialType, credentialConfig, defaultTtl, maxTtl, statements } = role
+  const { dbName, credentialType, defaultTtl, maxTtl, statements } = role
+  // Vault drops the settings that a password does not have.
+  const settings = Object.entries(role.credentialConfig)
+  const credentialConfig = Object.fromEntries(
+    settings.filter(([name]) => credentialType !== 'password' || name === 'password_policy'),
+  )
   return {
     ...statements,
     credential_type: credentialType,
