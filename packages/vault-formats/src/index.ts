@@ -17,7 +17,7 @@ export {
   type WeakDecoder,
 } from './go/decode.ts'
 export { matchesGlob } from './go/glob.ts'
-export { errorList, goDuration, goQuote, goText, goTime, rfc3339Nano } from './go/text.ts'
+export { errorList, goDuration, goQuote, goText, goTime, parseRfc3339, rfc3339Nano } from './go/text.ts'
 export { validateVersion } from './go/version.ts'
 export { HASHES, type Hash } from './hashes.ts'
 export { goTypeOf, HclDecoder, withoutFirstKey } from './hcl/decode.ts'

@@ -2,6 +2,7 @@
 
 import {
   isJsonObject,
+  micros,
   MICROS_PER_MS,
   MICROS_PER_SECOND,
   wholeSeconds,
@@ -87,4 +88,13 @@ function calendarOf(second: number): string {
   if (calendars.size >= CALENDARS_KEPT) calendars.clear()
   calendars.set(second, calendar)
   return calendar
+}
+
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
+
+/** Keeps the milliseconds. Null for another format, and for a time before 1970. */
+export function parseRfc3339(text: string): Micros | null {
+  // oxlint-disable-next-line no-restricted-globals -- parses a given time; reads no clock
+  const value = RFC_3339.test(text) ? Date.parse(text) * MICROS_PER_MS : Number.NaN
+  return Number.isSafeInteger(value) && value >= 0 ? micros(value) : null
 }

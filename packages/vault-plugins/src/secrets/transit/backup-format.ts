@@ -8,14 +8,12 @@ import {
   fromBase64,
   fromUtf8,
   isJsonObject,
-  micros,
-  MICROS_PER_MS,
   wholeSeconds,
   type JsonObject,
   type JsonValue,
   type Micros,
 } from '@fourtwelve/protocol'
-import { completeRsaKey, readRsaNumber, rfc3339Nano } from '@fourtwelve/vault-formats'
+import { completeRsaKey, readRsaNumber, parseRfc3339, rfc3339Nano } from '@fourtwelve/vault-formats'
 import { isName } from '@fourtwelve/vault-sdk'
 import { bitLen, bytesToNumberBE } from '@noble/curves/utils.js'
 import { fail } from './failure.ts'
@@ -140,14 +138,8 @@ export function decodeBackup(bytes: Uint8Array): { readonly name: string; readon
   return { name, key: { ...key, ...backedUp, versions: Object.fromEntries(versions) } }
 }
 
-/** Keeps the milliseconds. */
-function readTime({ time }: JsonObject): Micros {
-  // oxlint-disable-next-line no-restricted-globals -- parses a given time; reads no clock
-  const value = typeof time === 'string' && RFC_3339.test(time) ? Date.parse(time) * MICROS_PER_MS : Number.NaN
-  return Number.isSafeInteger(value) && value >= 0 ? micros(value) : failAt('time')
-}
-
-const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
+const readTime = ({ time }: JsonObject): Micros =>
+  (typeof time === 'string' ? parseRfc3339(time) : null) ?? failAt('time')
 
 function decodeVersion(key: Key, entry: JsonObject): KeyVersion {
   const created = readTime(entry)
