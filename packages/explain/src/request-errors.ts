@@ -135,7 +135,8 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     name: 'transit-key-missing',
     title: 'encryption key not found, or version is too new',
     status: 400,
-    pattern: /encryption key not found|version is too new/,
+    pattern:
+      /(?:encryption|signing|signature verification) key not found|version is too new|is higher than the latest key version/,
     meaning: 'The node lacks this transit key, or the version of it that made the ciphertext or signature.',
     lag: ['possibly', 'A standby lacks a key that was just created or rotated.'],
     retry: ['safe', `${NOT_EXECUTED}, but clients do not retry a 400 by themselves.`],

@@ -107,6 +107,7 @@ describe('errors', () => {
     ['Code: 504. Raw Message:', 'no-response'],
     ['{"errors":["missing client token"]}', 'missing-token'],
     ['Error: permission denied', 'permission-denied'],
+    ['Code: 400. Errors: * signing key not found', 'transit-key-missing'],
     ['412', 'index-not-present'],
     [String.raw`HTTP/1.1 412 {"errors":["missing \"X-Vault-Request\" header"]}`, 'missing-request-header'],
     [String.raw`{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`, 'invalid-token'],

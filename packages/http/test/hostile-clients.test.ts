@@ -41,7 +41,7 @@ test.each([
   ['no HTTP', 'hello\r\n\r\n'],
   ['binary data', '\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03'],
   ['HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'],
-  ['a byte beyond ASCII in the path', 'GET /v1/\xe9 HTTP/1.1\r\nHost: x\r\n\r\n'],
+  ['a control character in the path', 'GET /v1/\x7f HTTP/1.1\r\nHost: x\r\n\r\n'],
 ])('%s returns 400', async (_, sent) => {
   const before = server.requests.length
   expect(await statuses(sent, 3)).toEqual([400])

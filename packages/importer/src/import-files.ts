@@ -1,5 +1,6 @@
 /** Reads the user's files, writes a scenario, and plays it once to see that it works. */
 
+import { SAMPLES_MIN } from '@fourtwelve/probe'
 import { rehearse } from '@fourtwelve/comparison'
 import { UserError } from '@fourtwelve/files'
 import type { JsonObject } from '@fourtwelve/protocol'
@@ -60,6 +61,9 @@ function listWarnings({ log, clients, config, probe }: Sources): readonly string
     probe?.lag != null &&
       probe.standbys.some(({ state = 'measured' }) => state !== 'measured') &&
       `The lag is only that of the standbys that the probe could measure. ${probe.summary ?? ''}`.trim(),
+    probe?.lag != null &&
+      probe.standbys.every(({ samples }) => samples < SAMPLES_MIN) &&
+      'The probe took few samples, so the lag is rough. A longer --duration gives more.',
     probe?.product === 'openbao' &&
       probe.lag !== null &&
       'The lag is that of OpenBao, but the scenario plays Vault Enterprise, whose standbys follow other rules.',

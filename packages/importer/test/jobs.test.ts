@@ -286,7 +286,10 @@ test("a probe's file gives the lag, its stalls and the standbys", async () => {
       lag: { default: { distribution: { median: 100_000 }, spikes: { add: 5e6, every: 3_600e6 } } },
     },
   })
-  expect(warnings).toEqual(['There is no audit log, so the jobs are an example.'])
+  expect(warnings).toEqual([
+    'There is no audit log, so the jobs are an example.',
+    expect.stringContaining('few samples'),
+  ])
 })
 
 const writeProbe = (state: string, rest: object) => {

@@ -11,7 +11,7 @@ export {
   RATE_MIN,
   type Progress,
 } from './probe.ts'
-export { formatSeconds, nameServer } from './result/findings.ts'
+export { formatSeconds, nameServer, SAMPLES_MIN } from './result/findings.ts'
 export { listNextSteps } from './result/next-steps.ts'
 export { describePlan } from './result/plan-text.ts'
 export { isConclusive, type ProbeResult } from './result/probe-result.ts'

@@ -57,10 +57,17 @@ export function clientLines(report: ComparisonReport, style: TextStyle): readonl
       )
 }
 
+/** More clients are grouped by their program, so that the sentence stays short. */
+const NAMED_CLIENTS_MAX = 5
+
 /** Says for each of several clients how many of its jobs go wrong today, and how many with the recommendation. */
 export function describeOwnClients({ scenario, results, recommendation }: ComparisonReport): string {
   const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
-  const labels = scenario.clients.map(({ program, name }) => program ?? name)
+  // A flow that several programs share has made-up names.
+  const hasOwnNames =
+    scenario.clients.length <= NAMED_CLIENTS_MAX &&
+    scenario.clients.every(({ sessionName }) => sessionName === undefined)
+  const labels = scenario.clients.map(({ program, name }) => (hasOwnNames ? name : (program ?? name)))
   if (new Set(labels).size < 2 || recommendation === null || baseline === undefined || baseline === recommendation.best)
     return ''
   const describe = (label: string): string => {

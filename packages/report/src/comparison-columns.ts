@@ -37,7 +37,7 @@ export const MAIN_FIGURES: readonly Figure[] = [
     title: 'p95',
     importance: 5,
     align: 'right',
-    help: 'the time of a job',
+    help: 'the time of a job, or never if over 5% fail',
     text: ({ job_time_ms }) => (job_time_ms.p95 === null ? 'never' : formatJobTime(job_time_ms.p95)),
   },
   {

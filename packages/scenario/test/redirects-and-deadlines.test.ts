@@ -211,6 +211,7 @@ describe('`retry` in a file', () => {
     expect(withRetry(none, { max: null, ...waits })).toBe(none)
     expect(withRetry(none, { max: 3, ...waits }).retry).toEqual({
       kind: 'linear-jitter',
+      retryAfter: 'go',
       statuses: [412],
       retryServerErrors: false,
       max: 3,

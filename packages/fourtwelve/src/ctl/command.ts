@@ -19,7 +19,7 @@ import { EXIT } from '../terminal/exit-codes.ts'
 const HELP = `
 Examples:
   $ fourtwelve ctl status
-  $ fourtwelve ctl lag n1 2s              the link to n1; all: every link
+  $ fourtwelve ctl lag n1 2s              the link to n1; all: to every standby
   $ fourtwelve ctl hold n1                until: fourtwelve ctl release n1
   $ fourtwelve ctl cut 'n0->n1' --one-way
   $ fourtwelve ctl kill active            until: fourtwelve ctl restart n0
@@ -27,6 +27,7 @@ Examples:
 
 The control API is --address, or that of the ready file in ${READY_FILE_VARIABLE}, or http://127.0.0.1:8300.
 A node is n1, active, standby (the first that runs), or all.
+A lag or a hold stays on the link from the node that is active now: set it again after a failover.
 With several clusters: east/n1, west/active, 'east/n0->east/n1', and 'east->west' for the link between two of them.
 
 In a browser, the address shows the cluster, with a control for every fault.

@@ -23,7 +23,7 @@ Works offline. Exit codes: 0 explained, 2 nothing recognized, 4 a file cannot be
 
 const NOTHING =
   'The text has no Vault token, X-Vault-Index header, status of a node, or known error. ' +
-  'Paste the whole message of the client, with its HTTP status, or the output of curl -v.'
+  'Known errors are those around lag and failovers. Paste the whole message of the client, or the output of curl -v.'
 
 /** A word with a dot or a slash is more likely a mistyped file name than an error message. */
 function describeNothing(inputs: readonly string[], { readText }: Io): string {

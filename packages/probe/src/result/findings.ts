@@ -6,7 +6,7 @@ import { formatMs } from '../samples/fit-lag.ts'
 import type { Measured, StandbyResult } from './probe-result.ts'
 
 /** With fewer samples, a percentile says little. */
-const SAMPLES_MIN = 15
+export const SAMPLES_MIN = 15
 /** With fewer stalls, their interval says little. */
 const STALLS_MIN = 3
 
