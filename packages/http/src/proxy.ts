@@ -6,7 +6,7 @@
 import { Agent as PlainAgent, request as plainRequest, type IncomingMessage, type RequestOptions } from 'node:http'
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https'
 import type { NodeId } from '@fourtwelve/protocol'
-import type { Respond } from './server/connection.ts'
+import type { Peer, Respond } from './server/connection.ts'
 import { errorResponse, type HttpResponse } from './server/http-response.ts'
 import { createHttpServer, type HttpServer } from './server/http-server.ts'
 import { DEFAULT_LIMITS } from './server/options.ts'
@@ -26,7 +26,7 @@ type Forward = (backend: Backend, body?: Buffer) => Promise<HttpResponse | null>
 
 export interface ProxyOptions {
   /** Null closes the connection. */
-  readonly handle: (request: HttpRequest, forward: Forward) => Promise<HttpResponse | null>
+  readonly handle: (request: HttpRequest, forward: Forward, peer: Peer) => Promise<HttpResponse | null>
   /** PEM. Without it, the proxy speaks plain HTTP. */
   readonly tls?: { readonly key: string; readonly cert: string } | undefined
 }
@@ -42,10 +42,10 @@ export function createProxy({ handle, tls }: ProxyOptions): HttpServer {
   }
   const server = createHttpServer({
     limits: DEFAULT_LIMITS,
-    handle(request, respond, remoteAddress) {
+    handle(request, respond, remoteAddress, _, peer) {
       const send: Forward = (backend, body = request.body) =>
         new Promise((done) => forward({ ...request, body }, remoteAddress, done, backend, agents))
-      handle(request, send).then(respond, (error: unknown) =>
+      handle(request, send, peer).then(respond, (error: unknown) =>
         respond(errorResponse(502, `the request cannot be forwarded: ${String(error)}`)),
       )
     },

@@ -17,9 +17,20 @@ import { RequestReader, type AdmitSnapshot, type HttpRequest, type ReadResult } 
 /** Null closes the connection without a response. Only the first call counts. */
 export type Respond = (response: HttpResponse | null) => void
 
+export interface Peer {
+  /** When the client closed its side of the connection, by `performance.now()`; null while that is open. */
+  readonly closedAt: number | null
+}
+
 export interface ConnectionOptions {
   readonly limits: ServerLimits
-  readonly handle: (request: HttpRequest, respond: Respond, remoteAddress: string, remotePort: number) => void
+  readonly handle: (
+    request: HttpRequest,
+    respond: Respond,
+    remoteAddress: string,
+    remotePort: number,
+    peer: Peer,
+  ) => void
   /** A load balancer cannot check tokens, so it has none. */
   readonly admitSnapshot?: AdmitSnapshot
   /** For a request that was not handled in time. */
@@ -59,6 +70,7 @@ export class Connection {
   readonly #reader: RequestReader
   readonly #remoteAddress: string
   readonly #remotePort: number
+  readonly #peer: { closedAt: number | null } = { closedAt: null }
   #phase: Phase = 'request'
   /** When the phase began, by `performance.now()`. */
   #since = performance.now()
@@ -79,10 +91,11 @@ export class Connection {
     socket.on('data', (bytes: Buffer) => this.#receive(bytes))
     socket.on('end', () => {
       this.#hasEnded = true
+      this.#peer.closedAt ??= performance.now()
       if (this.#phase === 'request' || this.#phase === 'rest of request') this.#waitForRest()
     })
     // The client has disconnected. The event `close` follows.
-    socket.on('error', () => undefined)
+    socket.on('error', () => (this.#peer.closedAt ??= performance.now()))
   }
 
   /** Closes it after the response to the current request. */
@@ -144,6 +157,7 @@ export class Connection {
               (response) => this.#respond(request, response),
               this.#remoteAddress,
               this.#remotePort,
+              this.#peer,
             )
         })
       }
