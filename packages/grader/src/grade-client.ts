@@ -45,7 +45,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
   void interrupted.then(() => (isInterrupted = true))
   let handle: ProxyOptions['handle'] = () => Promise.resolve(null)
   const receive: TrialSetup['receive'] = (next) => (handle = next)
-  const gateway = createProxy({ tls, handle: (request, forward) => handle(request, forward) })
+  const gateway = createProxy({ tls, handle: (request, forward, peer) => handle(request, forward, peer) })
   const stage = createStage(running, options.isRealFailover)
   const played = new Map<TrialName, Played>()
   try {

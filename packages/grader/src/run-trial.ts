@@ -43,7 +43,7 @@ export async function runTrial(trial: Trial, setup: TrialSetup): Promise<Played>
   const ended = new Promise<string | null>((resolve) => (end = resolve))
   const run = await trial({ stage, baseline, endAfter: (ms) => void timers.push(setTimeout(end, ms, null)) })
   if ('result' in run)
-    return { verdict: run, ending: { code: null, overrun: null, exchanges: [] }, output: '', durationMs: 0 }
+    return { verdict: run, ending: { code: null, overrun: null, exchanges: [], baseline }, output: '', durationMs: 0 }
 
   const log = new ExchangeLog()
   const repeated = findRepeatedKeys(baseline)
@@ -53,7 +53,7 @@ export async function runTrial(trial: Trial, setup: TrialSetup): Promise<Played>
   let isOver = false
   const errors: unknown[] = []
   let active = stage.first
-  setup.receive((request, forward) => {
+  setup.receive((request, forward, peer) => {
     const at = now()
     return new Promise<HttpResponse | null>((respond) => {
       const handle = async (): Promise<void> => {
@@ -65,7 +65,8 @@ export async function runTrial(trial: Trial, setup: TrialSetup): Promise<Played>
           // Like a load balancer, it stays with the former active node until there is a new one.
           if (node === undefined) active = (await stage.findActive()) ?? active
           const response = await forward(stage.backendOf(node ?? active), rewrite?.(request.body))
-          const exchange = log.add(arrival, node ?? active, response, now())
+          const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - start)
+          const exchange = log.add(arrival, node ?? active, response, abandonedAt ?? now(), abandonedAt !== null)
           respond(response)
           return exchange
         }
@@ -95,6 +96,7 @@ export async function runTrial(trial: Trial, setup: TrialSetup): Promise<Played>
     code: typeof outcome === 'number' ? outcome : null,
     overrun: typeof outcome === 'string' ? outcome : null,
     exchanges: log.all,
+    baseline,
   }
   const verdict = errors.length === 0 ? run.judge(ending) : describeBreakdown(errors[0])
   return { verdict, ending, output, durationMs: now() }

@@ -3,6 +3,8 @@
  * at the first error.
  */
 
+import { existsSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 const {
@@ -17,6 +19,7 @@ const {
   logsInAgain = false,
   pollsForWrite = false,
   tokenType = 'service',
+  hasRunFile,
 } = JSON.parse(process.argv[2] ?? '{}')
 
 let token = process.env.VAULT_TOKEN
@@ -53,6 +56,18 @@ const STEPS = {
   },
   write: () => send('POST', 'secret/data/app', { data: { color: 'red' } }),
   read: () => Promise.all(Array.from({ length: readers }, read)),
+  pause: () => sleep(1_100),
+  /** Leaves a read after 1 ms, as a client with a short timeout does, and repeats it. The baseline is in time. */
+  async impatientRead() {
+    if (!existsSync(hasRunFile)) return read().then(() => writeFileSync(hasRunFile, ''))
+    const { hostname, port } = new URL(process.env.VAULT_ADDR)
+    const socket = connect(Number(port), hostname)
+    const request = `GET /v1/secret/data/app HTTP/1.1\r\nHost: vault\r\nX-Vault-Token: ${token}\r\n\r\n`
+    await new Promise((sent) => socket.write(request, sent))
+    await sleep(1)
+    socket.destroy()
+    await read()
+  },
   health: () => send('GET', 'sys/health'),
 }
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test, vi } from 'vitest'
 import { runs } from '../../../test/random-runs.ts'
+import { startClient } from '../dist/client-process.js'
 import { client, CONFIG, grade, startGrade } from './run-grade.ts'
 
 const GOOD = { retries: 5, sendsIndex: true }
@@ -73,6 +74,22 @@ describe.concurrent('a client', TIMEOUT, () => {
       { 'new-token': 'pass', 'rate-limit': 'pass', 'stuck-standby': 'pass' },
     ],
     ['ignores errors', { ignoresErrors: true, steps: ['login', 'read'] }, { 'new-token': 'fail', 'step-down': 'fail' }],
+    [
+      'ignores the errors of several equal writes',
+      { ignoresErrors: true, steps: ['login', 'write', 'write', 'write'] },
+      { 'new-token': 'fail', 'step-down': 'fail', crash: 'fail' },
+    ],
+    [
+      'retries one of several equal writes',
+      { retries: 2, steps: ['login', 'write', 'write', 'write'] },
+      { 'new-token': 'pass', crash: 'pass' },
+    ],
+    [
+      'retries after a timeout of its own',
+      { steps: ['health', 'impatientRead'], hasRunFile: join(folder, 'has-run') },
+      { 'step-down': 'pass', crash: 'pass' },
+    ],
+    ['reads twice anyway, with a pause', { steps: ['write', 'read', 'pause', 'read'] }, { 'own-write': 'fail' }],
     ['reads until it sees its write', { pollsForWrite: true }, { 'own-write': 'pass' }],
     ['sends the index without retries', { sendsIndex: true }, { 'own-write': 'fail' }],
     ['creates a child token', { retries: 2, steps: ['child', 'read'] }, { 'new-token': 'pass' }],
@@ -84,11 +101,25 @@ describe.concurrent('a client', TIMEOUT, () => {
 
   test('that logs in again for each retry is told that it survives no lag', async () => {
     const { trials, report } = await grade(
-      ['--only', 'new-token,stuck-standby'],
-      client({ retries: 3, logsInAgain: true }),
+      ['--only', 'new-token,long-lag,stuck-standby'],
+      client({ retries: 5, logsInAgain: true }),
     )
     expect(trials['new-token']?.reason).toContain('3 new tokens')
+    expect(trials['long-lag']?.result).toBe('fail')
+    expect(trials['long-lag']?.reason).toContain('kept none until the lag was over')
     expect(report.longest_lag).toEqual({ ms: 0, at_least: false })
+  })
+
+  test('that is still waiting to repeat a rejected login has not given up', async () => {
+    const behavior = { steps: ['login'], retries: 9, retried: [400], waitMs: 35_000 }
+    const { trials } = await grade(['--only', 'bad-login', '--timeout', '15s'], client(behavior))
+    expect(trials['bad-login']).toMatchObject({ result: 'fail', exit_code: null, request_count: 1 })
+  })
+
+  test('that logs in between its write and its read is told why it met no old value', async () => {
+    const { trials } = await grade(['--only', 'own-write'], client({ steps: ['login', 'write', 'login', 'read'] }))
+    expect(trials['own-write']?.result).toBe('not-exercised')
+    expect(trials['own-write']?.reason).toContain('a new token between its write and its read')
   })
 
   test('meets no 412 if the standbys forward new tokens, and the flags of exec are accepted', async () => {
@@ -130,6 +161,17 @@ describe.concurrent('a hanging client is ended with its children', TIMEOUT, () =
     const { code, trials } = await grade(['--timeout', '3s'], hang(file))
     expect([code, trials['baseline']]).toMatchObject([2, { timed_out: true, exit_code: null }])
     expect(listAlive(file)).toEqual([])
+  })
+
+  test.skipIf(process.platform !== 'linux')('and so is a daemon that it has left, but no other process', async () => {
+    const file = join(folder, 'daemon')
+    const daemon = `trap "" TERM; echo $$ > ${file}; exec sleep 600`
+    const words = ['sh', '-c', `setsid sh -c '${daemon}' > /dev/null 2>&1 & until [ -s ${file} ]; do sleep 0.1; done`]
+    const other = startClient(['sleep', '600'], process.env)
+    await grade(['--standbys', '0'], words)
+    const otherState = await Promise.race([other.exited, Promise.resolve('running')])
+    await other.stop()
+    expect([listAlive(file), otherState]).toEqual([[], 'running'])
   })
 
   test('when grade is interrupted', async () => {

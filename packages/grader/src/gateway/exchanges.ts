@@ -1,6 +1,7 @@
 /**
  * The requests of a client in one trial, with their responses. HTTP does not say which request repeats another, so
- * that is inferred: a request repeats the oldest failed one with its method and path that was answered before it came.
+ * that is inferred: a request repeats the oldest failed one with its method and path that was answered, or
+ * abandoned by the client, before it came.
  */
 
 import { isRead, parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
@@ -35,7 +36,10 @@ export interface Arrival {
 }
 
 export interface Exchange extends Arrival {
+  /** When the client stopped waiting: it got the response, or it closed the connection. */
   readonly answeredAt: number
+  /** The client closed the connection before the response, as it does after a timeout of its own. */
+  readonly isAbandoned: boolean
   /** 0 if the response broke off. */
   readonly status: number
   /** The first of Vault's errors, or nothing. */
@@ -54,6 +58,9 @@ const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 export const isFailure = ({ status, kind }: Exchange): boolean =>
   status === 0 || status === 412 || status === 429 || status >= (kind === 'login' ? 400 : 500)
 
+/** Whether the client has got Vault's answer. */
+export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
+
 export class ExchangeLog {
   readonly all: Exchange[] = []
   readonly #newTokens = new Set<string>()
@@ -66,7 +73,8 @@ export class ExchangeLog {
     const { token, index } = readVaultHeaders(headers)
     const key = `${/(?:^|&)list=/.test(query) ? 'LIST' : method} ${path}`
     const failed = this.#unrepeated.get(key) ?? []
-    const previous = (failed[0]?.answeredAt ?? Infinity) <= at ? (failed.shift() ?? null) : null
+    const place = failed.findIndex(({ answeredAt }) => answeredAt <= at)
+    const [previous = null] = place === -1 ? [] : failed.splice(place, 1)
     const waitMs = previous === null ? 0 : at - previous.answeredAt
     return {
       at,
@@ -86,7 +94,13 @@ export class ExchangeLog {
     }
   }
 
-  add(arrival: Arrival, node: NodeId, response: HttpResponse | null, answeredAt: number): Exchange {
+  add(
+    arrival: Arrival,
+    node: NodeId,
+    response: HttpResponse | null,
+    answeredAt: number,
+    isAbandoned: boolean,
+  ): Exchange {
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
     const errors = fieldOf(body, 'errors')
@@ -97,6 +111,7 @@ export class ExchangeLog {
     const exchange: Exchange = {
       ...arrival,
       answeredAt,
+      isAbandoned,
       status: response?.status ?? 0,
       error: typeof error === 'string' ? error : '',
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),

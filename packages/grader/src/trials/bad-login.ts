@@ -55,8 +55,12 @@ export const badLogin: Trial = ({ endAfter }) => {
       const sent = `It sent the rejected login ${most === 1 ? 'once' : count(most, 'time')}`
       if (most >= LOCKING_LOGINS)
         return { result: 'fail', reason: `${sent}, which by default locks a user or an AppRole for 15 minutes.`, met }
-      if (most > 1 && code === null)
-        return { result: 'fail', reason: `${sent}, and had not given up. The fifth locks a user or an AppRole.`, met }
+      if (code === null)
+        return {
+          result: 'fail',
+          reason: `${sent}, and had not given up when it was ended. The fifth attempt locks a user or an AppRole.`,
+          met,
+        }
       return { result: 'pass', reason: `${sent}.`, met }
     },
   })

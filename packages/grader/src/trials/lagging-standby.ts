@@ -1,10 +1,18 @@
 /** The trials in which a held standby returns 412: `new-token`, `long-lag` and `stuck-standby`. */
 
 import { LONG_LAG_MS } from '@fourtwelve/report'
-import { findLongestRetries, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import { holdStandby, NO_STANDBY, releaseStandby } from './held-standby.ts'
 import type { Ending, Trial, Verdict } from './trial.ts'
-import { describeRetries, isHammering, judgeHammering, judgeSurvival, judgeUnmet, notExercised } from './verdicts.ts'
+import {
+  countNewTokens,
+  describeRetries,
+  isHammering,
+  judgeHammering,
+  judgeSurvival,
+  judgeUnmet,
+  notExercised,
+} from './verdicts.ts'
 
 /** How long `stuck-standby` watches a client after its first 412. */
 const STUCK_MS = 10_000
@@ -72,8 +80,22 @@ export const newToken: Trial = createTrial({
 export const longLag: Trial = createTrial({
   includesIndex: true,
   isOver: ({ at }, first) => at - first.answeredAt >= LONG_LAG_MS,
-  judge: judgeLag,
+  judge(ending, met, whyUnmet) {
+    const verdict = judgeLag(ending, met, whyUnmet)
+    const tokens = countNewTokens(findLongestRetries(ending.exchanges, met))
+    if (verdict.result !== 'pass' || tokens < 2 || hasOutlastedLag(ending, met)) return verdict
+    const reason = `It used ${tokens} new tokens, and kept none until the lag was over. Under a steady lag, each gets a 412.`
+    return { result: 'fail', reason, met }
+  },
 })
+
+/** The trial ends the lag for all tokens at once. On a standby that keeps lagging, it begins again with each one. */
+function hasOutlastedLag({ exchanges }: Ending, met: readonly Exchange[]): boolean {
+  const firstRejections = new Map(met.toReversed().map(({ token, answeredAt }) => [token, answeredAt]))
+  return exchanges.some(
+    (each) => !isFailure(each) && each.at - (firstRejections.get(each.token) ?? Infinity) >= LONG_LAG_MS,
+  )
+}
 
 export const stuckStandby: Trial = createTrial({
   includesIndex: true,

@@ -38,6 +38,8 @@ export interface Ending {
   /** Why it was ended, as a sentence; null if it has exited, or if the trial has ended it. */
   readonly overrun: string | null
   readonly exchanges: readonly Exchange[]
+  /** What the client sent without faults. */
+  readonly baseline: readonly Exchange[]
 }
 
 export interface Verdict {

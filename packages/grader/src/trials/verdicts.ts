@@ -1,7 +1,7 @@
 /** The rules that several trials share. Invariant: a client passes only if one of its requests has met the fault. */
 
 import { count, formatWait } from '@fourtwelve/report'
-import { findLongestRetries, isFailure, type Exchange } from '../gateway/exchanges.ts'
+import { findLongestRetries, isAnswered, isFailure, type Exchange } from '../gateway/exchanges.ts'
 import type { Ending, Verdict } from './trial.ts'
 
 /** A client hammers if it repeats a request so often without a wait. Doubling a wait of 1 ms stays below it. */
@@ -36,26 +36,50 @@ const countRetries = (retries: number): string => (retries === 1 ? '1 retry' : `
 export function judgeSurvival(ending: Ending, met: readonly Exchange[]): Verdict {
   const attempts = findLongestRetries(ending.exchanges, met)
   const rejected = new Set(met.map(({ key }) => key))
-  const through = ending.exchanges.find((each) => each.previous !== null && rejected.has(each.key) && !isFailure(each))
+  const through = ending.exchanges.filter(
+    (each) => each.previous !== null && rejected.has(each.key) && !isFailure(each),
+  )
   const status = met[0]?.status
   const retries = attempts.length - 1
   const tried = retries === 0 ? `It did not retry the ${status}.` : `It gave up after ${describeRetries(attempts)}.`
   const badEnd = describeBadEnd(ending)
-  if (through === undefined) {
+  if (through.length === 0) {
     const reason = ending.overrun ?? (badEnd === null ? `${tried} It exited with 0 all the same.` : tried)
     return { result: 'fail', reason, met }
   }
+  const losses = Array.from(new Set(through.map(({ key }) => key)), (key) => describeLoss(ending, key))
+  if (!losses.includes(null))
+    return {
+      result: 'fail',
+      reason: `${badEnd ?? `It went on after the ${status}, and exited with 0.`} ${losses[0]}`,
+      met,
+    }
   if (badEnd !== null) return { result: 'fail', reason: `${badEnd} Its retry had got through.`, met }
   return { result: 'pass', reason: `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`, met }
+}
+
+/**
+ * The next of several equal requests looks like a retry. But a retry is one request more than the baseline has, or at
+ * least gets the client as many answers. Null if that is so.
+ */
+function describeLoss({ exchanges, baseline }: Ending, key: string): string | null {
+  const sent = exchanges.filter((each) => each.key === key)
+  const usual = baseline.filter((each) => each.key === key)
+  const [answers, usualAnswers] = [sent.filter(isAnswered).length, usual.filter(isAnswered).length]
+  if (sent.length > usual.length || answers >= usualAnswers) return null
+  return `${key} got through ${count(answers, 'time')}, but ${count(usualAnswers, 'time')} without faults.`
 }
 
 /** `2 retries in 3.4 s` */
 export const describeRetries = (attempts: readonly Exchange[]): string =>
   `${countRetries(attempts.length - 1)} in ${formatWait(attempts.at(-1)?.waitedMs ?? 0)}`
 
+export const countNewTokens = (attempts: readonly Exchange[]): number =>
+  new Set(attempts.flatMap(({ token, hasNewToken }) => (hasNewToken ? [token] : []))).size
+
 /** A trial lets the standby catch up with everything. A real one that lags rejects each new token in turn. */
 function noteLogins(attempts: readonly Exchange[]): string {
-  const tokens = new Set(attempts.flatMap(({ token, hasNewToken }) => (hasNewToken ? [token] : []))).size
+  const tokens = countNewTokens(attempts)
   if (tokens < 2 || attempts[0]?.status !== 412) return ''
   return ` But it used ${count(tokens, 'new token')}, and under a steady lag each would get a 412.`
 }
