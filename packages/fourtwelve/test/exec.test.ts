@@ -54,9 +54,19 @@ test('says what is wrong if the command cannot be started', () => {
 })
 
 test('does not pass on the namespace of another Vault', () => {
-  const argv = [BIN, 'exec', '--standbys', '0', ...script('console.log(process.env.VAULT_NAMESPACE)')]
+  const argv = [
+    BIN,
+    'exec',
+    '--standbys',
+    '0',
+    ...script('console.log(process.env.VAULT_NAMESPACE ?? process.env.BAO_ADDR)'),
+  ]
   expect(
-    execFileSync(process.execPath, argv, { env: { VAULT_NAMESPACE: 'admin' }, encoding: 'utf8', stdio: 'pipe' }),
+    execFileSync(process.execPath, argv, {
+      env: { VAULT_NAMESPACE: 'admin', BAO_ADDR: 'http://127.0.0.1:1' },
+      encoding: 'utf8',
+      stdio: 'pipe',
+    }),
   ).toBe('undefined\n')
 })
 

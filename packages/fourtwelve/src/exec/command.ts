@@ -26,7 +26,7 @@ The command gets these environment variables:
   FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
   FOURTWELVE_READY_FILE  a file with all of this as JSON, by which fourtwelve ctl finds the cluster
 
-VAULT_NAMESPACE, VAULT_AGENT_ADDR and VAULT_PROXY_ADDR are removed: they belong to another Vault.
+VAULT_NAMESPACE, VAULT_AGENT_ADDR and VAULT_PROXY_ADDR are removed, and so are the BAO_ twins of all these: they belong to another Vault.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
 With --set switches.failover=real, a failover takes as long as in Vault.

@@ -3,6 +3,9 @@
 import { clusterOf } from '@fourtwelve/protocol'
 import type { RunningCluster } from '@fourtwelve/server'
 
+/** OpenBao's clients prefer these to their VAULT_ twins. */
+const OPENBAO_VARIABLES = ['BAO_ADDR', 'BAO_TOKEN', 'BAO_CACERT', 'BAO_NAMESPACE', 'BAO_AGENT_ADDR', 'BAO_PROXY_ADDR']
+
 /** Undefined ones are not passed on: they would lead to another Vault. */
 export const listClientVariables = (
   running: RunningCluster,
@@ -15,6 +18,7 @@ export const listClientVariables = (
   VAULT_NAMESPACE: undefined,
   VAULT_AGENT_ADDR: undefined,
   VAULT_PROXY_ADDR: undefined,
+  ...Object.fromEntries(OPENBAO_VARIABLES.map((name) => [name, undefined])),
   FOURTWELVE_STANDBYS: standbysOf(running).join(','),
   FOURTWELVE_CONTROL: running.controlAddress,
   FOURTWELVE_READY_FILE: readyFile,
