@@ -29,7 +29,8 @@ async function played(names: readonly string[], lag: string): Promise<readonly s
 describe('shareRuns', () => {
   it('runs a workload once for clients that needed no more retries', async () => {
     const names = ['go', 'go-retry-5', 'read-your-writes', 'agent-retry', 'sticky', 'go+sticky', 'fast-retry']
-    expect(await played(names, '1500ms')).toEqual(['go', 'read-your-writes', 'sticky', 'fast-retry'])
+    // Agent differs from the Go client, because it ignores Retry-After.
+    expect(await played(names, '1500ms')).toEqual(['go', 'read-your-writes', 'agent-retry', 'sticky', 'fast-retry'])
   })
 
   it('runs it for each client where jobs failed', async () => {

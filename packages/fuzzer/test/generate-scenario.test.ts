@@ -73,7 +73,9 @@ const isOnLink = (step: object): boolean => JSON.stringify(step).includes('"east
 describe('over many seeds', () => {
   const all = JSON.stringify(MANY)
 
-  it.each(Object.keys(SWITCHES).filter((name) => name !== 'failover'))(
+  // The seeds of earlier releases keep their scenarios, so later switches are not drawn.
+  const LATER = ['failover', 'kv_preflight', 'new_kv2_mount', 'alias_metadata']
+  it.each(Object.keys(SWITCHES).filter((name) => !LATER.includes(name)))(
     'the switch %s is turned in some and left in most',
     (name) => {
       const turned = MANY.filter(({ file }) => JSON.stringify(file.server ?? {}).includes(`"${name}":`)).length
