@@ -10,7 +10,7 @@ const TIMEOUT_MS = (process.env.CI === undefined ? 60_000 : 600_000) * Math.max(
 const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */
 const SLOW = '**/*.slow.test.ts'
-/** Slow tests that do not depend on real time run on all cores. Each of the others has the machine to itself. */
+/** Slow tests that keep a core busy. They run first, because one of them builds the clients for the others. */
 const PARALLEL = [
   'packages/{comparison,page}/test/**/*.slow.test.ts',
   'packages/fourtwelve/test/{command-fuzz,fuzz,installation,mutants,sweep}.slow.test.ts',
@@ -18,6 +18,15 @@ const PARALLEL = [
   'test/clients/build.slow.test.ts',
   'test/random-faults.slow.test.ts',
 ]
+/** Slow tests that race with the clock or need a fixed port. Each has the machine to itself. */
+const ALONE = [
+  'packages/fourtwelve/test/compare-live.slow.test.ts',
+  'test/bench.slow.test.ts',
+  'test/clients/suites/*.slow.test.ts',
+  'test/live/{conformance,failover,plans,run-live}.slow.test.ts',
+]
+/** The other slow tests mostly wait for processes, so more of them run at once than there are cores. */
+const WAITING_WORKERS = availableParallelism() + 1
 /** Tests that are too long for CI: `npm run test:long`, before a release. */
 const LONG = '**/*.long.test.ts'
 /** These replace functions of built packages, so vitest has to load those. */
@@ -58,8 +67,13 @@ export default defineConfig({
       project('mocks', MOCKS, []),
       project('slow-mocks', SLOW_MOCKS, [], { maxWorkers: availableParallelism(), groupOrder: 1 }),
       project('slow-parallel', PARALLEL, [], { external: BUILT, maxWorkers: availableParallelism(), groupOrder: 1 }),
-      project('slow', [SLOW], [...SLOW_MOCKS, ...PARALLEL], { external: BUILT, maxWorkers: 1, groupOrder: 2 }),
-      project('long', [LONG], [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
+      project('slow', [SLOW], [...SLOW_MOCKS, ...PARALLEL, ...ALONE], {
+        external: BUILT,
+        maxWorkers: WAITING_WORKERS,
+        groupOrder: 2,
+      }),
+      project('slow-alone', ALONE, [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
+      project('long', [LONG], [], { external: BUILT, maxWorkers: 1, groupOrder: 4 }),
     ],
   },
 })

@@ -212,6 +212,7 @@ const TWO_LEADERS = `
 question: Does this violate one-leader-per-term?
 seed: 1
 topology: { standbys: 1 }
+server: { switches: { failover: quick } }
 lag: 0s
 cooldown: 20s
 expect: { must_happen: [ operations >= 1 ] }

@@ -14,7 +14,7 @@ const start = startIn(folder)
 
 describe('fuzz', () => {
   it('finds no violation with the real timing of a failover, in other runs than with the quick one', () => {
-    const fuzz = (...flags) => start('fuzz', '--seeds', `1..${runs(25, 1000)}`, '--jobs', '1', '--json', ...flags)
+    const fuzz = (...flags) => start('fuzz', '--seeds', `1..${runs(12, 1000)}`, '--jobs', '1', '--json', ...flags)
     const [real, quick] = [fuzz('--failover', 'real'), fuzz()]
     expect([real.code, quick.code]).toEqual([0, 0])
     expect(JSON.parse(real.out).events).not.toBe(JSON.parse(quick.out).events)

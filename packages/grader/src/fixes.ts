@@ -64,7 +64,10 @@ const REMEDIES: Readonly<Record<Exclude<TrialName, 'baseline'>, Remedy>> = {
     isDoneByProxy: true,
   },
   'step-down': RETRY_5XX,
-  crash: RETRY_5XX,
+  crash: {
+    ...RETRY_5XX,
+    advice: 'Repeat a request after a 5xx, with growing waits, for 20 s or more. A write may then be executed twice.',
+  },
   'rate-limit': { ...RETRY_5XX, advice: 'Repeat a request after a 429, with growing waits.' },
   overload: { ...RETRY_5XX, advice: 'Repeat a request after a 503, with growing waits.' },
   'stuck-standby': {

@@ -44,7 +44,7 @@ const NO_BASELINE =
 
 const FAILOVER_NOTES = {
   quick:
-    'Failover timing: quick. One request failed, and the next waited for the new active node. With --failover real, a failover takes as long as in Vault.',
+    'Failover timing: quick. One request failed, and the next waited for the new active node. In Vault, a crash stops writes for about 10 s: test that with --failover real.',
   real: 'Failover timing: real. Requests failed until another node was active, which took as long as in Vault.',
 } as const
 
