@@ -1,6 +1,9 @@
 import { LINES } from '@fourtwelve/comparison'
-import { readFileSync } from 'node:fs'
-import { describe, expect, test } from 'vitest'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { lacks } from '../skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startLinesCluster } from './cluster.ts'
@@ -38,7 +41,7 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
       /<!-- generated[^]*?<!-- end -->/g,
       '',
     )
-    const [compareNodes = '', readWrite = '', ...untested] = [
+    const [compareNodes = '', explain = '', readWrite = '', ...untested] = [
       ...written.matchAll(/^```(?!console)\w+\n([^]*?)^```/gm),
     ].map(([, script]) => script)
     expect(untested).toEqual([])
@@ -48,6 +51,11 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
       VAULT_TOKEN: cluster.token,
     }
     expect((await runShell(readWrite, environment)).out).toContain('"color":"red"')
+    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-explain-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    writeFileSync(join(folder, 'job.log'), `412 for ${await logIn(cluster.url)}`)
+    const installed = `cd '${folder}'; npx() { shift; '${process.execPath}' '${BIN}' "$@"; }`
+    expect((await runShell(`${installed}\n${explain}`, environment)).out).toMatch(/^The standby was \d+ entries behind/)
     const [active, standby] = (await runShell(compareNodes, environment)).out.split('\n')
     expect(Number(standby)).toBeLessThan(Number(active))
   })
@@ -68,15 +76,13 @@ describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
   })
 
   test.each([
-    ['412', 'kv get secret/app', 'sys/internal/ui/mounts/secret/app', 0],
-    ['403', 'kv get secret/app', null, 2],
-    ['403', `read ${SECRET}`, SECRET, 0],
-  ])('with kv_preflight %s and retries, vault %s', async (kv_preflight, words, refusedPath, code) => {
+    ['412', 'kv get secret/app', 0],
+    ['403', 'kv get secret/app', 2],
+    ['403', `read ${SECRET}`, 0],
+  ])('with kv_preflight %s and retries, vault %s', async (kv_preflight, words, code) => {
     await using cluster = await startLinesCluster({ switches: { kv_preflight } })
-    await holdStandby(cluster)
+    await holdStandby(cluster, 1)
     const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
-    const read = runShell(`${LINES.envRetry5.text}\nvault ${words}`, environment)
-    if (refusedPath !== null) await releaseAfter412s(cluster, refusedPath, 1)
-    expect(await read).toMatchObject({ code })
+    expect(await runShell(`${LINES.envRetry5.text}\nvault ${words}`, environment)).toMatchObject({ code })
   })
 })

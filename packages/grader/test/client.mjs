@@ -66,6 +66,7 @@ const STEPS = {
     await new Promise((sent) => socket.write(request, sent))
     await sleep(1)
     socket.destroy()
+    await sleep(20)
     await read()
   },
   health: () => send('GET', 'sys/health'),

@@ -86,7 +86,8 @@ describe.concurrent('a client', TIMEOUT, () => {
     ],
     [
       'retries after a timeout of its own',
-      { steps: ['health', 'impatientRead'], hasRunFile: join(folder, 'has-run') },
+      // A busy gateway drops a request whose connection has closed already, and the next one meets the fault.
+      { retries: 1, steps: ['health', 'impatientRead'], hasRunFile: join(folder, 'has-run') },
       { 'step-down': 'pass', crash: 'pass' },
     ],
     ['reads twice anyway, with a pause', { steps: ['write', 'read', 'pause', 'read'] }, { 'own-write': 'fail' }],

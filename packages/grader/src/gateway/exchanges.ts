@@ -51,6 +51,9 @@ export interface Exchange extends Arrival {
 /** A little less than 100 ms, so that a client with that wait is not judged by the precision of its timer. */
 const WAIT_MS_MIN = 90
 
+/** A busy gateway can notice a closed connection a moment after the retry that came on another one. */
+const CLOSE_DELAY_MS = 250
+
 const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
 const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 
@@ -73,9 +76,11 @@ export class ExchangeLog {
     const { token, index } = readVaultHeaders(headers)
     const key = `${/(?:^|&)list=/.test(query) ? 'LIST' : method} ${path}`
     const failed = this.#unrepeated.get(key) ?? []
-    const place = failed.findIndex(({ answeredAt }) => answeredAt <= at)
+    const place = failed.findIndex(
+      ({ answeredAt, isAbandoned }) => answeredAt <= at + (isAbandoned ? CLOSE_DELAY_MS : 0),
+    )
     const [previous = null] = place === -1 ? [] : failed.splice(place, 1)
-    const waitMs = previous === null ? 0 : at - previous.answeredAt
+    const waitMs = previous === null ? 0 : Math.max(0, at - previous.answeredAt)
     return {
       at,
       method,
