@@ -20,9 +20,7 @@ const PARALLEL = [
 ]
 /** Slow tests that race with the clock or need a fixed port. Each has the machine to itself. */
 const ALONE = [
-  'packages/fourtwelve/test/compare-live.slow.test.ts',
   'test/bench.slow.test.ts',
-  'test/clients/suites/*.slow.test.ts',
   'test/live/{conformance,failover,plans,run-live}.slow.test.ts',
 ]
 /** The other slow tests mostly wait for processes, so more of them run at once than there are cores. */

@@ -4,7 +4,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { micros } from '@fourtwelve/protocol'
+import { startCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
 import { openClusterDir } from '../../packages/live/dist/setup/open-cluster-dir.js'
 import { readDisks } from '../live/read-disks.ts'
@@ -64,3 +66,17 @@ test(
   },
   TIMEOUT_MS,
 )
+
+test('a promotion keeps what the active node has stored but not yet seen committed, as after a restart', async () => {
+  await using cluster = await startCluster({ config: { election_timeout: '10s' } })
+  const secret = { headers: { 'X-Vault-Token': cluster.token } }
+  const url = `${cluster.url}/v1/secret/data/last`
+  for (const node of ['n1', 'n2']) await cluster.slowDisk(node, '1s')
+  const written = fetch(url, { ...secret, method: 'POST', body: '{"data":{"a":"b"}}' }).catch(() => null)
+  const isStored = async () => (await cluster.history()).some(({ key }) => key?.endsWith('/metadata/last'))
+  await expect.poll(isStored, { timeout: 30_000 }).toBe(true)
+  await setTimeout(100)
+  await cluster.promote()
+  await written
+  expect((await fetch(url, secret)).status).toBe(200)
+})

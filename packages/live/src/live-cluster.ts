@@ -259,10 +259,11 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         })
         await replaceGroups(fresh)
       }),
-    snapshot,
+    snapshot: () => threads.untilCommitted(primary().nodes).then(snapshot),
     renumber: (backup, reason) =>
       runOperation(async () => {
         const group = primary()
+        if (backup === null) await threads.untilCommitted(group.nodes)
         // After this, the history of the old log is complete.
         await threads.broadcast(group.nodes, { kind: 'pause' })
         const { epoch: oldEpoch, term: lastTerm } = await threads.mostCommitted(group.nodes)

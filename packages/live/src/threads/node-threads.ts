@@ -5,6 +5,8 @@ import { term, type NodeId } from '@fourtwelve/protocol'
 import type { LiveStatus, NodeCommand } from '../node/node-commands.ts'
 import { NodeExited, type NodeThread } from './node-thread.ts'
 
+const COMMIT_WAIT_MS_MAX = 3_000
+
 export interface NodeThreads {
   isRunning(id: NodeId): boolean
   /** Throws if the node does not run. */
@@ -15,6 +17,11 @@ export interface NodeThreads {
   status(id: NodeId): Promise<LiveStatus | null>
   /** The active one of these nodes. Waits for an election, and throws if none succeeds. */
   leader(of: readonly NodeId[]): Promise<NodeId>
+  /**
+   * Waits until the active node has committed what it has on its disk now. Just after an election, that includes
+   * acknowledged writes which no node knows to be committed. Without an active node or a majority, it gives up.
+   */
+  untilCommitted(of: readonly NodeId[]): Promise<void>
   /** The status of the running one of these nodes with the highest commit index, with the highest term of all. */
   mostCommitted(of: readonly NodeId[]): Promise<LiveStatus>
   /** Does nothing if the node does not run. */
@@ -89,6 +96,20 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
       throw new Error(
         `no node became active within ${ELECTION_TIMEOUT_MS / 1000} s: a majority of the nodes must be running`,
       )
+    },
+    async untilCommitted(ids) {
+      const findActive = async (): Promise<LiveStatus | undefined> =>
+        (await statuses(ids)).find(({ role }) => role === 'active')
+      let active = await findActive()
+      const wanted = active?.persisted ?? 0
+      for (
+        let waited = 0;
+        active !== undefined && active.committed < wanted && waited < COMMIT_WAIT_MS_MAX;
+        waited += LEADER_POLL_MS
+      ) {
+        await new Promise((resolve) => setTimeout(resolve, LEADER_POLL_MS))
+        active = await findActive()
+      }
     },
     async mostCommitted(ids) {
       const running = await statuses(ids)
