@@ -19,10 +19,7 @@ const PARALLEL = [
   'test/random-faults.slow.test.ts',
 ]
 /** Slow tests that race with the clock or need a fixed port. Each has the machine to itself. */
-const ALONE = [
-  'test/bench.slow.test.ts',
-  'test/live/{conformance,failover,plans,run-live}.slow.test.ts',
-]
+const ALONE = ['test/bench.slow.test.ts', 'test/live/{conformance,failover,plans,run-live}.slow.test.ts']
 /** The other slow tests mostly wait for processes, so more of them run at once than there are cores. */
 const WAITING_WORKERS = availableParallelism() + 1
 /** Tests that are too long for CI: `npm run test:long`, before a release. */
