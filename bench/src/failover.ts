@@ -7,13 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from './cluster-process.ts'
 import { count, run } from './command.ts'
 import type { Server } from './load.ts'
-import { addStandby, ask, startLeader, unseal, until, versionOf } from './raft-node.ts'
+import { ask, startRealCluster, until, VAULT, versionOf } from './real-cluster.ts'
 import { showProgress, writeResult } from './result.ts'
 import { printRows, spreadOf, type Row, type Section, type Target } from './row.ts'
 import { simulateFailovers } from './simulated-failover.ts'
 import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
 
-const VAULT = process.env['VAULT'] ?? 'vault'
 const STEP_DOWNS = 4
 const CRASHES = 4
 const SIMULATED_RUNS = 200
@@ -36,24 +35,9 @@ interface Subject {
 }
 
 async function startVault(): Promise<Subject> {
-  const leader = await startLeader(VAULT)
-  await ask(leader, 'POST', 'sys/storage/raft/autopilot/configuration', { server_stabilization_time: '1s' })
-  await ask(leader, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
-  const nodes = [leader, await addStandby(VAULT, 'n1', leader), await addStandby(VAULT, 'n2', leader)]
-  await until(async () => {
-    const { data } = await ask(leader, 'GET', 'sys/storage/raft/configuration')
-    if (JSON.stringify(data).includes('"voter":false')) throw new Error('a node is no voter yet')
-  })
-  return {
-    nodes,
-    kill: async (at) => nodes[at]?.kill(),
-    async restart(at) {
-      const node = nodes[at]
-      if (node === undefined) return
-      await node.restart()
-      await unseal(node, leader.unsealKey)
-    },
-  }
+  const { nodes, active, node } = await startRealCluster(VAULT)
+  await ask(active, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
+  return { nodes, kill: (at) => node(at).kill(), restart: (at) => node(at).restart() }
 }
 
 /** Like the real one, its standbys forward every request. */

@@ -6,7 +6,7 @@
 
 import { startCluster } from './cluster-process.ts'
 import { ask, CONNECTIONS, forMs, playRound, type Request, type Round, type Server } from './load.ts'
-import { hasOpenBao, startOpenBao } from './openbao.ts'
+import { BAO, hasOpenBao, startRealCluster } from './real-cluster.ts'
 import { firstLine, startProcess } from './processes.ts'
 import { BATCH, LOOKUP, SERVICE, withNewToken } from './requests.ts'
 import { median, showProgress } from './result.ts'
@@ -42,7 +42,7 @@ export async function measureLive({ rounds, only }: LiveOptions): Promise<Sectio
   const unrecorded = await startCluster({ standbys: 0, flags: ['--no-history'] })
   const three = await startCluster({ standbys: 3 })
   const eight = await startCluster({ standbys: 8 })
-  const openBao = hasOpenBao() ? await startOpenBao() : null
+  const openBao = hasOpenBao() ? (await startRealCluster(BAO, { standbys: 0 })).active : null
   // Unlike the root token, it has an index and a policy to check.
   const reader = await withNewToken(three.standby, SERVICE)
   const service: Contest = {

@@ -5,7 +5,7 @@ import { loadavg } from 'node:os'
 import { promisify } from 'node:util'
 import { BIN, startCluster } from './cluster-process.ts'
 import { count, run } from './command.ts'
-import { hasOpenBao, startOpenBaoCluster } from './openbao.ts'
+import { BAO, hasOpenBao, startRealCluster } from './real-cluster.ts'
 import { stopProcesses } from './processes.ts'
 import { median, showProgress, writeResult } from './result.ts'
 import { printRows, type Row, type Section } from './row.ts'
@@ -54,7 +54,7 @@ async function measureServe(lag: number, seconds: number): Promise<Section> {
 
 async function measureOpenBao(seconds: number): Promise<Section> {
   showProgress('OpenBao')
-  const nodes = await startOpenBaoCluster()
+  const nodes = await startRealCluster(BAO)
   await prepareNodes(nodes)
   // An idle OpenBao writes nothing, so the probe watches the writes of the other measurement.
   const watching = probe(nodes.addresses, '', seconds)

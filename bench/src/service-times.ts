@@ -2,7 +2,7 @@
 
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { startOpenBao } from './openbao.ts'
+import { BAO, startRealCluster } from './real-cluster.ts'
 import { stopProcesses } from './processes.ts'
 
 const ROUNDS = 5
@@ -10,7 +10,7 @@ const ROUNDS = 5
 const TICK_MICROS = 10_000
 const ROUND_MICROS = 50 * TICK_MICROS
 
-const server = await startOpenBao()
+const { active: server } = await startRealCluster(BAO, { standbys: 0 })
 
 async function send(path: string, token: string, body?: object): Promise<string> {
   const response = await fetch(`${server.address}/v1/${path}`, {

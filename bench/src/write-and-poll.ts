@@ -2,7 +2,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Server } from './load.ts'
-import type { Nodes } from './openbao.ts'
+
+export interface Nodes {
+  readonly active: Server
+  readonly standby: Server
+}
 
 export const ROUNDS = 50
 /** Longer than any commit timer, so that the cluster is idle again. */
@@ -32,22 +36,9 @@ async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
   )
 }
 
-/** OpenBao's standbys join as non-voters. Until they vote, the leader commits alone, and they hardly lag. */
-async function waitForVoters({ address, token }: Server): Promise<void> {
-  for (let probe = 0; probe < PROBES_MAX; probe++) {
-    const response = await fetch(`${address}/v1/sys/storage/raft/configuration`, {
-      headers: { 'X-Vault-Token': token },
-    })
-    if (!(await response.text()).includes('"voter":false') && response.ok) return
-    await sleep(PAUSE_MS)
-  }
-  throw new Error(`the standbys of ${address} are not voters after ${PROBES_MAX * PAUSE_MS} ms`)
-}
-
 /** Mounts `plain/`, and resolves when the standbys lag as they will from then on. */
 export async function prepareNodes(nodes: Nodes): Promise<void> {
   await write(nodes.active, 'sys/mounts/plain', { type: 'kv' })
-  await waitForVoters(nodes.active)
   await waitForStaleRead(nodes)
 }
 

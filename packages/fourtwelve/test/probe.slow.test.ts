@@ -8,8 +8,7 @@ import { createServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test, type TestContext } from 'vitest'
-import { startOpenBaoCluster } from '../../../bench/dist/openbao.js'
-import { stopProcesses } from '../../../bench/dist/processes.js'
+import { BAO, startRealCluster } from '../../../bench/dist/real-cluster.js'
 import { prepareNodes } from '../../../bench/dist/write-and-poll.js'
 import { lacks } from '../../../test/skip.ts'
 import { command } from './memory-io.ts'
@@ -277,9 +276,8 @@ describe.concurrent('probe', TIMEOUT, () => {
     await Promise.all(cases.map(async ([env, expected]) => expect((await connect(env)).text).toContain(expected)))
   })
 
-  test.skipIf(lacks(process.env['BAO'] ?? 'bao', 'version'))('measures a real OpenBao', async (context) => {
-    context.onTestFinished(stopProcesses)
-    const nodes = await startOpenBaoCluster({ disable_standby_reads: true })
+  test.skipIf(lacks(BAO, 'version'))('measures a real OpenBao', async (context) => {
+    await using nodes = await startRealCluster(BAO, { server: (node) => ({ disable_standby_reads: node === 2 }) })
     await prepareNodes(nodes)
     const { address, token } = nodes.active
     const words = [...nodes.addresses, '--write', 'plain/canary', '--duration', '8s', '--json']
