@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
 import { oneCluster, type SendResult } from '@fourtwelve/cluster'
-import { forwardingAllowed, HISTORY_VERSION, micros, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import { HISTORY_VERSION, micros, runSettings, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import { adaptLiveCluster } from '../../packages/server/dist/cluster/live-adapter.js'
 import { startScenarioCluster } from '../../packages/server/dist/cluster/scenario-cluster.js'
 import type { RunningCluster } from '../../packages/server/dist/cluster/cluster.js'
@@ -100,8 +100,7 @@ async function playRunning(
       runtime: 'live',
       cluster: cluster.id,
       nodes: cluster.nodes,
-      switches: config.switches,
-      forwarding: forwardingAllowed(config),
+      ...runSettings(config),
     })
     for (const part of [cluster.bootstrapRecords, records])
       for (const record of inOrder(part, start)) checks.observe(record)

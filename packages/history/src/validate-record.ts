@@ -5,6 +5,8 @@
 
 import { FAULT_NAMES } from '@fourtwelve/cluster'
 import {
+  DIALECT_NAMES,
+  FALLBACK_BEHAVIORS,
   FORWARD_CAUSES,
   HISTORY_VERSION,
   LEGACY_HISTORY_VERSION,
@@ -13,6 +15,7 @@ import {
   type FinalStateRecord,
   type ForwardingAllowed,
   type HistoryRecord,
+  type ListenerStanza,
   type RenumberRecord,
   type ReplicatedCluster,
   type RunRecord,
@@ -66,6 +69,11 @@ const TOKEN = byTag('type', TOKEN_ROWS)
 
 const GRANT_FIELDS: FieldsOf<TokenGrant, ''> = { ttl: FROM_0, uses: FROM_0, orphan: FLAG }
 const FORWARDING_FIELDS: FieldsOf<ForwardingAllowed, ''> = { header: FLAG, token: FLAG }
+const LISTENER_FIELDS: FieldsOf<ListenerStanza, ''> = {
+  consistency_max_index_wait: FROM_0,
+  consistency_fallback_behavior: oneOf(FALLBACK_BEHAVIORS),
+  consistency_missing_header_forward: FLAG,
+}
 const CLUSTER_FIELDS: FieldsOf<ReplicatedCluster, ''> = { name: TEXT, cluster: TEXT }
 
 /** A secret of KV version 1 can look like one of version 2, with any number as `version`. */
@@ -116,6 +124,8 @@ const ROWS: RowsOf<HistoryRecord, 'kind'> = {
     nodes: listOf(TEXT),
     switches: SWITCHES_CHECK,
     forwarding: orAbsent(objectOf(FORWARDING_FIELDS)),
+    dialect: orAbsent(oneOf(DIALECT_NAMES)),
+    listener: orAbsent(objectOf(LISTENER_FIELDS)),
     clusters: orAbsent(listOf(objectOf(CLUSTER_FIELDS))),
   },
   call: {
@@ -131,6 +141,7 @@ const ROWS: RowsOf<HistoryRecord, 'kind'> = {
     bodyToken: orAbsent(TOKEN),
     index: listOf(TEXT),
     forward: oneOf(['', 'forward', 'inconsistent']),
+    inconsistent: orAbsent(listOf(TEXT)),
     remembers: TRUE_OR_ABSENT,
     tampered: TRUE_OR_ABSENT,
   },
@@ -139,6 +150,7 @@ const ROWS: RowsOf<HistoryRecord, 'kind'> = {
     id: FROM_1,
     status: STATUS,
     errors: listOf(TEXT),
+    behind: TRUE_OR_ABSENT,
     index: orNull(TEXT),
     token: orNull(TOKEN),
     grant: orAbsent(objectOf(GRANT_FIELDS)),

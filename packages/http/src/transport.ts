@@ -6,6 +6,7 @@
 import { Pool, type Dispatcher } from 'undici'
 import type { SendResult } from '@fourtwelve/cluster'
 import {
+  inconsistentValues,
   isJsonObject,
   type JsonValue,
   type NodeId,
@@ -106,7 +107,7 @@ function headersOf(request: VaultRequest): string[] {
   headers.push(CLIENT_ADDRESS_HEADER, request.remoteAddress)
   if (request.headerNamespace !== '') headers.push('X-Vault-Namespace', request.headerNamespace)
   if (request.token !== null) headers.push('X-Vault-Token', request.token)
-  if (request.inconsistent !== '') headers.push('X-Vault-Inconsistent', request.inconsistent)
+  for (const value of inconsistentValues(request)) headers.push('X-Vault-Inconsistent', value)
   if (request.forward !== '') headers.push('X-Vault-Forward', request.forward)
   if (request.noForwarding) headers.push('X-Vault-No-Request-Forwarding', 'true')
   if (request.wrapTtl !== '') headers.push('X-Vault-Wrap-TTL', request.wrapTtl)

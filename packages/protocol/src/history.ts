@@ -7,8 +7,10 @@
  * - A history has no tokens, only what cannot be turned back into one: the index, a digest, the salted id.
  */
 
+import type { DialectName } from './dialect.ts'
 import type { Micros } from './micros.ts'
 import type { Uint64 } from './protobuf.ts'
+import type { ListenerStanza } from './server-config.ts'
 import type { Switches } from './switches.ts'
 import type { ClusterId, ClusterName, Epoch, LinkId, NodeId, Term, WalIndex } from './wal.ts'
 import type { ServeInfo } from './vault-reply.ts'
@@ -43,6 +45,10 @@ export interface RunRecord {
   readonly switches: Switches
   /** What the `replication` stanza allows a standby to forward. Absent if unknown. */
   readonly forwarding?: ForwardingAllowed
+  /** Absent for Vault. */
+  readonly dialect?: DialectName
+  /** OpenBao's options. Absent for Vault, and if unknown. */
+  readonly listener?: ListenerStanza
   /** With performance replication: all clusters, the primary first, whose id is `cluster`. Absent for one cluster. */
   readonly clusters?: readonly ReplicatedCluster[]
 }
@@ -98,6 +104,8 @@ export interface CallRecord {
   /** The values of X-Vault-Index. */
   readonly index: readonly string[]
   readonly forward: '' | 'forward' | 'inconsistent'
+  /** The lines of X-Vault-Inconsistent, unless there is none, or only `forward-active-node`. */
+  readonly inconsistent?: readonly string[]
   /** The session sends the index of all its earlier responses, in addition to those of the request. */
   readonly remembers?: true
   /** The token was modified on purpose. */
@@ -111,6 +119,8 @@ export interface ReplyRecord extends Partial<ServeInfo> {
   readonly id: number
   readonly status: number
   readonly errors: readonly string[]
+  /** This 429 says that the node is behind. Use `isBehind`, which knows Vault's reply, too. */
+  readonly behind?: true
   /** X-Vault-Index of the response. */
   readonly index: string | null
   /** The token that the request created, or null. */

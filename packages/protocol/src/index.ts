@@ -25,6 +25,16 @@ export {
   type CryptoPort,
   type RsaPort,
 } from './crypto-port.ts'
+export {
+  DIALECT_NAMES,
+  dialectOf,
+  dialectOfIndex,
+  DIALECTS,
+  isBehind,
+  type Dialect,
+  type DialectName,
+  type IndexValue,
+} from './dialect.ts'
 export { DIGEST_START, mixNumber, mixText, mixValue } from './digest.ts'
 export { entryRecord } from './entry-record.ts'
 export {
@@ -94,6 +104,8 @@ export {
   type VaultReply,
 } from './vault-reply.ts'
 export {
+  inconsistentFields,
+  inconsistentValues,
   NO_BODY,
   vaultRequest,
   type Method,
@@ -128,8 +140,12 @@ export {
 } from './wal.ts'
 export {
   DEFAULT_SERVER_CONFIG,
-  forwardingAllowed,
+  DEFAULT_SERVER_CONFIGS,
+  FALLBACK_BEHAVIORS,
+  runSettings,
   UNAUTHENTICATED_ACCESS,
+  type FallbackBehavior,
+  type ListenerStanza,
   type ReplicationStanza,
   type ServerConfig,
   type UnauthenticatedAccess,

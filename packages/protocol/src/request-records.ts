@@ -3,6 +3,7 @@
  * They contain no tokens, only what a token requires, and a digest to tell tokens apart.
  */
 
+import { isBehind } from './dialect.ts'
 import { DIGEST_START, mixNumber, mixText } from './digest.ts'
 import type { CallRecord, ReplyRecord, TokenGrant, TokenRecord } from './history.ts'
 import { isJsonObject, type JsonValue } from './json.ts'
@@ -10,7 +11,7 @@ import { seconds, type Micros } from './micros.ts'
 import type { ServiceToken } from './service-token.ts'
 import { tokenKind } from './token-kind.ts'
 import type { ServedReply, ServeInfo, VaultReply } from './vault-reply.ts'
-import type { VaultRequest } from './vault-request.ts'
+import { inconsistentValues, type VaultRequest } from './vault-request.ts'
 import type { NodeId } from './wal.ts'
 
 /** `lost`: no reply will come. */
@@ -61,10 +62,14 @@ export function callRecord(t: Micros, facts: AttemptFacts): CallRecord {
     ...(hasBodyToken(path) ? { bodyToken: tokenRecord(bodyTokenOf(request)) } : {}),
     index,
     forward: request.forward !== '' ? 'forward' : request.inconsistent !== '' ? 'inconsistent' : '',
+    ...(hasOpenBaoHeader(request) ? { inconsistent: inconsistentValues(request) } : {}),
     ...(facts.remembers === true ? { remembers: true } : {}),
     ...(facts.tampered === true ? { tampered: true } : {}),
   }
 }
+
+const hasOpenBaoHeader = ({ inconsistent, inconsistentLines }: VaultRequest): boolean =>
+  inconsistentLines !== undefined || (inconsistent !== '' && inconsistent !== 'forward-active-node')
 
 /** The token that a request is about, from the body, or from the query of a GET. */
 function bodyTokenOf({ method, body, query }: VaultRequest): string | null {
@@ -120,6 +125,7 @@ function replyWith<Token>(
     waitTimedOut: served.waitTimedOut,
   } satisfies ReplyWith<Token> & ServeInfo
   if (served.unsupported !== undefined) record.unsupported = served.unsupported
+  if (reply.status === 429 && isBehind(reply)) record.behind = true
   if (created !== null) record.grant = grantIn(reply.body)
   if (version !== null) record.version = version
   return record

@@ -2,8 +2,9 @@
  * The configuration of a cluster's servers, with Vault's names, and its defaults.
  */
 
-import type { ForwardingAllowed } from './history.ts'
-import { micros, MICROS_PER_SECOND, type Micros } from './micros.ts'
+import type { DialectName } from './dialect.ts'
+import type { ForwardingAllowed, RunRecord } from './history.ts'
+import { micros, MICROS_PER_SECOND, milliseconds, type Micros } from './micros.ts'
 import { DEFAULT_SWITCHES, type Switches } from './switches.ts'
 
 /** Vault's `replication` stanza (docs/vault/replication.md#replication-stanza), as far as one cluster needs it. */
@@ -20,14 +21,29 @@ export interface ReplicationStanza {
   readonly replication_canary_write_interval_seconds: number
 }
 
+export const FALLBACK_BEHAVIORS = ['fail', 'forward-active-node'] as const
+export type FallbackBehavior = (typeof FALLBACK_BEHAVIORS)[number]
+
+/** The options of OpenBao's `listener` stanza that bear on standbys (docs/openbao.md#options). */
+export interface ListenerStanza {
+  /** How long a request with `await-state` waits for its index. */
+  readonly consistency_max_index_wait: Micros
+  /** What happens after that, unless the request says it. */
+  readonly consistency_fallback_behavior: FallbackBehavior
+  /** A standby forwards every request that has neither X-Vault-Index nor X-Vault-Inconsistent. */
+  readonly consistency_missing_header_forward: boolean
+}
+
 /** Operations that need a token since Vault 2.0, unless `enable_unauthenticated_access` lists them. */
 export const UNAUTHENTICATED_ACCESS = ['generate-root', 'generate-operation-token', 'rekey'] as const
 export type UnauthenticatedAccess = (typeof UNAUTHENTICATED_ACCESS)[number]
 
 export interface ServerConfig {
+  readonly dialect: DialectName
   readonly replication: ReplicationStanza
+  readonly listener: ListenerStanza
   readonly switches: Switches
-  /** Standbys forward everything, as in the Community edition. */
+  /** Standbys forward everything, as in the Community edition. OpenBao calls it `disable_standby_reads`. */
   readonly disable_performance_standby: boolean
   /** The index epoch at the start. Tokens of the initial state have epoch 0 (docs/vault/replication.md#epoch). */
   readonly epoch: number
@@ -63,12 +79,18 @@ export interface ServerConfig {
 const DEFAULT_LEASE_TTL = micros(768 * 3600 * MICROS_PER_SECOND)
 
 export const DEFAULT_SERVER_CONFIG: ServerConfig = {
+  dialect: 'vault',
   replication: {
     allow_forwarding_via_header: false,
     allow_forwarding_via_token: '',
     best_effort_wal_wait_duration: micros(2 * MICROS_PER_SECOND),
     logshipper_buffer_length: 16_384,
     replication_canary_write_interval_seconds: 0,
+  },
+  listener: {
+    consistency_max_index_wait: milliseconds(25),
+    consistency_fallback_behavior: 'fail',
+    consistency_missing_header_forward: false,
   },
   switches: DEFAULT_SWITCHES,
   disable_performance_standby: false,
@@ -83,8 +105,33 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   version: '1.18.5+ent',
 }
 
-/** The `replication` stanza in a history. */
-export const forwardingAllowed = ({ replication, switches }: ServerConfig): ForwardingAllowed => ({
+/** Where OpenBao does what Vault does with some setting, its defaults have that setting. */
+export const DEFAULT_SERVER_CONFIGS: Readonly<Record<DialectName, ServerConfig>> = {
+  vault: DEFAULT_SERVER_CONFIG,
+  openbao: {
+    ...DEFAULT_SERVER_CONFIG,
+    dialect: 'openbao',
+    switches: {
+      ...DEFAULT_SWITCHES,
+      token_create: 'forward',
+      index_on_revoke: 'on',
+      invalid_token_text: 'one-error',
+      forwarded_reply_wait: 'off',
+      kv_preflight: '403',
+      new_kv2_mount: 'ready',
+      consistent_tokens: 'off',
+    },
+    version: '2.7.2',
+  },
+}
+
+/** What the checker must know of a configuration: fields of the first record of a history. */
+export function runSettings(config: ServerConfig): Pick<RunRecord, 'switches' | 'forwarding' | 'dialect' | 'listener'> {
+  const { switches, dialect, listener } = config
+  return dialect === 'openbao' ? { switches, dialect, listener } : { switches, forwarding: forwardingAllowed(config) }
+}
+
+const forwardingAllowed = ({ replication, switches }: ServerConfig): ForwardingAllowed => ({
   header: replication.allow_forwarding_via_header && switches.edition === 'enterprise',
   token: replication.allow_forwarding_via_token === 'new_token',
 })

@@ -45,7 +45,11 @@ export function encodeServiceToken(crypto: CryptoPort, inner: string, index: Wal
   pushBytesField(token, 1, utf8(inner))
   pushNumberField(token, 2, index)
   pushNumberField(token, 3, indexEpoch)
-  const signed = new Uint8Array(token)
+  return signServiceToken(crypto, new Uint8Array(token))
+}
+
+/** `signed`: the fields of the inner token. */
+export function signServiceToken(crypto: CryptoPort, signed: Uint8Array): string {
   const mac = crypto.mac(signed)
   const beforeMac: number[] = []
   pushNumberField(beforeMac, 1, TOKEN_VERSION)

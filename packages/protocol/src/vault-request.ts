@@ -18,6 +18,8 @@ export interface VaultRequest {
   readonly index: readonly string[]
   /** The first value of `X-Vault-Inconsistent`; empty when absent. */
   readonly inconsistent: string
+  /** All of its values, if there are several or an empty one. Only OpenBao reads them: use `inconsistentValues`. */
+  readonly inconsistentLines?: readonly string[]
   /** The first value of `X-Vault-Forward`; empty when absent. */
   readonly forward: string
   /** Whether there is an `X-Vault-No-Request-Forwarding`, with any value. */
@@ -45,6 +47,20 @@ export type RequestBody =
 export type UnpackedSnapshot = JsonObject | 'invalid' | 'too-large'
 
 export const NO_BODY: RequestBody = { kind: 'none' }
+
+type InconsistentFields = Pick<VaultRequest, 'inconsistent' | 'inconsistentLines'>
+
+/** The lines of X-Vault-Inconsistent. */
+export const inconsistentValues = ({ inconsistent, inconsistentLines }: InconsistentFields): readonly string[] =>
+  inconsistentLines ?? (inconsistent === '' ? NO_VALUES : [inconsistent])
+
+const NO_VALUES: readonly string[] = []
+
+/** The fields of a request with these lines of X-Vault-Inconsistent. */
+export function inconsistentFields(values: readonly string[]): InconsistentFields {
+  const [inconsistent = ''] = values
+  return values.length > 1 || values[0] === '' ? { inconsistent, inconsistentLines: values } : { inconsistent }
+}
 
 /** Of a client that has no other. */
 const LOOPBACK = '127.0.0.1'

@@ -18,12 +18,12 @@ import {
 import {
   clusterLink,
   clusterOf,
-  forwardingAllowed,
   HISTORY_VERSION,
   linkEnds,
   linkId,
   micros,
   NO_INDEX,
+  runSettings,
   term,
   type LinkId,
   type Micros,
@@ -81,8 +81,7 @@ export function createSimulation(options: SimulationOptions): Simulation {
     runtime: 'simulation',
     cluster: primary.options.cluster,
     nodes: ids,
-    switches: config.switches,
-    forwarding: forwardingAllowed(config),
+    ...runSettings(config),
     ...(clusters.length === 1
       ? {}
       : { clusters: clusters.map((each) => ({ name: each.name, cluster: each.options.cluster })) }),

@@ -31,7 +31,7 @@ export function checkRunOptions({ live, mutant, seed, set, twice, updateExpected
   }
   if (updateExpected === true && (seed !== undefined || set.length > 0)) {
     throw new UserError(
-      '--update-expected cannot be used with --seed or --set: golden files are for the files as they are',
+      '--update-expected cannot be used with --seed, --set or --dialect: golden files are for the files as they are',
     )
   }
 }

@@ -6,6 +6,7 @@ import { UserError } from '@fourtwelve/files'
 import { openHistory } from '@fourtwelve/history'
 import type { Command } from 'commander'
 import { basename, extname } from 'node:path'
+import { dialectOption, withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
 import type { CommandContext } from '../terminal/command.ts'
 import { summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
@@ -41,6 +42,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     )
     .argument('<file...>', 'scenario files')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
+    .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--live', 'run on a live cluster in real time, over HTTP')
     .option('--verbose', 'print the whole report of each scenario')
@@ -53,8 +55,8 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .option('--mutant <name>', 'inject a known bug (see `fourtwelve mutants --list`)')
     .option('--update-expected', 'rewrite the golden file of each scenario: expected/<name>.txt')
     .addHelpText('after', EXAMPLES)
-    .action(async (files: readonly string[], options: Partial<RunOptions>) =>
-      finish(await run(files.flatMap(expandShipped), { ...options, set: options.set ?? [] }, io)),
+    .action(async (files: readonly string[], { dialect, ...options }: Partial<RunOptions> & DialectFlag) =>
+      finish(await run(files.flatMap(expandShipped), { ...options, set: withDialect(dialect, options.set ?? []) }, io)),
     )
 }
 

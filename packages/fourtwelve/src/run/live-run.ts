@@ -4,7 +4,7 @@
  */
 
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
-import { forwardingAllowed, HISTORY_VERSION, micros, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import { HISTORY_VERSION, micros, runSettings, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
 import type { Listeners } from '@fourtwelve/runner'
 import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
@@ -63,8 +63,7 @@ export async function runLive(
       seed: scenario.seed,
       runtime: 'live',
       ...clusterFields(serving.cluster),
-      switches: scenario.server.switches,
-      forwarding: forwardingAllowed(scenario.server),
+      ...runSettings(scenario.server),
     }
     const checks = createHistoryChecker(INVARIANTS)
     const check = (record: HistoryRecord): void => {

@@ -2,11 +2,13 @@
 
 import { BALANCER_MODES } from '@fourtwelve/server/preflight'
 import type { Command } from 'commander'
+import { dialectOption } from '../inputs/dialect-option.ts'
 import { readSetting } from '../inputs/run-options.ts'
 import { oneOf, readClusters, readStandbys } from './options.ts'
 
 export const addClusterOptions = (command: Command): Command =>
   command
+    .addOption(dialectOption())
     .option('--standbys <n>', 'number of performance standbys (default: 2)', readStandbys)
     .option('--clusters <n>', 'number of clusters with performance replication (default: 1)', readClusters)
     .option('--lag <lag>', 'replication lag of standbys: 400ms, raft, or a distribution (default: raft, up to 100ms)')

@@ -21,10 +21,11 @@ import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { validateChoices, PORT_MAX, type BalancerMode, type TlsChoice } from '@fourtwelve/server/preflight'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
+import { withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
 import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 
-export interface ServeFlags extends TlsChoice {
+export interface ServeFlags extends TlsChoice, DialectFlag {
   readonly clusters?: number
   readonly standbys?: number
   readonly lag?: string
@@ -52,7 +53,7 @@ export const CONTROL_PORT_OFFSET = 100
 
 /** Throws UserError, with one line for each error. */
 export function readServeConfig(
-  { config: path, set = [], isForTests = false, clusters, standbys, lag, uninitialized }: ServeFlags,
+  { config: path, dialect, set = [], isForTests = false, clusters, standbys, lag, uninitialized }: ServeFlags,
   readText: Io['readText'],
   warn?: (warning: string) => void,
 ): ServeConfig {
@@ -63,7 +64,7 @@ export function readServeConfig(
     parseServeConfig(yaml, {
       file,
       traces: createTraceSource(dirname(path ?? '.'), readText),
-      set,
+      set: withDialect(dialect, set),
       isForTests,
       warn,
       standbys: standbys ?? null,

@@ -14,8 +14,8 @@ export interface RequestTemplate {
   readonly index: readonly string[]
   /** X-Vault-Forward: active-node. */
   readonly forward: boolean
-  /** X-Vault-Inconsistent. Empty: no header. */
-  readonly inconsistent: string
+  /** X-Vault-Inconsistent. Empty: no header. A list has its lines. */
+  readonly inconsistent: string | readonly string[]
   /** Of the client. Null: this machine. */
   readonly remoteAddress: string | null
   readonly save: readonly Save[]

@@ -80,7 +80,8 @@ function placeIn(
 }
 
 const settingPlace = ([path, value]: Setting): Place => ({
-  file: `--set ${path}=${value}`,
+  // The flag is short for this setting.
+  file: path === 'dialect' ? `--dialect ${value}` : `--set ${path}=${value}`,
   line: 0,
   column: 0,
 })

@@ -1,6 +1,7 @@
 /** Fills saved values into a request template, and saves values from responses. */
 
 import {
+  inconsistentFields,
   isJsonObject,
   NO_BODY,
   vaultRequest,
@@ -20,16 +21,17 @@ export const initialValues = ({ values }: Pick<Scenario, 'values'>, session: str
   new Map([...Object.entries(values), ...(session === null ? [] : [[SESSION_NAME, session] as const])])
 
 export function requestOf(template: RequestTemplate, saved: SavedValues, rootToken: string): VaultRequest {
-  const { token, remoteAddress } = template
+  const { token, remoteAddress, inconsistent } = template
   const request = vaultRequest(template.method, fillPlaceholders(template.path, saved), {
     query: fillQuery(template.query, saved),
     token: token.kind === 'none' ? null : token.kind === 'root' ? rootToken : savedText(saved, token.name),
     index: template.index.map((name) => savedText(saved, name)),
     forward: template.forward ? 'active-node' : '',
-    inconsistent: template.inconsistent,
+    inconsistent: typeof inconsistent === 'string' ? inconsistent : '',
     body: template.body === null ? NO_BODY : { kind: 'json', value: fillObject(template.body, saved) },
   })
-  return remoteAddress === null ? request : { ...request, remoteAddress }
+  const complete = typeof inconsistent === 'string' ? request : { ...request, ...inconsistentFields(inconsistent) }
+  return remoteAddress === null ? complete : { ...complete, remoteAddress }
 }
 
 function fillQuery(query: VaultRequest['query'], saved: SavedValues): VaultRequest['query'] {

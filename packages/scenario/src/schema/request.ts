@@ -54,7 +54,10 @@ export function requestShape(context: SchemaContext): RequestShape {
       .optional()
       .describe('Names of saved values to send as X-Vault-Index.'),
     forward: z.boolean().optional().describe('Send X-Vault-Forward: active-node.'),
-    inconsistent: z.string().optional().describe('Value of X-Vault-Inconsistent, for example forward-active-node.'),
+    inconsistent: z
+      .union([z.string(), z.array(z.string()).max(INDEXES_MAX)], { error: 'must be a text or a list of them' })
+      .optional()
+      .describe('Value of X-Vault-Inconsistent, for example forward-active-node. A list sends a line for each value.'),
     remote_address: z
       .union([z.ipv4(), z.ipv6()], {
         error: (issue) => `must be an IP address such as 10.0.0.1, not ${JSON.stringify(issue.input)}`,
@@ -81,7 +84,7 @@ export type RequestShape = {
   readonly token: z.ZodOptional<z.ZodType<string>>
   readonly index: z.ZodOptional<z.ZodType<string | string[]>>
   readonly forward: z.ZodOptional<z.ZodType<boolean>>
-  readonly inconsistent: z.ZodOptional<z.ZodType<string>>
+  readonly inconsistent: z.ZodOptional<z.ZodType<string | string[]>>
   readonly remote_address: z.ZodOptional<z.ZodType<string>>
   readonly save: z.ZodOptional<z.ZodType<Record<string, SaveFrom>>>
   readonly expect: z.ZodOptional<z.ZodType<ReplyExpectation>>
@@ -117,7 +120,7 @@ export type RawRequest = z.output<z.ZodObject<RequestShape>>
 
 const VERB_ORDER: readonly Verb[] = ['get', 'list', 'post', 'put', 'patch', 'delete']
 
-/** X-Vault-Index headers of one request. */
+/** Lines of one header in a request. */
 const INDEXES_MAX = 16
 
 /** Reserved values of `token`. */

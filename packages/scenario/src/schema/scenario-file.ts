@@ -6,6 +6,7 @@
 import { constantLag, type LagPlan } from '@fourtwelve/cluster'
 import { micros, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
+import { refuseClusters, refuseOtherDialect } from './dialect-settings.ts'
 import { duration, positiveDuration } from './durations.ts'
 import { identifier } from './names.ts'
 import type { SchemaContext } from './context.ts'
@@ -15,7 +16,7 @@ import { expectation, NO_EXPECTATION } from './expect.ts'
 import { faultFields, faultRow } from './faults.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { delay, lagPlan } from './lag.ts'
-import { DEFAULT_SERVER_SETTINGS, serverSettings } from './server.ts'
+import { DEFAULT_SERVER_SETTINGS, dialectKey, serverConfig, serverSettings } from './server.ts'
 import { readSituation, situationShape } from './situation.ts'
 import { step } from './steps.ts'
 import { strictObject } from './strict-object.ts'
@@ -40,6 +41,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     name: z.string().min(1).max(100).optional().describe('Default: the name of the file.'),
     question: z.string().min(1).optional().describe('The question that the scenario answers.'),
     answer: z.string().min(1).optional().describe('The answer, in a sentence.'),
+    dialect: dialectKey,
     seed: z.int().min(0).optional().describe('The same seed gives the same run. Default 1.'),
     duration: positiveDuration.optional().describe('How long clients send requests. Required if there are clients.'),
     cooldown: duration.optional().describe('How long the run continues after the last request. Default 0s.'),
@@ -74,8 +76,11 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     expect: expectation.optional().describe('Checks of the whole run.'),
     ...situationShape,
   })
-  return written.transform((raw): Scenario => {
+  return written.transform((raw, zod): Scenario => {
     const settings = raw.server ?? DEFAULT_SERVER_SETTINGS
+    const server = { ...settings.config, dialect: raw.dialect }
+    refuseOtherDialect(zod, server, ['server'])
+    refuseClusters(zod, server, raw.topology?.length ?? 1, ['topology', 'clusters'])
     return {
       version: raw.version ?? SCENARIO_VERSION,
       name: raw.name ?? context.name,
@@ -92,7 +97,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
         forwarding: raw.network?.forwarding ?? constant(DEFAULT_FORWARDING),
       },
       disk: { flush: raw.disk?.flush ?? constant(DEFAULT_FLUSH) },
-      server: settings.config,
+      server: serverConfig(server),
       serviceTime: settings.serviceTime,
       runtime: raw.runtime ?? 'any',
       crypto: raw.crypto ?? 'fake',

@@ -8,9 +8,10 @@ import { clusterName, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { SchemaContext } from './context.ts'
 import type { Given } from '../model/scenario.ts'
+import { refuseClusters, refuseOtherDialect } from './dialect-settings.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { lagPlan, unlistedClusterLinks } from './lag.ts'
-import { serverConfig, type GivenServerConfig, serverShape } from './server.ts'
+import { dialectKey, serverConfig, type GivenServerConfig, serverShape } from './server.ts'
 import { strictObject } from './strict-object.ts'
 import { STANDBYS_MAX } from './topology.ts'
 
@@ -39,7 +40,7 @@ const raftLag = (topology: Topology): LagPlan => ({
   links: unlistedClusterLinks(topology, {}),
 })
 
-/** As in Vault. Scenarios have none, so that nothing happens in a cluster that no client uses. */
+/** As in Vault; OpenBao has none. Scenarios have none, so that nothing happens in a cluster that no client uses. */
 const WITH_CANARY = { replication_canary_write_interval_seconds: 1 }
 
 /** Less than Vault's 5 s, so that a test with a failover ends within the default timeout of vitest and jest. */
@@ -55,6 +56,7 @@ function withQuickFailover(server: GivenServerConfig): GivenServerConfig {
 /** `isForTests`: a failover is quick, unless the configuration says otherwise. */
 export function serveConfigSchema(context: SchemaContext, isForTests = false): z.ZodType<ServeConfig> {
   return strictObject({
+    dialect: dialectKey,
     standbys: z.int().min(0).max(STANDBYS_MAX).optional().describe('Performance standbys n1, n2, ... Default 2.'),
     clusters: z.int().min(1).max(SERVE_CLUSTERS_MAX).optional().describe(CLUSTERS_HELP),
     lag: lagPlan(context)
@@ -62,13 +64,17 @@ export function serveConfigSchema(context: SchemaContext, isForTests = false): z
       .describe('Replication lag: time until a standby has applied a committed entry. Default raft: up to 100ms.'),
     given: given(context).optional().describe('Data that every node has at the start.'),
     ...serverShape,
-  }).transform(({ standbys, clusters, lag, given: data, ...server }): ServeConfig => ({
-    topology: serveTopology(clusters ?? 1, standbys ?? DEFAULT_SERVE_STANDBYS),
-    config: serverConfig({
-      ...(isForTests ? withQuickFailover(server) : server),
-      replication: { ...WITH_CANARY, ...server.replication },
-    }),
-    lag: lag ?? raftLag(context.topology),
-    given: data ?? NOTHING_GIVEN,
-  }))
+  }).transform(({ standbys, clusters, lag, given: data, ...server }, zod): ServeConfig => {
+    refuseOtherDialect(zod, server, [])
+    refuseClusters(zod, server, clusters ?? 1, ['clusters'])
+    return {
+      topology: serveTopology(clusters ?? 1, standbys ?? DEFAULT_SERVE_STANDBYS),
+      config: serverConfig({
+        ...(isForTests ? withQuickFailover(server) : server),
+        replication: { ...(server.dialect === 'openbao' ? {} : WITH_CANARY), ...server.replication },
+      }),
+      lag: lag ?? raftLag(context.topology),
+      given: data ?? NOTHING_GIVEN,
+    }
+  })
 }

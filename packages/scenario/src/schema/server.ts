@@ -1,14 +1,19 @@
 /**
- * The servers' configuration in scenario files and in the file of `serve`: Vault's `replication` stanza, switches, and
- * limits. Defaults come from DEFAULT_SERVER_CONFIG, switches from SWITCHES.
+ * The servers' configuration in scenario files and in the file of `serve`: Vault's `replication` stanza, OpenBao's
+ * `listener`, switches, and limits. Defaults come from DEFAULT_SERVER_CONFIGS, switches from SWITCHES.
  */
 
 import {
   DEFAULT_SERVER_CONFIG,
+  DEFAULT_SERVER_CONFIGS,
+  DIALECT_NAMES,
+  FALLBACK_BEHAVIORS,
   formatDuration,
   micros,
   SWITCHES,
   UNAUTHENTICATED_ACCESS,
+  type DialectName,
+  type ListenerStanza,
   type Micros,
   type ReplicationStanza,
   type ServerConfig,
@@ -23,7 +28,10 @@ import { strictObject } from './strict-object.ts'
 /** A part of a configuration. The rest has its defaults. */
 type Given<T> = { readonly [K in keyof T]?: T[K] | undefined }
 
-export interface GivenServerConfig extends Given<Omit<ServerConfig, 'replication' | 'switches'>> {
+export interface GivenServerConfig extends Given<Omit<ServerConfig, 'replication' | 'listener' | 'switches'>> {
+  readonly listener?: Given<ListenerStanza> | undefined
+  readonly disable_standby_reads?: boolean | undefined
+  readonly disable_ssct_tokens?: boolean | undefined
   readonly replication?: Given<ReplicationStanza> | undefined
   readonly switches?: Given<Switches> | undefined
 }
@@ -57,6 +65,23 @@ const replication: z.ZodType<Given<ReplicationStanza>> = strictObject({
     .describe('How often the active node writes its clock, for the lag in sys/health; 0 is never.'),
 })
 
+const listener: z.ZodType<Given<ListenerStanza>> = strictObject({
+  consistency_max_index_wait: positiveDuration.optional().describe('How long await-state waits. Default 25ms.'),
+  consistency_fallback_behavior: z
+    .enum(FALLBACK_BEHAVIORS)
+    .optional()
+    .describe('What follows that wait, unless the request says it. Default fail.'),
+  consistency_missing_header_forward: z
+    .boolean()
+    .optional()
+    .describe('Forward requests that have neither X-Vault-Index nor X-Vault-Inconsistent.'),
+})
+
+export const dialectKey: z.ZodType<DialectName | undefined> = z
+  .enum(DIALECT_NAMES)
+  .optional()
+  .describe('The server whose rules the cluster follows. Default vault.')
+
 /** The value of one switch. A status such as 412 is a number in YAML, and a text in SWITCHES. */
 function switchValue<V extends string>(values: readonly V[], help: string): z.ZodType<V | undefined> {
   const numbers = values.map(Number).filter((value) => !Number.isNaN(value))
@@ -78,12 +103,15 @@ const switches: z.ZodType<Given<Switches>> = strictObject(
 const limit = (fallback: Micros, help: string): z.ZodType<Micros | undefined> =>
   positiveDuration.optional().describe(`${help} Default ${formatDuration(fallback)}.`)
 
-type SharedKey = Exclude<keyof ServerConfig, 'epoch' | 'starts_uninitialized'>
+type SharedKey = Exclude<keyof GivenServerConfig, 'dialect' | 'epoch' | 'starts_uninitialized'>
 
 /** The keys that both files have. */
 export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConfig[K]> } = {
   replication: replication.optional().describe("Vault's replication stanza."),
   disable_performance_standby: z.boolean().optional().describe('Standbys forward every request.'),
+  listener: listener.optional().describe('OpenBao: options of the listener stanza.'),
+  disable_standby_reads: z.boolean().optional().describe('OpenBao: standbys forward every request.'),
+  disable_ssct_tokens: z.boolean().optional().describe('OpenBao: service tokens carry no index. Default true.'),
   switches: switches.optional().describe('Points where Vault is closed source or its versions differ.'),
   default_lease_ttl: limit(DEFAULT_SERVER_CONFIG.default_lease_ttl, 'TTL of tokens that request none.'),
   max_lease_ttl: limit(DEFAULT_SERVER_CONFIG.max_lease_ttl, 'Maximum TTL of tokens.'),
@@ -113,12 +141,17 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
 }
 
 /** The given configuration with the defaults for the rest. */
-export function serverConfig({ replication: stanza, switches: given, ...rest }: GivenServerConfig): ServerConfig {
-  const defaults = DEFAULT_SERVER_CONFIG
+export function serverConfig(given: GivenServerConfig): ServerConfig {
+  const { disable_standby_reads: forwardsReads, disable_ssct_tokens: hasPlainTokens, ...rest } = given
+  const defaults = DEFAULT_SERVER_CONFIGS[given.dialect ?? 'vault']
+  const tokens: Given<Switches> =
+    hasPlainTokens === undefined ? {} : { consistent_tokens: hasPlainTokens ? 'off' : 'on' }
   return withDefaults(defaults, {
     ...rest,
-    replication: withDefaults(defaults.replication, stanza ?? {}),
-    switches: withDefaults<Switches>(defaults.switches, given ?? {}),
+    disable_performance_standby: forwardsReads ?? given.disable_performance_standby,
+    replication: withDefaults(defaults.replication, given.replication ?? {}),
+    listener: withDefaults(defaults.listener, given.listener ?? {}),
+    switches: withDefaults<Switches>(defaults.switches, { ...given.switches, ...tokens }),
   })
 }
 
@@ -130,13 +163,13 @@ function withDefaults<T extends object>(defaults: T, given: Given<T>): T {
 
 /** `server` of a scenario. */
 export interface ServerSettings {
-  readonly config: ServerConfig
+  readonly config: GivenServerConfig
   readonly serviceTime: ServiceTimes
 }
 
 const NO_SERVICE_TIME: ServiceTimes = { read: micros(0), write: micros(0), login: micros(0) }
 
-export const DEFAULT_SERVER_SETTINGS: ServerSettings = { config: DEFAULT_SERVER_CONFIG, serviceTime: NO_SERVICE_TIME }
+export const DEFAULT_SERVER_SETTINGS: ServerSettings = { config: {}, serviceTime: NO_SERVICE_TIME }
 
 const serviceTime = duration.optional().describe('Time for one request. Default 0s.')
 
@@ -148,5 +181,5 @@ export const serverSettings: z.ZodType<ServerSettings> = strictObject({
     .describe('How long a node works on a request, by kind. Ignored by a live cluster.'),
 }).transform((raw): ServerSettings => {
   const { service_time: times, ...rest } = raw
-  return { config: serverConfig(rest), serviceTime: withDefaults(NO_SERVICE_TIME, times ?? {}) }
+  return { config: rest, serviceTime: withDefaults(NO_SERVICE_TIME, times ?? {}) }
 })

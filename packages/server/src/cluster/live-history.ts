@@ -10,8 +10,8 @@
 import type { HistoryPart } from '@fourtwelve/cluster'
 import type { LiveCluster } from '@fourtwelve/live'
 import {
-  forwardingAllowed,
   HISTORY_VERSION,
+  runSettings,
   type HistoryRecord,
   type RunRecord,
   type ServerConfig,
@@ -47,8 +47,6 @@ export const clusterFields = ({
 
 /** Without `isKept`, it has only the first record. */
 export function createLiveHistory(config: ServerConfig, isKept: boolean): LiveHistory {
-  const { switches } = config
-  const forwarding = forwardingAllowed(config)
   let first: RunRecord | null = null
   let kept: HistoryRecord[] = []
   /** Those since the last reader. Each node sends its own in order, so they are sorted when all have. */
@@ -99,8 +97,7 @@ export function createLiveHistory(config: ServerConfig, isKept: boolean): LiveHi
         seed: 0,
         runtime: 'live',
         ...clusterFields(cluster),
-        switches,
-        forwarding,
+        ...runSettings(config),
       }
     },
     records() {

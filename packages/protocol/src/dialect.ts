@@ -1,0 +1,114 @@
+/**
+ * A dialect is the server whose rules a cluster follows: Vault or OpenBao (docs/openbao.md).
+ * Invariant: only `isBehind` knows which replies mean that a node lacks an index.
+ */
+
+import type { CryptoPort } from './crypto-port.ts'
+import type { ReplyRecord } from './history.ts'
+import { decodeIndexState, encodeIndexState, isIndexStateError, type IndexState } from './index-state.ts'
+import { decodeOpenBaoIndex, encodeOpenBaoIndex, encodeOpenBaoToken } from './openbao-index.ts'
+import { encodeServiceToken } from './service-token.ts'
+import type { VaultReply } from './vault-reply.ts'
+import type { Epoch, WalIndex } from './wal.ts'
+
+export const DIALECT_NAMES = ['vault', 'openbao'] as const
+export type DialectName = (typeof DIALECT_NAMES)[number]
+
+/** What a value of X-Vault-Index says. OpenBao has no replicated index, so that is 0. */
+export type IndexValue = Pick<IndexState, 'clusterId' | 'localIndex' | 'replicatedIndex'>
+
+export interface Dialect {
+  readonly name: DialectName
+  /** For people. */
+  readonly product: string
+  /** What the product calls a standby that serves reads. */
+  readonly standby: string
+  /** Its command line program, and the beginning of that program's environment variables. */
+  readonly program: 'vault' | 'bao'
+  readonly variablePrefix: 'VAULT' | 'BAO'
+  /** The reply of a node that lacks what X-Vault-Index requires. */
+  readonly behind: VaultReply
+  readonly encodeIndex: (crypto: CryptoPort, cluster: string, local: WalIndex, replicated: WalIndex) => string
+  /** Null if the header has another format. It does not check a signature. */
+  readonly decodeIndex: (header: string) => IndexValue | null
+  /** A service token that carries an index. */
+  readonly encodeToken: (crypto: CryptoPort, inner: string, index: WalIndex, epoch: Epoch) => string
+  /** The responses that have X-Vault-Index. */
+  readonly indexOn: 'writes' | 'successes'
+  /** When a node checks X-Vault-Index: after it has decided not to forward, or before everything else. */
+  readonly indexCheck: 'after-forwarding' | 'first'
+  /** Whether a standby refuses a token whose index it lacks as a node that is behind, or as if it were invalid. */
+  readonly newToken: 'behind' | 'denied'
+  /** What a standby does with a token that it cannot find. */
+  readonly unknownToken: 'denied' | 'forwarded'
+  /** Whether a standby forwards a write at once, or only when its handler comes to store something. */
+  readonly writes: 'forwarded' | 'tried-first'
+  /** Whether a standby that serves reads has a status and parameters of its own in `sys/health`. */
+  readonly hasPerformanceHealth: boolean
+}
+
+const VAULT: Dialect = {
+  name: 'vault',
+  product: 'Vault',
+  standby: 'performance standby',
+  program: 'vault',
+  variablePrefix: 'VAULT',
+  behind: { status: 412, index: null, body: { errors: ['required index state not present'] } },
+  encodeIndex: encodeIndexState,
+  decodeIndex(header) {
+    const state = decodeIndexState(header)
+    return isIndexStateError(state) ? null : state
+  },
+  encodeToken: encodeServiceToken,
+  indexOn: 'writes',
+  indexCheck: 'after-forwarding',
+  newToken: 'behind',
+  unknownToken: 'denied',
+  writes: 'forwarded',
+  hasPerformanceHealth: true,
+}
+
+const OPENBAO: Dialect = {
+  name: 'openbao',
+  product: 'OpenBao',
+  standby: 'standby',
+  program: 'bao',
+  variablePrefix: 'BAO',
+  behind: { status: 429, index: null, body: { errors: [] }, headers: { 'Retry-After': '1' } },
+  encodeIndex: (_, cluster, local) => encodeOpenBaoIndex(cluster, local),
+  decodeIndex(header) {
+    const value = decodeOpenBaoIndex(header)
+    return value === null ? null : { clusterId: value.clusterId, localIndex: value.index, replicatedIndex: 0 }
+  },
+  encodeToken: encodeOpenBaoToken,
+  indexOn: 'successes',
+  indexCheck: 'first',
+  newToken: 'denied',
+  unknownToken: 'forwarded',
+  writes: 'tried-first',
+  hasPerformanceHealth: false,
+}
+
+export const DIALECTS: Readonly<Record<DialectName, Dialect>> = { vault: VAULT, openbao: OPENBAO }
+
+/** Of a configuration or a history. One that names none is Vault's. */
+export const dialectOf = ({ dialect }: { readonly dialect?: DialectName | undefined }): Dialect =>
+  dialect === 'openbao' ? OPENBAO : VAULT
+
+/** The dialect in whose format a value of X-Vault-Index is; null for none. */
+export const dialectOfIndex = (header: string): Dialect | null =>
+  Object.values(DIALECTS).find((dialect) => dialect.decodeIndex(header) !== null) ?? null
+
+/**
+ * Whether a reply, or its record in a history, says that the node has not applied what the request requires. It holds
+ * for both dialects. A 429 alone does not say so: that of a quota has an error, and that of `sys/health` has no list of
+ * errors.
+ */
+export function isBehind(
+  reply: Pick<VaultReply, 'status' | 'body'> | Pick<ReplyRecord, 'status' | 'errors' | 'behind'>,
+): boolean {
+  if (reply.status !== OPENBAO.behind.status) return reply.status === VAULT.behind.status
+  if (!('body' in reply)) return reply.behind === true
+  const errors = reply.body?.['errors']
+  return Array.isArray(errors) && errors.length === 0
+}
