@@ -1,4 +1,4 @@
-/** The benchmarks run, in small. They check their own work, such as the number of tokens after a restart. */
+/** The benchmark's options. The parts that install the package run in bench.long.test.ts. */
 
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
@@ -10,23 +10,17 @@ const MAIN = new URL('../bench/dist/main.js', import.meta.url).pathname
 const bench = async (flags: string): Promise<string> =>
   (await promisify(execFile)(process.execPath, [MAIN, ...flags.split(' ')])).stdout
 
-test('many tokens survive a restart, and then are revoked and expire', async () => {
-  const table = await bench('--part tokens --tokens 10000')
-  for (const row of ['memory for each token', 'restart', '4,000 revoked', '4,000 expire'])
-    expect(table).toMatch(new RegExp(`${row} .*\\d.* (met|missed)\n`))
-})
-
 test('--against measures any server, and reports a token that it rejects', async () => {
   const cluster = await startCluster({ standbys: 0 })
   onTestFinished(() => cluster.stop())
   const against = `--against ${cluster.url} --rounds 1 --only lookup --token`
-  expect(await bench(`${against} ${cluster.token}`)).toMatch(/lookup +[\d,.]+\/s +\d+\.\d\d /)
+  expect(await bench(`${against} ${cluster.token}`)).toMatch(/bare node:http server +[\d,.]+\/s +[\d,.]+\/s +\d+\.\d\d/)
   await expect(bench(`${against} wrong`)).rejects.toThrow(/returned HTTP\/1.1 403 Forbidden: .*permission denied/)
 })
 
 test.each([
   ['--rounds 0', 'Give a whole number above 0'],
-  ['--part nope', 'Allowed choices are live, tokens'],
+  ['--part nope', 'Allowed choices are start, simulation, tokens, live'],
   ['--against vault:8200', 'Give an address such as'],
   ['--against http://127.0.0.1:1 --token t', 'Check the address'],
 ])('%s is an error that says what to do', async (flags, error) => {

@@ -22,6 +22,8 @@ export interface ClusterProcess {
 }
 
 interface ClusterOptions {
+  /** The command of an installed version, in place of this clone's. */
+  readonly bin?: string
   readonly standbys: number
   /** The data directory of an earlier cluster. */
   readonly data?: string
@@ -38,24 +40,12 @@ interface Ready {
 export const BIN: string = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url).pathname
 const ROOT = 'root'
 const FLAGS = `--port 0 --root-token ${ROOT} --storage durable --json`.split(' ')
-const FORWARDING = ['--set', 'replication.allow_forwarding_via_header=true']
 
 /** Resolves when the cluster serves requests. */
 export async function startCluster(options: ClusterOptions): Promise<ClusterProcess> {
-  const { standbys, data = newFolder(), lag = '20ms', flags = [] } = options
-  const serve = [
-    'serve',
-    '--standbys',
-    String(standbys),
-    '--lag',
-    lag,
-    '--data-dir',
-    data,
-    ...FLAGS,
-    ...FORWARDING,
-    ...flags,
-  ]
-  const child = startProcess(process.execPath, [BIN, ...serve])
+  const { bin = BIN, standbys, data = newFolder(), lag = '20ms', flags = [] } = options
+  const serve = ['serve', '--standbys', String(standbys), '--lag', lag, '--data-dir', data, ...FLAGS, ...flags]
+  const child = startProcess(process.execPath, [bin, ...serve])
   const { addresses, control, balancer } = JSON.parse(await firstLine(child)) as Ready
   const server = (node: string): Server => ({ pid: child.pid ?? null, address: addresses[node] ?? '', token: ROOT })
   return {

@@ -43,9 +43,6 @@ export function forRequests(requests: number): Continues {
 export interface Round {
   readonly perSecond: number
   readonly cpuMicros: number
-  /** Of the busiest thread: that of the node which gets the requests. */
-  readonly threadMicros: number
-  readonly p99Ms: number
   readonly maxMs: number
 }
 
@@ -78,14 +75,10 @@ export async function playRound(
   )
   const seconds = (performance.now() - began) / 1000
   const spent = Array.from(threadTimes(server.pid), ([thread, time]) => time - (before.get(thread) ?? 0))
-  const sorted = latencies.toSorted((a, b) => a - b)
-  const at = (share: number): number => sorted[Math.floor(sorted.length * share)] ?? Number.NaN
   return {
     perSecond: latencies.length / seconds,
     cpuMicros: spent.reduce((sum, time) => sum + time, 0) / latencies.length,
-    threadMicros: Math.max(0, ...spent) / latencies.length,
-    p99Ms: at(0.99),
-    maxMs: sorted.at(-1) ?? Number.NaN,
+    maxMs: latencies.reduce((most, ms) => Math.max(most, ms), 0),
   }
 }
 

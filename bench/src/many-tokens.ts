@@ -3,70 +3,91 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster, type ClusterProcess } from './cluster-process.ts'
 import { ask, forMs, forRequests, playRound, type Server } from './load.ts'
+import { figuresOf, playPairs } from './pairs.ts'
 import { countTokens, create, LOOKUP, withNewToken } from './requests.ts'
 import { showProgress } from './result.ts'
-import { rounded, type Row, type Section } from './row.ts'
+import { A_THIRD, rounded, type Row, type Section } from './row.ts'
+import { EARLIER, type Version, type Versions } from './versions.ts'
 
 const POLL_MS = 100
 const EXPIRY_MS_MAX = 120_000
-const IDLE_MS = 2000
+const WARM_UP_MS = 2000
 
-/** Two fifths of the tokens are revoked, and as many expire. The targets are for 250,000. */
-export async function measureManyTokens(tokens: number): Promise<Section> {
-  const ending = Math.round(0.4 * tokens)
-  showProgress(`creating ${rounded(tokens)} tokens`)
-  const first = await startCluster({ standbys: 0 })
-  const parent = await withNewToken(first.active, create({ policies: ['root'] }))
-  // After these, the code is compiled and the history is full: only tokens take more memory.
-  await playRound(first.active, create({ ttl: '24h' }), forRequests(tokens - 2 * ending))
-  const bytes = first.memoryBytes()
-  await playRound(parent, create({ ttl: '24h' }), forRequests(ending))
-  await playRound(first.active, create({ ttl: '1h' }), forRequests(ending))
-  const bytesEach = (first.memoryBytes() - bytes) / (2 * ending)
-  const stored = await countTokens(first.active)
-  await first.stop()
+/** The data directory of a stopped node. */
+interface Filled {
+  readonly bin: string
+  readonly data: string
+  readonly stored: number
+  /** So many tokens are children of `parent`, and as many expire within an hour. */
+  readonly ending: number
+  readonly parent: string
+  readonly bytesEach: number
+}
 
+export async function measureManyTokens(versions: Versions, tokens: number, rounds: number): Promise<Section> {
+  showProgress(`creating ${rounded(tokens)} tokens, twice`)
+  const own = await fill(versions.own, tokens)
+  const earlier = await fill(versions.earlier, tokens)
   showProgress('restarting')
-  const began = performance.now()
-  const cluster = await startCluster({ standbys: 0, data: first.data })
-  const { active } = cluster
-  await expectTokens(active, stored)
-  const restartSeconds = (performance.now() - began) / 1000
-
-  showProgress('revoking')
-  await playRound(active, LOOKUP, forMs(IDLE_MS), 1)
-  const idleMs = await slowestDuring(active, sleep(IDLE_MS))
-  const revokeMs = await slowestDuring(
-    active,
-    ask(active, { path: 'auth/token/revoke', body: { token: parent.token } }),
+  const restarts = await playPairs(
+    rounds,
+    () => timeRestart(own),
+    () => timeRestart(earlier),
   )
+  showProgress('revoking')
+  const stalls = [await measureStalls(own), await measureStalls(earlier)] as const
+  const once = (name: string, unit: Row['unit'], value: number, rival: number): Row => ({
+    name,
+    unit,
+    ...figuresOf([[value, rival]]),
+  })
+  const rows: readonly Row[] = [
+    { name: 'restart', unit: 'ms', target: A_THIRD, ...figuresOf(restarts) },
+    once('memory for each token', 'bytes', own.bytesEach, earlier.bytesEach),
+    once(`stall: ${rounded(own.ending)} revoked`, 'ms', stalls[0].revokeMs, stalls[1].revokeMs),
+    once(`stall: ${rounded(own.ending)} expire`, 'ms', stalls[0].expireMs, stalls[1].expireMs),
+  ]
+  return { title: `One node with ${rounded(tokens)} tokens. Rival: ${EARLIER.name}.`, rows }
+}
+
+async function fill({ bin }: Version, tokens: number): Promise<Filled> {
+  const ending = Math.round(0.4 * tokens)
+  const cluster = await startCluster({ bin, standbys: 0 })
+  const { active, data } = cluster
+  const parent = await withNewToken(active, create({ policies: ['root'] }))
+  // After these, the code is compiled and the history is full: only tokens take more memory.
+  await playRound(active, create({ ttl: '24h' }), forRequests(tokens - 2 * ending))
+  const bytes = cluster.memoryBytes()
+  await playRound(parent, create({ ttl: '24h' }), forRequests(ending))
+  await playRound(active, create({ ttl: '1h' }), forRequests(ending))
+  const bytesEach = (cluster.memoryBytes() - bytes) / (2 * ending)
+  const stored = await countTokens(active)
+  await cluster.stop()
+  return { bin, data, stored, ending, parent: parent.token, bytesEach }
+}
+
+/** Until the node has counted all tokens, and accepted an old one. */
+async function timeRestart({ bin, data, stored, parent }: Filled): Promise<number> {
+  const began = performance.now()
+  const cluster = await startCluster({ bin, data, standbys: 0 })
+  await expectTokens(cluster.active, stored)
+  await ask({ ...cluster.active, token: parent }, LOOKUP)
+  const ms = performance.now() - began
+  await cluster.stop()
+  return ms
+}
+
+/** They follow a restart, so they show any work that the restart has put off. */
+async function measureStalls(filled: Filled): Promise<{ readonly revokeMs: number; readonly expireMs: number }> {
+  const { bin, data, stored, ending, parent } = filled
+  const cluster = await startCluster({ bin, data, standbys: 0 })
+  const { active } = cluster
+  await playRound(active, LOOKUP, forMs(WARM_UP_MS), 1)
+  const revokeMs = await slowestDuring(active, ask(active, { path: 'auth/token/revoke', body: { token: parent } }))
   await expectTokens(active, stored - ending - 1)
   const expireMs = await slowestDuring(active, expireDownTo(cluster, stored - 2 * ending - 1))
-  const stall = {
-    unit: 'ms',
-    target: { atMost: 50 },
-    reason: 'A response waits for the flush of the deletions before it, or while V8 compacts the heap.',
-  } as const
-  const rows: readonly Row[] = [
-    {
-      name: 'memory for each token',
-      value: bytesEach,
-      unit: 'bytes',
-      target: { atMost: 1024 },
-      reason: 'Resident memory includes garbage that V8 has not collected yet.',
-    },
-    {
-      name: 'restart',
-      value: restartSeconds,
-      unit: 's',
-      target: { atMost: 2 },
-      reason: 'One thread decodes and stores four keys for each token, then queues every lease.',
-    },
-    { name: 'stall: idle', value: idleMs, unit: 'ms' },
-    { name: `stall: ${rounded(ending)} revoked`, value: revokeMs, ...stall },
-    { name: `stall: ${rounded(ending)} expire`, value: expireMs, ...stall },
-  ]
-  return { title: `One node with ${rounded(tokens)} tokens. Stall: the slowest lookup meanwhile.`, rows }
+  await cluster.stop()
+  return { revokeMs, expireMs }
 }
 
 /** In milliseconds, of lookups that follow each other. */

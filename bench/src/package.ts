@@ -4,18 +4,15 @@
  * ROUNDS runs, because other processes only make it longer.
  */
 
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeResult } from './result.ts'
+import { installOwn, runIn } from './versions.ts'
 
 const ROUNDS = 10
-const RELEASE = new URL('../../release', import.meta.url).pathname
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-bench-'))
-const run = (file: string, ...words: readonly string[]): string =>
-  execFileSync(file, words, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+const { project, file: packed, bin } = installOwn()
+const run = (file: string, ...words: readonly string[]): string => runIn(project, file, ...words)
 
 /** In megabytes. */
 const sizeOf = (path: string): number => {
@@ -40,24 +37,14 @@ const cluster = await startCluster()
 console.log(performance.now() - began)
 await cluster.stop()`
 
-try {
-  const file = run('npm', 'pack', '--silent', RELEASE).trim()
-  run('npm', 'init', '--yes')
-  run('npm', 'install', '--no-audit', '--no-fund', `./${file}`)
-  const command = 'node_modules/fourtwelve/bin/fourtwelve.js'
-  const clusters = Array.from({ length: ROUNDS }, () =>
-    Number(run(process.execPath, '--input-type=module', '-e', START)),
-  )
-  const results = {
-    packed_mb: Number((statSync(join(folder, file)).size / 1e6).toFixed(1)),
-    installed_mb: sizeOf(join(folder, 'node_modules')),
-    packages: run('npm', 'ls', '--all', '--parseable').trim().split('\n').length - 1,
-    token_decode_ms: fastestOf(command, 'token', 'decode', 'hvs.ABCDEFGHIJKLMNOPQRSTUVWX'),
-    first_scenario_ms: fastestOf(command, 'run', 'scenarios/01*.yaml'),
-    cluster_of_three_ms: Math.round(Math.min(...clusters)),
-  }
-  console.table(results)
-  writeResult('package', { what: 'size and start-up of the npm package', rounds: ROUNDS, results })
-} finally {
-  rmSync(folder, { recursive: true })
+const clusters = Array.from({ length: ROUNDS }, () => Number(run(process.execPath, '--input-type=module', '-e', START)))
+const results = {
+  packed_mb: Number((statSync(packed).size / 1e6).toFixed(1)),
+  installed_mb: sizeOf(join(project, 'node_modules')),
+  packages: run('npm', 'ls', '--all', '--parseable').trim().split('\n').length - 1,
+  token_decode_ms: fastestOf(bin, 'token', 'decode', 'hvs.ABCDEFGHIJKLMNOPQRSTUVWX'),
+  first_scenario_ms: fastestOf(bin, 'run', 'scenarios/01*.yaml'),
+  cluster_of_three_ms: Math.round(Math.min(...clusters)),
 }
+console.table(results)
+writeResult('package', { what: 'size and start-up of the npm package', rounds: ROUNDS, results })

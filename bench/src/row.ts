@@ -10,26 +10,25 @@ export interface Spread {
   readonly high: number
 }
 
-/** `ratio`: to the rival in the same round. `within`: how far that ratio may be from 1. */
+/** A ratio is to the rival in the same round. `within`: how far it may be from 1. `atMost` limits the value itself. */
 export type Target =
-  | { readonly ratio: number }
+  | { readonly ratioAtLeast: number }
+  | { readonly ratioAtMost: number }
   | { readonly within: number }
-  | { readonly atLeast: number }
   | { readonly atMost: number }
 
 /** Of a cost that must not grow: two runs of the same server differ by this much. */
 export const FLAT: Target = { atMost: 1.2 }
+export const A_THIRD: Target = { ratioAtMost: 1 / 3 }
 
 export interface Row {
   readonly name: string
   readonly value: number
-  readonly unit: 'requests/s' | 'events/s' | 'calls/s' | 'ms' | 's' | 'bytes' | 'MiB' | 'times'
+  readonly unit: 'requests/s' | 'ms' | 'bytes' | 'MiB' | 'times'
+  /** The same figure of the rival. */
+  readonly rival?: number
   /** Of `value`, to that of the rival. */
   readonly ratio?: Spread
-  readonly cpuMicros?: number
-  readonly p99Ms?: number
-  /** `value` divided by that of OpenBao, with the same request. */
-  readonly overOpenBao?: number
   readonly target?: Target
   /** Why it misses its target. */
   readonly reason?: string
@@ -44,9 +43,9 @@ export interface Section {
 function isMet({ value, ratio, target }: Row): boolean | null {
   if (target === undefined) return null
   if ('atMost' in target) return value <= target.atMost
-  if ('atLeast' in target) return value >= target.atLeast
-  if ('within' in target) return ratio !== undefined && Math.abs(ratio.median - 1) <= target.within
-  return ratio !== undefined && ratio.median >= target.ratio
+  if (ratio === undefined) return false
+  if ('within' in target) return Math.abs(ratio.median - 1) <= target.within
+  return 'ratioAtMost' in target ? ratio.median <= target.ratioAtMost : ratio.median >= target.ratioAtLeast
 }
 
 export function spreadOf(values: readonly number[]): Spread {
@@ -58,10 +57,9 @@ export function spreadOf(values: readonly number[]): Spread {
 const COLUMNS: readonly Column[] = [
   { title: '', align: 'left' },
   { title: '', align: 'right' },
+  { title: 'rival', align: 'right', importance: 2 },
   { title: 'ratio', align: 'right' },
   { title: '25-75%', align: 'right', importance: 1 },
-  { title: 'CPU us', align: 'right', importance: 2 },
-  { title: 'OpenBao', align: 'right', importance: 3 },
   { title: 'target', align: 'right' },
   { title: '', align: 'left' },
 ]
@@ -78,42 +76,44 @@ export function printRows(sections: readonly Section[]): void {
 /** One table, with the title of each section above its rows, and the reason below a row that misses its target. */
 export function tableText(sections: readonly Section[], columns: number = WIDTH): string {
   const cells = sections.flatMap(({ rows }) => rows.map((row) => ({ cells: cellsOf(row).map((text) => ({ text })) })))
-  if (cells.length === 0) throw new Error('no row has this text in its name: run it without --only to see the names')
+  if (cells.length === 0) throw new Error(['nothing was measured.', ...sections.map(({ title }) => title)].join(' '))
   const [titles, ...lines] = textTable(COLUMNS, cells, { style: { ...PLAIN, columns } })
-  const body = sections
-    .filter(({ rows }) => rows.length > 0)
-    .flatMap(({ title, rows }) => [
-      ...wrapText(title, columns),
-      ...rows.flatMap((row) => [
-        lines.shift(),
-        ...(isMet(row) === false ? wrapText(row.reason ?? '', columns - 4).map((line) => `    ${line}`) : []),
-      ]),
-      '',
-    ])
+  const body = sections.flatMap(({ title, rows }) => [
+    ...wrapText(title, columns),
+    ...rows.flatMap((row) => [
+      lines.shift(),
+      ...(isMet(row) === false && row.reason !== undefined
+        ? wrapText(row.reason, columns - 4).map((line) => `    ${line}`)
+        : []),
+    ]),
+    '',
+  ])
   return [titles, ...body].join('\n')
 }
 
-/** Name, value, ratio, its spread, CPU time, factor over OpenBao, target, and whether that is met. */
+/** Name, value, that of the rival, ratio, its spread, target, and whether that is met. */
 function cellsOf(row: Row): readonly string[] {
-  const { name, value, unit, ratio, cpuMicros, overOpenBao } = row
+  const { name, value, unit, rival, ratio } = row
   const met = isMet(row)
   return [
     ` ${name}`,
-    unit.endsWith('/s') ? `${rounded(value)}/s` : `${unit === 'times' ? value.toFixed(2) : rounded(value)} ${unit}`,
+    valueText(value, unit),
+    rival === undefined ? '' : valueText(rival, unit),
     ratio === undefined ? '' : ratio.median.toFixed(2),
-    ratio === undefined ? '' : `${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)}`,
-    cpuMicros === undefined ? '' : String(Math.round(cpuMicros)),
-    overOpenBao === undefined ? '' : `${overOpenBao.toFixed(1)}x`,
+    ratio === undefined || ratio.low === ratio.high ? '' : `${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)}`,
     targetText(row),
     met === null ? '' : met ? 'met' : 'missed',
   ]
 }
 
+const valueText = (value: number, unit: Row['unit']): string =>
+  unit === 'requests/s' ? `${rounded(value)}/s` : `${unit === 'times' ? value.toFixed(2) : rounded(value)} ${unit}`
+
 function targetText({ target }: Row): string {
   if (target === undefined) return ''
   if ('within' in target) return `${(1 - target.within).toFixed(1)}-${(1 + target.within).toFixed(1)}`
-  if ('ratio' in target) return target.ratio.toFixed(2)
-  return 'atLeast' in target ? `>${rounded(target.atLeast)}` : `<${rounded(target.atMost)}`
+  if ('atMost' in target) return `<${rounded(target.atMost)}`
+  return 'ratioAtMost' in target ? `<${target.ratioAtMost.toFixed(2)}` : `>${target.ratioAtLeast.toFixed(2)}`
 }
 
 export const rounded = (value: number): string =>

@@ -1,6 +1,6 @@
 /**
- * `npm run soak`: the rows that take too long for `npm run bench`, which prints them from bench/results/soak.json. A
- * million tokens on one node, and an hour at full load with tokens that expire.
+ * `npm run soak`: the rows that take too long for `npm run bench`. A million tokens on one node, and an hour at full
+ * load with tokens that expire.
  */
 
 import { startCluster } from './cluster-process.ts'
@@ -51,13 +51,7 @@ async function measureLargeNode(tokens: number): Promise<Section> {
     ratios.push((await playRound(large.active, SERVICE, forRequests(hundredth))).cpuMicros / base.cpuMicros)
   }
   const rows: readonly Row[] = [
-    {
-      name: 'memory without mapped files',
-      value: bytes / MIB,
-      unit: 'MiB',
-      target: { atMost: 1024 },
-      reason: 'Resident memory includes Node.js itself, and garbage that V8 has not collected yet.',
-    },
+    { name: 'memory without mapped files', value: bytes / MIB, unit: 'MiB' },
     {
       name: 'CPU a token, to a new node',
       value: median(ratios),

@@ -1,0 +1,37 @@
+/** `vault server -dev`, which keeps its data in memory: what people start today when a test needs a Vault. */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ask, type Server } from './load.ts'
+import { newFolder, startProcess, stopProcess } from './processes.ts'
+import { freePort, VAULT, versionOf } from './real-cluster.ts'
+import { LOOKUP } from './requests.ts'
+
+const START_MS_MAX = 60_000
+const POLL_MS = 5
+
+export const NO_VAULT = 'To compare with Vault, put `vault` in PATH.'
+export const hasVault = (): boolean => versionOf(VAULT) !== null
+
+interface DevVault extends Server {
+  /** Until it accepted the root token. */
+  readonly startMs: number
+  readonly stop: () => Promise<void>
+}
+
+export async function startDevVault(): Promise<DevVault> {
+  const host = `127.0.0.1:${await freePort()}`
+  const env = { PATH: process.env['PATH'], HOME: newFolder() }
+  const flags = ['-dev', `-dev-listen-address=${host}`, '-dev-root-token-id=root', '-log-level=error']
+  const began = performance.now()
+  const child = startProcess(VAULT, ['server', ...flags], 'ignore', env)
+  const server = { pid: child.pid ?? null, address: `http://${host}`, token: 'root' }
+  for (;;) {
+    try {
+      await ask(server, LOOKUP)
+      return { ...server, startMs: performance.now() - began, stop: () => stopProcess(child, 'SIGKILL') }
+    } catch (error) {
+      if (performance.now() - began > START_MS_MAX) throw error
+      await sleep(POLL_MS)
+    }
+  }
+}
