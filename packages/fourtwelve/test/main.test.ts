@@ -28,7 +28,7 @@ describe('the command line', () => {
   })
 
   it('prints its version', async () => {
-    expect(await command(['--version'])).toMatchObject({ code: 0, out: '1.0.0\n' })
+    expect(await command(['--version'])).toMatchObject({ code: 0, out: '1.1.0\n' })
   })
 
   it('without arguments, prints its help to standard error and exits with 4', async () => {

@@ -33,13 +33,16 @@ interface PrintOptions {
   readonly json?: true
 }
 
+/** A seed has drawn the same scenario since this release, so a later one continues its parts. */
+const SEEDS_SINCE = '1.0.0'
+
 export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {
   const { mutant, save, seeds, shard } = options
   const start: SeedRangeJson = {
     kind: 'fuzz',
     version: 1,
     command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${flagsOf(options)}`,
-    digest: digestOf(generateDraft(seeds.from, null)),
+    digest: digestOf(generateDraft(seeds.from, null), SEEDS_SINCE),
     shard,
     finished: false,
     mutant,

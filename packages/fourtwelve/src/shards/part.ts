@@ -23,8 +23,8 @@ export interface Part {
 }
 
 /** Of the first scenario and the version, so that parts of different files or versions are not joined. */
-export const digestOf = (scenario: object): string =>
-  mixText(DIGEST_START, `${VERSION} ${JSON.stringify(scenario)}`).toString(16)
+export const digestOf = (scenario: object, version: string = VERSION): string =>
+  mixText(DIGEST_START, `${version} ${JSON.stringify(scenario)}`).toString(16)
 
 /** Reads the parts of one kind. */
 export interface PartFormat<P extends Part> {

@@ -1,8 +1,7 @@
 /** Lets a sweep continue from a part of format 1, whose digest is of the file as written. */
 
-import { DIGEST_START, mixText } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import type { Part } from '../shards/part.ts'
+import { digestOf, type Part } from '../shards/part.ts'
 
 /** That release had no switch `failover`. */
 function asReleased(written: Scenario): object {
@@ -14,5 +13,4 @@ function asReleased(written: Scenario): object {
 export const isSameLegacyWork = (earlier: Part, command: string, written: Scenario | null): boolean =>
   earlier.version === 1 &&
   earlier.command === command &&
-  (written === null ||
-    earlier.digest === mixText(DIGEST_START, `1.0.0 ${JSON.stringify(asReleased(written))}`).toString(16))
+  (written === null || earlier.digest === digestOf(asReleased(written), '1.0.0'))
