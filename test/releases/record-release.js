@@ -62,6 +62,8 @@ for (const [kind, line] of 'merge' in commands ? Object.entries(PARTS) : []) {
     save(`${kind}-${place}.part`, (await run(`${line} --jobs 1 --shard ${place}/2 --json`)).out)
   save(`${kind}-merged.part`, (await run(`merge ${kind}-1.part ${kind}-2.part --json`)).out)
 }
+if ('merge' in commands)
+  save('sweep-file.part', (await run('sweep scenario.yaml --over lag=10ms,20ms --only none --jobs 1 --json')).out)
 
 const json = {}
 for (const line of [
