@@ -48,7 +48,7 @@ describe.each([
     [COMPARE, /^go /m],
     ['playground --out page.html && grep -c "<html" page.html', /^1$/m],
     [
-      `serve --port 0 --standbys 0 --ready-file ready.json & server=$!
+      `serve --port 0 --standbys 0 --tls --ready-file ready.json & server=$!
        while kill -0 $server && [ ! -f ready.json ]; do sleep 0.1; done
        FOURTWELVE_READY_FILE=ready.json node_modules/.bin/fourtwelve ctl status > status.txt
        kill $server; wait $server && sed 's/^/status: /' status.txt`,

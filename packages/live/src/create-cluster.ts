@@ -61,13 +61,13 @@ export interface Members extends OtherCluster {
 }
 
 /** The first cluster is the primary of the others. They share its keys, and the text of its root token. */
-export async function createClusters(
+export function createClusters(
   [first, ...secondaries]: readonly [Members, ...Members[]],
   { config, rootToken, given }: NewClusterOptions,
   clock: Clock,
-): Promise<readonly NewCluster[]> {
+): readonly NewCluster[] {
   const keys = generateKeys()
-  const crypto = await createRealCrypto(keys)
+  const crypto = createRealCrypto(keys)
   const optionsOf = ({ others }: Members): BootstrapOptions => {
     const cluster = randomUuid(crypto) as ClusterId
     return {
@@ -114,7 +114,7 @@ export const NOT_STORED: Omit<NewCluster, 'identity' | 'row' | 'records'> = {
 }
 
 /** The same cluster with a new log, which starts with a snapshot of its state in a later term. */
-export async function renumber(
+export function renumber(
   { nodes, others }: Members,
   { config }: NewClusterOptions,
   previous: Omit<NewCluster, 'row' | 'records'>,
@@ -122,11 +122,11 @@ export async function renumber(
   snapshot: Uint8Array,
   epoch: Epoch | null,
   clock: Clock,
-): Promise<NewCluster> {
+): NewCluster {
   const { cluster, clusterName, keys } = previous.identity
   const now = clock()
   const options = { cluster, clusterName, catalog: CATALOG, term: next, config, others }
-  const entries = renumberLog(options, unpackPairs(snapshot), epoch, now, await createRealCrypto(keys))
+  const entries = renumberLog(options, unpackPairs(snapshot), epoch, now, createRealCrypto(keys))
   return { ...previous, row: packRow(entries).bytes, records: bootstrapRecords(entries, nodes, now) }
 }
 

@@ -42,7 +42,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const startedAt = clock()
   const threads = createNodeThreads(nodes, options.onNodeExit)
   const stored = folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice)
-  let groups = stored === null ? await createGroups(options, clock) : openGroups(options, stored)
+  let groups = stored === null ? createGroups(options, clock) : openGroups(options, stored)
   const primary = (): RaftGroup => {
     const [first] = groups
     if (first === undefined) throw new Error('there must be a cluster')
@@ -253,10 +253,13 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       runOperation(async () => {
         // The new cluster must start after the last record of the old one.
         await threads.broadcast(nodes, { kind: 'pause' })
-        const fresh = await createGroups(options, clock).catch(async (error: unknown) => {
+        let fresh: readonly RaftGroup[]
+        try {
+          fresh = createGroups(options, clock)
+        } catch (error) {
           await threads.broadcast(nodes, { kind: 'resume' })
           throw error
-        })
+        }
         await replaceGroups(fresh)
       }),
     snapshot: () => threads.untilCommitted(primary().nodes).then(snapshot),
@@ -272,7 +275,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         const state = backup ?? (await snapshot())
         const previous = { ...(group.created ?? NOT_STORED), identity: group.identity }
         const newEpoch = isIncremented ? epoch(oldEpoch + 1) : null
-        const fresh = await renumber(group, options, previous, firstTerm, state, newEpoch, clock)
+        const fresh = renumber(group, options, previous, firstTerm, state, newEpoch, clock)
         const next = { ...group, created: fresh, firstTerm }
         await stageGroup(next).catch(async (error: unknown) => {
           await threads.broadcast(group.nodes, { kind: 'resume' })

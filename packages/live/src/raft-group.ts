@@ -33,9 +33,9 @@ export const openGroups = ({ topology }: LiveOptions, identities: readonly Clust
     return identity === undefined ? [] : [{ ...members, identity, created: null, firstTerm: FIRST_TERM }]
   })
 
-export async function createGroups(options: LiveOptions, clock: Clock): Promise<readonly RaftGroup[]> {
+export function createGroups(options: LiveOptions, clock: Clock): readonly RaftGroup[] {
   const members = membersOf(options.topology)
-  const clusters = await createClusters(members, options, clock)
+  const clusters = createClusters(members, options, clock)
   return clusters.flatMap((created, at) => {
     const own = members[at]
     return own === undefined ? [] : [{ ...own, identity: created.identity, created, firstTerm: FIRST_TERM }]

@@ -27,7 +27,7 @@ import { createJournaledDisk } from './journaled-disk.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-checkpoints-'))
 afterAll(() => rmSync(folder, { recursive: true }))
-const crypto = await createRealCrypto(generateKeys())
+const crypto = createRealCrypto(generateKeys())
 const [N0, N1] = [nodeId(0), nodeId(1)]
 const optionsOf = (id: NodeId): Parameters<typeof bootstrapNode>[0] => ({
   id,

@@ -58,7 +58,7 @@ async function twoNodes(
   awaitsStart = false,
   election_timeout = config.election_timeout,
 ): Promise<readonly [Host, Host]> {
-  const [founded] = await createClusters(
+  const [founded] = createClusters(
     [{ name: ONLY_CLUSTER, nodes: NODES, others: [] }],
     { config, rootToken: 'root', given: [] },
     clock,
@@ -89,7 +89,7 @@ async function twoNodes(
       pauseTimes,
       recording: 'off',
     }
-    const crypto = await createRealCrypto(founded.identity.keys)
+    const crypto = createRealCrypto(founded.identity.keys)
     const memory = createMemoryStorage((through) => node.flushed(through))
     const rows: WalIndex[] = []
     const storage: NodeStorage = {

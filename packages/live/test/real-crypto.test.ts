@@ -33,8 +33,8 @@ const INNER = 'hvs.ABCDEFGHIJKLMNOPQRSTUVWX'
 let crypto: CryptoPort
 let other: CryptoPort
 beforeAll(async () => {
-  crypto = await createRealCrypto(KEYS)
-  other = await createRealCrypto(generateKeys())
+  crypto = createRealCrypto(KEYS)
+  other = createRealCrypto(generateKeys())
 })
 
 const nonces = fc.uint8Array({ minLength: SEAL_NONCE_BYTES, maxLength: SEAL_NONCE_BYTES })
@@ -204,13 +204,19 @@ describe('random', () => {
 
   test('uses the given source, without other changes', async () => {
     let next = 0
-    const seeded = await createRealCrypto(KEYS, (length) => Uint8Array.from({ length }, () => next++ & 255))
+    const seeded = createRealCrypto(KEYS, (length) => Uint8Array.from({ length }, () => next++ & 255))
     expect(seeded.random(3)).toEqual(Uint8Array.of(0, 1, 2))
     expect(seeded.random(2)).toEqual(Uint8Array.of(3, 4))
     expect(seeded.mac(Uint8Array.of(1))).toEqual(crypto.mac(Uint8Array.of(1)))
     expect(seeded.saltedId(INNER)).toBe(crypto.saltedId(INNER))
-    const first = sealBatchToken(await createRealCrypto(KEYS, (length) => new Uint8Array(length)), batchEntry())
-    const again = sealBatchToken(await createRealCrypto(KEYS, (length) => new Uint8Array(length)), batchEntry())
+    const first = sealBatchToken(
+      createRealCrypto(KEYS, (length) => new Uint8Array(length)),
+      batchEntry(),
+    )
+    const again = sealBatchToken(
+      createRealCrypto(KEYS, (length) => new Uint8Array(length)),
+      batchEntry(),
+    )
     expect(first).toBe(again)
   })
 })
@@ -231,13 +237,13 @@ describe('keys', () => {
     ['indexKey', { ...KEYS, indexKey: '' }],
     ['sealKey', { ...KEYS, sealKey: new Uint8Array(16) }],
     ['saltKey', { ...KEYS, saltKey: new Uint8Array(33) }],
-  ])('with an invalid %s are rejected, without showing the key', async (name, keys) => {
-    await expect(createRealCrypto(keys)).rejects.toThrow(new RegExp(`^${name} of the cluster keys (?!.*secret)`))
+  ])('with an invalid %s are rejected, without showing the key', (name, keys) => {
+    expect(() => createRealCrypto(keys)).toThrow(new RegExp(`^${name} of the cluster keys (?!.*secret)`))
   })
 
   test('are copied', async () => {
     const keys = generateKeys()
-    const port = await createRealCrypto(keys)
+    const port = createRealCrypto(keys)
     const [before, nonce] = [port.saltedId('a'), new Uint8Array(SEAL_NONCE_BYTES)]
     const sealed = port.seal(Uint8Array.of(7), nonce)
     keys.sealKey.fill(0)

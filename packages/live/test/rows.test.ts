@@ -47,7 +47,7 @@ describe('a row', () => {
       term: term(1),
       config: DEFAULT_SERVER_CONFIG,
     }
-    const { entries } = bootstrapCluster(options, 'root', [], micros(1), await createRealCrypto(generateKeys()))
+    const { entries } = bootstrapCluster(options, 'root', [], micros(1), createRealCrypto(generateKeys()))
     const { bytes } = packRow(entries)
     for (const name of ['saltedId', 'grantedTtl']) {
       expect(JSON.stringify(entries)).toContain(name)

@@ -14,7 +14,7 @@ const KEYS = {
 }
 
 let source: RandomStream | null = null
-const real = await createRealCrypto(KEYS, (length) => {
+const real = createRealCrypto(KEYS, (length) => {
   if (source === null) throw new Error('the cluster has no stream yet')
   return source.bytes(length)
 })

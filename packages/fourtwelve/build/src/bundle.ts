@@ -1,10 +1,12 @@
 /** Bundles the compiled packages into one folder, with the files that they read. */
 
-import { cpSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown, type OutputOptions, type Plugin } from 'rolldown'
 import { listMutants } from './list-mutants.ts'
+import { loadOnUse, type Exports } from './load-on-use.ts'
 import { compiled, PACKAGES, readManifest, ROOT, TO } from './paths.ts'
 
 /** An entry keeps its file name, so `new URL('./node-worker.js', import.meta.url)` finds it in the bundle, too. */
@@ -13,11 +15,14 @@ const ENTRIES = [
   'fourtwelve/dist/index.js',
   'fourtwelve/dist/compare/workload-worker.js',
   'fourtwelve/dist/fuzz/fuzz-worker.js',
-  'server/dist/cluster/node-worker.js',
-  'live/dist/setup/read-disk.js',
   'mutants/dist/all-mutants.js',
   'mutants/dist/hooks.js',
 ].map((path) => join(PACKAGES, path))
+
+/** What a live cluster starts. Each is one CommonJS file, which loads faster than ES modules and can have a code cache. */
+const NODE_WORKER = join(PACKAGES, 'server/dist/cluster/node-worker.js')
+const READ_DISK = join(PACKAGES, 'live/dist/setup/read-disk.js')
+const inStart = (name: string): string => join(PACKAGES, 'fourtwelve/build/dist/start', name)
 
 /** Data files have other paths in the package than in a clone. An entry that is not listed fails the build. */
 const locateFiles: Plugin = {
@@ -26,9 +31,10 @@ const locateFiles: Plugin = {
     filter: { code: 'import.meta' },
     handler(code, id) {
       for (const [, path = ''] of code.matchAll(/new URL\('(\.[^']+\.js)', import\.meta\.url\)/g))
-        if (dirname(path) !== '.' || !ENTRIES.includes(join(dirname(id), path)))
+        if (dirname(path) !== '.' || ![...ENTRIES, NODE_WORKER, READ_DISK].includes(join(dirname(id), path)))
           throw new Error(`${id} loads ${path}: keep both in one folder, and add it to ENTRIES`)
       return code
+        .replaceAll(/(?<=new URL\('\.\/(?:node-worker|read-disk))\.js'/g, ".cjs'")
         .replaceAll(/(?<=new URL\(')[./]+\/(scenarios\/|package\.json)'/g, "../$1'")
         .replaceAll(/import\.meta\.resolve\('(@fourtwelve\/page\/[\w-]+)'\)/g, (_, name: string) => {
           const file = fileURLToPath(import.meta.resolve(name))
@@ -39,7 +45,63 @@ const locateFiles: Plugin = {
   },
 }
 
-async function bundle(input: string[], output: OutputOptions, plugins: Plugin[]): Promise<string[]> {
+const CERTIFICATE = join(PACKAGES, 'server/dist/cluster/self-signed-certificate.js')
+
+/** `serve` has a bundle of its own, which never runs another command. Certificates are a fifth of it, and rare. */
+const onlyServe: Plugin = {
+  name: 'only-serve',
+  resolveId(id, importer = '', { kind }) {
+    if (kind !== 'dynamic-import' || !id.startsWith('.')) return null
+    if (join(dirname(importer), id) === CERTIFICATE) return { id: `./${basename(id, '.js')}.cjs`, external: true }
+    return importer === compiled('main.js') && !id.startsWith('./serve/') ? { id: './main.js', external: true } : null
+  },
+}
+
+const SLOW_TO_LOAD: Exports = {
+  'string-width': ['default'],
+  '@noble/ciphers/aes.js': ['gcm'],
+  '@noble/curves/ed25519.js': ['ed25519'],
+  '@noble/curves/nist.js': ['p256', 'p384', 'p521'],
+}
+
+/** V8 reads a text without other characters several times as fast, and keeps it in half the memory. */
+const onlyAscii: Plugin = {
+  name: 'only-ascii',
+  generateBundle(_, files) {
+    for (const file of Object.values(files))
+      if (file.type === 'chunk')
+        file.code = file.code.replaceAll(
+          /[\u0080-\uffff]/g,
+          (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+        )
+  },
+}
+
+/** Finding and compiling their files takes a fifth of a node's start. Only the native part of LMDB stays outside. */
+const withDependencies: Plugin = {
+  name: 'with-dependencies',
+  options: (options) => ({ ...options, external: [] }),
+  resolveId(id) {
+    // Without its native part, which is optional.
+    if (id === 'msgpackr') return join(ROOT, 'node_modules/msgpackr/index.js')
+    if (id !== 'ordered-binary') return null
+    // It calls `eval`, so its variables must keep their names.
+    cpSync(createRequire(import.meta.url).resolve(id), join(TO, 'dist/ordered-binary.cjs'))
+    return { id: './ordered-binary.cjs', external: true }
+  },
+  // LMDB looks for its native part from the place of its own files.
+  intro: "const locateLmdb = () => require('node:url').pathToFileURL(require.resolve('lmdb')).href;",
+  transform: {
+    filter: { id: /node_modules.lmdb./ },
+    handler: (code) => code.replaceAll('import.meta.url', 'locateLmdb()'),
+  },
+}
+
+async function bundle(
+  input: string[] | Record<string, string>,
+  output: OutputOptions,
+  plugins: Plugin[],
+): Promise<string[]> {
   // The root package is installed with the same bundle, so its dependencies are what the bundle leaves out.
   const { dependencies = {} } = readManifest(ROOT)
   const build = await rolldown({
@@ -55,8 +117,26 @@ async function bundle(input: string[], output: OutputOptions, plugins: Plugin[])
 
 /** Returns the paths of all bundled modules. */
 export async function bundleAll(): Promise<string[]> {
-  // For `require`, also in jest, which cannot load ES modules. Its threads are those of the ES module.
-  const names = { entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' }
-  await bundle([compiled('index.js')], { format: 'cjs', ...names }, [locateFiles])
-  return bundle(ENTRIES, { format: 'esm', chunkFileNames: '[name]-[hash].js' }, [listMutants, locateFiles])
+  // For `require`, also in jest, which cannot load ES modules.
+  const commonJs = { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' } as const
+  await bundle([compiled('index.js'), CERTIFICATE], commonJs, [locateFiles])
+  // Code from a cache cannot use `import()`.
+  const oneFile = { ...commonJs, codeSplitting: false, dynamicImportInCjs: false }
+  const ofServe = await bundle({ serve: compiled('serve-main.js') }, oneFile, [
+    onlyServe,
+    loadOnUse(SLOW_TO_LOAD),
+    withDependencies,
+    locateFiles,
+    onlyAscii,
+  ])
+  await bundle({ node: NODE_WORKER }, oneFile, [loadOnUse(SLOW_TO_LOAD), withDependencies, locateFiles, onlyAscii])
+  await bundle([READ_DISK], oneFile, [withDependencies])
+  await bundle([inStart('node-worker.js')], oneFile, [])
+  await bundle([inStart('bin.js')], { format: 'cjs', dir: join(TO, 'bin'), entryFileNames: 'fourtwelve.js' }, [])
+  writeFileSync(join(TO, 'bin/package.json'), '{ "type": "commonjs" }\n')
+  const ofOthers = await bundle(ENTRIES, { format: 'esm', chunkFileNames: '[name]-[hash].js' }, [
+    listMutants,
+    locateFiles,
+  ])
+  return [...ofServe, ...ofOthers, join(ROOT, 'node_modules/ordered-binary/index.js')]
 }

@@ -5,7 +5,7 @@
  * What is native or large stays a dependency. The rest is bundled, because one file loads faster than hundreds.
  */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { bundleAll } from './bundle.ts'
 import { copyTypes, declareForRequire } from './declarations.ts'
@@ -78,7 +78,7 @@ writeFileSync(join(TO, 'types/index.d.cts'), await declareForRequire())
 writeFileSync(LICENSES, collectLicenses([...modules, ...FONTS]))
 writeFileSync(join(TO, 'package.json'), `${JSON.stringify(createManifest(), null, 2)}\n`)
 for (const file of ['README.md', 'LICENSE']) copyDocument(file)
-cpSync(join(PACKAGES, 'fourtwelve/bin'), join(TO, 'bin'), { recursive: true })
+chmodSync(join(TO, 'bin/fourtwelve.js'), 0o755)
 cpSync(join(ROOT, 'scenarios'), join(TO, 'scenarios'), {
   recursive: true,
   filter: (path) => basename(path) !== 'expected' && !path.endsWith('.txt'),

@@ -16,7 +16,7 @@ export async function realCryptoFor(scenario: Scenario): Promise<((random: Rando
   const keys = createRandomStreams(scenario.seed).stream('keys of the cluster')
   // The simulation provides the stream after this port is created.
   let source: RandomStream | null = null
-  const port = await createRealCrypto(
+  const port = createRealCrypto(
     {
       indexKey: randomUuid(createFakeCrypto(scenario.name, keys)),
       sealKey: keys.bytes(KEY_BYTES),

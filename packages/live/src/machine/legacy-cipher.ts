@@ -1,6 +1,6 @@
 /** The cipher of batch tokens from data directories of format 2: XChaCha20-Poly1305. */
 
-import sodium from 'libsodium-wrappers'
+import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
 
 const NONCE_BYTES = 24
 
@@ -8,7 +8,7 @@ const NONCE_BYTES = 24
 export function openLegacy(blob: Uint8Array, key: Uint8Array): Uint8Array | null {
   const [nonce, sealed] = [blob.subarray(0, NONCE_BYTES), blob.subarray(NONCE_BYTES)]
   try {
-    return sodium.crypto_aead_xchacha20poly1305_ietf_decrypt(null, sealed, null, nonce, key)
+    return xchacha20poly1305(key, nonce).decrypt(sealed)
   } catch {
     return null
   }

@@ -1,12 +1,11 @@
 /**
- * The crypto port with real cryptography: HMAC-SHA256 from node:crypto, ChaCha20-Poly1305 and BLAKE2b from libsodium.
- * Random bytes come from node:crypto, because libsodium needs four for each.
+ * The crypto port with real cryptography: HMAC-SHA256 and random bytes from node:crypto, ChaCha20-Poly1305 and BLAKE2b
+ * from @noble. node:crypto has no BLAKE2b with a key, and is slower at encrypting a text as short as a token.
  */
 
 import { createHmac, createSecretKey, randomFillSync, randomUUID } from 'node:crypto'
-// libsodium has only the default export, which is complete when it is ready. The named exports in its types do not
-// exist.
-import sodium from 'libsodium-wrappers'
+import { chacha20poly1305 } from '@noble/ciphers/chacha.js'
+import { blake2b } from '@noble/hashes/blake2.js'
 import { SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
 import { openLegacy } from './legacy-cipher.ts'
 
@@ -27,32 +26,28 @@ export const generateKeys = (): ClusterKeys => ({
 })
 
 /**
- * Waits for libsodium to load. Throws for invalid keys.
+ * Throws for invalid keys.
  * @param random replaces the random bytes of the operating system, for reproducible runs. It must return a new array.
  */
-export async function createRealCrypto(
-  keys: ClusterKeys,
-  random: (length: number) => Uint8Array = pooledRandom,
-): Promise<CryptoPort> {
+export function createRealCrypto(keys: ClusterKeys, random: (length: number) => Uint8Array = pooledRandom): CryptoPort {
   checkKeys(keys)
-  await sodium.ready
   const indexKey = createSecretKey(keys.indexKey, 'ascii')
   const sealKey = keys.sealKey.slice()
-  const saltKey = keys.saltKey.slice()
+  const salt = { key: keys.saltKey.slice(), dkLen: SALTED_ID_BYTES }
   return {
     random,
     mac: (data) => new Uint8Array(createHmac('sha256', indexKey).update(data).digest()),
     seal: (plain, nonce) => seal(plain, nonce, sealKey),
     open: (sealed, nonce) => open(sealed, nonce, sealKey),
     openLegacy: (blob) => openLegacy(blob, sealKey),
-    saltedId: (id) => `h${sodium.crypto_generichash(SALTED_ID_BYTES, utf8(id), saltKey, 'hex')}`,
+    saltedId: (id) => `h${Buffer.from(blake2b(utf8(id), salt)).toString('hex')}`,
   }
 }
 
 const KEY_BYTES = 32
 const SALTED_ID_BYTES = 32
 const SEAL_TAG_BYTES = 16
-const DECRYPTION_FAILED = 'ciphertext cannot be decrypted'
+const DECRYPTION_FAILED = 'invalid tag'
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 
 function checkKeys(keys: ClusterKeys): void {
@@ -72,16 +67,16 @@ function seal(plain: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array
   if (nonce.length !== SEAL_NONCE_BYTES) {
     throw new Error(`a nonce must have ${SEAL_NONCE_BYTES} bytes, not ${nonce.length}: get them from random()`)
   }
-  return sodium.crypto_aead_chacha20poly1305_ietf_encrypt(plain, null, null, nonce, key)
+  return chacha20poly1305(key, nonce).encrypt(plain)
 }
 
 function open(sealed: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array | null {
   if (nonce.length !== SEAL_NONCE_BYTES || sealed.length < SEAL_TAG_BYTES) return null
   try {
-    return sodium.crypto_aead_chacha20poly1305_ietf_decrypt(null, sealed, null, nonce, key)
+    return chacha20poly1305(key, nonce).decrypt(sealed)
   } catch (error) {
-    // libsodium throws this for an invalid tag. Any other error is a bug.
-    if (error instanceof Error && error.message.startsWith(DECRYPTION_FAILED)) return null
+    // Any other error is a bug.
+    if (error instanceof Error && error.message.includes(DECRYPTION_FAILED)) return null
     throw error
   }
 }

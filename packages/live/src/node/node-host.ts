@@ -66,7 +66,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   const links = createNodeLinks(current)
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
-    const crypto = await createRealCrypto(own.identity.keys)
+    const crypto = createRealCrypto(own.identity.keys)
     const { state, isRecovered } = await loadNode(storage, own, clock, crypto)
     if (isRecovered) {
       const { term, log } = state.raft

@@ -56,7 +56,7 @@ export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {
   if (folder === null || mode === 'memory') return
   const storage = openLmdbStorage(folder, mode, () => undefined)
   try {
-    await loadNode(storage, setup, clock, await createRealCrypto(identity.keys))
+    await loadNode(storage, setup, clock, createRealCrypto(identity.keys))
   } finally {
     await storage.close()
   }

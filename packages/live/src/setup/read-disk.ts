@@ -41,20 +41,21 @@ function verifyFreePages({ root, meta }: Tables): void {
   })
 }
 
-const [formatNumber, ...paths] = process.argv.slice(2)
-const diskFormat = LEGACY_FORMATS.get(Number(formatNumber)) ?? DISK_FORMAT
-writeSync(1, 'started\n')
-try {
+async function readDisks([formatNumber, ...paths]: readonly string[]): Promise<void> {
+  const format = LEGACY_FORMATS.get(Number(formatNumber)) ?? DISK_FORMAT
+  writeSync(1, 'started\n')
   for (const path of paths) {
     const tables = openTables(path, 'existing')
-    verifyValues(tables, diskFormat)
-    verifyState(tables, diskFormat)
+    verifyValues(tables, format)
+    verifyState(tables, format)
     verifyFreePages(tables)
     await tables.root.close()
     writeSync(1, '\n')
   }
-} catch (error) {
+}
+
+readDisks(process.argv.slice(2)).catch((error: unknown) => {
   // The errors of the decoder may quote secrets.
   if (error instanceof DiskDamage) writeSync(1, error.message)
   process.exit(1)
-}
+})

@@ -18,18 +18,21 @@ let spares: Spare[] = []
 /** Without the flags of the process: `--import tsx` would slow each thread down, and `--input-type` would stop it. */
 const startThread = (entry: URL): Worker => new Worker(entry, { execArgv: [] })
 
-/** Starts threads for `takeThread`. */
+/** Starts threads for `takeThread`, until there are `count` of them. */
 export function prepareThreads(entry: URL, count: number): void {
-  for (let at = 0; at < count && spares.length < SPARES_MAX; at++) {
-    const spare: Spare = { entry: entry.href, worker: startThread(entry), hasEnded: false }
-    const onEnd = (): void => {
-      spare.hasEnded = true
-    }
-    // `takeThread` starts another one, which reports the error.
-    spare.worker.on('error', onEnd).on('exit', onEnd)
-    spare.worker.unref()
-    spares.push(spare)
+  while (spares.length < Math.min(count, SPARES_MAX)) addSpareThread(entry, startThread(entry))
+}
+
+/** Keeps a thread that runs `entry` for `takeThread`. */
+export function addSpareThread(entry: URL, worker: Worker): void {
+  const spare: Spare = { entry: entry.href, worker, hasEnded: false }
+  const onEnd = (): void => {
+    spare.hasEnded = true
   }
+  // `takeThread` starts another one, which reports the error.
+  worker.on('error', onEnd).on('exit', onEnd)
+  worker.unref()
+  spares.push(spare)
 }
 
 /** A thread that runs `entry`, which waits for its first message. */

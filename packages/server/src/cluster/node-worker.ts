@@ -30,12 +30,13 @@ const REQUESTS_PER_START = 2 ** 30
 /** Health checks of load balancers would fill the history. */
 const UNRECORDED_PATH = 'sys/health'
 
-await startWorker()
+/** Resolves when the node is ready; with false if the thread was not needed. A rejection ends the thread. */
+export const started: Promise<boolean> = startWorker()
 
-async function startWorker(): Promise<void> {
+async function startWorker(): Promise<boolean> {
   if (parentPort === null) throw new Error('this module is the entry of a thread: start it as a worker')
   const first = await firstMessage(parentPort)
-  if (first === NOT_NEEDED) return
+  if (first === NOT_NEEDED) return false
   const { setup, extra } = first
   const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls } = extra as WorkerExtra
   const node = await hostNode(setup, parentPort)
@@ -52,6 +53,7 @@ async function startWorker(): Promise<void> {
   })
   await server.listen(port, host)
   node.ready(null)
+  return true
 }
 
 function listNodeHeaders(config: ServerConfig): readonly string[] {

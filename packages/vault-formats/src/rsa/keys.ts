@@ -55,9 +55,9 @@ function randomPrime(crypto: CryptoPort, bits: number): bigint {
   const ready = crypto.rsa?.takePrime(bits)
   if (ready !== undefined && ready > highBits && ready % PUBLIC_EXPONENT !== 1n) return ready
   const start = bytesToNumberBE(crypto.random(bits / 8)) | highBits | 1n
-  const remainders = SMALL_PRIMES.map((small) => Number(start % BigInt(small)))
+  const remainders = listSmallPrimes().map((small) => Number(start % BigInt(small)))
   for (let distance = 0; distance < PRIME_DISTANCE_MAX; distance += 2) {
-    if (SMALL_PRIMES.some((small, at) => ((remainders[at] ?? 0) + distance) % small === 0)) continue
+    if (listSmallPrimes().some((small, at) => ((remainders[at] ?? 0) + distance) % small === 0)) continue
     const candidate = start + BigInt(distance)
     // One Fermat test: hardly any composite number of this size passes it.
     if (candidate % PUBLIC_EXPONENT !== 1n && pow(2n, candidate - 1n, candidate) === 1n) return candidate
@@ -66,7 +66,9 @@ function randomPrime(crypto: CryptoPort, bits: number): bigint {
 }
 
 /** They rule out most candidates at little cost. */
-const SMALL_PRIMES: readonly number[] = primesBelow(6_000)
+const listSmallPrimes = (): readonly number[] => (smallPrimes ??= primesBelow(6_000))
+/** Found at their first use, because every start would wait for them. */
+let smallPrimes: readonly number[] | undefined
 
 function primesBelow(limit: number): readonly number[] {
   const primes: number[] = []
