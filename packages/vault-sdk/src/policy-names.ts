@@ -15,12 +15,13 @@ export function normalizePolicyNames(names: readonly string[], addDefault: boole
   return [...normalized].sort()
 }
 
-/**
- * Whether two lists name the same policies, in the same case. `default` is ignored, because tokens get it by
- * themselves.
- */
+/** Whether two lists name the same policies. `default` is ignored, because tokens get it by themselves. */
 export function equalButDefault(a: readonly string[], b: readonly string[]): boolean {
   const comparable = (names: readonly string[]): string =>
-    JSON.stringify([...new Set(names)].filter((name) => name !== DEFAULT_POLICY_NAME).sort())
+    JSON.stringify(
+      [...new Set(names.map((name) => name.trim().toLowerCase()))]
+        .filter((name) => name !== DEFAULT_POLICY_NAME)
+        .sort(),
+    )
   return comparable(a) === comparable(b)
 }

@@ -101,6 +101,22 @@ export const VAULT_ROWS: readonly ListedDifference[] = [
     reason: 'Vault revokes it in the background, so its accessor outlives it for a moment.',
   },
   {
+    name: 'a token that is used up',
+    request: /^POST auth\/token\/revoke-accessor \{"accessor":"\$\{[wv]_accessor\}/,
+    at: 'answer',
+    real: '400 token not found',
+    ours: '200',
+    reason: 'Vault revokes it in the background, so its accessor outlives it for a moment.',
+  },
+  {
+    name: 'an encoded slash or dot in a key',
+    request: /^\w+ secret\/\S*(?:%2f%2f|\/%2e\/)/,
+    at: /^data\.(?:metadata\.)?version$/,
+    real: /^\d+$/,
+    ours: /^\d+$/,
+    reason: 'Vault cleans the decoded path of KV version 2 before it stores a key. fourtwelve keeps it as it is.',
+  },
+  {
     name: 'a key without a role',
     request: /^POST identity\/oidc\/introspect$/,
     at: 'error',

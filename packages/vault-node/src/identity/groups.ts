@@ -123,6 +123,7 @@ function write(context: RequestContext): Outcome {
   const withId = id === '' ? undefined : groupWithId(context, id)
   if (given.id !== undefined && withId === undefined)
     return errorOutcome(400, id === '' ? 'empty group ID' : 'invalid group ID')
+  if (given.id === undefined && given.name === '') return errorOutcome(400, 'empty group name')
   const withName = name === '' ? undefined : groupNamed(context, name)
   if (withId !== undefined && withName !== undefined && withId.id !== withName.id)
     return errorOutcome(400, 'group name is already in use')

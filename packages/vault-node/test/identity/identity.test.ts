@@ -66,6 +66,7 @@ describe('entities', () => {
     }
     expect(node.ask('POST', 'identity/lookup/entity', { id: 'other' }).status).toBe(204)
     expect(node.ask('POST', 'identity/lookup/entity')).toMatchObject(refusal('query parameter not supplied'))
+    expect(node.ask('POST', 'identity/group', { name: '' })).toMatchObject(refusal('empty group name'))
     expect(node.ask('POST', 'identity/entity', { policies: ['root'] })).toMatchObject(
       refusal('policies cannot contain root'),
     )

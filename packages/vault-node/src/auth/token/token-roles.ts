@@ -222,10 +222,12 @@ function batchConflict({ orphan, period, renewable, explicitMaxTtl }: TokenRole)
   return explicitMaxTtl === 0 ? null : 'tokens with an explicit max TTL'
 }
 
-function warningsOf(given: Given, { explicitMaxTtl }: TokenRole, maxTtl: number): readonly string[] {
+function warningsOf(given: Given, role: TokenRole, maxTtl: number): readonly string[] {
   const both = (['period', 'bound_cidrs', 'explicit_max_ttl'] as const)
     .filter((name) => given[name] !== undefined && given[`token_${name}`] !== undefined)
     .map((name) => `Both 'token_${name}' and deprecated '${name}' value supplied, ignoring the deprecated value`)
+  // Unless the request has the newer name, Vault looks only at the value of the older one.
+  const explicitMaxTtl = given.token_explicit_max_ttl ?? role.older.explicitMaxTtl ?? 0
   if (explicitMaxTtl <= maxTtl) return both
   const tooLong = `Given explicit max TTL of ${explicitMaxTtl} is greater than system/mount allowed value of ${maxTtl} seconds`
   return [

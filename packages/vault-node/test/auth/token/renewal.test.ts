@@ -124,10 +124,10 @@ describe("a user's token", () => {
     })
   })
 
-  it('is not renewed if the user has a policy in upper case, because tokens have it in lower case', () => {
+  it('is renewed if the user has a policy in upper case, although tokens have it in lower case', () => {
     node.ask('POST', 'auth/userpass/users/eve', { password: 'pw', token_policies: 'Ops' })
     const token = tokenOf(node.ask('POST', 'auth/userpass/login/eve', { password: 'pw' }, null))
-    expect(renew(token).status).toBe(500)
+    expect(renew(token).status).toBe(200)
   })
 
   it('is not renewed if the user was deleted, without an error', () => {

@@ -29,6 +29,11 @@ test('a role decides which policies its tokens may have', () => {
   )
 })
 
+test('a later write repeats the warning about an explicit max TTL only for the older name', () => {
+  expect([role({ token_explicit_max_ttl: '99999h' }).status, role({}).status]).toEqual([200, 204])
+  expect([role({ explicit_max_ttl: '99999h' }).status, role({}).status]).toEqual([200, 200])
+})
+
 test('of two limits, the lower one counts', () => {
   role({ token_period: '1h', token_explicit_max_ttl: '2h', token_num_uses: 5, path_suffix: 'rev1' })
   const reply = create({ policies: ['default'], period: '30m', explicit_max_ttl: '3h', num_uses: 9 })
