@@ -178,7 +178,8 @@ async function unseal(node: Server, key: string): Promise<void> {
 }
 
 export async function ask(node: Server, method: string, path: string, body?: object): Promise<Record<string, unknown>> {
-  const headers = { 'X-Vault-Token': node.token }
+  // With `consistency_missing_header_forward`, a sealed node would try to forward a request without the second one.
+  const headers = { 'X-Vault-Token': node.token, 'X-Vault-Inconsistent': 'fail' }
   const response = await fetch(`${node.address}/v1/${path}`, { method, headers, body: JSON.stringify(body) ?? null })
   if (!response.ok) throw new Error(`${path} returned ${response.status}: ${await response.text()}`)
   return response.status === 204 ? {} : ((await response.json()) as Record<string, unknown>)

@@ -4,7 +4,6 @@
  */
 
 import type { CryptoPort } from './crypto-port.ts'
-import type { ReplyRecord } from './history.ts'
 import { decodeIndexState, encodeIndexState, isIndexStateError, type IndexState } from './index-state.ts'
 import { decodeOpenBaoIndex, encodeOpenBaoIndex, encodeOpenBaoToken } from './openbao-index.ts'
 import { encodeServiceToken } from './service-token.ts'
@@ -43,8 +42,16 @@ export interface Dialect {
   readonly unknownToken: 'denied' | 'forwarded'
   /** Whether a standby forwards a write at once, or only when its handler comes to store something. */
   readonly writes: 'forwarded' | 'tried-first'
-  /** Whether a standby that serves reads has a status and parameters of its own in `sys/health`. */
-  readonly hasPerformanceHealth: boolean
+  /** Whether a standby calls the active node for a part of a request, such as its token, or forwards all. */
+  readonly callsActive: boolean
+  /** Whether a standby holds the response to a forwarded write until it has applied that write. */
+  readonly waitsForWrites: boolean
+  /** Whether a standby goes on serving reads when it has lost the active node. */
+  readonly readsAlone: boolean
+  /** Whether responses name the type of their mount. */
+  readonly namesMountType: boolean
+  /** The parameter of `sys/health` with which a standby that serves reads returns 200. */
+  readonly standbyOk: 'perfstandbyok' | 'standbyok'
 }
 
 const VAULT: Dialect = {
@@ -65,7 +72,11 @@ const VAULT: Dialect = {
   newToken: 'behind',
   unknownToken: 'denied',
   writes: 'forwarded',
-  hasPerformanceHealth: true,
+  callsActive: true,
+  waitsForWrites: true,
+  readsAlone: false,
+  namesMountType: true,
+  standbyOk: 'perfstandbyok',
 }
 
 const OPENBAO: Dialect = {
@@ -86,7 +97,11 @@ const OPENBAO: Dialect = {
   newToken: 'denied',
   unknownToken: 'forwarded',
   writes: 'tried-first',
-  hasPerformanceHealth: false,
+  callsActive: false,
+  waitsForWrites: false,
+  readsAlone: true,
+  namesMountType: false,
+  standbyOk: 'standbyok',
 }
 
 export const DIALECTS: Readonly<Record<DialectName, Dialect>> = { vault: VAULT, openbao: OPENBAO }
@@ -99,14 +114,19 @@ export const dialectOf = ({ dialect }: { readonly dialect?: DialectName | undefi
 export const dialectOfIndex = (header: string): Dialect | null =>
   Object.values(DIALECTS).find((dialect) => dialect.decodeIndex(header) !== null) ?? null
 
+/** Of a `ReplyRecord`. */
+interface RecordedReply {
+  readonly status: number
+  readonly errors: readonly string[]
+  readonly behind?: true
+}
+
 /**
  * Whether a reply, or its record in a history, says that the node has not applied what the request requires. It holds
  * for both dialects. A 429 alone does not say so: that of a quota has an error, and that of `sys/health` has no list of
  * errors.
  */
-export function isBehind(
-  reply: Pick<VaultReply, 'status' | 'body'> | Pick<ReplyRecord, 'status' | 'errors' | 'behind'>,
-): boolean {
+export function isBehind(reply: Pick<VaultReply, 'status' | 'body'> | RecordedReply): boolean {
   if (reply.status !== OPENBAO.behind.status) return reply.status === VAULT.behind.status
   if (!('body' in reply)) return reply.behind === true
   const errors = reply.body?.['errors']

@@ -8,9 +8,9 @@
  */
 
 import type { DialectName } from './dialect.ts'
+import type { ListenerStanza } from './listener.ts'
 import type { Micros } from './micros.ts'
 import type { Uint64 } from './protobuf.ts'
-import type { ListenerStanza } from './server-config.ts'
 import type { Switches } from './switches.ts'
 import type { ClusterId, ClusterName, Epoch, LinkId, NodeId, Term, WalIndex } from './wal.ts'
 import type { ServeInfo } from './vault-reply.ts'

@@ -67,6 +67,7 @@ export {
   type IndexState,
 } from './index-state.ts'
 export { encodeReplyBody, isJsonObject, orderKeys, sortKeys, type JsonObject, type JsonValue } from './json.ts'
+export { FALLBACK_BEHAVIORS, type FallbackBehavior, type ListenerStanza } from './listener.ts'
 export {
   formatDuration,
   micros,
@@ -78,7 +79,7 @@ export {
   wholeSeconds,
   type Micros,
 } from './micros.ts'
-export { decodeOpenBaoIndex, readOpenBaoTokenIndex, type OpenBaoIndex } from './openbao-index.ts'
+export { decodeOpenBaoIndex, readOpenBaoHeader, readOpenBaoTokenIndex, type OpenBaoIndex } from './openbao-index.ts'
 export { parseTypedDuration } from './typed-duration.ts'
 export type { Uint64 } from './protobuf.ts'
 export { callRecord, hasBodyToken, completeReply, replyDraft, replyRecord, type ReplyDraft } from './request-records.ts'
@@ -141,11 +142,8 @@ export {
 export {
   DEFAULT_SERVER_CONFIG,
   DEFAULT_SERVER_CONFIGS,
-  FALLBACK_BEHAVIORS,
   runSettings,
   UNAUTHENTICATED_ACCESS,
-  type FallbackBehavior,
-  type ListenerStanza,
   type ReplicationStanza,
   type ServerConfig,
   type UnauthenticatedAccess,

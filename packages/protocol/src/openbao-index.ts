@@ -3,9 +3,10 @@
 import { base64OfText, fromBase64, fromUtf8, utf8 } from './bytes.ts'
 import type { CryptoPort } from './crypto-port.ts'
 import { parseUint64 } from './index-state.ts'
-import { bytesField, pushBytesField, readFields, type Uint64 } from './protobuf.ts'
-import { signServiceToken, type ServiceToken } from './service-token.ts'
-import type { WalIndex } from './wal.ts'
+import { isJsonObject, type JsonObject, type JsonValue } from './json.ts'
+import { pushBytesField, pushNumberField, readFields, type Uint64 } from './protobuf.ts'
+import { DECIMAL_INDEX_FIELD, readDecimalIndex, signServiceToken, type ServiceToken } from './service-token.ts'
+import type { Epoch, WalIndex } from './wal.ts'
 
 export interface OpenBaoIndex {
   readonly clusterId: string
@@ -13,15 +14,15 @@ export interface OpenBaoIndex {
 }
 
 const HEADER = /^\{"cluster":"([\w-]+)","value":"(\d+)"\}$/
-const TOKEN_INDEX_FIELD = 50
 
 export const encodeOpenBaoIndex = (clusterId: string, index: WalIndex): string =>
   base64OfText(`{"cluster":"${clusterId}","value":"${index}"}`)
 
-export function encodeOpenBaoToken(crypto: CryptoPort, inner: string, index: WalIndex): string {
+export function encodeOpenBaoToken(crypto: CryptoPort, inner: string, index: WalIndex, epoch: Epoch): string {
   const fields: number[] = []
   pushBytesField(fields, 1, utf8(inner))
-  pushBytesField(fields, TOKEN_INDEX_FIELD, utf8(String(index)))
+  pushNumberField(fields, 3, epoch)
+  pushBytesField(fields, DECIMAL_INDEX_FIELD, utf8(String(index)))
   return signServiceToken(crypto, new Uint8Array(fields))
 }
 
@@ -33,6 +34,27 @@ export function decodeOpenBaoIndex(header: string): OpenBaoIndex | null {
   return clusterId === undefined || index === null ? null : { clusterId, index }
 }
 
+/** Reads X-Vault-Index as a server of this cluster does. `none` is also for the index of another cluster. */
+export function readOpenBaoHeader(header: string, clusterId: string): number | 'none' | 'unreadable' | 'malformed' {
+  if (header === '') return 'none'
+  const fields = parseFields(header)
+  const [cluster, value] = [fields?.['cluster'] ?? '', fields?.['value'] ?? '']
+  if (fields === null || typeof cluster !== 'string' || typeof value !== 'string') return 'malformed'
+  if (cluster !== clusterId || value === '') return 'none'
+  const index = parseUint64(value)
+  return index === null ? 'unreadable' : Number(index)
+}
+
+function parseFields(header: string): JsonObject | null {
+  const bytes = fromBase64(header)
+  try {
+    const value = JSON.parse((bytes === null ? null : fromUtf8(bytes)) ?? '') as JsonValue
+    return isJsonObject(value) ? value : null
+  } catch {
+    return null
+  }
+}
+
 /** Null for a token of Vault, which has no such field. */
 export const readOpenBaoTokenIndex = ({ signed }: ServiceToken): Uint64 | null =>
-  parseUint64(fromUtf8(bytesField(readFields(signed) ?? [], TOKEN_INDEX_FIELD)) ?? '')
+  readDecimalIndex(readFields(signed) ?? [])

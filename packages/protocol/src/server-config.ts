@@ -4,6 +4,7 @@
 
 import type { DialectName } from './dialect.ts'
 import type { ForwardingAllowed, RunRecord } from './history.ts'
+import type { ListenerStanza } from './listener.ts'
 import { micros, MICROS_PER_SECOND, milliseconds, type Micros } from './micros.ts'
 import { DEFAULT_SWITCHES, type Switches } from './switches.ts'
 
@@ -19,19 +20,6 @@ export interface ReplicationStanza {
    * 1, and so is that of `serve`. Here it is 0, because the writes would be in every history.
    */
   readonly replication_canary_write_interval_seconds: number
-}
-
-export const FALLBACK_BEHAVIORS = ['fail', 'forward-active-node'] as const
-export type FallbackBehavior = (typeof FALLBACK_BEHAVIORS)[number]
-
-/** The options of OpenBao's `listener` stanza that bear on standbys (docs/openbao.md#options). */
-export interface ListenerStanza {
-  /** How long a request with `await-state` waits for its index. */
-  readonly consistency_max_index_wait: Micros
-  /** What happens after that, unless the request says it. */
-  readonly consistency_fallback_behavior: FallbackBehavior
-  /** A standby forwards every request that has neither X-Vault-Index nor X-Vault-Inconsistent. */
-  readonly consistency_missing_header_forward: boolean
 }
 
 /** Operations that need a token since Vault 2.0, unless `enable_unauthenticated_access` lists them. */
@@ -118,7 +106,6 @@ export const DEFAULT_SERVER_CONFIGS: Readonly<Record<DialectName, ServerConfig>>
       invalid_token_text: 'one-error',
       forwarded_reply_wait: 'off',
       kv_preflight: '403',
-      new_kv2_mount: 'ready',
       consistent_tokens: 'off',
     },
     version: '2.7.2',

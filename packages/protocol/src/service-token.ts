@@ -6,6 +6,7 @@
 
 import { base64Url, fromBase64Url, fromUtf8, constantTimeEqual, utf8 } from './bytes.ts'
 import type { CryptoPort } from './crypto-port.ts'
+import { parseUint64 } from './index-state.ts'
 import {
   bytesField,
   numberField,
@@ -13,6 +14,7 @@ import {
   pushBytesHeader,
   pushNumberField,
   readFields,
+  type ProtoField,
   type Uint64,
 } from './protobuf.ts'
 import type { Epoch, WalIndex } from './wal.ts'
@@ -74,10 +76,16 @@ export function decodeServiceToken(token: string): ServiceToken | TokenError {
     mac: bytesField(outer, 2),
     signed,
     inner,
-    localIndex: numberField(fields, 2),
+    localIndex: numberField(fields, 2) || (readDecimalIndex(fields) ?? 0),
     indexEpoch: numberField(fields, 3),
   }
 }
+
+/** OpenBao has its index here, as a text, in place of Vault's number. */
+export const DECIMAL_INDEX_FIELD = 50
+
+export const readDecimalIndex = (fields: readonly ProtoField[]): Uint64 | null =>
+  parseUint64(fromUtf8(bytesField(fields, DECIMAL_INDEX_FIELD)) ?? '')
 
 /** Whether this cluster signed the token. The MAC does not cover the version, so it is compared too. */
 export const hasValidMac = (crypto: CryptoPort, token: ServiceToken): boolean =>

@@ -33,6 +33,8 @@ export const FORWARD_CAUSES = [
   'new-token', // allow_forwarding_via_token, and the token's index is not applied here
   'limited-use', // the token has a use count
   'unknown-entity', // the token's entity is not known here
+  'unknown-token', // OpenBao: the token is not known here
+  'missing-header', // OpenBao: consistency_missing_header_forward, and the request has neither header
   'always', // paths that only the active node handles
   'plain-standby', // not a performance standby
   'write', // only the active node writes

@@ -31,6 +31,7 @@ import {
   nextRequestToPrimary,
   releaseFromPrimary,
 } from './replication/follow-primary.ts'
+import { endWaits } from './request/await-state.ts'
 import { canReleaseHeld, receiveOrHold, releaseHeld } from './request/hold.ts'
 import { timeOutWaits } from './response/respond.ts'
 import type { NodeState } from './state/node-state.ts'
@@ -58,6 +59,7 @@ export function step(
     node.stepsDown = false
     stepDown(turn)
   }
+  if (node.waiting.states.length > 0) endWaits(turn)
   return endTurn(turn)
 }
 
@@ -135,7 +137,7 @@ export function endTurn(turn: Turn): readonly Effect[] {
   if (canReleaseHeld(node) || (node.revocations.length > 0 && !isAtUncommittedLimit(node.raft)))
     effects.push({ kind: 'continue' })
   const tickAt = earlier(
-    earlier(nextTick(node.raft), nextEcho(node)),
+    earlier(earlier(nextTick(node.raft), nextEcho(node)), node.waiting.states.nextDeadline()),
     earlier(nextRequestToPrimary(node), node.failover.transition?.endsAt ?? null),
   )
   const deadline = earlier(

@@ -77,6 +77,8 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
   always: () => 'unknown',
   'plain-standby': () => 'unknown',
   'unknown-entity': () => 'unknown',
+  'unknown-token': () => 'unknown',
+  'missing-header': () => 'unknown',
 }
 
 const isTokenAhead = (token: TokenRecord | undefined, applied: number): boolean =>

@@ -1,10 +1,19 @@
 /** Options and limits of the HTTP server of a node. */
 
 import type { SendResult } from '@fourtwelve/cluster'
-import { MICROS_PER_SECOND, micros, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  micros,
+  MICROS_PER_SECOND,
+  type DialectName,
+  type Micros,
+  type NodeId,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 
 export interface VaultServerOptions {
   readonly node: NodeId
+  /** Default: `vault`. */
+  readonly dialect?: DialectName
   /** Passes a request to the node. Only the first call of `onResult` counts. */
   serve(request: VaultRequest, onResult: (result: SendResult) => void): void
   /** Whether this is the active node, and the token permits the request. Only then is a large snapshot kept. */

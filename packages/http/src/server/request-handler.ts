@@ -4,6 +4,7 @@
  */
 
 import {
+  inconsistentFields,
   NO_BODY,
   SNAPSHOT_TYPE,
   type Method,
@@ -48,7 +49,7 @@ const TIMED_OUT = errorResponse(500, '1 error occurred:\n\t* context deadline ex
 export function createRequestHandler(options: VaultServerOptions): HttpServerOptions['handle'] {
   const { nodeHeaders = [] } = options
   return (request, send, remoteAddress, remotePort) => {
-    const headers = readVaultHeaders(request.headers)
+    const headers = readVaultHeaders(request.headers, options.dialect)
     const respond = (response: HttpResponse, node: string = options.node): void =>
       send(withNamespace(headers, withNodeName(nodeHeaders, node, response)))
 
@@ -76,7 +77,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       query: target.query,
       token,
       index,
-      inconsistent,
+      inconsistent: inconsistent[0] ?? '',
       forward,
       noForwarding,
       remoteAddress: addressOf(remoteAddress, headers, options),
@@ -84,6 +85,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       userAgent: headers.userAgent,
       wrapTtl,
       body,
+      ...(inconsistent.length === 0 || options.dialect !== 'openbao' ? null : inconsistentFields(inconsistent)),
       ...(headers.wrapFormat === 'jwt' ? { wrapsAsJwt: true } : {}),
     }
     options.serve(vaultRequest, (result) => {

@@ -3,13 +3,15 @@
  * (docs/vault/http.md#request-headers).
  */
 
+import type { DialectName } from '@fourtwelve/protocol'
 import { CLIENT_ADDRESS_HEADER } from '../wire/debug-headers.ts'
 
 export interface VaultHeaders {
   readonly token: string | null
-  /** All values, from repeated headers and from lists separated by commas. */
+  /** All values, from repeated headers and, for Vault, from lists separated by commas. */
   readonly index: readonly string[]
-  readonly inconsistent: string
+  /** All lines. */
+  readonly inconsistent: readonly string[]
   readonly forward: string
   readonly noForwarding: boolean
   /** X-Vault-Wrap-TTL; empty if absent. */
@@ -25,13 +27,14 @@ export interface VaultHeaders {
   readonly clientAddress: string | null
 }
 
-const NO_INDEX: readonly string[] = []
+const NO_VALUES: readonly string[] = []
 const BEARER = 'Bearer '
 
 /** `headers`: alternating names, in lower case, and values. Of a repeated header, the first value counts. */
-export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
+export function readVaultHeaders(headers: readonly string[], dialect: DialectName = 'vault'): VaultHeaders {
   const found: { -readonly [K in keyof VaultHeaders]?: VaultHeaders[K] } = {}
-  let index = NO_INDEX
+  let index = NO_VALUES
+  let inconsistent = NO_VALUES
   let bearer: string | null = null
   for (let at = 0; at + 1 < headers.length; at += 2) {
     const value = headers[at + 1] ?? ''
@@ -43,10 +46,10 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
         if (value.startsWith(BEARER)) bearer ??= value.slice(BEARER.length).trim()
         break
       case 'x-vault-index':
-        index = [...index, ...indexValues(value)]
+        index = [...index, ...(dialect === 'vault' ? indexValues(value) : [value])]
         break
       case 'x-vault-inconsistent':
-        found.inconsistent ??= value
+        inconsistent = [...inconsistent, value]
         break
       case 'x-vault-forward':
         found.forward ??= value
@@ -79,7 +82,7 @@ export function readVaultHeaders(headers: readonly string[]): VaultHeaders {
   return {
     token: found.token || bearer || null,
     index,
-    inconsistent: found.inconsistent ?? '',
+    inconsistent,
     forward: found.forward ?? '',
     noForwarding: found.noForwarding ?? false,
     wrapTtl: found.wrapTtl ?? '',

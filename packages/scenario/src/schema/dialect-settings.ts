@@ -5,7 +5,13 @@ import type { z } from 'zod'
 import type { GivenServerConfig } from './server.ts'
 
 /** The switches that OpenBao shares with Vault. */
-const OPENBAO_SWITCHES: readonly SwitchName[] = ['lease_entry', 'alias_metadata', 'user_lockout', 'failover']
+const OPENBAO_SWITCHES: readonly SwitchName[] = [
+  'lease_entry',
+  'new_kv2_mount',
+  'alias_metadata',
+  'user_lockout',
+  'failover',
+]
 
 /** By the path of Vault's setting. */
 const OPENBAO_HAS: Readonly<Record<string, string>> = {

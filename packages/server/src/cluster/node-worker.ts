@@ -43,6 +43,7 @@ async function startWorker(): Promise<boolean> {
   const firstRequest = setup.firstRequest + starts * REQUESTS_PER_START
   const server = createVaultServer({
     node: setup.id,
+    dialect: setup.config.dialect,
     serve: withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls)),
     isPermitted: (request) => node.isPermitted(request),
     addressOf: (id) => addresses[id] ?? null,

@@ -18,7 +18,7 @@ import type { AuditDevice, AuditedHeaders } from '../records/audit-device.ts'
 import { settingsOf } from '../records/settings.ts'
 import { REVOCATION_PENDING, type TokenEntry } from '../records/token-entry.ts'
 import type { Turn } from '../state/turn.ts'
-import { builtinVersion } from '../state/version.ts'
+import { builtinVersion, isEnterprise } from '../state/version.ts'
 import { hashData, hashesOf, hashFields, type Hash } from './hash.ts'
 
 /** `auth` and `request`, which both kinds of entries have. */
@@ -34,7 +34,7 @@ export function describeRequest(turn: Turn, request: ResolvedRequest, device: Au
     token === undefined
       ? { token_type: 'default' }
       : { client_token: secret(http.token ?? ''), accessor: clientAccessor, ...describeToken(token) }
-  const isFromStandby = origin.kind === 'standby' && turn.node.config.switches.edition === 'enterprise'
+  const isFromStandby = origin.kind === 'standby' && isEnterprise(turn.node.config)
   return withoutEmpty({
     auth: token === undefined && !isAllowed ? null : withoutEmpty({ ...own, policy_results: { allowed: isAllowed } }),
     forwarded_from: isFromStandby ? origin.node : '',

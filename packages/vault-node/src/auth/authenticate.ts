@@ -4,6 +4,7 @@
  * counts, so a standby forwards every request with a limited-use token.
  */
 
+import { dialectOf } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { invalidToken, reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
@@ -15,7 +16,7 @@ import { write, type Turn } from '../state/turn.ts'
 import { tokenKey } from '../storage/keys.ts'
 import { findToken, LEASE_MISSING, type TokenLookup } from '../tokens/find-token.ts'
 import { checkWrappingToken } from '../wrapping/wrapping-token.ts'
-import { checkTokenIndex } from './index-checks.ts'
+import { checkTokenIndex, MISSING_STATE } from './index-checks.ts'
 
 /** With its last use, a token is pending revocation. */
 export type Authentication = { readonly kind: 'accepted'; readonly token: PresentedToken } | Decision
@@ -23,7 +24,8 @@ export type Authentication = { readonly kind: 'accepted'; readonly token: Presen
 export function authenticate(turn: Turn, request: ResolvedRequest): Authentication {
   const { node, crypto, now } = turn
   const { token } = request.http
-  if (token === null || token === '') return checkWrappingToken(turn, request) ?? reject(403, 'permission denied')
+  if (token === null || token === '')
+    return checkWrappingToken(turn, request) ?? forwardUnknown(node, request) ?? reject(403, 'permission denied')
   const decision = skipsTokenIndex(node, request) ? null : checkTokenIndex(node, crypto, token)
   if (decision !== null) return decision
   const found = findToken(node, crypto, now, token)
@@ -36,13 +38,19 @@ export function authenticate(turn: Turn, request: ResolvedRequest): Authenticati
     case 'found':
       return isUsableFrom(found.token.entry, request.http.remoteAddress)
         ? countUse(turn, request, found.token)
-        : WRONG_ADDRESS
+        : (forwardUnknown(node, request) ?? WRONG_ADDRESS)
     case 'lease-missing':
-      return MISSING_LEASE
+      return forwardUnknown(node, request) ?? MISSING_LEASE
     case 'absent':
-      return rejectAfterLookup(403, invalidToken(node.config))
+      return forwardUnknown(node, request) ?? rejectAfterLookup(403, invalidToken(node.config))
   }
 }
+
+/** An OpenBao standby forwards a caller that it does not know, but not in the preflight of `bao kv`. */
+const forwardUnknown = (node: NodeState, { route }: ResolvedRequest): Decision | null =>
+  node.role !== 'active' && dialectOf(node.config).unknownToken === 'forwarded' && route?.spec?.kvPreflight !== true
+    ? { kind: 'forward', cause: 'unknown-token' }
+    : null
 
 /** To Vault, the preflight of `vault kv` is a path that needs no token (docs/vault/requests.md#kv-preflight). */
 const skipsTokenIndex = ({ config }: NodeState, { route }: ResolvedRequest): boolean =>
@@ -78,13 +86,16 @@ export function checkTokenOfLogin(turn: Turn, request: ResolvedRequest): Decisio
   return checkSentToken(turn, request) ?? checkWrappingToken(turn, request)
 }
 
-function checkSentToken({ node, crypto, now }: Turn, { http: { token } }: ResolvedRequest): Decision | null {
+function checkSentToken({ node, crypto, now }: Turn, request: ResolvedRequest): Decision | null {
+  const { token } = request.http
   if (token === null || token === '' || node.role === 'active') return null
   const forwardsNewTokens = node.config.replication.allow_forwarding_via_token === 'new_token'
   const decision = forwardsNewTokens ? checkTokenIndex(node, crypto, token) : null
   if (decision !== null) return decision
   const found = findToken(node, crypto, now, token)
-  return found.kind === 'lease-missing' ? MISSING_LEASE : checkLimitedUse(node, found)
+  return found.kind === 'lease-missing'
+    ? (forwardUnknown(node, request) ?? MISSING_LEASE)
+    : checkLimitedUse(node, found)
 }
 
 /**
@@ -97,7 +108,7 @@ export function checkBodyToken({ node, crypto }: Turn, { route, data }: Resolved
   if (typeof token !== 'string' || token === '') return null
   const decision = checkTokenIndex(node, crypto, token)
   // The request's own token was looked up.
-  return decision?.kind === 'reject' && decision.status !== 412 ? rejectAfterLookup(403, 'bad token') : decision
+  return decision?.kind === 'reject' && decision !== MISSING_STATE ? rejectAfterLookup(403, 'bad token') : decision
 }
 
 /**

@@ -1,15 +1,17 @@
 /**
  * The two index checks: has this node applied what X-Vault-Index requires, and what the token itself requires?
  * (docs/vault/requests.md#index-check)
- * Invariant: nothing waits for an index. The order of the token's checks is Vault's.
+ * Invariant: nothing here waits for an index. The order of the token's checks is Vault's.
  */
 
 import {
   decodeIndexState,
+  dialectOf,
   hasValidIndexMac,
   hex,
   isConsistentToken,
   isIndexStateError,
+  readOpenBaoHeader,
   type CryptoPort,
   type IndexState,
 } from '@fourtwelve/protocol'
@@ -19,6 +21,12 @@ import { isSecondary, primaryIndex, primaryPosition } from '../records/replicati
 import type { NodeState } from '../state/node-state.ts'
 
 export const MISSING_STATE: Decision = reject(412, 'required index state not present')
+/** OpenBao's answer to a token whose index the standby lacks. */
+const DENIED_NEW_TOKEN: Decision = reject(403, 'permission denied')
+
+/** Whether an index is the reason. Such a request is not audited. */
+export const isIndexRejection = (decision: Decision): boolean =>
+  decision === MISSING_STATE || decision === DENIED_NEW_TOKEN
 
 /** What a value of X-Vault-Index requires of this node. */
 export type RequiredState = Pick<IndexState, 'localIndex' | 'replicatedIndex'>
@@ -32,9 +40,15 @@ export const readIndexHeaders = (
   values.length === 0 || node.config.switches.edition === 'community'
     ? NO_STATES
     : values.map((value) => {
+        if (node.config.dialect === 'openbao') return requiredByOpenBao(node, value)
         const state = decodeIndexState(value)
         return isIndexStateError(state) || !hasValidIndexMac(crypto, state) ? null : requiredHere(node, state)
       })
+
+function requiredByOpenBao({ cluster }: NodeState, value: string): RequiredState | null {
+  const localIndex = readOpenBaoHeader(value, cluster)
+  return typeof localIndex === 'number' ? { localIndex, replicatedIndex: 0 } : null
+}
 
 const NO_STATES: readonly (RequiredState | null)[] = []
 
@@ -50,8 +64,9 @@ function requiredHere(node: NodeState, state: IndexState): RequiredState | null 
     : null
 }
 
-/** Whether the node lacks what the values of X-Vault-Index require. */
+/** Whether the node lacks what the values of X-Vault-Index require, unless its dialect has checked that first. */
 export function isStateMissing(node: NodeState, states: readonly (RequiredState | null)[]): boolean {
+  if (states.length === 0 || dialectOf(node.config).indexCheck === 'first') return false
   const { invalid_index, multiple_indexes } = node.config.switches
   const counted = invalid_index === 'ignore' ? states.filter((state) => state !== null) : states
   if (counted.length === 0) return false
@@ -94,6 +109,7 @@ export function checkTokenIndex(node: NodeState, crypto: CryptoPort, token: stri
     return isLost ? badToken(node, 'token of a lost generation') : null
   }
   if (decoded.localIndex <= node.localIndex) return null
+  if (dialectOf(node.config).newToken === 'denied') return isStandby ? DENIED_NEW_TOKEN : null
   return isStandby && replication.allow_forwarding_via_token === 'new_token' ? FORWARD_NEW_TOKEN : MISSING_STATE
 }
 

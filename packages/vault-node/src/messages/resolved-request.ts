@@ -117,6 +117,8 @@ export interface PathTraits extends InputTraits {
   readonly revokes?: true
   /** Its response contains nothing that is stored, so it does not wait for a commit. */
   readonly skipsCommitWait?: true
+  /** Below `sys/`: an OpenBao standby runs its handler until that writes, as it does for all other mounts. */
+  readonly triedFirst?: true
   /** Only the active node handles it: a standby forwards it without checking the token. */
   readonly alwaysForward?: true
   /** A standby does not forward it, but sends the client to the active node. */

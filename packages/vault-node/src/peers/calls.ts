@@ -7,6 +7,7 @@
 
 import {
   clusterOf,
+  dialectOf,
   micros,
   NO_INDEX,
   type ForwardCause,
@@ -19,24 +20,21 @@ import { errorList } from '@fourtwelve/vault-formats'
 import type { Content } from '@fourtwelve/vault-sdk'
 import { withDisplayName } from '../audit/audit-log.ts'
 import { planExternalGroups } from '../auth/external-groups.ts'
-import { lockUser } from '../auth/lockout.ts'
-import { ensureIdentity, registerLogin, sealLogin } from '../auth/login.ts'
-import { createToken } from '../auth/token/create.ts'
-import { storeSecret } from '../leases/issue-secret.ts'
+import { sealLogin } from '../auth/login.ts'
 import type { ActiveCall, ActiveResult, LoginDraft } from '../messages/active-call.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import type { CallMessage, PeerReply } from '../messages/peer-message.ts'
-import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
+import type { ResolvedRequest } from '../messages/resolved-request.ts'
 import { findCurrentEntityId } from '../records/entity.ts'
 import { errorReply, replyOf } from '../response/reply.ts'
 import { ownWork, respond, respondToStandby, respondWith, WAITING_MAX } from '../response/respond.ts'
 import { effectiveRole, knownActive, UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
 import type { AfterCall, AfterReply, PendingCall } from '../state/pending.ts'
 import type { Turn } from '../state/turn.ts'
-import { storeWrapped, wrapIfWanted } from '../wrapping/wrap-response.ts'
+import { wrapIfWanted } from '../wrapping/wrap-response.ts'
 import { callPrimary, identityCall } from './call-primary.ts'
 import { reachableActive } from './failover.ts'
-import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from './overload.ts'
+import { performCall } from './perform-call.ts'
 
 export const NO_ACTIVE_NODE = 'local node not active but active cluster node not found'
 
@@ -83,7 +81,9 @@ function finish(turn: Turn, request: ResolvedRequest, content: Content): void {
  * alias and groups are up to date.
  */
 function completeLogin(turn: Turn, request: ResolvedRequest, draft: LoginDraft): void {
-  if (draft.type === 'service') return callActive(turn, request, { kind: 'register-login', draft }, { kind: 'result' })
+  const isForwarded = turn.node.role !== 'active' && !dialectOf(turn.node.config).callsActive
+  if (draft.type === 'service' || isForwarded)
+    return callActive(turn, request, { kind: 'register-login', draft }, { kind: 'result' })
   const { alias, metadata, groups } = draft
   const entityId = findCurrentEntityId(turn.node, alias, metadata)
   const { mountAccessor } = alias
@@ -107,7 +107,8 @@ function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next
     const error = callPrimary(turn, caller, (number) => ({ kind: 'call', call: number, id, what: first }))
     return error === null ? undefined : finishCall(turn, request, next, error)
   }
-  if (call.kind === 'create-token' && node.config.switches.token_create === 'forward')
+  const { callsActive } = dialectOf(node.config)
+  if (!callsActive || (call.kind === 'create-token' && node.config.switches.token_create === 'forward'))
     return forward(turn, request, 'write')
   send(turn, request, next, (id) => ({ kind: 'call', call: id, id: request.id, what: call }))
 }
@@ -115,27 +116,6 @@ function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next
 /** The active node has done its part. */
 export const finishCall = (turn: Turn, request: ResolvedRequest, next: AfterCall, result: ActiveResult): void =>
   finish(turn, request, contentAfter(turn, next, result))
-
-/** Only on the active node, for its own requests and for those of standbys. */
-export function performCall(turn: Turn, request: RequestId, call: ActiveCall): ActiveResult {
-  const isToken = call.kind === 'create-token' || call.kind === 'register-login'
-  if (call.kind !== 'lock-user' && !admitWrite(turn)) return isToken ? OVERLOADED_BY_TOKENS : OVERLOADED
-  switch (call.kind) {
-    case 'create-token':
-      return createToken(turn, request, call)
-    case 'register-login':
-      return registerLogin(turn, request, call.draft)
-    case 'ensure-entity':
-      return ensureIdentity(turn, request, call)
-    case 'issue-secret':
-      return storeSecret(turn, request, call.secret)
-    case 'wrap-response':
-      return storeWrapped(turn, request, call.wrapping)
-    case 'lock-user':
-      lockUser(turn, request, call)
-      return { kind: 'done' }
-  }
-}
 
 function contentAfter(turn: Turn, next: AfterCall, result: ActiveResult): Content {
   if (next.kind === 'content') return next.content
@@ -159,7 +139,9 @@ export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCaus
     return respond(turn, request, errorReply(400, 'cannot forward local-only request'), 'nothing')
   if (active === null) return respond(turn, request, errorReply(500, NO_ACTIVE_NODE), 'nothing')
   const isRedirected =
-    isLocal || request.route?.spec?.redirects === true || (cause !== 'write' && request.http.noForwarding)
+    isLocal ||
+    request.route?.spec?.redirects === true ||
+    (request.http.noForwarding && (cause !== 'write' || dialectOf(turn.node.config).writes === 'tried-first'))
   if (isRedirected) return respond(turn, request, redirectTo(active), 'nothing')
   send(turn, request, { kind: 'relay', cause }, (call) => ({
     kind: 'forward',
@@ -210,6 +192,7 @@ function relay(
   const isWrite = cause === 'write'
   // No client reads the state of a plain standby.
   const waits =
+    dialectOf(turn.node.config).waitsForWrites &&
     effectiveRole(turn.node) === 'performance-standby' &&
     (isWrite || turn.node.config.switches.forwarded_reply_wait === 'on')
   // In a secondary, the primary may have written it, in another log.

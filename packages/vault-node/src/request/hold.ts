@@ -10,7 +10,7 @@ import { respond, WAITING_MAX } from '../response/respond.ts'
 import type { NodeState } from '../state/node-state.ts'
 import type { Turn } from '../state/turn.ts'
 import { FROM_CLIENT, resolveRequest } from './resolve.ts'
-import { receiveRequest } from './serve.ts'
+import { receiveRequest, resumeRequest } from './serve.ts'
 
 export function receiveOrHold(turn: Turn, id: RequestId, request: VaultRequest): void {
   const { transition, held } = turn.node.failover
@@ -31,5 +31,7 @@ export const canReleaseHeld = ({ failover: { transition, held } }: NodeState): b
 /** Handles the oldest one. */
 export function releaseHeld(turn: Turn): void {
   const next = turn.node.failover.held.take()
-  if (next !== undefined) receiveRequest(turn, next.id, next.request)
+  if (next === undefined) return
+  if (next.resumed === undefined) receiveRequest(turn, next.id, next.request)
+  else resumeRequest(turn, next.id, next.request, next.resumed.headers)
 }

@@ -7,7 +7,7 @@
  * - Each request gets one response.
  */
 
-import type { JsonObject, VaultRequest } from '@fourtwelve/protocol'
+import { dialectOf, type JsonObject, type VaultRequest } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import {
   errorOutcome,
@@ -18,7 +18,7 @@ import {
 } from '@fourtwelve/vault-sdk'
 import { auditRequest } from '../audit/audit-log.ts'
 import { authenticate, checkBodyToken, checkEntity, checkTokenOfLogin } from '../auth/authenticate.ts'
-import { MISSING_STATE } from '../auth/index-checks.ts'
+import { isIndexRejection, MISSING_STATE } from '../auth/index-checks.ts'
 import { isLockoutEnabled } from '../auth/lockout.ts'
 import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
 import { reject, type Decision, type Outcome } from '../messages/outcome.ts'
@@ -31,13 +31,21 @@ import { admitWrite, OVERLOADED } from '../peers/overload.ts'
 import { REVOCATION_PENDING, type PresentedToken } from '../records/token-entry.ts'
 import { errorReply } from '../response/reply.ts'
 import { respond, respondWith } from '../response/respond.ts'
-import { conditionError, effectiveRole, UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
+import {
+  conditionError,
+  effectiveRole,
+  isSealed,
+  UNCOMMITTED_LIMIT_REACHED,
+  VAULT_IS_SEALED,
+} from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { ReadOnlyStorage, type Turn } from '../state/turn.ts'
+import { ReadOnlyStorage, WriteOnStandby, type Turn } from '../state/turn.ts'
 import { isUpgrading, WAITING_FOR_UPGRADE } from '../state/upgrading-mounts.ts'
 import { startRevocation } from '../tokens/revoke-tree.ts'
-import { readWrapTtl } from '../wrapping/wrap-ttl.ts'
+import { readWrapTtl, wrapSecondsOf } from '../wrapping/wrap-ttl.ts'
 import { authorize, isCreating } from './authorize.ts'
+import { awaitIndex, fallBack } from './await-state.ts'
+import { checkConsistencyHeaders } from './consistency-headers.ts'
 import { pathHelp } from './path-help.ts'
 import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
@@ -47,11 +55,33 @@ import { validateStruct } from './struct-fields.ts'
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
   const request = resolveRequest(turn, id, http, FROM_CLIENT)
   const limit = checkRateLimit(turn, http)
-  if (limit === null) return serve(turn, request)
+  if (limit === null) return admit(turn, request, true)
   const limited = limit.headers === null ? request : { ...request, headers: limit.headers }
-  if (limit.isAllowed) return serve(turn, limited)
+  if (limit.isAllowed) return admit(turn, limited, true)
   const error = `request path "${pathInNamespace(turn.node, request)}": rate limit quota exceeded`
   respond(turn, limited, errorReply(429, error), 'nothing')
+}
+
+/** After its wait for an index. It is resolved again, because the node has applied more, but not counted again. */
+export function resumeRequest(
+  turn: Turn,
+  id: RequestId,
+  http: VaultRequest,
+  headers: ResolvedRequest['headers'],
+): void {
+  const request = resolveRequest(turn, id, http, FROM_CLIENT)
+  admit(turn, headers === undefined ? request : { ...request, headers }, false)
+}
+
+/** OpenBao decides about the consistency headers before it serves a request. */
+function admit(turn: Turn, request: RoutedRequest, mayWait: boolean): void {
+  if (dialectOf(turn.node.config).indexCheck !== 'first') return serve(turn, request)
+  const decision = checkConsistencyHeaders(turn.node, request.http)
+  if (decision === null) return serve(turn, request)
+  if (decision.kind === 'missing-index')
+    return (decision.waits && mayWait ? awaitIndex : fallBack)(turn, request, decision)
+  const sealed = decision.kind === 'forward' && isSealed(turn.node)
+  carryOut(turn, request, sealed ? reject(VAULT_IS_SEALED.status, VAULT_IS_SEALED.error) : decision)
 }
 
 export function serve(turn: Turn, request: RoutedRequest): void {
@@ -59,12 +89,15 @@ export function serve(turn: Turn, request: RoutedRequest): void {
   const spec = request.route?.spec
   if (spec?.nodeLocal === true) return handle(turn, request, null, false)
   const isOpen = needsNoToken(node, spec)
+  const { indexCheck, callsActive } = dialectOf(node.config)
+  const readsHeaders = indexCheck === 'after-forwarding'
   const decision =
-    checkForwardingHeaders(node, request) ?? // not allowed: 400
+    (readsHeaders ? checkForwardingHeaders(node, request) : null) ?? // not allowed: 400
     checkCondition(node, request) ?? // sealed: 503; in a DR secondary: 400
-    forwardFromStandby(node, request) ?? // by header, or from a plain standby
+    forwardFromStandby(node, request, readsHeaders) ?? // by header, or from a plain standby
     checkSyntax(request) ?? // 400
     (spec?.alwaysForward === true && node.role !== 'active' ? ALWAYS_FORWARDED : null) ??
+    (callsActive ? null : forwardWrapped(node, request)) ??
     (request.isStateMissing ? MISSING_STATE : null) ?? // X-Vault-Index: 412
     (isOpen ? checkTokenOfLogin(turn, request) : null)
   if (decision !== null) return carryOut(turn, request, decision)
@@ -98,11 +131,15 @@ const auditRejection = (
   token: PresentedToken | null,
   decision: Decision,
 ): ResolvedRequest =>
-  decision.kind === 'reject' && decision.status !== 412
+  decision.kind === 'reject' && !isIndexRejection(decision)
     ? auditRequest(turn, request, token, { error: decision.error })
     : request
 
 const ALWAYS_FORWARDED: Decision = { kind: 'forward', cause: 'always' }
+
+/** Only the active node stores a wrapped response. */
+const forwardWrapped = ({ role }: NodeState, { http }: ResolvedRequest): Decision | null =>
+  role !== 'active' && wrapSecondsOf(http) > 0 ? ALWAYS_FORWARDED : null
 
 function carryOut(turn: Turn, request: ResolvedRequest, decision: Decision): void {
   if (decision.kind === 'forward') forward(turn, request, decision.cause)
@@ -133,10 +170,14 @@ function checkCondition(node: NodeState, { route }: ResolvedRequest): Decision |
 }
 
 /** On request of the client, or because a plain standby handles nothing itself. */
-function forwardFromStandby(node: NodeState, { http, route, isStateMissing }: ResolvedRequest): Decision | null {
+function forwardFromStandby(
+  node: NodeState,
+  { http, route, isStateMissing }: ResolvedRequest,
+  readsHeaders: boolean,
+): Decision | null {
   const role = effectiveRole(node)
   if (role === 'active') return null
-  if (route?.spec?.neverForward !== true) {
+  if (readsHeaders && route?.spec?.neverForward !== true) {
     if (http.forward === 'active-node') return { kind: 'forward', cause: 'header' }
     if (http.forward === '' && http.inconsistent === FORWARD_IF_BEHIND && isStateMissing)
       return { kind: 'forward', cause: 'inconsistent-header' }
@@ -178,7 +219,10 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
   if (spec.needsUpgrade === true && isUpgrading(turn, mount)) return respondWith(turn, request, WAITING_FOR_UPGRADE)
   const context = { turn, request, mount, path, params, data, token, sudo }
   const on = operation.writesIf?.(context) === true ? 'active' : operation.on
-  if (on === 'active' && node.role !== 'active') return forward(turn, received, 'write')
+  if (on === 'active' && node.role !== 'active') {
+    const tried = isTriedFirst(node, mount, spec, operation) ? unlessWriting(() => operation.handle(context)) : null
+    return tried === null ? forward(turn, received, 'write') : complete(turn, request, tried)
+  }
   const tooLong = on === 'any' ? null : pathSizeError(path)
   if (tooLong !== null) return respondWith(turn, request, wrappedErrorOutcome(500, tooLong))
   if (on === 'active' && !admitWrite(turn)) return respondWith(turn, request, OVERLOADED)
@@ -198,6 +242,26 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
     sudo,
   }))
   if (error !== null) respondWith(turn, request, error)
+}
+
+/**
+ * Whether a standby runs a handler that may write, so that an error or a success without a write is final
+ * (docs/openbao.md#without-headers). Most handlers of `sys/` change more than storage, and an RSA key takes too long.
+ */
+const isTriedFirst = ({ config }: NodeState, mount: Mount, spec: PathSpec, operation: OperationSpec): boolean =>
+  dialectOf(config).writes === 'tried-first' &&
+  (spec.triedFirst === true || !mount.type.endsWith('system')) &&
+  operation.writesIf === undefined &&
+  spec.newRsaBits === undefined
+
+/** Null: it has come to a write. */
+function unlessWriting(run: () => Outcome): Outcome | null {
+  try {
+    return run()
+  } catch (error) {
+    if (error instanceof WriteOnStandby) return null
+    throw error
+  }
 }
 
 /** Null: this cluster is a secondary, and only its primary may write this. */

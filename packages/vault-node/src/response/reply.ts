@@ -1,20 +1,21 @@
 /**
  * From the content of a response to the reply that a client receives: envelope, errors, warnings, X-Vault-Index
  * (docs/vault/http.md#envelope).
- * Invariant: envelope keys are in Vault's order; every error is `{"errors": [...]}`; X-Vault-Index is on successful
- * replies to requests that wrote, and nowhere else (docs/vault/replication.md#index-on-responses).
+ * Invariant: envelope keys are in Vault's order; every error is `{"errors": [...]}`; Vault's X-Vault-Index is on
+ * successful replies to requests that wrote, and nowhere else (docs/vault/replication.md#index-on-responses).
  */
 
 import {
+  dialectOf,
   encodeIndexState,
   isJsonObject,
   NO_INDEX,
   randomUuid,
   sortKeys,
+  walIndex,
   type CryptoPort,
   type JsonObject,
   type VaultReply,
-  walIndex,
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { entriesBetween } from '@fourtwelve/raft'
@@ -28,6 +29,7 @@ import { listFieldWarnings, NO_EFFECT_HEADER } from './field-warnings.ts'
 /** `wrote`: the last index that was written for the request; 0 for none. */
 export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
   const reply = withFieldWarnings(turn, request, injectData(request, plainReplyOf(turn, request, content)))
+  if (dialectOf(turn.node.config).indexOn === 'successes') return withLatestIndex(turn, request, reply)
   // Vault writes plain and text responses before it adds the index (docs/vault/replication.md#index-on-responses).
   const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)
   return isIndexed ? withIndex(turn, request, reply, wrote) : reply
@@ -35,6 +37,14 @@ export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, 
 
 const showsIndex = ({ node }: Turn, { route }: ResolvedRequest): boolean =>
   route?.spec?.revokes !== true || node.config.switches.index_on_revoke === 'on'
+
+/** OpenBao names what the node has applied, in every reply of a backend that is no error. A 404 with data is none. */
+function withLatestIndex({ node, crypto }: Turn, { route }: ResolvedRequest, reply: VaultReply): VaultReply {
+  if (route?.spec?.nodeLocal === true || reply.body?.['errors'] !== undefined) return reply
+  const { localIndex, raft, config, cluster } = node
+  const index = route?.spec?.skipsCommitWait === true ? walIndex(Math.min(localIndex, raft.log.committed)) : localIndex
+  return { ...reply, index: dialectOf(config).encodeIndex(crypto, cluster, index, NO_INDEX) }
+}
 
 /** Adds X-Vault-Index to a successful reply. */
 function withIndex(turn: Turn, { primary }: ResolvedRequest, reply: VaultReply, wrote: WalIndex): VaultReply {
@@ -78,7 +88,7 @@ export function plainReplyOf(turn: Turn, request: ResolvedRequest, content: Cont
         return {
           status,
           index: null,
-          body: envelope(turn.crypto, { data, warnings: content.warnings }, '', request.audit?.id),
+          body: envelope(turn, { data, warnings: content.warnings }, '', request.audit?.id),
         }
       return enveloped(turn, request, 200, { data, leaseDuration, warnings: warningsOf(request, content.warnings) })
     }
@@ -104,7 +114,7 @@ export function plainReplyOf(turn: Turn, request: ResolvedRequest, content: Cont
         ? errorReply(404, '')
         : enveloped(turn, request, 404, content)
     case 'wrap-info':
-      return { status: 200, index: null, body: envelope(turn.crypto, { wrapInfo: content.info }, '') }
+      return { status: 200, index: null, body: envelope(turn, { wrapInfo: content.info }, '') }
     case 'error':
       return errorReply(content.status, content.wrapped === true ? errorList(content.error) : content.error)
     case 'plain':
@@ -145,11 +155,18 @@ function enveloped(turn: Turn, { route, audit }: ResolvedRequest, status: number
   return {
     status,
     index: null,
-    body: envelope(turn.crypto, parts, hasType ? (route?.mount.type ?? '') : '', audit?.id),
+    body: envelope(turn, parts, hasType ? (route?.mount.type ?? '') : '', audit?.id),
   }
 }
 
-const envelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: string, id?: string): JsonObject => ({
+function envelope({ node, crypto }: Turn, parts: EnvelopeParts, mountType: string, id?: string): JsonObject {
+  const body = vaultEnvelope(crypto, parts, mountType, id)
+  if (dialectOf(node.config).namesMountType) return body
+  const { mount_type: _, ...rest } = body
+  return rest
+}
+
+const vaultEnvelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: string, id?: string): JsonObject => ({
   request_id: parts.wrapInfo === undefined ? (id ?? randomUuid(crypto)) : '',
   lease_id: parts.leaseId ?? '',
   renewable: parts.renewable ?? false,
@@ -204,7 +221,7 @@ function withFieldWarnings(turn: Turn, request: ResolvedRequest, reply: VaultRep
 
 function withWarnings(turn: Turn, reply: VaultReply, added: readonly string[]): VaultReply {
   if (reply.status >= 400 || reply.text !== undefined || added.length === 0) return reply
-  if (reply.body === null) return { ...reply, status: 200, body: envelope(turn.crypto, { warnings: added }, '') }
+  if (reply.body === null) return { ...reply, status: 200, body: envelope(turn, { warnings: added }, '') }
   const { warnings } = reply.body
   const before = Array.isArray(warnings) ? warnings : []
   return { ...reply, body: { ...reply.body, warnings: [...before, ...added] } }

@@ -2,17 +2,24 @@
 
 import { micros, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { Queue } from '@fourtwelve/raft'
-import type { RequestId } from '../messages/resolved-request.ts'
+import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
 
 export interface FailoverState {
   /** While there is one, the node leads and handles no request, as Vault does while it holds its state lock. */
   transition: Teardown | Setup | null
-  /** Requests of clients that have arrived during a transition, or behind such a request. */
-  readonly held: Queue<{ readonly id: RequestId; readonly request: VaultRequest }>
+  /** Requests of clients that have arrived during a transition or behind such a request, or have awaited an index. */
+  readonly held: Queue<HeldRequest>
   /** The last node that has announced itself as active. It may be gone. */
   advertised: NodeId | null
   /** The advertised node has refused a call, and this one sends it none before. Monotonic. */
   reconnectsAt: Micros
+}
+
+interface HeldRequest {
+  readonly id: RequestId
+  readonly request: VaultRequest
+  /** It has waited for an index. `headers` are those of its rate limit, which it has passed. */
+  readonly resumed?: { readonly headers: ResolvedRequest['headers'] }
 }
 
 /** The node is about to hand over its leadership. */

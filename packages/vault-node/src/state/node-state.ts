@@ -5,6 +5,7 @@
  */
 
 import {
+  dialectOf,
   DIGEST_START,
   micros,
   mixText,
@@ -131,7 +132,8 @@ export class NodeState {
     const { role, leader, isCatchingUp } = this.raft
     if (role === 'leader') return 'active'
     const servesReads = this.config.switches.edition === 'enterprise' && !this.config.disable_performance_standby
-    return servesReads && leader !== null && !isCatchingUp ? 'performance-standby' : 'standby'
+    const isServing = !isCatchingUp && (leader !== null || dialectOf(this.config).readsAlone)
+    return servesReads && isServing ? 'performance-standby' : 'standby'
   }
 
   /** The active node, as far as this one knows. */

@@ -6,6 +6,7 @@ import type { Content } from '@fourtwelve/vault-sdk'
 import type { ActiveCall, LoginDraft } from '../messages/active-call.ts'
 import type { PeerReply } from '../messages/peer-message.ts'
 import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
+import { Awaiting } from './awaiting.ts'
 
 /** A response that is ready. */
 export type PendingReply =
@@ -38,6 +39,8 @@ export interface Waiting {
   readonly primaryCalls: Map<number, PrimaryCall>
   /** Those that the primary has answered, until this cluster has a copy of what it wrote. In order of deadline. */
   readonly copies: Queue<CopyWait>
+  /** OpenBao: requests that wait for an index. */
+  readonly states: Awaiting
   nextCall: number
 }
 
@@ -48,6 +51,7 @@ export const createWaiting = (): Waiting => ({
   calls: new Map(),
   primaryCalls: new Map(),
   copies: new Queue(),
+  states: new Awaiting(),
   nextCall: 1,
 })
 

@@ -65,13 +65,17 @@ export const write = (turn: Turn, request: RequestId, key: string, value: Stored
 /** Writes several keys as one entry: no standby ever has some of them without the others. */
 export function writeBatch(turn: Turn, request: RequestId, writes: readonly KeyChange[]): WalIndex {
   const { node } = turn
-  if (node.role !== 'active') {
-    const keys = writes.map(({ key }) => key).join(', ')
-    throw new Error(`${node.id} (${node.role}) tried to write ${keys}: set \`on: 'active'\` in the path's operation`)
-  }
+  if (node.role !== 'active') throw new WriteOnStandby(node, writes.map(({ key }) => key).join(', '))
   const changes = writes.map((write) => changeOf(node, write))
   if (isSecondary(node) && changes.some(({ scope }) => scope === 'replicated')) throw new ReadOnlyStorage(changes)
   return append(turn, request, changes)
+}
+
+/** It is a bug, unless the standby tries a request to see whether it writes, as OpenBao does. */
+export class WriteOnStandby extends Error {
+  constructor({ id, role }: NodeState, what: string) {
+    super(`${id} (${role}) tried to write ${what}: set \`on: 'active'\` in the path's operation`)
+  }
 }
 
 /**

@@ -1,18 +1,24 @@
 /** The version that a server reports, in its forms. */
 
-import type { JsonObject, ServerConfig } from '@fourtwelve/protocol'
+import { dialectOf, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
 
 /** Of the version that is simulated by default. */
 export const BUILD_DATE = '2025-02-24T09:40:28Z'
+
+/** Whether the server has what only Vault Enterprise has, apart from standbys that serve reads. */
+export const isEnterprise = ({ dialect, switches }: ServerConfig): boolean =>
+  dialect !== 'openbao' && switches.edition === 'enterprise'
 
 /** Without the edition: `1.18.5`. */
 export const bareVersion = ({ version }: ServerConfig): string => version.replace(/\+.*/, '')
 
 /** Of a plugin that is a part of Vault. */
-export const builtinVersion = (config: ServerConfig): string => `v${bareVersion(config)}+builtin.vault`
+export const builtinVersion = (config: ServerConfig): string =>
+  `v${bareVersion(config)}+builtin.${dialectOf(config).program}`
 
 /** Vault 1.19 added it to the status of a node with integrated storage. No node is ever removed here. */
-export function describeRemoval({ version, switches }: ServerConfig): JsonObject {
+export function describeRemoval({ dialect, version, switches }: ServerConfig): JsonObject {
+  if (dialect === 'openbao') return {}
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return (major > 1 || minor >= 19) && switches.storage === 'raft' ? { removed_from_cluster: false } : {}
 }

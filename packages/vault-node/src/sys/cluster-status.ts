@@ -20,7 +20,7 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import { NO_GAUGES } from '../messages/gauges.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { addressOf, type NodeState } from '../state/node-state.ts'
-import { bareVersion } from '../state/version.ts'
+import { bareVersion, isEnterprise } from '../state/version.ts'
 
 export const CLUSTER_STATUS_PATHS: readonly PathSpec[] = [
   { path: 'ha-status', alwaysForward: true, inject: true, operations: { read: { on: 'any', handle: readHaStatus } } },
@@ -94,7 +94,6 @@ function readConfiguration({ turn }: RequestContext): Outcome {
 function readAutopilot({ turn }: RequestContext): Outcome {
   const { node, now } = turn
   const nodes = knownNodes(node, now)
-  const isEnterprise = node.config.switches.edition === 'enterprise'
   const servers = nodes.map(({ id, lastContact, lastIndex, healthy, stableSince }): [string, JsonObject] => [
     id,
     {
@@ -110,7 +109,7 @@ function readAutopilot({ turn }: RequestContext): Outcome {
       stable_since: rfc3339Nano(stableSince),
       status: id === node.id ? 'leader' : 'voter',
       version: bareVersion(node.config),
-      ...(isEnterprise ? { upgrade_version: bareVersion(node.config) } : {}),
+      ...(isEnterprise(node.config) ? { upgrade_version: bareVersion(node.config) } : {}),
     },
   ])
   const data: JsonObject = {
@@ -119,7 +118,7 @@ function readAutopilot({ turn }: RequestContext): Outcome {
     leader: node.id,
     voters: node.raft.voters,
     servers: Object.fromEntries(servers),
-    ...(isEnterprise ? { optimistic_failure_tolerance: failureTolerance(nodes) } : {}),
+    ...(isEnterprise(node.config) ? { optimistic_failure_tolerance: failureTolerance(nodes) } : {}),
   }
   return { kind: 'data', data }
 }

@@ -5,6 +5,7 @@ import { wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
+import { isEnterprise } from '../state/version.ts'
 
 const LICENSE_END = '2099-12-31T00:00:00Z'
 
@@ -32,9 +33,8 @@ export const ENTERPRISE_PATHS: readonly PathSpec[] = [
   },
 ]
 
-export const isEnterprise = ({ turn }: RequestContext): boolean => turn.node.config.switches.edition === 'enterprise'
-
 /** The Community edition has no such path. */
 export function onEnterprise(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
-  return (context) => (isEnterprise(context) ? handle(context) : wrappedErrorOutcome(404, 'unsupported path'))
+  return (context) =>
+    isEnterprise(context.turn.node.config) ? handle(context) : wrappedErrorOutcome(404, 'unsupported path')
 }

@@ -39,9 +39,11 @@ const BAD_PARAMETER: Outcome = { kind: 'plain', status: 400, body: { errors: [] 
 
 function read(context: RequestContext): Outcome {
   const { node, now } = context.turn
-  const standbyOk = flag(context.data['standbyok'])
-  const perfStandbyOk = flag(context.data['perfstandbyok'])
-  const statuses = readStatuses(context.data)
+  const isOpenBao = node.config.dialect === 'openbao'
+  const data = isOpenBao ? asVaultParameters(context.data) : context.data
+  const standbyOk = flag(data['standbyok'])
+  const perfStandbyOk = flag(data['perfstandbyok'])
+  const statuses = readStatuses(data)
   if (standbyOk === null || perfStandbyOk === null || statuses === null) return BAD_PARAMETER
   const role = effectiveRole(node)
   const enterprise = node.config.switches.edition === 'enterprise'
@@ -63,8 +65,30 @@ function read(context: RequestContext): Outcome {
     ...describeRemoval(node.config),
   }
   const status = statuses[parameterOf(node, standbyOk, perfStandbyOk)]
-  return { kind: 'plain', status, body: context.request.http.method === 'HEAD' ? null : body }
+  const shown = isOpenBao ? Object.fromEntries(Object.entries(body).filter(([key]) => OPENBAO_FIELDS.has(key))) : body
+  return { kind: 'plain', status, body: context.request.http.method === 'HEAD' ? null : shown }
 }
+
+const OPENBAO_FIELDS = new Set([
+  'initialized',
+  'sealed',
+  'standby',
+  'replication_performance_mode',
+  'replication_dr_mode',
+  'server_time_utc',
+  'version',
+  'cluster_name',
+  'cluster_id',
+])
+
+/** OpenBao has one status and one parameter for all standbys, and ignores the parameters that only Vault has. */
+const asVaultParameters = (given: JsonObject): JsonObject => ({
+  ...Object.fromEntries(
+    ['activecode', 'standbycode', 'uninitcode', 'sealedcode', 'standbyok'].map((key) => [key, given[key] ?? null]),
+  ),
+  perfstandbyok: given['standbyok'] ?? null,
+  performancestandbycode: given['standbycode'] ?? String(STATUSES.standbycode),
+})
 
 /** The parameter of the node's status. `standbyok` does not apply to a performance standby, nor the other way round. */
 function parameterOf(node: NodeState, standbyOk: boolean, perfStandbyOk: boolean): StatusParameter {

@@ -13,6 +13,8 @@ export const LEADER: PathSpec = { path: 'leader', operations: { read: { on: 'any
 /** Go's zero time, of a node that is not active. */
 const NEVER = '0001-01-01T00:00:00Z'
 
+const ONLY_VAULT = new Set(['performance_standby', 'performance_standby_last_remote_wal', 'last_wal'])
+
 function readLeader({ turn }: RequestContext): Outcome {
   const { node } = turn
   if (isSealed(node)) return VAULT_IS_SEALED
@@ -34,5 +36,7 @@ function readLeader({ turn }: RequestContext): Outcome {
       ? { raft_committed_index: raft.log.committed, raft_applied_index: raft.log.applied }
       : {}),
   }
-  return { kind: 'plain', status: 200, body }
+  if (config.dialect !== 'openbao') return { kind: 'plain', status: 200, body }
+  const isShown = (key: string): boolean => !ONLY_VAULT.has(key) && (isSelf || key !== 'active_time')
+  return { kind: 'plain', status: 200, body: Object.fromEntries(Object.entries(body).filter(([key]) => isShown(key))) }
 }

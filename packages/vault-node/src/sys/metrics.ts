@@ -14,6 +14,7 @@ import { allMounts, isAuthMount } from '../mounts/mount.ts'
 import type { TokenEntry } from '../records/token-entry.ts'
 import { effectiveRole } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
+import { isEnterprise } from '../state/version.ts'
 import { ENTITY_PREFIX, LEASE_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
 import { failureTolerance, knownNodes } from './cluster-status.ts'
 
@@ -122,7 +123,7 @@ function coreRows(node: NodeState): readonly GaugeRow[] {
 
 /** The lag of a standby is the difference between these two. */
 function replicationRows(node: NodeState): readonly GaugeRow[] {
-  if (node.config.switches.edition !== 'enterprise') return []
+  if (!isEnterprise(node.config)) return []
   switch (effectiveRole(node)) {
     case 'active':
       return [['vault.replication.wal.last_wal', node.raft.log.lastIndex]]

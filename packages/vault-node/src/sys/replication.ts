@@ -17,8 +17,8 @@ import type { PathsFilter } from '../replication/paths-filter.ts'
 import { isConnected } from '../replication/ship-log.ts'
 import { addressOf, defaultAddressOf, type NodeState } from '../state/node-state.ts'
 import type { Turn } from '../state/turn.ts'
+import { isEnterprise } from '../state/version.ts'
 import { pathsFilterKey, PRIMARY_POSITION_KEY, REPLICATION_ROLE_KEY } from '../storage/keys.ts'
-import { isEnterprise } from './enterprise.ts'
 
 /** Every node answers for itself, without a token. */
 const statusPath = (path: string, statusOf: (context: RequestContext) => JsonObject): PathSpec => ({
@@ -38,7 +38,9 @@ const FILTER_PATH = 'replication/performance/primary/paths-filter/:id'
 
 export const REPLICATION_PATHS: readonly PathSpec[] = [
   statusPath('replication/status', (context) =>
-    isEnterprise(context) ? { dr: drStatus(context), performance: performanceStatus(context) } : DISABLED,
+    isEnterprise(context.turn.node.config)
+      ? { dr: drStatus(context), performance: performanceStatus(context) }
+      : DISABLED,
   ),
   statusPath('replication/performance/status', performanceStatus),
   statusPath('replication/dr/status', drStatus),

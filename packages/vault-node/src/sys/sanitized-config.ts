@@ -5,6 +5,7 @@ import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { addressOf } from '../state/node-state.ts'
+import { isEnterprise } from '../state/version.ts'
 
 export const SANITIZED_CONFIG: PathSpec = {
   path: 'config/state/sanitized',
@@ -62,7 +63,7 @@ function read({ turn: { node } }: RequestContext): Outcome {
     ...(Number.parseInt(config.version, 10) < 2
       ? {}
       : { enable_unauthenticated_access: config.enable_unauthenticated_access }),
-    ...(config.switches.edition === 'enterprise' ? { replication: describeReplication(config) } : {}),
+    ...(isEnterprise(config) ? { replication: describeReplication(config) } : {}),
   }
   return { kind: 'data', data }
 }

@@ -7,7 +7,7 @@
  */
 
 import {
-  encodeServiceToken,
+  dialectOf,
   micros,
   MICROS_PER_SECOND,
   NO_INDEX,
@@ -62,7 +62,9 @@ export function mintToken(
   // Operators type root tokens, so Vault keeps them short. A custom id is never changed.
   const bare = !consistent || token.customId !== null || isOnlyRoot(token)
   const carried = node.config.switches.edition === 'community' ? NO_INDEX : index
-  const presented = bare ? inner : encodeServiceToken(tokenCrypto(node, crypto), inner, carried, epochOf(node))
+  const presented = bare
+    ? inner
+    : dialectOf(node.config).encodeToken(tokenCrypto(node, crypto), inner, carried, epochOf(node))
   return { presented, entry, lease, index }
 }
 

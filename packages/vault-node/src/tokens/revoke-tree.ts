@@ -25,7 +25,7 @@ import {
   type RevokeJob,
   type TokenFrame,
 } from '../state/revoke-job.ts'
-import { lastWritten, write, type Turn } from '../state/turn.ts'
+import { lastWritten, write, WriteOnStandby, type Turn } from '../state/turn.ts'
 import {
   accessorKey,
   childPrefix,
@@ -65,6 +65,7 @@ export function startRevocation(turn: Turn, { saltedId, orphanChildren, request 
 
 /** The same for several tokens. */
 export function startJob(turn: Turn, job: RevokeJob): void {
+  if (turn.node.role !== 'active') throw new WriteOnStandby(turn.node, 'a revocation')
   // Earlier writes of this turn belong to the same request.
   job.wrote = lastWritten(turn)
   continueJob(turn, job)

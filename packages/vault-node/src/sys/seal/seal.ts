@@ -90,7 +90,7 @@ function sealStatus(node: NodeState): Outcome {
     progress: given.shares.length,
     nonce: given.nonce,
     version: node.config.version,
-    build_date: BUILD_DATE,
+    [node.config.dialect === 'openbao' ? 'commit_date' : 'build_date']: BUILD_DATE,
     migration: false,
     ...(isSealed(node) ? {} : { cluster_name: node.clusterName, cluster_id: node.cluster }),
     recovery_seal: false,

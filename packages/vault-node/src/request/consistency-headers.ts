@@ -1,0 +1,62 @@
+/**
+ * What OpenBao makes of X-Vault-Index and X-Vault-Inconsistent, before it looks at a request (docs/openbao.md#headers).
+ * Invariant: every node refuses malformed headers, and only a standby that serves reads compares the index.
+ */
+
+import {
+  FALLBACK_BEHAVIORS,
+  inconsistentValues,
+  readOpenBaoHeader,
+  type FallbackBehavior,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
+import { reject, type Decision } from '../messages/outcome.ts'
+import { effectiveRole } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
+
+/** The node lacks `index`. If it `waits`, the fallback comes after that. */
+export interface MissingIndex {
+  readonly kind: 'missing-index'
+  readonly index: number
+  readonly waits: boolean
+  readonly fallback: FallbackBehavior
+}
+
+/** Null lets the request pass. */
+export function checkConsistencyHeaders(node: NodeState, http: VaultRequest): Decision | MissingIndex | null {
+  if (http.index.length > 1) return reject(400, 'expected at most one value for "X-Vault-Index"')
+  const header = readOpenBaoHeader(http.index[0] ?? '', node.cluster)
+  if (header === 'malformed') return reject(400, 'failed to decode "X-Vault-Index"')
+  const values = inconsistentValues(http)
+  const error = validateInconsistent(values)
+  if (error !== null) return reject(400, error)
+  const { listener } = node.config
+  const role = effectiveRole(node)
+  if (header === 'none') {
+    const isForwarded = listener.consistency_missing_header_forward && values.length === 0 && role !== 'active'
+    return isForwarded ? { kind: 'forward', cause: 'missing-header' } : null
+  }
+  const waits = values[0] === AWAIT_STATE
+  // OpenBao takes an index that it cannot read for one that it has, but it never ends a wait for it.
+  const index = header === 'unreadable' ? (waits ? Infinity : 0) : header
+  if (role !== 'performance-standby' || index <= node.localIndex) return null
+  const fallback = values.find(isFallback) ?? (waits ? listener.consistency_fallback_behavior : 'fail')
+  return { kind: 'missing-index', index, waits, fallback }
+}
+
+const AWAIT_STATE = 'await-state'
+
+const isFallback = (value: string): value is FallbackBehavior => FALLBACK_BEHAVIORS.some((known) => known === value)
+
+/** Returns the error, or null. */
+function validateInconsistent(values: readonly string[]): string | null {
+  const [first, second] = values
+  if (first === undefined) return null
+  if (values.length > 2) return 'expected at most two values for "X-Vault-Inconsistent"'
+  if (isFallback(first))
+    return second === undefined ? null : `X-Vault-Inconsistent=${first} cannot be used with more than one value`
+  if (first !== AWAIT_STATE) return 'unknown value for "X-Vault-Inconsistent" header'
+  return second === undefined || isFallback(second)
+    ? null
+    : 'unknown second value for "X-Vault-Inconsistent": must either be "fail" or "forward-active-node"'
+}

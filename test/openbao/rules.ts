@@ -1,0 +1,666 @@
+/** OpenBao's rules for standbys, as 2.7 follows them. Each is played on the real server, and on both runtimes. */
+
+import { APP_POLICY, type Reply, type Request, type Rule, type Stage, type Variant } from './twin.ts'
+
+type More = Omit<Request, 'method' | 'path'>
+type Expected = Rule['expected']
+
+const rule = (name: string, expected: Expected, play: Rule['play'], variant: Variant = 'default'): Rule => ({
+  name,
+  variant,
+  play,
+  expected,
+})
+
+const STALE: Expected = { status: 200, by: 'standby', value: 'old', hasIndex: true }
+const FORWARDED: Expected = { status: 200, by: 'active', value: 'new', hasIndex: true }
+const BEHIND: Expected = { status: 429, by: 'standby', errors: [], retryAfter: '1', hasIndex: false }
+const BY_ACTIVE: Expected = { status: 200, by: 'active', hasIndex: true }
+const BY_STANDBY: Expected = { status: 200, by: 'standby', hasIndex: true }
+const refused = (status: number, error: string, by: Reply['by'] = 'standby'): Expected => ({
+  status,
+  by,
+  errors: [error],
+  hasIndex: false,
+})
+const listed = (error: string): string => `1 error occurred:\n\t* ${error}\n\n`
+
+const AWAIT = 'await-state'
+const FORWARD = 'forward-active-node'
+const UNKNOWN_VALUE = refused(400, 'unknown value for "X-Vault-Inconsistent" header')
+const UNDECODABLE = refused(400, 'failed to decode "X-Vault-Index"')
+
+const encode = (text: string): string => Buffer.from(text).toString('base64')
+const edit = (index: string, fields: object): string =>
+  encode(JSON.stringify({ ...JSON.parse(Buffer.from(index, 'base64').toString()), ...fields }))
+const FUTURE = { value: '999999' }
+const FOREIGN = { cluster: '00000000-0000-0000-0000-000000000000' }
+
+/** Reads the secret on a standby that lacks its last write. `more` gets the index of that write. */
+const read =
+  (more: (index: string) => More): Rule['play'] =>
+  async (stage) =>
+    stage.standby(`GET ${stage.secret}`, more(await stage.fallBehind()))
+const readAhead = (...inconsistent: readonly string[]): Rule['play'] =>
+  read((index) => ({ index: [index], inconsistent }))
+/** Sends a request with an index that the standby lacks. */
+const ahead =
+  (line: string, more: More = {}): Rule['play'] =>
+  async (stage) =>
+    stage.standby(line, { index: [await stage.fallBehind()], ...more })
+/** Sends a request to a standby that has everything. */
+const caughtUp =
+  (line: string, more: More = {}): Rule['play'] =>
+  async (stage) => {
+    await stage.twin.hold()
+    return stage.standby(line, more)
+  }
+
+const HEADERS: readonly Rule[] = [
+  rule(
+    'no index',
+    STALE,
+    read(() => ({})),
+  ),
+  rule(
+    'an empty index',
+    STALE,
+    read(() => ({ index: [''] })),
+  ),
+  rule(
+    'an index that is reached',
+    STALE,
+    read((index) => ({ index: [edit(index, { value: '1' })] })),
+  ),
+  rule(
+    'an index of another cluster',
+    STALE,
+    read((index) => ({ index: [edit(index, FOREIGN)] })),
+  ),
+  rule(
+    'an index that is no number',
+    STALE,
+    read((index) => ({ index: [edit(index, { value: 'abc' })] })),
+  ),
+  rule(
+    'an index that is no number, with await-state',
+    BEHIND,
+    read((index) => ({ index: [edit(index, { value: 'abc' })], inconsistent: [AWAIT] })),
+  ),
+  rule(
+    'an index without a cluster',
+    STALE,
+    read(() => ({ index: [encode('{"value":"999999"}')] })),
+  ),
+  rule(
+    'an index with spaces and more fields',
+    BEHIND,
+    read((index) => ({
+      index: [
+        encode(` ${JSON.stringify({ more: 1, ...JSON.parse(Buffer.from(index, 'base64').toString()) }, null, 1)}`),
+      ],
+    })),
+  ),
+  rule(
+    'forward-active-node without an index',
+    STALE,
+    read(() => ({ inconsistent: [FORWARD] })),
+  ),
+  rule(
+    'X-Vault-Forward',
+    STALE,
+    read(() => ({ forward: 'active-node' })),
+  ),
+  rule('an index that is ahead', BEHIND, readAhead()),
+  rule(
+    'an index that no server has issued',
+    BEHIND,
+    read((index) => ({ index: [edit(index, FUTURE)] })),
+  ),
+  rule('fail', BEHIND, readAhead('fail')),
+  rule('forward-active-node', FORWARDED, readAhead(FORWARD)),
+  rule('await-state', BEHIND, readAhead(AWAIT)),
+  rule('await-state, then fail', BEHIND, readAhead(AWAIT, 'fail')),
+  rule('await-state, then forward-active-node', FORWARDED, readAhead(AWAIT, FORWARD)),
+  rule('values joined by a comma', UNKNOWN_VALUE, readAhead(`${AWAIT}, ${FORWARD}`)),
+  rule('FAIL', UNKNOWN_VALUE, readAhead('FAIL')),
+  rule('an empty X-Vault-Inconsistent', UNKNOWN_VALUE, readAhead('')),
+  rule(
+    'an unknown value without an index',
+    UNKNOWN_VALUE,
+    read(() => ({ inconsistent: ['retry'] })),
+  ),
+  rule(
+    'fail with a second line',
+    refused(400, 'X-Vault-Inconsistent=fail cannot be used with more than one value'),
+    readAhead('fail', FORWARD),
+  ),
+  rule(
+    'forward-active-node with a second line',
+    refused(400, `X-Vault-Inconsistent=${FORWARD} cannot be used with more than one value`),
+    readAhead(FORWARD, 'fail'),
+  ),
+  rule(
+    'await-state twice',
+    refused(400, `unknown second value for "X-Vault-Inconsistent": must either be "fail" or "${FORWARD}"`),
+    readAhead(AWAIT, AWAIT),
+  ),
+  rule(
+    'three lines',
+    refused(400, 'expected at most two values for "X-Vault-Inconsistent"'),
+    readAhead(AWAIT, 'fail', 'fail'),
+  ),
+  rule(
+    'two indexes',
+    refused(400, 'expected at most one value for "X-Vault-Index"'),
+    read((index) => ({ index: [index, index] })),
+  ),
+  rule(
+    'two indexes joined by a comma',
+    UNDECODABLE,
+    read((index) => ({ index: [`${index}, ${index}`] })),
+  ),
+  rule(
+    'garbage as index',
+    UNDECODABLE,
+    read(() => ({ index: ['garbage!'] })),
+  ),
+  rule(
+    'garbage in both headers',
+    UNDECODABLE,
+    read(() => ({ index: ['garbage!'], inconsistent: ['garbage'] })),
+  ),
+  rule(
+    "Vault's index",
+    UNDECODABLE,
+    read(() => ({ index: [encode('v1:cluster:5:0:00ff')] })),
+  ),
+  rule(
+    'a JSON number as index',
+    UNDECODABLE,
+    read((index) => ({ index: [edit(index, { value: 5 })] })),
+  ),
+  rule('a write with an index that is ahead', BEHIND, ahead('POST kv/data/other', { body: { data: {} } })),
+  rule('no token and an index that is ahead', BEHIND, ahead('GET kv/data/shared', { token: null })),
+  rule('sys/health with an index that is ahead', BEHIND, ahead('GET sys/health?standbyok=true')),
+  rule('sys/leader with an index that is ahead', BEHIND, ahead('GET sys/leader')),
+  rule(
+    'sys/health with forward-active-node',
+    { status: 200, by: 'active', hasIndex: false },
+    ahead('GET sys/health', { inconsistent: [FORWARD] }),
+  ),
+  rule(
+    'forward-active-node with X-Vault-No-Request-Forwarding',
+    { status: 307, by: 'standby' },
+    ahead('GET kv/data/shared', { inconsistent: [FORWARD], noForwarding: true }),
+  ),
+  rule('a future index on the active node', FORWARDED, async (stage) =>
+    stage.active(`GET ${stage.secret}`, { index: [edit(await stage.fallBehind(), FUTURE)] }),
+  ),
+  rule('an unknown value on the active node', { ...UNKNOWN_VALUE, by: 'active' }, (stage) =>
+    stage.active('GET kv/data/shared', { inconsistent: ['retry'] }),
+  ),
+]
+
+const newToken =
+  (fields: object, line: string, more: (token: string) => More = (token) => ({ token })): Rule['play'] =>
+  async (stage) => {
+    await stage.twin.hold()
+    return stage.standby(line, more(await stage.createToken(fields)))
+  }
+const inBody = (token: string): More => ({ body: { token } })
+const SHARED = 'GET kv/data/shared'
+
+async function createRole(stage: Stage, fields: object): Promise<() => Promise<object>> {
+  const path = `auth/role/role/${stage.name}`
+  await stage.arrange(`POST ${path}`, { token_policies: ['app'], role_id: stage.name, ...fields })
+  return async () => ({
+    role_id: stage.name,
+    secret_id: (await stage.arrange(`POST ${path}/secret-id`)).body.data.secret_id,
+  })
+}
+const createUser = (stage: Stage, fields: object = {}): Promise<Reply> =>
+  stage.arrange(`POST auth/pass/users/${stage.name}`, { password: 'first', token_policies: ['app'], ...fields })
+const logIn = (stage: Stage, password: string): Promise<Reply> =>
+  stage.standby(`POST auth/pass/login/${stage.name}`, { token: null, body: { password } })
+const WRONG_PASSWORD = 'invalid username or password'
+
+const SECRETS: readonly Rule[] = [
+  rule('a read after a deletion', STALE, async (stage) => {
+    await stage.fallBehind()
+    await stage.arrange(`DELETE kv/metadata/${stage.name}`)
+    return stage.standby(`GET ${stage.secret}`)
+  }),
+  rule('a list after a write', { ...BY_STANDBY, keys: ['a'] }, async (stage) => {
+    await stage.write('old', `${stage.secret}/a`)
+    await stage.twin.hold()
+    await stage.write('new', `${stage.secret}/b`)
+    return stage.standby(`GET kv/metadata/${stage.name}?list=true`)
+  }),
+  rule('a read of a new key', { status: 404, by: 'standby', errors: [], hasIndex: false }, async (stage) => {
+    await stage.twin.hold()
+    await stage.write('new')
+    return stage.standby(`GET ${stage.secret}`)
+  }),
+  rule('a read of a deleted version', { status: 404, by: 'standby', hasIndex: true }, async (stage) => {
+    await stage.write('old')
+    await stage.arrange(`DELETE ${stage.secret}`)
+    return caughtUp(`GET ${stage.secret}`)(stage)
+  }),
+  rule('a write', BY_ACTIVE, caughtUp('POST kv/data/other', { body: { data: {} } })),
+  rule(
+    'a write without a body in its response',
+    { status: 204, by: 'active', hasIndex: true },
+    caughtUp('PUT sys/policies/acl/other', { body: { policy: APP_POLICY } }),
+  ),
+  rule('a read after a write through the standby', STALE, async (stage) => {
+    await stage.fallBehind()
+    await stage.standby(`POST ${stage.secret}`, { body: { data: { value: 'own' } } })
+    return stage.standby(`GET ${stage.secret}`)
+  }),
+  rule(
+    'a write with X-Vault-No-Request-Forwarding',
+    { status: 307, by: 'standby' },
+    caughtUp('POST kv/data/other', { body: { data: {} }, noForwarding: true }),
+  ),
+  rule(
+    'a read with X-Vault-No-Request-Forwarding',
+    STALE,
+    read(() => ({ noForwarding: true })),
+  ),
+  rule(
+    'a write with the correct cas',
+    refused(400, 'check-and-set parameter did not match the current version'),
+    async (stage) => {
+      await stage.fallBehind()
+      return stage.standby(`POST ${stage.secret}`, { body: { data: {}, options: { cas: 2 } } })
+    },
+  ),
+  rule(
+    'a write with the cas that the standby knows',
+    refused(400, 'check-and-set parameter did not match the current version', 'active'),
+    async (stage) => {
+      await stage.fallBehind()
+      return stage.standby(`POST ${stage.secret}`, { body: { data: {}, options: { cas: 1 } } })
+    },
+  ),
+  rule('a patch of a new key', { status: 404, by: 'standby', hasIndex: true }, async (stage) => {
+    await stage.twin.hold()
+    await stage.write('new')
+    return stage.standby(`PATCH ${stage.secret}`, { body: { data: {} } })
+  }),
+  rule('a deletion of a new key', { status: 204, by: 'standby' }, async (stage) => {
+    await stage.twin.hold()
+    await stage.write('new')
+    return stage.standby(`DELETE ${stage.secret}`)
+  }),
+  rule('a deletion of the metadata of a new key', { status: 204, by: 'standby' }, async (stage) => {
+    await stage.twin.hold()
+    await stage.write('new')
+    return stage.standby(`DELETE kv/metadata/${stage.name}`)
+  }),
+  rule('a deletion of a new key of KV version 1', { status: 204, by: 'active' }, async (stage) => {
+    await stage.arrange(`POST sys/mounts/${stage.name}`, { type: 'kv' })
+    await stage.twin.hold()
+    await stage.arrange(`POST ${stage.name}/key`, { value: 'new' })
+    return stage.standby(`DELETE ${stage.name}/key`)
+  }),
+  rule(
+    'a write to a new mount',
+    refused(404, 'no handler for route "new/key". route entry not found.'),
+    async (stage) => {
+      await stage.twin.hold()
+      await stage.arrange('POST sys/mounts/new', { type: 'kv' })
+      return stage.standby('POST new/key', { body: { value: 'new' } })
+    },
+  ),
+  rule('a removal of a new mount', { status: 204, by: 'standby' }, async (stage) => {
+    await stage.twin.hold()
+    await stage.arrange(`POST sys/mounts/${stage.name}`, { type: 'kv' })
+    return stage.standby(`DELETE sys/mounts/${stage.name}`)
+  }),
+  rule('a removal of a new policy', { status: 204, by: 'active' }, async (stage) => {
+    await stage.twin.hold()
+    await stage.arrange(`PUT sys/policies/acl/${stage.name}`, { policy: APP_POLICY })
+    return stage.standby(`DELETE sys/policies/acl/${stage.name}`)
+  }),
+  rule('a removal of a new user', { status: 204, by: 'active' }, async (stage) => {
+    await stage.twin.hold()
+    await createUser(stage)
+    return stage.standby(`DELETE auth/pass/users/${stage.name}`)
+  }),
+  rule('a secret ID for a new role', { status: 404, by: 'standby' }, async (stage) => {
+    await stage.twin.hold()
+    await createRole(stage, {})
+    return stage.standby(`POST auth/role/role/${stage.name}/secret-id`, { body: {} })
+  }),
+  rule('an update of a new entity', refused(400, 'entity not found from id'), async (stage) => {
+    await stage.twin.hold()
+    const { id } = (await stage.arrange('POST identity/entity', { name: stage.name })).body.data
+    return stage.standby(`POST identity/entity/id/${id}`, { body: { policies: ['app'] } })
+  }),
+  rule('X-Vault-Wrap-TTL', BY_ACTIVE, caughtUp(SHARED, { wrapTtl: '60' })),
+  rule('X-Vault-Wrap-TTL for a new key', BY_ACTIVE, async (stage) => {
+    await stage.twin.hold()
+    await stage.write('new')
+    return stage.standby(`GET ${stage.secret}`, { wrapTtl: '60' })
+  }),
+  ...(['own', 'body'] as const).map((place) =>
+    rule(
+      `an unwrap of a new wrapping token: ${place}`,
+      refused(400, 'wrapping token is not valid or does not exist'),
+      async (stage) => {
+        await stage.twin.hold()
+        const { token } = (await stage.active(SHARED, { wrapTtl: '60' })).body.wrap_info
+        return stage.standby('POST sys/wrapping/unwrap', place === 'own' ? { token, body: {} } : inBody(token))
+      },
+    ),
+  ),
+  rule('an unwrap of a known wrapping token', { ...BY_ACTIVE, value: 'shared' }, async (stage) => {
+    const { token } = (await stage.active(SHARED, { wrapTtl: '60' })).body.wrap_info
+    return caughtUp('POST sys/wrapping/unwrap', inBody(token))(stage)
+  }),
+]
+
+const TOKENS: readonly Rule[] = [
+  rule(
+    'a creation of a service token',
+    { ...BY_ACTIVE, prefix: 's' },
+    caughtUp('POST auth/token/create', { body: { policies: ['app'] } }),
+  ),
+  rule(
+    'a creation of a batch token',
+    { ...BY_STANDBY, prefix: 'b' },
+    caughtUp('POST auth/token/create', { body: { policies: ['app'], type: 'batch' } }),
+  ),
+  rule('a renewal', BY_ACTIVE, async (stage) =>
+    caughtUp('POST auth/token/renew-self', { token: await stage.createToken(), body: {} })(stage),
+  ),
+  rule('a revocation', { status: 204, by: 'active', hasIndex: true }, async (stage) =>
+    caughtUp('POST auth/token/revoke', inBody(await stage.createToken()))(stage),
+  ),
+  rule('a new service token', BY_ACTIVE, newToken({}, SHARED)),
+  rule('a new orphan batch token', BY_STANDBY, newToken({ type: 'batch', no_parent: true }, SHARED)),
+  rule('a batch token with a new parent', BY_ACTIVE, async (stage) => {
+    await stage.twin.hold()
+    return stage.standby(SHARED, { token: await stage.createToken({ type: 'batch' }, await stage.createToken()) })
+  }),
+  rule('a batch token with a new entity', BY_ACTIVE, async (stage) => {
+    await createUser(stage, { token_type: 'batch' })
+    await stage.twin.hold()
+    return stage.standby(SHARED, { token: (await logIn(stage, 'first')).body.auth.client_token })
+  }),
+  rule('a token with limited uses', BY_ACTIVE, async (stage) =>
+    caughtUp(SHARED, { token: await stage.createToken({ num_uses: 5 }) })(stage),
+  ),
+  rule(
+    'an unknown token',
+    refused(403, 'permission denied', 'active'),
+    caughtUp(SHARED, { token: 's.aaaaaaaaaaaaaaaaaaaaaaaa' }),
+  ),
+  rule('no token', refused(403, 'permission denied', 'active'), caughtUp(SHARED, { token: null })),
+  rule(
+    'a new token at sys/internal/ui/mounts/kv',
+    refused(403, 'permission denied'),
+    newToken({}, 'GET sys/internal/ui/mounts/kv'),
+  ),
+  rule('a lookup of a new token', refused(403, 'bad token'), newToken({}, 'POST auth/token/lookup', inBody)),
+  rule('a renewal of a new token', refused(400, 'token not found'), newToken({}, 'POST auth/token/renew', inBody)),
+  rule('a revocation of a new token', { status: 204, by: 'standby' }, newToken({}, 'POST auth/token/revoke', inBody)),
+  rule('a revocation of a new accessor', { status: 200, by: 'standby' }, async (stage) => {
+    await stage.twin.hold()
+    const { accessor } = (await stage.arrange('POST auth/token/create', { policies: ['app'] })).body.auth
+    return stage.standby('POST auth/token/revoke-accessor', { body: { accessor } })
+  }),
+  rule('a revoked token', BY_STANDBY, async (stage) => {
+    const token = await stage.createToken()
+    await stage.twin.hold()
+    await stage.arrange('POST auth/token/revoke', { token })
+    return stage.standby(SHARED, { token })
+  }),
+  rule('a batch token of a revoked parent', BY_STANDBY, async (stage) => {
+    const parent = await stage.createToken()
+    const token = await stage.createToken({ type: 'batch' }, parent)
+    await stage.twin.hold()
+    await stage.arrange('POST auth/token/revoke', { token: parent })
+    return stage.standby(SHARED, { token })
+  }),
+  rule('a deleted policy', BY_STANDBY, async (stage) => {
+    await stage.arrange(`PUT sys/policies/acl/${stage.name}`, { policy: APP_POLICY })
+    const token = await stage.createToken({ policies: [stage.name] })
+    await stage.twin.hold()
+    await stage.arrange(`DELETE sys/policies/acl/${stage.name}`)
+    return stage.standby(SHARED, { token })
+  }),
+  rule('a known token whose policy is new', refused(403, listed('permission denied')), async (stage) => {
+    const token = await stage.createToken({ policies: [stage.name] })
+    await stage.twin.hold()
+    await stage.arrange(`PUT sys/policies/acl/${stage.name}`, { policy: APP_POLICY })
+    return stage.standby(SHARED, { token })
+  }),
+]
+
+const LOGINS: readonly Rule[] = [
+  ...(['service', 'batch'] as const).flatMap((token_type) => [
+    rule(
+      `a second userpass login for a ${token_type} token`,
+      { ...BY_ACTIVE, prefix: token_type[0] },
+      async (stage) => {
+        await createUser(stage, { token_type })
+        await stage.arrange(`POST auth/pass/login/${stage.name}`, { password: 'first' })
+        await stage.twin.hold()
+        return logIn(stage, 'first')
+      },
+    ),
+    rule(`a second AppRole login for a ${token_type} token`, { ...BY_ACTIVE, prefix: token_type[0] }, async (stage) => {
+      const body = await (await createRole(stage, { token_type }))()
+      await stage.arrange('POST auth/role/login', body)
+      return caughtUp('POST auth/role/login', { token: null, body })(stage)
+    }),
+  ]),
+  rule('a second login for a batch token without user lockout', { ...BY_ACTIVE, prefix: 'b' }, async (stage) => {
+    const mount = `auth/${stage.name}`
+    await stage.arrange(`POST sys/${mount}`, { type: 'userpass' })
+    await stage.arrange(`POST sys/${mount}/tune`, { user_lockout_config: { lockout_disable: true } })
+    await stage.arrange(`POST ${mount}/users/alice`, { password: 'first', token_type: 'batch' })
+    await stage.arrange(`POST ${mount}/login/alice`, { password: 'first' })
+    return caughtUp(`POST ${mount}/login/alice`, { token: null, body: { password: 'first' } })(stage)
+  }),
+  rule('a login of a new user', refused(400, WRONG_PASSWORD), async (stage) => {
+    await stage.twin.hold()
+    await createUser(stage)
+    return logIn(stage, 'first')
+  }),
+  ...(
+    [
+      ['new', 'second', 'standby'],
+      ['old', 'first', 'active'],
+    ] as const
+  ).map(([which, password, by]) =>
+    rule(`a login with the ${which} password`, refused(400, WRONG_PASSWORD, by), async (stage) => {
+      await createUser(stage)
+      await stage.twin.hold()
+      await createUser(stage, { password: 'second' })
+      return logIn(stage, password)
+    }),
+  ),
+  rule('a login with a new secret ID', refused(400, 'invalid role or secret ID'), async (stage) => {
+    const createCredentials = await createRole(stage, {})
+    await stage.twin.hold()
+    return stage.standby('POST auth/role/login', { token: null, body: await createCredentials() })
+  }),
+]
+
+const HEALTH_FIELDS = [
+  'cluster_id',
+  'cluster_name',
+  'initialized',
+  'replication_dr_mode',
+  'replication_performance_mode',
+  'sealed',
+  'server_time_utc',
+  'standby',
+  'version',
+]
+const LEADER_FIELDS = [
+  'ha_enabled',
+  'is_self',
+  'leader_address',
+  'leader_cluster_address',
+  'raft_applied_index',
+  'raft_committed_index',
+]
+const health = (query: string, status: number, variant?: Variant): Rule =>
+  rule(
+    `sys/health${query}`,
+    { status, by: 'standby', hasIndex: false, retryAfter: null, fields: HEALTH_FIELDS },
+    caughtUp(`GET sys/health${query}`),
+    variant,
+  )
+
+const STATUS: readonly Rule[] = [
+  health('', 429),
+  health('?standbyok=true', 200),
+  health('?standbycode=299', 299),
+  health('?perfstandbyok=true', 429),
+  health('?performancestandbycode=200', 429),
+  health('?perfstandbyok=maybe&drsecondarycode=x', 429),
+  rule(
+    'sys/leader',
+    { status: 200, by: 'standby', hasIndex: false, fields: LEADER_FIELDS },
+    caughtUp('GET sys/leader'),
+  ),
+  rule(
+    'sys/leader on the active node',
+    { status: 200, hasIndex: false, fields: ['active_time', ...LEADER_FIELDS] },
+    (stage) => stage.active('GET sys/leader'),
+  ),
+  rule('sys/seal-status', { status: 200, by: 'standby', hasIndex: false }, caughtUp('GET sys/seal-status')),
+  rule('sys/ha-status', BY_ACTIVE, caughtUp('GET sys/ha-status')),
+  rule('a read below sys/', BY_STANDBY, caughtUp('GET sys/policies/acl/app')),
+  rule('sys/license/status', refused(404, listed('unsupported path')), caughtUp('GET sys/license/status')),
+]
+
+const inVariant = (variant: Variant, rules: readonly Rule[]): readonly Rule[] =>
+  rules.map((each) => ({ ...each, variant }))
+const DENIED = refused(403, 'permission denied')
+
+const OPTIONS: readonly Rule[] = [
+  ...inVariant('forwarding', [
+    rule('await-state', FORWARDED, readAhead(AWAIT)),
+    rule('await-state, then fail', BEHIND, readAhead(AWAIT, 'fail')),
+    rule('an index that is ahead', BEHIND, readAhead()),
+    rule(
+      'neither header',
+      FORWARDED,
+      read(() => ({})),
+    ),
+    rule(
+      'an index of another cluster',
+      FORWARDED,
+      read((index) => ({ index: [edit(index, FOREIGN)] })),
+    ),
+    rule(
+      'an index that is no number',
+      STALE,
+      read((index) => ({ index: [edit(index, { value: 'abc' })] })),
+    ),
+    rule(
+      'only an index',
+      STALE,
+      read((index) => ({ index: [edit(index, { value: '1' })] })),
+    ),
+    rule(
+      'only X-Vault-Inconsistent',
+      STALE,
+      read(() => ({ inconsistent: ['fail'] })),
+    ),
+    rule('sys/health', { status: 200, by: 'active' }, caughtUp('GET sys/health')),
+    rule('sys/leader', { status: 200, by: 'active' }, caughtUp('GET sys/leader')),
+    rule(
+      'sys/health with fail',
+      { status: 429, by: 'standby', fields: HEALTH_FIELDS },
+      caughtUp('GET sys/health', { inconsistent: ['fail'] }),
+    ),
+  ]),
+  ...inVariant('patient', [
+    rule(
+      'await-state',
+      { ...BY_STANDBY, value: 'new' },
+      read((index) => ({ index: [index], inconsistent: [AWAIT], releases: true })),
+    ),
+    rule(
+      'await-state, then forward-active-node',
+      { ...BY_STANDBY, value: 'new' },
+      read((index) => ({ index: [index], inconsistent: [AWAIT, FORWARD], releases: true })),
+    ),
+    rule(
+      'a creation of a service token',
+      { ...BY_ACTIVE, prefix: 'hvs' },
+      caughtUp('POST auth/token/create', { body: { policies: ['app'] } }),
+    ),
+    rule(
+      'a creation of a batch token',
+      { ...BY_STANDBY, prefix: 'hvb' },
+      caughtUp('POST auth/token/create', { body: { policies: ['app'], type: 'batch' } }),
+    ),
+    rule('a known token', BY_STANDBY, async (stage) => caughtUp(SHARED, { token: await stage.createToken() })(stage)),
+    rule('a new token', DENIED, newToken({}, SHARED)),
+    ...[FORWARD, AWAIT].map((value) =>
+      rule(
+        `a new token with ${value}`,
+        DENIED,
+        newToken({}, SHARED, (token) => ({ token, inconsistent: [value] })),
+      ),
+    ),
+    rule(
+      'a new token in a write',
+      DENIED,
+      newToken({}, 'POST kv/data/other', (token) => ({ token, body: { data: {} } })),
+    ),
+    rule('a new token with its index and forward-active-node', BY_ACTIVE, async (stage) => {
+      await stage.twin.hold()
+      const { body, index } = await stage.arrange('POST auth/token/create', { policies: ['app'] })
+      return stage.standby(SHARED, { token: body.auth.client_token, index: [index!], inconsistent: [FORWARD] })
+    }),
+    rule('a lookup of a new token', refused(403, 'bad token'), newToken({}, 'POST auth/token/lookup', inBody)),
+    rule('a revocation of a new token', refused(403, 'bad token'), newToken({}, 'POST auth/token/revoke', inBody)),
+  ]),
+  ...inVariant('no-reads', [
+    rule(
+      'a read',
+      FORWARDED,
+      read(() => ({})),
+    ),
+    rule(
+      'a future index',
+      FORWARDED,
+      read((index) => ({ index: [edit(index, FUTURE)] })),
+    ),
+    rule('an index that is ahead', FORWARDED, readAhead()),
+    rule('an unknown value', UNKNOWN_VALUE, readAhead('retry')),
+    rule('a new token', BY_ACTIVE, newToken({}, SHARED)),
+    rule(
+      'sys/health with an index that is ahead',
+      { status: 429, by: 'standby', fields: HEALTH_FIELDS },
+      ahead('GET sys/health'),
+    ),
+    health('', 429),
+  ]),
+]
+
+/** They come last, because the cluster does not recover. */
+const ALONE: readonly Rule[] = [
+  rule('a read without other nodes', { ...BY_STANDBY, value: 'shared' }, async (stage) => {
+    await stage.twin.killOthers()
+    return stage.standby(SHARED)
+  }),
+  rule('a write without other nodes', { status: 307, by: 'standby' }, (stage) =>
+    stage.standby('POST kv/data/other', { body: { data: {} } }),
+  ),
+  rule('sys/health without other nodes', { status: 200, by: 'standby' }, (stage) =>
+    stage.standby('GET sys/health?standbyok=true'),
+  ),
+]
+
+export const RULES: readonly Rule[] = [...OPTIONS, ...HEADERS, ...SECRETS, ...TOKENS, ...LOGINS, ...STATUS, ...ALONE]
