@@ -4,13 +4,14 @@
  */
 
 import { JOBS_MIN } from './fit-jobs.ts'
-import { findLagLimit, type Holds } from './lag-limit.ts'
+import { findLagLimit, type IsEnough, type LagLimit } from './lag-limit.ts'
 import { isBaseline, isContender, tryMitigation, type Mitigation } from './mitigation.ts'
-import { isUncertain, rank, type MitigationResult } from './rank.ts'
-import { recommend, type ComparedMitigation, type Recommendation } from './recommend.ts'
+import { isUncertain, rank } from './rank.ts'
+import { addEffort, recommend, type ComparedMitigation, type Recommendation } from './recommend.ts'
 import { rehearse, removeLag } from './rehearsal.ts'
 import { addTotals, NO_JOBS, type JobTotals } from './results.ts'
 import { countRunsInRound, playRun, type RunWorkload } from './sample.ts'
+import { measureShortlist } from './shortlist.ts'
 import type { Workload } from './workload.ts'
 
 export interface Comparison {
@@ -36,7 +37,10 @@ interface CompareOptions {
   readonly simulate?: RunWorkload
   /** Leaves out what cannot be the advice. The other results are the same with and without it. */
   readonly onlyContenders?: boolean
-  readonly onProgress?: (done: number, all: number) => void
+  /** Also leaves out what loses. Apart from `order`, the recommendation is the same with and without it. */
+  readonly onlyMain?: boolean
+  /** `all` counts the runs that are known to be needed, so it may rise. */
+  readonly onProgress?: ((done: number, all: number) => void) | undefined
 }
 
 /** For a fixed number of runs. */
@@ -45,34 +49,47 @@ export const RUNS_MAX = 1_000
 const JOBS_MAX = 300
 const RUNS_FOR_RANKING_MAX = 3
 
-interface Played extends MitigationResult {
+/** So many mitigations are added at a time, until their ranking shows that another run is needed. */
+const WITNESSES = 4
+
+interface Candidate {
+  readonly mitigation: Mitigation
   readonly changed: Workload
+  /** Returns the totals of so many runs. None is played twice. */
+  readonly sample: (runs: number) => Promise<JobTotals>
 }
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
-  const { mitigations, run, simulate = run, onlyContenders = false } = options
+  const { mitigations, run, simulate = run, onlyContenders = false, onlyMain = false, onProgress } = options
   const { time } = rehearse(workload)
   const tried = mitigations.map((mitigation) => ({ mitigation, changed: tryMitigation(mitigation, workload) }))
-  const applicable = tried.flatMap(({ mitigation, changed }) =>
+  const progress = { done: 0, planned: 0, onProgress }
+  const candidates = tried.flatMap(({ mitigation, changed }) =>
     'reason' in changed || (onlyContenders && !isContender(mitigation, workload))
       ? []
-      : [{ mitigation, changed, totals: NO_JOBS }],
+      : [{ mitigation, changed, sample: createSample(changed, run, progress) }],
   )
-  const { played, runs } = await playSample(workload, applicable, options)
-  const addLimit = async ({ mitigation, totals, changed }: Played): Promise<ComparedMitigation> => {
-    const holds: Holds = ({ failed, missedWrites }) => failed === 0 && (totals.oldValue > 0 || missedWrites === 0)
-    return { mitigation, totals, limit: totals.failed > 0 ? null : await findLagLimit(changed, time, holds, simulate) }
+  const runs = options.runs ?? (await countRuns(workload, candidates, onlyMain))
+  const findLimit = ({ changed }: Candidate, allowsOld: boolean, isEnough?: IsEnough): Promise<LagLimit> =>
+    findLagLimit(
+      changed,
+      time,
+      ({ failed, missedWrites }) => failed === 0 && (allowsOld || missedWrites === 0),
+      simulate,
+      isEnough,
+    )
+  const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
+    const totals = await candidate.sample(runs)
+    const limit = totals.failed > 0 ? null : await findLimit(candidate, totals.oldValue > 0)
+    return { mitigation: candidate.mitigation, totals, limit }
   }
-  const baseline = played.find(({ mitigation }) => isBaseline(mitigation))
-  const { faults, steps } = workload
-  const isFailing = baseline?.totals.failed !== 0
-  const hasFaults = faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
-  const [control, withFaults, results] = await Promise.all([
-    isFailing ? simulate(removeLag(workload)) : NO_JOBS,
-    isFailing && hasFaults ? simulate({ ...removeLag(workload), faults, steps }) : NO_JOBS,
-    Promise.all(rank(played).map(addLimit)),
+  const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> => findLimit(candidate, false, isEnough)
+  const [measured, [control, withFaults]] = await Promise.all([
+    onlyMain ? measureShortlist(candidates, workload, { measure, screen }) : Promise.all(candidates.map(measure)),
+    playControls(workload, candidates.find(({ mitigation }) => isBaseline(mitigation))?.sample(runs), simulate),
   ])
+  const results = rank(measured)
   return {
     results,
     notApplicable: tried.flatMap(({ mitigation, changed }) =>
@@ -85,33 +102,71 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
   }
 }
 
-/** Repeats the runs with other seeds until they have enough jobs, cover the lag, and the ranking is certain. */
-async function playSample(
+/** Plays the jobs without lag, and then with the faults alone, unless none of them fails today. */
+async function playControls(
   workload: Workload,
-  applicable: readonly Played[],
-  { runs: wanted, run, onProgress }: CompareOptions,
-): Promise<{ readonly played: readonly Played[]; readonly runs: number }> {
+  today: Promise<JobTotals> | undefined,
+  simulate: RunWorkload,
+): Promise<readonly [JobTotals, JobTotals]> {
+  if ((await today)?.failed === 0) return [NO_JOBS, NO_JOBS]
+  const { faults, steps } = workload
+  const hasFaults = faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
+  return Promise.all([
+    simulate(removeLag(workload)),
+    hasFaults ? simulate({ ...removeLag(workload), faults, steps }) : NO_JOBS,
+  ])
+}
+
+interface Progress extends Pick<CompareOptions, 'onProgress'> {
+  done: number
+  planned: number
+}
+
+function createSample(workload: Workload, run: RunWorkload, progress: Progress): Candidate['sample'] {
+  let totals = Promise.resolve(NO_JOBS)
+  let played = 0
+  const addRun = async (earlier: Promise<JobTotals>, nth: number): Promise<JobTotals> => {
+    const sum = addTotals(await earlier, await playRun(workload, nth, run))
+    progress.done += 1
+    progress.onProgress?.(progress.done, progress.planned)
+    return sum
+  }
+  return (runs) => {
+    for (; played < runs; played += 1) {
+      progress.planned += 1
+      totals = addRun(totals, played)
+    }
+    return totals
+  }
+}
+
+/**
+ * Adds runs with other seeds until they have enough jobs, cover the lag, and the ranking is certain. If some of the
+ * mitigations need another run, all do, so with `isLazy` the others are not played to find that out.
+ */
+async function countRuns(workload: Workload, candidates: readonly Candidate[], isLazy: boolean): Promise<number> {
   const inRound = countRunsInRound(workload)
-  let played = applicable
-  let runs = 0
-  let done = 0
-  const needsMore = (): boolean => {
-    if (wanted !== null) return runs < wanted
-    const contenders = played.filter(({ mitigation }) => isContender(mitigation, workload))
-    const deciding = contenders.length > 0 ? contenders : played
-    const jobs = Math.min(...deciding.map(({ totals }) => totals.jobs))
-    if (runs % inRound > 0 || (jobs < JOBS_MIN && runs < JOBS_MIN)) return true
-    return runs < RUNS_FOR_RANKING_MAX && jobs < JOBS_MAX && isUncertain(rank(deciding))
+  const contenders = candidates.filter(({ mitigation }) => isContender(mitigation, workload))
+  // The easiest are the most likely to be shown.
+  const deciding = (contenders.length > 0 ? contenders : candidates).toSorted(
+    (a, b) => addEffort(a, workload) - addEffort(b, workload),
+  )
+  // Elsewhere, a slow mitigation may finish fewer jobs.
+  const hasEqualJobs = workload.cooldown === 0 && workload.clients.every(({ arrival }) => arrival.kind !== 'closed')
+  const batch = isLazy ? WITNESSES : deciding.length
+  const needsMore = async (runs: number): Promise<boolean> => {
+    const isLast = hasEqualJobs && runs >= RUNS_FOR_RANKING_MAX
+    for (let count = isLazy && isLast ? 1 : batch; ; count += batch) {
+      const played = await Promise.all(
+        deciding.slice(0, count).map(async ({ mitigation, sample }) => ({ mitigation, totals: await sample(runs) })),
+      )
+      const jobs = Math.min(...played.map(({ totals }) => totals.jobs))
+      const mayGrow = runs < RUNS_FOR_RANKING_MAX && jobs < JOBS_MAX
+      if ((jobs < JOBS_MIN && runs < JOBS_MIN) || (mayGrow && isUncertain(rank(played)))) return true
+      if (count >= deciding.length || (hasEqualJobs && !mayGrow)) return false
+    }
   }
-  const playNext = async (one: Played): Promise<Played> => {
-    const totals = await playRun(one.changed, runs, run)
-    done += 1
-    onProgress?.(done, applicable.length * (wanted ?? Math.max(inRound, runs + 1)))
-    return { ...one, totals: addTotals(one.totals, totals) }
-  }
-  do {
-    played = await Promise.all(played.map(playNext))
-    runs += 1
-  } while (needsMore())
-  return { played, runs }
+  let runs = inRound
+  while (await needsMore(runs)) runs += inRound
+  return runs
 }

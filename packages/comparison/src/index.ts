@@ -30,6 +30,7 @@ export {
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
 export { compareMitigations, RUNS_MAX, type Comparison } from './compare.ts'
 export { shareRuns } from './share-runs.ts'
+export { measureShortlist } from './shortlist.ts'
 export { countRunsInRound, playRun, type RunWorkload } from './sample.ts'
 export { findHighLag, findLagLimit, findWorstLag, type LagLimit } from './lag-limit.ts'
 export { fitJobs, RATE_MAX, RUN_JOBS_MAX } from './fit-jobs.ts'

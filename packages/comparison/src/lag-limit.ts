@@ -29,20 +29,28 @@ const JUST_BELOW = 0.995
 const APART: Micros = milliseconds(250)
 
 /** Tells whether the totals of the unluckiest jobs are good enough. */
-export type Holds = (totals: JobTotals) => boolean
+type Holds = (totals: JobTotals) => boolean
 
-/** `jobTime` is how long a job takes without lag. */
+export type IsEnough = (limit: LagLimit) => boolean
+
+/**
+ * `jobTime` is how long a job takes without lag. The search ends early, with an upper bound of the limit, as soon as
+ * `isEnough` rejects that bound.
+ */
 export async function findLagLimit(
   scenario: Scenario,
   jobTime: Micros,
   holds: Holds,
   run: RunWorkload,
+  isEnough: IsEnough = () => true,
 ): Promise<LagLimit> {
   const holdsAt = async (lag: number): Promise<boolean> =>
     holds(await run(planUnluckyJobs(scenario, jobTime, micros(lag))))
   if (await holdsAt(STUCK)) return 'any'
   let [good, bad] = [-1, STEPS.length]
   while (bad - good > 1) {
+    const bound = STEPS[bad - 1] ?? micros(0)
+    if (!isEnough(bound)) return bound
     const middle = Math.floor((good + bad) / 2)
     if (await holdsAt((STEPS[middle] ?? 0) * JUST_BELOW)) good = middle
     else bad = middle

@@ -36,16 +36,15 @@ const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? N
 /** A smaller difference does not matter to anybody who chooses a mitigation. */
 const DIFFERENCE_MIN = 0.01
 
-/** Whether two neighbors could change places with more jobs, because their difference may be chance. */
-export function isUncertain(ranked: readonly MitigationResult[]): boolean {
-  return ranked.some(({ totals }, at) => {
-    const next = ranked[at + 1]?.totals
-    if (next === undefined) return false
-    const failed = failedShare(next) - failedShare(totals)
-    if (failed > 0) return failed >= DIFFERENCE_MIN && overlap(failedInterval(totals), failedInterval(next))
-    const old = oldValueShare(next) - oldValueShare(totals)
-    return old >= DIFFERENCE_MIN && overlap(oldValueInterval(totals), oldValueInterval(next))
-  })
+/** Whether any two could change places with more jobs, because their difference may be chance. */
+export const isUncertain = (ranked: readonly MitigationResult[]): boolean =>
+  ranked.some(({ totals }, at) => ranked.slice(at + 1).some((later) => mayBeChance(totals, later.totals)))
+
+function mayBeChance(better: JobTotals, worse: JobTotals): boolean {
+  const failed = failedShare(worse) - failedShare(better)
+  if (failed > 0) return failed >= DIFFERENCE_MIN && overlap(failedInterval(better), failedInterval(worse))
+  const old = oldValueShare(worse) - oldValueShare(better)
+  return old >= DIFFERENCE_MIN && overlap(oldValueInterval(better), oldValueInterval(worse))
 }
 
 const overlap = (a: Interval, b: Interval): boolean => a.low <= b.high && b.low <= a.high

@@ -36,7 +36,14 @@ export interface Recommendation {
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
   /** All that the user can follow, in the order of this rule. */
   readonly order: readonly ComparedMitigation[]
+  /** The baseline, `best` and a few alternatives, the least important last. */
+  readonly main: readonly ComparedMitigation[]
 }
+
+/** Gets each choice on which anything but `order` rests. Earlier choices may have decided who takes part in it. */
+type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean) => void
+
+const ALTERNATIVES_MAX = 5
 
 /** Above this, queues on the active node grow quickly. */
 export const BUSY_MAX = 0.7
@@ -66,55 +73,73 @@ export function judge({ mitigation, totals, limit }: ComparedMitigation, workloa
   return limit >= worst ? 'no-margin' : 'by-luck'
 }
 
+/** A mitigation that asks for more effort than such a result, or for batch tokens, cannot win against it. */
+export const isFlawless = (result: ComparedMitigation, workload: Workload): boolean =>
+  judge(result, workload) === 'safe' && estimateBusy(result, workload) <= BUSY_MAX && !losesRevocation(result)
+
 /** Null if every result needs a part that must not change. */
-export function recommend(results: Results, workload: Workload): Recommendation | null {
+export function recommend(results: Results, workload: Workload, onChoice?: OnChoice): Recommendation | null {
   const possible = results.filter(({ mitigation }) => findObstacle(mitigation, workload) === null)
   // `--only` can ask for the lines of another client alone.
   const offered =
     possible.length > 0
       ? possible
       : results.filter(({ mitigation }) => listFixedParts(mitigation, workload).length === 0)
-  const [best, ...equal] = choose(offered, workload)
+  const decide = (among: Results, dependsOnEarlier: boolean = true): Results => {
+    const chosen = choose(among, workload)
+    onChoice?.(among, chosen, dependsOnEarlier)
+    return chosen
+  }
+  const [best, ...equal] = decide(offered, false)
   if (best === undefined) return null
   const verdict = judge(best, workload)
   const chooseSafe = (among: Results): ComparedMitigation | null =>
-    choose(
-      among.filter((result) => judge(result, workload) === 'safe'),
-      workload,
-    )[0] ?? null
+    decide(among.filter((result) => judge(result, workload) === 'safe'))[0] ?? null
   const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
   const helpful = offered.filter(
     (result) => baseline === undefined || !keepCorrect([result, baseline], workload).includes(baseline),
   )
-  const order: ComparedMitigation[] = []
-  while (order.length < offered.length)
-    order.push(
-      ...choose(
-        offered.filter((result) => !order.includes(result)),
-        workload,
-      ),
+  const alternatives = PARTS.flatMap((only) => {
+    const [result] = decide(
+      helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),
+      false,
     )
+    return result === undefined || result === best ? [] : [{ only, result }]
+  })
+  const whenBusy = isLoading(best)
+    ? chooseSafe(
+        offered.filter(
+          (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
+        ),
+      )
+    : null
+  const outOfReach =
+    verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload)))
+  const putInOrder = (among: Results): Results => [...takeInTurn(among, (rest) => choose(rest, workload))]
+  const first = new Set([baseline ?? best, best])
+  const rows = first.size + ALTERNATIVES_MAX
+  const byPart = putInOrder(offered.filter((one) => alternatives.some(({ result }) => result === one)))
+  const main = new Set([...first, whenBusy ?? best, ...byPart])
+  if (main.size < rows) for (const result of takeInTurn(offered, decide)) if (main.add(result).size === rows) break
   return {
     best,
     verdict,
     equal,
-    whenBusy: isLoading(best)
-      ? chooseSafe(
-          offered.filter(
-            (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
-          ),
-        )
-      : null,
-    outOfReach:
-      verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload))),
-    alternatives: PARTS.flatMap((only) => {
-      const [result] = choose(
-        helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),
-        workload,
-      )
-      return result === undefined || result === best ? [] : [{ only, result }]
-    }),
-    order,
+    whenBusy,
+    outOfReach,
+    alternatives,
+    order: putInOrder(offered),
+    main: [...main].slice(0, rows),
+  }
+}
+
+/** Yields the best, then the best of the rest, and so on. */
+function* takeInTurn(results: Results, chooseBest: (among: Results) => Results): Generator<ComparedMitigation> {
+  let rest = results
+  while (rest.length > 0) {
+    const chosen = chooseBest(rest)
+    yield* chosen
+    rest = rest.filter((result) => !chosen.includes(result))
   }
 }
 
@@ -170,7 +195,7 @@ const losesRevocation = ({ mitigation }: MitigationResult): boolean =>
   mitigation.changes.some((change) => change.losesRevocation)
 
 /** Code for a client that is not known may have to be translated first, which is more work than a sidecar. */
-function addEffort({ mitigation }: MitigationResult, { clients }: Workload): number {
+export function addEffort({ mitigation }: Pick<MitigationResult, 'mitigation'>, { clients }: Workload): number {
   const isGuess = listParts(mitigation).includes('jobs') && clients.some(({ program }) => program === undefined)
   return mitigation.changes.reduce((sum, { effort }) => sum + effort, isGuess ? EFFORT.sidecar : 0)
 }

@@ -16,6 +16,10 @@ export function shareRuns(run: (scenario: Scenario) => Promise<JobTotals>): type
   const played = new Map<string, Played[]>()
 
   const totalsOf = async (scenario: Scenario, similar: readonly Played[]): Promise<JobTotals> => {
+    const equal = similar.find(({ scenario: { clients } }) =>
+      clients.every(({ mitigation }, at) => mitigation === scenario.clients[at]?.mitigation),
+    )
+    if (equal !== undefined) return equal.totals
     for (const earlier of similar) {
       // Without waiting for it, if no totals could make it the same.
       if (!isSameRun(earlier.scenario, NO_JOBS, scenario)) continue

@@ -71,3 +71,9 @@ it('names something lighter for the time when the active node gets busy', async 
   const { recommendation, workload } = await compare('job', { client: 'hvac' })
   expect(estimateBusy(recommendation.whenBusy, workload)).toBeLessThan(estimateBusy(recommendation.best, workload))
 })
+
+it('measures less than half of the contenders for the short table, in as many runs', async () => {
+  const { measured, results, runs } = await compare('job', { runs: null })
+  expect(runs).toBe(3)
+  expect(measured.length).toBeLessThan(results.length / 2)
+})

@@ -10,6 +10,7 @@ import {
 } from '@fourtwelve/comparison'
 import { runWorkload } from '@fourtwelve/runner'
 import { parseScenario } from '@fourtwelve/scenario'
+import { expect } from 'vitest'
 
 export const run = (workload) => Promise.resolve(totalsOf(runWorkload(workload), workload))
 
@@ -26,17 +27,24 @@ export function load(source, { stalls, ...flags } = {}) {
   return unwrap(prepareWorkload(unwrap(parseScenario(JSON.stringify(source), { file: 'jobs', set })), set, spikes))
 }
 
+export const withoutLosers = ({ recommendation, ...rest }) => ({
+  ...rest,
+  results: null,
+  recommendation: recommendation && { ...recommendation, order: null },
+})
+
 export async function compare(source, { only, runs = 1, ...flags } = {}) {
   const workload = load(source, flags)
   const mitigations = only?.split(',').map(parseMitigation) ?? listMitigations(workload)
-  const comparison = await compareMitigations(workload, {
-    mitigations,
-    runs,
-    run: shareRuns(run),
-    onlyContenders: only === undefined,
-  })
+  const options = { mitigations, runs, run: shareRuns(run), onlyContenders: only === undefined }
+  const comparison = await compareMitigations(workload, options)
+  // The shortlist shares the runs, so checking it in every situation costs little.
+  const short = await compareMitigations(workload, { ...options, onlyMain: true })
+  expect(withoutLosers(short)).toEqual(withoutLosers(comparison))
+  for (const result of short.results) expect(comparison.results).toContainEqual(result)
   return {
     ...comparison,
+    measured: short.results.map(({ mitigation }) => mitigation.name),
     workload,
     best: comparison.recommendation?.best.mitigation.name,
     verdict: comparison.recommendation?.verdict,

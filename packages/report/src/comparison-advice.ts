@@ -161,14 +161,6 @@ function needsRepair(workload: Workload): boolean {
   )
 }
 
-const ALTERNATIVES_MAX = 5
-
 /** Lists the baseline, the recommendation and a few alternatives, the least important last. */
-export function listMainResults({ results, recommendation }: ComparisonReport): readonly ComparedMitigation[] {
-  const baseline = results.filter(({ mitigation }) => isBaseline(mitigation))
-  if (recommendation === null) return baseline
-  const { best, whenBusy, alternatives, order } = recommendation
-  const first = new Set([...baseline, best])
-  const byPart = order.filter((one) => alternatives.some(({ result }) => result === one))
-  return [...new Set([...first, whenBusy ?? best, ...byPart, ...order])].slice(0, first.size + ALTERNATIVES_MAX)
-}
+export const listMainResults = ({ results, recommendation }: ComparisonReport): readonly ComparedMitigation[] =>
+  recommendation?.main ?? results.filter(({ mitigation }) => isBaseline(mitigation))

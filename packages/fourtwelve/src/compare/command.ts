@@ -20,12 +20,10 @@ import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
-import { comparisonData } from '../page/comparison-data.ts'
-import { openReport, writeReport } from '../page/write-page.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
 import { createLiveRunner, LIVE_MITIGATIONS } from './live-runner.ts'
-import { createWorkloadPool } from './pool.ts'
+import { createWorkloadPool, isTooShortForThreads, runInThisThread } from './pool.ts'
 import { addWorkloadOptions, workloadWords, type PlayedWorkload } from './workload-options.ts'
 import { checkGiven, loadWorkload } from '../inputs/workload.ts'
 
@@ -87,15 +85,17 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const workload = loadWorkload(file, options, io.readText)
   const { scenario } = workload
   checkGiven(scenario)
-  const page = openReport(options.report, io)
+  // Loading the page's code would add a tenth to the time of a comparison that needs none.
+  const pages = options.report === undefined ? null : await import('../page/write-page.ts')
+  const page = pages?.openReport(options.report, io) ?? null
   const mitigations = only ?? (isLive === true ? LIVE_MITIGATIONS : listMitigations(scenario))
   // A live run takes as long as its workload.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
   const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
-  const pool = createWorkloadPool(jobs)
-  const simulate = shareRuns(pool.run)
   const isShort =
     (options.all ?? only ?? options.json ?? options.csv ?? options.markdown ?? options.report) === undefined
+  const pool = isShort && isTooShortForThreads(scenario, wanted ?? 1) ? runInThisThread() : createWorkloadPool(jobs)
+  const simulate = shareRuns(pool.run)
   try {
     const [comparison, acrossClusters] = await Promise.all([
       compareMitigations(scenario, {
@@ -104,6 +104,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
         run: isLive === true ? createLiveRunner().run : simulate,
         simulate,
         onlyContenders: isShort,
+        onlyMain: isShort,
         onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
       }),
       isLive === true || isShort ? null : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
@@ -127,9 +128,12 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       ]),
     }
     print(report, options, io)
-    const { lag: _, ...withoutLag } = options
-    const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
-    writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
+    if (pages !== null) {
+      const { comparisonData } = await import('../page/comparison-data.ts')
+      const { lag: _, ...withoutLag } = options
+      const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
+      pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
+    }
     return comparison.recommendation === null ? EXIT.inconclusive : EXIT.pass
   } finally {
     line.end()

@@ -2,7 +2,6 @@
 
 import { ALL_MITIGATIONS, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
-import { runLive } from '../run/live-run.ts'
 import type { WorkloadRunner } from './pool.ts'
 
 const LIVE_NAMES: readonly string[] = [
@@ -31,6 +30,8 @@ export function createLiveRunner(): WorkloadRunner {
     if (running >= CLUSTERS_MAX) await new Promise<void>((resolve) => void waiting.push(resolve))
     running += 1
     try {
+      // Only now, because a simulated comparison would wait for the server's code to load.
+      const { runLive } = await import('../run/live-run.ts')
       return totalsOf((await runLive(scenario)).run, scenario)
     } finally {
       running -= 1

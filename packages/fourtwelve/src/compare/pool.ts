@@ -1,11 +1,11 @@
 /** Threads that run workloads, one after the other each. */
 
-import type { JobTotals } from '@fourtwelve/comparison'
+import { countRunsInRound, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/files'
 import { setFlagsFromString } from 'node:v8'
 import { Tinypool } from 'tinypool'
-import type { WorkloadResult } from './workload-worker.ts'
+import { playWorkload, type WorkloadResult } from './workload-worker.ts'
 
 export interface WorkloadRunner {
   /** Rejects with UserError if the workload is invalid. */
@@ -36,12 +36,23 @@ export function createWorkloadPool(threads: number): WorkloadRunner {
     maxQueue: QUEUED_RUNS_MAX,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
   })
-  return {
-    async run(scenario) {
-      const result = (await pool.run(scenario)) as WorkloadResult
-      if ('invalid' in result) throw new UserError(result.invalid)
-      return result.totals
-    },
-    stop: () => pool.destroy(),
-  }
+  return { run: async (scenario) => unwrap((await pool.run(scenario)) as WorkloadResult), stop: () => pool.destroy() }
+}
+
+function unwrap(result: WorkloadResult): JobTotals {
+  if ('invalid' in result) throw new UserError(result.invalid)
+  return result.totals
+}
+
+/** Each thread loads and compiles the simulation again, which takes longer than a shortlist with so few jobs. */
+const JOBS_IN_THIS_THREAD_MAX = 200
+
+export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean =>
+  Math.max(runs, countRunsInRound(scenario)) *
+    scenario.clients.reduce((jobs, { flowsMax }) => jobs + (flowsMax ?? Infinity), 0) <=
+  JOBS_IN_THIS_THREAD_MAX
+
+export function runInThisThread(): WorkloadRunner {
+  setFlagsFromString(COMPILE_SOONER)
+  return { run: async (scenario) => unwrap(playWorkload(scenario)), stop: () => Promise.resolve() }
 }

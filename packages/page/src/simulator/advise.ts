@@ -70,7 +70,13 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
     return playWorkload(workload)
   })
   const mitigations = listMitigations(scenario)
-  const comparison = await compareMitigations(scenario, { mitigations, runs: null, run, onlyContenders: true })
+  const comparison = await compareMitigations(scenario, {
+    mitigations,
+    runs: null,
+    run,
+    onlyContenders: true,
+    onlyMain: true,
+  })
   return {
     ...writeAdvice({ ...comparison, scenario, workload: '', runtime: 'simulation', acrossClusters: null, command: '' }),
     mitigation: comparison.recommendation?.best.mitigation.name ?? null,
