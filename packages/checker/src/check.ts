@@ -1,12 +1,13 @@
 /** The list of invariants, and the checker that tests a history against them in one pass. */
 
-import type { HistoryRecord } from '@fourtwelve/protocol'
+import { dialectOf, type DialectName, type HistoryRecord } from '@fourtwelve/protocol'
 import type { OutcomeCounts } from './facts/outcome.ts'
 import { ClusterChecker } from './checking/cluster-checker.ts'
 import { ClusterCheckers } from './checking/cluster-checkers.ts'
 import type { Invariant } from './checking/invariant.ts'
 import { JUSTIFIED_412 } from './invariants/412-justified.ts'
 import { APPLIED_INDEX_MONOTONIC } from './invariants/applied-index-monotonic.ts'
+import { AWAIT_STATE_WAITS } from './invariants/await-state-waits.ts'
 import { BATCH_TOKEN_NOT_STORED } from './invariants/batch-token-not-stored.ts'
 import { COMMITTED_LOG_IMMUTABLE } from './invariants/committed-log-immutable.ts'
 import { CONVERGENCE } from './invariants/convergence.ts'
@@ -49,6 +50,7 @@ export const INVARIANTS: readonly Invariant[] = [
   TOKEN_INDEX_APPLIED,
   HEADER_INDEX_APPLIED,
   JUSTIFIED_412,
+  AWAIT_STATE_WAITS,
   VALID_TOKEN_NEVER_REJECTED,
   TOKEN_INDEX_COVERS_WRITE,
   RESPONSE_INDEX_COVERS_WRITE,
@@ -88,15 +90,18 @@ export function createHistoryChecker(invariants: readonly Invariant[] = INVARIAN
   const tallies = invariants.map(({ name }) => new Tally(name))
   const only = new ClusterChecker(new RunFacts(), invariants, tallies)
   let clusters: ClusterCheckers | null = null
+  let dialect: DialectName = 'vault'
   return {
     observe(record) {
+      if (record.kind === 'run') dialect = dialectOf(record).name
       if (record.kind === 'run' && record.clusters !== undefined) {
         clusters = new ClusterCheckers(record.clusters, (facts) => new ClusterChecker(facts, invariants, tallies))
       }
       if (clusters === null) only.observe(record)
       else clusters.observe(record)
     },
-    verdicts: () => tallies.map((tally) => tally.verdict()),
+    verdicts: () =>
+      tallies.filter((_, at) => (invariants[at]?.dialect ?? dialect) === dialect).map((tally) => tally.verdict()),
     outcomes: () => (clusters ?? only).outcomes(),
   }
 }

@@ -67,7 +67,9 @@ describe(`the histories of ${SEEDS} random scenarios, without the state of the s
   test('have no violation', () => expect(histories.flatMap(violations)).toEqual([]))
 
   test('exercise exactly the invariants in the table', () => {
-    expect(Object.keys(EXERCISED)).toEqual(INVARIANTS.map(({ name }) => name))
+    expect(Object.keys(EXERCISED)).toEqual(
+      INVARIANTS.filter(({ dialect }) => dialect === undefined).map(({ name }) => name),
+    )
     const checks = new Map<string, number>()
     for (const { name, checked } of histories.flatMap(check)) checks.set(name, (checks.get(name) ?? 0) + checked)
     const found = Object.entries(EXERCISED).map(([name, expected]) => {

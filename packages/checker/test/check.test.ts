@@ -22,6 +22,7 @@ const NAMES = [
   'token-index-applied',
   'header-index-applied',
   '412-justified',
+  'await-state-waits',
   'valid-token-never-rejected',
   'token-index-covers-write',
   'response-index-covers-write',
@@ -126,7 +127,14 @@ describe('createHistoryChecker', () => {
   })
 
   test('exercises no invariant without records', () =>
-    expect(check([])).toEqual(NAMES.map((name) => ({ name, verdict: 'not-exercised', checked: 0, violations: 0 }))))
+    expect(check([])).toEqual(
+      NAMES.filter((name) => name !== 'await-state-waits').map((name) => ({
+        name,
+        verdict: 'not-exercised',
+        checked: 0,
+        violations: 0,
+      })),
+    ))
 
   test('checks only the given invariants', () => {
     const [first, , third] = INVARIANTS

@@ -1,10 +1,12 @@
 /** The task of one thread of the fuzzer, and its results. Plain data, because it crosses threads. */
 
-import type { Switches } from '@fourtwelve/protocol'
+import type { DialectName, Switches } from '@fourtwelve/protocol'
 
 export interface FuzzTask {
   /** The switch of every scenario. Default: `quick`. */
   readonly failover?: Switches['failover']
+  /** Of every scenario. Default: `vault`. */
+  readonly dialect?: DialectName
   /** Null for the unmodified node. */
   readonly mutant: string | null
   /** At most `count` seeds: `first`, `first + step`, ... */

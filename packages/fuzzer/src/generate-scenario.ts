@@ -3,7 +3,7 @@
  * Invariant: the same seed gives the same scenario on every machine, and every scenario is valid.
  */
 
-import { isJsonObject, type Switches } from '@fourtwelve/protocol'
+import { isJsonObject, type DialectName, type Switches } from '@fourtwelve/protocol'
 import { MITIGATIONS } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from './dice.ts'
 import { generateCluster } from './generate-cluster.ts'
@@ -11,6 +11,7 @@ import { generateFaultChoices } from './generate-faults.ts'
 import { generateLoad } from './generate-load.ts'
 import { generateScript, GIVEN } from './generate-script.ts'
 import { withForgeries, type Forgery } from './forge.ts'
+import { inOpenBao } from './in-openbao.ts'
 import type { ScenarioFile } from './scenario-file.ts'
 import { inTwoClusters, RENUMBERS, STANDBYS_IN_EACH_MAX } from './two-clusters.ts'
 
@@ -42,14 +43,22 @@ export function withFailover({ file, forgeries }: Draft, failover: Switches['fai
 }
 
 /** `streams` are those of the seed. `kind` null: a script or a load. */
-export function generateScenario(streams: Streams, seed: number, kind: DraftKind | null = null): Draft {
+export function generateScenario(
+  streams: Streams,
+  seed: number,
+  kind: DraftKind | null = null,
+  dialect: DialectName = 'vault',
+): Draft {
+  const isOpenBao = dialect === 'openbao'
   const isScript = diceOf(streams('kind')).happens(SCRIPT_SHARE)
   const clusters = diceOf(streams('clusters'))
-  const areTwo = clusters.happens(TWO_CLUSTERS_SHARE)
-  const place = (file: ScenarioFile): ScenarioFile => (areTwo ? inTwoClusters(clusters, file) : file)
+  const areTwo = clusters.happens(TWO_CLUSTERS_SHARE) && !isOpenBao
+  const place = (file: ScenarioFile): ScenarioFile =>
+    isOpenBao ? inOpenBao(diceOf(streams('openbao')), file) : areTwo ? inTwoClusters(clusters, file) : file
   const cluster = generateCluster(diceOf(streams('cluster')), areTwo ? STANDBYS_IN_EACH_MAX : Infinity)
   const { standbys } = cluster.topology
-  const choices = generateFaultChoices(diceOf(streams('faults')))
+  // OpenBao has no DR secondary that could be promoted.
+  const choices = generateFaultChoices(diceOf(streams('faults'))).filter((name) => !isOpenBao || name !== 'promote')
   const mixes = diceOf(streams('behaviour'))
   // One more draw would change the scenario of every seed that a release has printed.
   const mitigations = MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes' && mixes.happens(0.6))

@@ -4,7 +4,7 @@
  */
 
 import { Document, isCollection, isMap, visit } from 'yaml'
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import type { DialectName, JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
 
 /** A step, a row of `faults:` or a request of a flow. */
@@ -28,6 +28,7 @@ export interface FileClient {
 export interface ScenarioFile {
   readonly question: string
   readonly answer?: string
+  readonly dialect?: DialectName
   readonly seed: number
   readonly topology: FileCluster | { readonly clusters: Readonly<Record<string, FileCluster>> }
   readonly lag: JsonValue
@@ -86,6 +87,7 @@ const SHORT: ReadonlySet<string> = new Set([
   'expect',
   'arrival',
   'replication',
+  'listener',
   'switches',
   'service_time',
 ])

@@ -2,6 +2,7 @@
 
 import { ACTIVE_NODE_412 } from './known/active-node-412.ts'
 import { APPLY_OUT_OF_ORDER } from './known/apply-out-of-order.ts'
+import { AWAIT_STATE_ENDS_EARLY } from './known/await-state-ends-early.ts'
 import { BATCH_TOKEN_HAS_LEASE } from './known/batch-token-has-lease.ts'
 import { BATCH_TOKEN_412 } from './known/batch-token-412.ts'
 import { CHILD_REVOCATION_SKIPPED } from './known/child-revocation-skipped.ts'
@@ -77,6 +78,7 @@ export const ALL_MUTANTS: readonly Mutant[] = [
   REPLICATED_INDEX_IGNORED,
   TOKENS_REPLICATED,
   PROMOTION_UNDOES_WRITES,
+  AWAIT_STATE_ENDS_EARLY,
 ]
 
 export const mutantNamed = (name: string): Mutant | undefined => ALL_MUTANTS.find((mutant) => mutant.name === name)

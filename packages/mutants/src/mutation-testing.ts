@@ -68,9 +68,10 @@ export async function testMutants(
       count: Math.ceil((baselineSeeds - part) / parts),
       endsAt: 'any',
     })),
-    ...mutants.map(({ name, caughtBy }): FuzzTask => ({
+    ...mutants.map(({ name, caughtBy, dialect = 'vault' }): FuzzTask => ({
       ...common,
       mutant: name,
+      dialect,
       first: seed,
       step: 1,
       count: seeds,

@@ -7,7 +7,15 @@
  * - When the log is renumbered, values from before mean nothing, unless the same value is issued again.
  */
 
-import { base64, utf8, type CallRecord, type ClusterId, type ReplyRecord } from '@fourtwelve/protocol'
+import {
+  base64,
+  readOpenBaoHeader,
+  utf8,
+  type CallRecord,
+  type ClusterId,
+  type Dialect,
+  type ReplyRecord,
+} from '@fourtwelve/protocol'
 import { LruMap } from '../memory/lru-map.ts'
 import type { Slot } from './call-memory.ts'
 
@@ -25,7 +33,7 @@ interface NamedIndexes {
 
 export interface IssuedIndex {
   readonly value: string
-  /** The local index that it names; null if it is not in Vault's format, or names another cluster. */
+  /** The local index that it names; null if it is not in the dialect's format, or names another cluster. */
   readonly local: number | null
   /** The replicated index that it names; 0 if unknown. */
   readonly replicated: number
@@ -49,6 +57,7 @@ export class IssuedIndexes {
   readonly #others = new LruMap<string, IssuedIndex>(OTHERS_MAX)
   readonly #ofSession: Slot<LastValue>
   #read: (value: string) => NamedIndexes | null = () => null
+  #cluster = ''
   #renumberings = 0
   #lastQuery: string | null = null
   #lastFound: IssuedIndex | undefined = undefined
@@ -58,8 +67,20 @@ export class IssuedIndexes {
   }
 
   /** Sets the cluster whose values these are. */
-  of(cluster: ClusterId): void {
-    this.#read = indexParser(cluster)
+  of(cluster: ClusterId, dialect: Dialect): void {
+    this.#cluster = cluster
+    this.#read =
+      dialect.name === 'vault'
+        ? indexParser(cluster)
+        : (value) => {
+            const local = this.readUnsigned(value)
+            return typeof local === 'number' ? { local, replicated: 0 } : null
+          }
+  }
+
+  /** What OpenBao makes of a value, which it does not sign: any that names this cluster counts, issued or not. */
+  readUnsigned(value: string): ReturnType<typeof readOpenBaoHeader> {
+    return readOpenBaoHeader(value, this.#cluster)
   }
 
   /** A reply has this value. */

@@ -14,7 +14,7 @@
  * | 3xx, 412, 429, other 5xx | no | no | may come from before the checks, or from them |
  */
 
-import type { ReplyRecord } from '@fourtwelve/protocol'
+import { isBehind, type ReplyRecord } from '@fourtwelve/protocol'
 
 /** Denied by a policy. A rejected token gets other texts. */
 const DENIED_BY_POLICY = '1 error occurred:\n\t* permission denied\n\n'
@@ -64,6 +64,5 @@ export const provesIndexPassed = (reply: ReplyRecord): boolean => reply.status =
 /** Returned by a Vault Agent with `require_request_header`, also with status 412 (docs/412.md#persistent-412). */
 const HEADER_MISSING = 'missing "X-Vault-Request" header'
 
-/** Whether a node returned 412 because it had not applied an index. */
-export const isIndexError = ({ status, errors }: ReplyRecord): boolean =>
-  status === 412 && !errors.includes(HEADER_MISSING)
+/** Whether a node refused a request because it had not applied an index. */
+export const isIndexError = (reply: ReplyRecord): boolean => isBehind(reply) && !reply.errors.includes(HEADER_MISSING)

@@ -6,7 +6,15 @@
  * - What they remember is bounded by named constants, or by the size of the cluster.
  */
 
-import type { CallRecord, EntryFact, EntryRecord, HistoryRecord, ReplyRecord } from '@fourtwelve/protocol'
+import {
+  isBehind,
+  type CallRecord,
+  type DialectName,
+  type EntryFact,
+  type EntryRecord,
+  type HistoryRecord,
+  type ReplyRecord,
+} from '@fourtwelve/protocol'
 import type { Counterexample } from './counterexample.ts'
 import type { LogViolation } from '../log/violation.ts'
 import type { RunFacts } from '../facts/run-facts.ts'
@@ -17,6 +25,8 @@ export interface Invariant {
   readonly name: string
   /** One sentence. */
   readonly statement: string
+  /** Only histories of this dialect have a result for it. */
+  readonly dialect?: DialectName
   /** Whether the rules compare records with the cluster's log. They are not called while that is unknown. */
   readonly needsLog?: true
   /** Returns the rules for one history. */
@@ -69,7 +79,7 @@ export function reportViolations(
 
 /** Kinds of replies, as bits. Each can be seen in the call and the reply, so that it costs next to nothing. */
 const REPLY_KINDS = {
-  '412': 1,
+  behind: 1,
   forwarded: 2,
   'creates-token': 4,
   'token-without-index': 8,
@@ -81,14 +91,14 @@ const REPLY_KINDS = {
 export type ReplyKind = keyof typeof REPLY_KINDS
 
 /** All kinds of a reply, as one number. */
-export const replyKindsOf = (call: CallRecord, { status, forwarded, token, index, version }: ReplyRecord): number =>
-  (status === 412 ? REPLY_KINDS['412'] : 0) |
-  (forwarded == null ? 0 : REPLY_KINDS.forwarded) |
-  (token === null ? 0 : REPLY_KINDS['creates-token']) |
+export const replyKindsOf = (call: CallRecord, reply: ReplyRecord): number =>
+  (isBehind(reply) ? REPLY_KINDS.behind : 0) |
+  (reply.forwarded == null ? 0 : REPLY_KINDS.forwarded) |
+  (reply.token === null ? 0 : REPLY_KINDS['creates-token']) |
   (call.token.type === 'service' ? 0 : REPLY_KINDS['token-without-index']) |
   (call.index.length === 0 ? 0 : REPLY_KINDS['index-sent']) |
-  (index === null || index === '' ? 0 : REPLY_KINDS['index-returned']) |
-  (version === undefined ? 0 : REPLY_KINDS['version-returned'])
+  (reply.index === null || reply.index === '' ? 0 : REPLY_KINDS['index-returned']) |
+  (reply.version === undefined ? 0 : REPLY_KINDS['version-returned'])
 
 export const hasKind = (kinds: number, wanted: readonly ReplyKind[] | undefined): boolean =>
   wanted === undefined || wanted.some((kind) => (kinds & REPLY_KINDS[kind]) !== 0)

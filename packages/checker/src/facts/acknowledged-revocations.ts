@@ -81,7 +81,7 @@ export function whyRevocationIsKnown(
   reply: ReplyRecord,
   facts: RunFacts,
 ): string | null {
-  if (call.forward === 'forward') return 'because X-Vault-Forward asks the active node'
+  if (facts.asksForActive(call)) return 'because X-Vault-Forward asks the active node'
   const isWrite = !isRead(call) && isSecretPath(call) && reply.version !== undefined && isSuccess(reply)
   if (isWrite) return 'because the active node carried it out'
   if (index === null || !requiresIndex(call, index, facts)) return null

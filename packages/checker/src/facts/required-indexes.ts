@@ -11,6 +11,7 @@ export const INDEXES_SHOWN_MAX = 3
 type ValueState = 'met' | 'unmet' | 'ignored' | 'met-or-ignored' | 'unmet-or-ignored' | 'unknown'
 
 function stateOf(value: string, applied: number | undefined, facts: RunFacts): ValueState {
+  if (facts.dialect.name === 'openbao') return stateOfUnsigned(value, applied, facts)
   const required = requiredOfPrimary(value, facts)
   if (required === null) return stateInLog(value, applied, facts)
   if (required === 'foreign') return facts.ignoresBadIndexes ? 'ignored' : 'unmet'
@@ -18,6 +19,13 @@ function stateOf(value: string, applied: number | undefined, facts: RunFacts): V
   const copied = copiedAt(applied, facts)
   if (state !== 'met' || (copied !== undefined && copied >= required)) return state
   return copied === undefined || facts.replication.mayHaveNewRole ? 'unknown' : 'unmet'
+}
+
+/** A wait for a value that is no number runs out, and without a wait it counts as met. */
+function stateOfUnsigned(value: string, applied: number | undefined, { indexes }: RunFacts): ValueState {
+  const local = indexes.readUnsigned(value)
+  if (typeof local !== 'number') return local === 'unreadable' ? 'unknown' : 'ignored'
+  return local <= (applied ?? 0) ? 'met' : applied === undefined ? 'unknown' : 'unmet'
 }
 
 /** By the local index of a value, which requires this cluster's own log. */

@@ -8,12 +8,16 @@
 
 import {
   DEFAULT_SERVER_CONFIG,
+  dialectOf,
+  DIALECTS,
   ONLY_CLUSTER,
   type CallRecord,
   type ClusterName,
+  type Dialect,
   type EntryRecord,
   type ForwardingAllowed,
   type HistoryRecord,
+  type ListenerStanza,
   type ReplyRecord,
   type Switches,
 } from '@fourtwelve/protocol'
@@ -40,6 +44,8 @@ export class RunFacts {
   readonly #writes = new RequestWrites()
   #switches: Switches = DEFAULT_SERVER_CONFIG.switches
   #forwarding: ForwardingAllowed | null = null
+  #dialect: Dialect = DIALECTS.vault
+  #listener: ListenerStanza | null = null
   #renumberings = 0
   #wasRestored = false
   #clocksAgree = true
@@ -60,7 +66,9 @@ export class RunFacts {
       case 'run':
         this.#switches = record.switches
         this.#forwarding = record.forwarding ?? null
-        this.indexes.of(record.cluster)
+        this.#dialect = dialectOf(record)
+        this.#listener = record.listener ?? null
+        this.indexes.of(record.cluster, this.#dialect)
         return undefined
       case 'fault':
         if (record.fault === 'clock-skew') this.#clocksAgree = false
@@ -112,6 +120,20 @@ export class RunFacts {
 
   get switches(): Switches {
     return this.#switches
+  }
+
+  get dialect(): Dialect {
+    return this.#dialect
+  }
+
+  /** OpenBao's options; null if unknown. */
+  get listener(): ListenerStanza | null {
+    return this.#listener
+  }
+
+  /** Whether the request asks for the active node. OpenBao ignores X-Vault-Forward. */
+  asksForActive({ forward }: CallRecord): boolean {
+    return forward === 'forward' && this.#dialect.name === 'vault'
   }
 
   /** What the servers allow a standby to forward; null if unknown. */

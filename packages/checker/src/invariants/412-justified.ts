@@ -1,7 +1,7 @@
 /**
- * Checks each 412 against everything that may have caused it: the index of the token, of the token in the request's
- * body, or a value of X-Vault-Index. What counts is the state of the node when the request arrived. Without it, only
- * requests without any index are checked.
+ * Checks each 412, or OpenBao's 429, against everything that may have caused it: the index of the token, of the token
+ * in the request's body, or a value of X-Vault-Index. What counts is the state of the node when the request arrived, or
+ * when its wait ended. Without it, only requests without any index are checked.
  *
  * An election changes nothing: issued indexes are committed, so the active node has them. A former active node is
  * checked like a standby.
@@ -16,9 +16,10 @@ import type { RunFacts } from '../facts/run-facts.ts'
 
 export const JUSTIFIED_412: Invariant = {
   name: '412-justified',
-  statement: 'A node returns 412 only if it has not applied an index that the token or X-Vault-Index requires.',
+  statement:
+    'A node returns 412 (OpenBao: 429) only if it has not applied an index that the token or X-Vault-Index requires.',
   start: (facts) => ({
-    replyKinds: ['412'],
+    replyKinds: ['behind'],
     reply: (call, reply) => (isIndexError(reply) ? check412(call, reply, facts) : 'not-checked'),
   }),
 }
@@ -39,7 +40,10 @@ function check412(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckR
   const { node = call.node, servedBy = node } = reply
   const applied = servedBy === node ? (reply.nodeApplied ?? reply.applied) : reply.applied
   const exchange: Exchange = { call, reply, facts, byActive: facts.isServedByActive(call, reply), applied }
-  const findings = [checkOwnToken(exchange), checkHeaders(exchange), checkBodyToken(exchange)]
+  const findings =
+    facts.dialect.newToken === 'behind'
+      ? [checkOwnToken(exchange), checkHeaders(exchange), checkBodyToken(exchange)]
+      : [checkHeaders(exchange)]
   if (findings.includes('cause')) return 'ok'
   if (findings.includes('unknown')) return 'not-checked'
   return () => explain(exchange, findings)
@@ -83,10 +87,12 @@ function checkToken(token: TokenRecord, { reply, facts, byActive, applied }: Exc
   return applied === undefined ? 'unknown' : 'cause'
 }
 
-function checkHeaders({ call, facts, applied }: Exchange): Finding {
+function checkHeaders({ call, reply, facts, applied, byActive }: Exchange): Finding {
   if (!facts.checksIndexes) return COMMUNITY
   if (call.index.length === 0) return () => 'there was no X-Vault-Index'
-  if (!facts.calls.checksOf(call).index) return () => `${call.path} does not check X-Vault-Index`
+  const isFirst = facts.dialect.indexCheck === 'first'
+  if (isFirst && byActive) return () => `${reply.servedBy} is the active node, which accepts every index`
+  if (!isFirst && !facts.calls.checksOf(call).index) return () => `${call.path} does not check X-Vault-Index`
   switch (areIndexesMissing(call.index, applied, facts)) {
     case 'yes':
       return 'cause'
@@ -114,6 +120,6 @@ function explain({ call, reply, facts, applied }: Exchange, findings: readonly F
       ...issued.map(indexReturned),
       served(call, reply, undefined, ` with ${sent.join(' and ')}${state}`),
     ],
-    `Expected no 412: ${[...new Set(reasons)].join(', and ')}.`,
+    `Expected no ${reply.status}: ${[...new Set(reasons)].join(', and ')}.`,
   )
 }

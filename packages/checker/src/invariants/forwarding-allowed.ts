@@ -6,8 +6,10 @@
  * | header | the request has X-Vault-Forward, and `allow_forwarding_via_header` is on |
  * | inconsistent-header | it has X-Vault-Inconsistent, the same setting is on, and an X-Vault-Index is not applied |
  * | new-token | `allow_forwarding_via_token` is on, and the token's index is not applied |
+ * | missing-header | `consistency_missing_header_forward` is on, and it has neither header of this cluster |
+ * | unknown-token | the dialect is OpenBao; whether the standby knew the token is not checked |
  * | limited-use | the token has a use limit |
- * | write | the request is not a read |
+ * | write | the request is not a read; where a standby makes no RPCs, as for `rpc` |
  * | rpc | the request is not a read, or stored something: a wrapped response, a lease |
  * | always, plain-standby, unknown-entity | not checked, because the history does not say enough |
  */
@@ -45,12 +47,15 @@ export const FORWARDING_ALLOWED: Invariant = {
 type Problem = string | null
 
 const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRecord, facts: RunFacts) => Problem>> = {
-  header(call, _, { forwarding }) {
-    if (call.forward !== 'forward') return 'there was no X-Vault-Forward'
-    return forwarding?.header === false ? 'allow_forwarding_via_header is off' : null
+  header(call, _, facts) {
+    if (!facts.asksForActive(call))
+      return call.forward === 'forward' ? 'OpenBao ignores X-Vault-Forward' : 'there was no X-Vault-Forward'
+    return facts.forwarding?.header === false ? 'allow_forwarding_via_header is off' : null
   },
   'inconsistent-header'(call, { nodeApplied }, facts) {
-    if (call.forward !== 'inconsistent') return 'there was no X-Vault-Inconsistent'
+    if (facts.dialect.name === 'vault' ? call.forward !== 'inconsistent' : call.forward === '')
+      return 'there was no X-Vault-Inconsistent'
+    if (call.inconsistent?.includes('fail') === true) return 'X-Vault-Inconsistent was fail'
     if (facts.forwarding?.header === false) return 'allow_forwarding_via_header is off'
     const missing = areIndexesMissing(call.index, nodeApplied, facts)
     if (missing === 'unknown') return 'unknown'
@@ -68,17 +73,28 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
     return lifecycle.initialUses === 0 ? 'the token has no use limit' : null
   },
   primary: (call) => (isRead(call) ? `a ${call.method} writes nothing` : null),
-  write: (call) => (isRead(call) ? `a ${call.method} writes nothing` : null),
-  rpc(call, reply) {
-    if (!isRead(call)) return null
-    if (!isSuccess(reply) || reply.lastWritten === undefined) return 'unknown'
-    return reply.lastWritten > 0 ? null : `the ${call.method} stored nothing`
+  write(call, reply, { dialect }) {
+    if (!dialect.callsActive) return checkStored(call, reply)
+    return isRead(call) ? `a ${call.method} writes nothing` : null
   },
+  rpc: (call, reply, { dialect }) => (dialect.callsActive ? checkStored(call, reply) : 'OpenBao makes no RPCs'),
   always: () => 'unknown',
   'plain-standby': () => 'unknown',
   'unknown-entity': () => 'unknown',
-  'unknown-token': () => 'unknown',
-  'missing-header': () => 'unknown',
+  'unknown-token': (_, __, { dialect }) =>
+    dialect.unknownToken === 'forwarded' ? 'unknown' : 'Vault does not forward unknown tokens',
+  'missing-header'(call, _, { listener, indexes }) {
+    if (listener === null) return 'unknown'
+    if (!listener.consistency_missing_header_forward) return 'consistency_missing_header_forward is off'
+    if (call.forward === 'inconsistent') return 'it had X-Vault-Inconsistent'
+    return call.index.every((value) => indexes.readUnsigned(value) === 'none') ? null : 'it had X-Vault-Index'
+  },
+}
+
+function checkStored(call: CallRecord, reply: ReplyRecord): Problem {
+  if (!isRead(call)) return null
+  if (!isSuccess(reply) || reply.lastWritten === undefined) return 'unknown'
+  return reply.lastWritten > 0 ? null : `the ${call.method} stored nothing`
 }
 
 const isTokenAhead = (token: TokenRecord | undefined, applied: number): boolean =>

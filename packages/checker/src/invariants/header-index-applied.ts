@@ -38,15 +38,15 @@ function check(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResu
   if (unmet === null || (facts.anyIndexSuffices && met > 0)) return 'ok'
   // One of the unknown values may have been met.
   if (facts.anyIndexSuffices && known < call.index.length) return 'not-checked'
-  return explain(unmet, call, reply)
+  return explain(unmet, call, reply, facts)
 }
 
 const explain =
-  (missing: IssuedIndex, call: CallRecord, reply: ReplyRecord): Violation =>
+  (missing: IssuedIndex, call: CallRecord, reply: ReplyRecord, { dialect }: RunFacts): Violation =>
   () => {
     const details = ` with X-Vault-Index ${missing.local}, but had applied only index ${reply.applied}`
     return counterexample(
       [indexReturned(missing), served(call, reply, undefined, details)],
-      'Expected 412 or forwarding.',
+      `Expected ${dialect.behind.status} or forwarding.`,
     )
   }

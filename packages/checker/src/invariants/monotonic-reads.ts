@@ -7,6 +7,7 @@ import type { CallRecord, NodeId, ReplyRecord } from '@fourtwelve/protocol'
 import { isRead, outcomeOf } from '../facts/outcome.ts'
 import { counterexample, served } from '../checking/counterexample.ts'
 import type { Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 interface Read {
   readonly version: number
@@ -36,21 +37,21 @@ export const MONOTONIC_READS: Invariant = {
       newestReads.get()?.find((newest) => newest.source === source)
     return {
       call(call) {
-        const newest = isRead(call) ? newestFrom(requestedSource(call)) : undefined
+        const newest = isRead(call) ? newestFrom(requestedSource(call, facts)) : undefined
         if (newest !== undefined) readBefore.set(newest.read)
       },
       replyKinds: ['version-returned'],
       reply(call, reply) {
         const { version = 0 } = reply
         if (!isRead(call) || calls.mayHaveStartedAgain || outcomeOf(call, reply, facts) !== 'ok') return
-        const source = sourceOf(call, reply)
+        const source = sourceOf(call, reply, facts)
         if (source === null) return
         const newest = newestFrom(source)
         if (newest === undefined) {
           const first = { source, read: { version, call, reply } }
           newestReads.set([...(newestReads.get() ?? []), first].slice(-SOURCES_MAX))
         } else if (version > newest.read.version) newest.read = { version, call, reply }
-        const before = source === requestedSource(call) ? readBefore.get() : undefined
+        const before = source === requestedSource(call, facts) ? readBefore.get() : undefined
         if (before === undefined) return
         return version >= before.version ? 'ok' : explain(before, version, call, reply)
       },
@@ -69,11 +70,13 @@ const explain =
       `Expected version ${before.version} or later for ${call.session}.`,
     )
 
-const requestedSource = ({ forward, node }: CallRecord): Source => (forward === 'forward' ? 'active node' : node)
+const requestedSource = (call: CallRecord, facts: RunFacts): Source =>
+  facts.asksForActive(call) ? 'active node' : call.node
 
 /** Null if a standby forwarded the read for another reason, because then its source may change. */
-function sourceOf(call: CallRecord, { node, forwarded }: ReplyRecord): Source | null {
-  if (call.forward === 'forward' && (node === undefined || forwarded === 'header')) return 'active node'
-  if (call.forward === 'inconsistent' && node === undefined) return null
+function sourceOf(call: CallRecord, { node, forwarded }: ReplyRecord, facts: RunFacts): Source | null {
+  if (facts.asksForActive(call) && (node === undefined || forwarded === 'header')) return 'active node'
+  // OpenBao forwards for reasons that a client cannot see, such as a token that the standby does not know.
+  if (node === undefined && (call.forward === 'inconsistent' || facts.dialect.name === 'openbao')) return null
   return forwarded == null ? call.node : null
 }

@@ -16,7 +16,7 @@ export const NO_INDEX_NO_412: Invariant = {
       return () =>
         counterexample(
           [served(call, reply, undefined, ` with ${nameToken(call.token)} and no X-Vault-Index`)],
-          'Expected no 412, because nothing in the request requires an index.',
+          `Expected no ${reply.status}, because nothing in the request requires an index.`,
         )
     },
   }),

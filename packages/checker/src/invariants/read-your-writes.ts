@@ -9,6 +9,7 @@ import { requiresIndex } from '../facts/required-indexes.ts'
 import { isRead, outcomeOf } from '../facts/outcome.ts'
 import { counterexample, served } from '../checking/counterexample.ts'
 import type { Invariant, Violation } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
 
 interface Write {
   readonly version: number
@@ -46,18 +47,22 @@ export const READ_YOUR_WRITES: Invariant = {
         if (write === undefined) return
         const { index, ofPrimary } = write
         // The active node of a secondary may lack what the primary has written.
-        const isByActive = ofPrimary === 0 && isSentToActive(call, reply)
+        const isByActive = ofPrimary === 0 && isSentToActive(call, reply, facts)
         if (!isByActive && (index === null || !requiresIndex(call, index, facts, ofPrimary))) return
-        return version >= write.version ? 'ok' : explain(write, version, call, reply)
+        return version >= write.version ? 'ok' : explain(write, version, call, reply, isByActive)
       },
     }
   },
 }
 
 const explain =
-  (write: Write, version: number, call: CallRecord, reply: ReplyRecord): Violation =>
+  (write: Write, version: number, call: CallRecord, reply: ReplyRecord, isByActive: boolean): Violation =>
   () => {
-    const how = isSentToActive(call, reply) ? 'X-Vault-Forward' : `X-Vault-Index ${write.index} or later`
+    const how = isByActive
+      ? reply.forwarded === 'missing-header'
+        ? 'no header'
+        : 'X-Vault-Forward'
+      : `X-Vault-Index ${write.index} or later`
     return counterexample(
       [
         served(write.call, write.reply, `returned version ${write.version} for`),
@@ -68,5 +73,5 @@ const explain =
   }
 
 /** Whether the client asked for the active node, and got it. Foreign servers do not say who served a request. */
-const isSentToActive = ({ forward }: CallRecord, { node, forwarded }: ReplyRecord): boolean =>
-  forward === 'forward' && (node === undefined || forwarded === 'header')
+const isSentToActive = (call: CallRecord, { node, forwarded }: ReplyRecord, facts: RunFacts): boolean =>
+  forwarded === 'missing-header' || (facts.asksForActive(call) && (node === undefined || forwarded === 'header'))

@@ -29,7 +29,9 @@ export const REVOCATION_IS_FINAL: Invariant = {
         const found = foundInBody(call, reply)
         const other = found === null ? own : checkByReplies(found, acknowledged, call, reply, facts)
         const revoked = revokedToken(call)
-        if (revoked !== undefined && isSuccess(reply)) acknowledged.add(revoked, call, reply, facts)
+        // An OpenBao standby acknowledges the revocation of a token that it does not know yet, and revokes nothing.
+        const isSure = facts.dialect.writes === 'forwarded' || revoked === call.token
+        if (revoked !== undefined && isSuccess(reply) && isSure) acknowledged.add(revoked, call, reply, facts)
         return combine(own, other)
       },
       renumber: () => acknowledged.clear(),

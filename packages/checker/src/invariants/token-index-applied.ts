@@ -26,13 +26,22 @@ function check(token: TokenRecord, call: CallRecord, reply: ReplyRecord, facts: 
   if (token.type !== 'service' || applied === undefined || epoch === undefined) return 'not-checked'
   // The index of an older epoch means nothing (docs/vault/requests.md#old-epoch).
   if (token.epoch < epoch) return 'not-checked'
-  return applied >= token.index ? 'ok' : explain(token, call, reply, facts.tokens.byId(token.id))
+  return applied >= token.index ? 'ok' : explain(token, call, reply, facts.tokens.byId(token.id), facts)
 }
 
 const explain =
-  (token: TokenRecord, call: CallRecord, reply: ReplyRecord, origin: TokenOrigin | undefined): Violation =>
+  (
+    token: TokenRecord,
+    call: CallRecord,
+    reply: ReplyRecord,
+    origin: TokenOrigin | undefined,
+    { dialect }: RunFacts,
+  ): Violation =>
   () => {
     const name = origin === undefined ? describeToken(token) : nameToken(token)
     const accepted = served(call, reply, `accepted ${name} for`, `, but had applied only index ${reply.applied}`)
-    return counterexample([tokenCreated(origin), accepted], 'Expected 412 or forwarding.')
+    return counterexample(
+      [tokenCreated(origin), accepted],
+      dialect.newToken === 'behind' ? 'Expected 412 or forwarding.' : 'Expected 403.',
+    )
   }

@@ -4,6 +4,7 @@ import { parseTypedDuration, SWITCHES, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError, Option, type Command } from 'commander'
+import { dialectOption, type DialectFlag } from '../inputs/dialect-option.ts'
 import type { CommandContext } from '../terminal/command.ts'
 import type { ExitCode } from '../terminal/exit-codes.ts'
 import { readSeed } from '../inputs/run-options.ts'
@@ -22,6 +23,7 @@ Examples:
   $ fourtwelve fuzz --for 30s --seed 1
   $ fourtwelve fuzz --for 30s --seed 1 --mutant off-by-one
   $ fourtwelve fuzz --seeds 1..2000
+  $ fourtwelve fuzz --seeds 1..2000 --dialect openbao
   $ fourtwelve fuzz --seeds 1..2000 --shard 2/4 --save part-2.json
 
 With --seeds, the result is the same on every machine. With --save, the same command continues one that was stopped.
@@ -30,7 +32,7 @@ With --seeds, the result is the same on every machine. With --save, the same com
 Exit codes: 0 all invariants held, 1 an invariant was violated, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
-interface FuzzOptions {
+interface FuzzOptions extends DialectFlag {
   readonly for: Micros
   readonly seed: number
   readonly seeds?: Seeds
@@ -59,6 +61,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
         .argParser(readSeeds)
         .conflicts(['for', 'seed']),
     )
+    .addOption(dialectOption())
     .addOption(jobsOption())
     .addOption(shardOption(io.env))
     .addOption(saveOption())
@@ -74,12 +77,13 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
 
 async function fuzz(options: FuzzOptions, io: Io): Promise<ExitCode> {
   const { for: time, save, seeds, shard } = options
-  const mutant = options.mutant === undefined ? null : readMutant(options.mutant).name
+  const bug = options.mutant === undefined ? null : readMutant(options.mutant)
+  const [mutant, dialect] = [bug?.name ?? null, options.dialect ?? bug?.dialect ?? 'vault']
   if (save !== undefined && seeds === undefined) throw new UserError('--save needs a range of seeds: --seeds 1..2000')
   requireWritableDir('--out', options.out, io)
   return seeds === undefined
-    ? fuzzUntilViolation({ ...options, time, mutant, shard: shard ?? WHOLE }, io)
-    : fuzzSeedRange({ ...options, seeds, mutant, shard: shard ?? null }, io)
+    ? fuzzUntilViolation({ ...options, time, mutant, dialect, shard: shard ?? WHOLE }, io)
+    : fuzzSeedRange({ ...options, seeds, mutant, dialect, shard: shard ?? null }, io)
 }
 
 function readTime(text: string): Micros {

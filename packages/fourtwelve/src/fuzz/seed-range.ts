@@ -1,6 +1,7 @@
 /** `fourtwelve fuzz --seeds A..B`: runs every seed of a range, or those of one shard. */
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
+import type { DialectName } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import { WHOLE } from '../shards/options.ts'
@@ -25,6 +26,7 @@ interface SeedRangeOptions extends PrintOptions {
   readonly save?: string
   readonly mutant: string | null
   readonly failover: Failover
+  readonly dialect: DialectName
 }
 
 interface PrintOptions {
@@ -42,7 +44,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
     kind: 'fuzz',
     version: 1,
     command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${flagsOf(options)}`,
-    digest: digestOf(generateDraft(seeds.from, null), SEEDS_SINCE),
+    digest: digestOf(generateDraft(seeds.from, null, options.dialect), SEEDS_SINCE),
     shard,
     finished: false,
     mutant,
@@ -130,9 +132,10 @@ async function runSeeds(
   return range
 }
 
-const taskOf = ({ mutant, failover }: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
+const taskOf = ({ mutant, failover, dialect }: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
   mutant,
   failover,
+  dialect,
   step: 1,
   count: 1,
   milliseconds: null,

@@ -10,10 +10,11 @@ import {
   type Draft,
   type DraftKind,
   type DraftRun,
+  type FuzzTask,
   type RunScenario,
   type Shrunk,
 } from '@fourtwelve/fuzzer'
-import type { Switches } from '@fourtwelve/protocol'
+import type { DialectName, Switches } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { runAndCheck } from '../run/simulate-scenario.ts'
 
@@ -54,21 +55,24 @@ export function startBudget(end: number | null): Budget {
 
 export type Failover = Switches['failover']
 
-export const generateDraft = (seed: number, kind: DraftKind | null): Draft =>
-  generateScenario((name) => createRandomStreams(seed).stream(`explore ${name}`), seed, kind)
+/** What decides the scenario of a seed. */
+type Variant = Pick<FuzzTask, 'failover' | 'dialect'>
+
+export const generateDraft = (seed: number, kind: DraftKind | null, dialect?: DialectName): Draft =>
+  generateScenario((name) => createRandomStreams(seed).stream(`explore ${name}`), seed, kind, dialect)
 
 export const runSeed = (
   seed: number,
   kind: DraftKind | null,
-  failover: Failover,
+  { failover = 'quick', dialect }: Variant,
   run: RunScenario = runAndCheck,
-): DraftRun => runDraft(withFailover(generateDraft(seed, kind), failover), run)
+): DraftRun => runDraft(withFailover(generateDraft(seed, kind, dialect), failover), run)
 
 /** If the scenario stays large, looks for a smaller one: a script of one of the next seeds. */
 export function shrinkOrReplace(
   first: DraftRun,
   invariant: string,
-  failover: Failover,
+  variant: Variant,
   { run, max, spent }: Budget,
 ): Shrunk {
   const shrinkUntil = (draftRun: DraftRun, end: number): Shrunk =>
@@ -81,7 +85,7 @@ export function shrinkOrReplace(
     other <= seed + SCRIPTS_TRIED && spent() < max && sizeOf(best) > STEPS_WANTED;
     other += 1
   ) {
-    const script = runSeed(other, 'script', failover, run)
+    const script = runSeed(other, 'script', variant, run)
     if (!violationsIn(script.outcome).includes(invariant)) continue
     const shrunk = shrinkUntil(script, max)
     if (sizeOf(shrunk) < sizeOf(best)) best = shrunk

@@ -3,5 +3,9 @@
 import type { FuzzTask } from '@fourtwelve/fuzzer'
 
 /** Empty, or with a space before each flag. */
-export const flagsOf = ({ mutant, failover }: Pick<FuzzTask, 'mutant' | 'failover'>): string =>
-  `${mutant === null ? '' : ` --mutant ${mutant}`}${failover === 'real' ? ' --failover real' : ''}`
+export const flagsOf = ({ mutant, failover, dialect }: Pick<FuzzTask, 'mutant' | 'failover' | 'dialect'>): string =>
+  [
+    dialect === 'openbao' ? ' --dialect openbao' : '',
+    mutant === null ? '' : ` --mutant ${mutant}`,
+    failover === 'real' ? ' --failover real' : '',
+  ].join('')

@@ -16,10 +16,9 @@ import type { FuzzMessage } from './threads.ts'
 /** The scenario of a seed depends only on the seed. */
 export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void): void {
   const end = task.milliseconds === null ? Number.POSITIVE_INFINITY : performance.now() + task.milliseconds
-  const { failover = 'quick' } = task
   for (let nth = 0; nth < task.count && performance.now() < end; nth += 1) {
     const seed = task.first + nth * task.step
-    const draftRun = runSeed(seed, null, failover)
+    const draftRun = runSeed(seed, null, task)
     const { events, operations, run } = draftRun.outcome
     const violated = violationsIn(draftRun.outcome)
     post({
@@ -30,7 +29,7 @@ export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void):
     const invariant = lastInvariant(task, violated)
     if (invariant === undefined) continue
     const shrunk = task.shrinks
-      ? shrinkOrReplace(draftRun, invariant, failover, startBudget(task.milliseconds === null ? null : end))
+      ? shrinkOrReplace(draftRun, invariant, task, startBudget(task.milliseconds === null ? null : end))
       : { draftRun, tries: 0 }
     return post(toFinding(seed, invariant, violated, shrunk, task))
   }

@@ -1,7 +1,7 @@
 /** `fourtwelve fuzz --for TIME`: how far it gets depends on the machine. */
 
 import { addTotals, NO_TOTALS, type FuzzFinding } from '@fourtwelve/fuzzer'
-import { addLegacyFields, type Micros } from '@fourtwelve/protocol'
+import { addLegacyFields, type DialectName, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
@@ -20,6 +20,7 @@ interface TimedFuzzOptions {
   readonly shard: Shard
   readonly mutant: string | null
   readonly failover: Failover
+  readonly dialect: DialectName
   readonly out: string
   readonly json?: true
 }
@@ -41,6 +42,7 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
       {
         mutant,
         failover: options.failover,
+        dialect: options.dialect,
         first: thread.first,
         step,
         count: Number.MAX_SAFE_INTEGER,

@@ -1,5 +1,7 @@
 /** A mutant: a known bug in the node, the client or the protocol, and the invariant that must catch it. */
 
+import type { DialectName } from '@fourtwelve/protocol'
+
 /** A package with functions that mutants replace. */
 type MutatedPackage = 'raft' | 'vault-node' | 'vault-plugins' | 'client' | 'protocol'
 
@@ -10,6 +12,8 @@ export interface Mutant {
   readonly bug: string
   /** Name of the invariant that must catch it. */
   readonly caughtBy: string
+  /** The dialect of the scenarios that can show it. Default: `vault`. */
+  readonly dialect?: DialectName
   readonly package: MutatedPackage
   /** Path in the package, without its extension: `request/index-checks`. */
   readonly file: string

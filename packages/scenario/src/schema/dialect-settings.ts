@@ -5,7 +5,7 @@ import type { z } from 'zod'
 import type { GivenServerConfig } from './server.ts'
 
 /** The switches that OpenBao shares with Vault. */
-const OPENBAO_SWITCHES: readonly SwitchName[] = [
+export const OPENBAO_SWITCHES: readonly SwitchName[] = [
   'lease_entry',
   'new_kv2_mount',
   'alias_metadata',

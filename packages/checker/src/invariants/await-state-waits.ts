@@ -1,0 +1,36 @@
+/**
+ * Checks requests to which an OpenBao standby gave a fallback, because it lacked their index
+ * (docs/openbao.md#await-state). That it did lack it is for `412-justified` and `forwarding-allowed` to check.
+ */
+
+import { formatDuration, isBehind, micros, milliseconds, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import { counterexample, served } from '../checking/counterexample.ts'
+import type { CheckResult, Invariant } from '../checking/invariant.ts'
+import type { RunFacts } from '../facts/run-facts.ts'
+
+/** The clock of a client is not that of the node. */
+const CLOCK_TOLERANCE = milliseconds(1)
+
+export const AWAIT_STATE_WAITS: Invariant = {
+  name: 'await-state-waits',
+  statement: 'With await-state, a standby gives up only after its whole wait, and then takes the chosen fallback.',
+  dialect: 'openbao',
+  start: (facts) => ({
+    replyKinds: ['index-sent'],
+    reply: (call, reply) => check(call, reply, facts),
+  }),
+}
+
+function check(call: CallRecord, reply: ReplyRecord, { listener }: RunFacts): CheckResult {
+  const [first, second] = call.inconsistent ?? []
+  const taken = isBehind(reply) ? 'fail' : reply.forwarded === 'inconsistent-header' ? 'forward-active-node' : null
+  if (first !== 'await-state' || taken === null || listener === null) return 'not-checked'
+  const wanted = second ?? listener.consistency_fallback_behavior
+  const [waited, wait] = [micros(reply.t - call.t), listener.consistency_max_index_wait]
+  if (taken === wanted && waited + CLOCK_TOLERANCE >= wait) return 'ok'
+  return () =>
+    counterexample(
+      [served(call, reply, undefined, ` with await-state, by the fallback ${taken} after ${formatDuration(waited)}`)],
+      taken === wanted ? `Expected a wait of ${formatDuration(wait)}.` : `Expected the fallback ${wanted}.`,
+    )
+}
