@@ -5,6 +5,7 @@
 
 import {
   clusterOf,
+  isBehind,
   ONLY_CLUSTER,
   type ClusterName,
   type FaultRecord,
@@ -99,9 +100,9 @@ export class ActiveFaults {
   }
 }
 
-/** Whether a node has returned a 412 of its own, and not that of a node to which it forwarded. */
+/** Whether a node has said that it is behind, and not passed that on from a node to which it forwarded. */
 export const isOwnRejection = ({ reply, served }: ServedReply): boolean =>
-  reply.status === 412 && served.servedBy === served.node
+  isBehind(reply) && served.servedBy === served.node
 
 /** The record of a hold that has ended by its `rejections`. */
 export const releaseRecord = (t: Micros, link: LinkId): FaultRecord => ({

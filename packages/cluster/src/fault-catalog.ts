@@ -33,7 +33,7 @@ export const FAULTS = {
       rejections: {
         type: 'count',
         required: false,
-        help: 'catch up after returning 412 as many times; default: wait for release',
+        help: 'catch up after returning 412 (OpenBao: 429) as many times; default: wait for release',
       },
     },
     endedBy: 'release',

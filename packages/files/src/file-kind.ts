@@ -15,7 +15,8 @@ const GZIP_HEAD_BYTES = 1 << 14
 
 /** These keys of Vault's configuration are in no file of ours. */
 const SERVER_KEYS = `storage backend ha_storage listener seal service_registration telemetry ui api_addr cluster_addr
-  cluster_name disable_mlock license_path log_level default_max_request_duration disable_standby_reads`.split(/\s+/)
+  cluster_name disable_mlock license_path log_level default_max_request_duration disable_standby_reads
+  disable_ssct_tokens`.split(/\s+/)
 const SHARED_KEYS = String.raw`replication|\w+_lease_ttl|disable_performance_standby|enable_response_header_\w+`
 const AGENT_KEYS = ['auto_auth', 'api_proxy', 'template', 'vault']
 
@@ -41,6 +42,7 @@ export function recognizeText(text: string): FileKind | null {
 
 function recognizeJson(json: JsonObject): FileKind | null {
   const has = (key: string): boolean => Object.hasOwn(json, key)
+  if (has('dialect')) return null
   if (has('initialized') && has('sealed')) return 'health'
   if (AGENT_KEYS.some(has) && !has('storage')) return 'agent-config'
   return SERVER_KEYS.some(has) ? 'server-config' : null

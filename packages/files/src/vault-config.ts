@@ -3,12 +3,22 @@
  * Invariant: no address, path or credential of the file is returned. Of what is ignored, only the name is.
  */
 
-import { formatDuration, isJsonObject, micros, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  DIALECTS,
+  formatDuration,
+  isJsonObject,
+  micros,
+  type DialectName,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import { parseServeConfig, STANDBYS_MAX } from '@fourtwelve/scenario'
 import { parseHcl, parseMicros, weakBool, weakInt, type HclItem } from '@fourtwelve/vault-formats'
 import { UserError } from './errors.ts'
 
 export interface VaultConfig {
+  /** The dialect whose keys `server` has. */
+  readonly dialect: DialectName
   /** Keys of `server` in a scenario. The file of `serve` has them at its top level. */
   readonly server: JsonObject
   /** The type, such as `raft`. */
@@ -49,8 +59,10 @@ const mapValue =
   }
 const toLimit = mapValue(toDuration, (time) => (time === '0s' ? undefined : time))
 
-/** By Vault's name: how the value is read, and our name where it differs. */
-const SETTINGS: Readonly<Record<string, readonly [Convert, string?]>> = {
+/** By the server's name: how the value is read, and our name where it differs. */
+type Settings = Readonly<Record<string, readonly [Convert, string?]>>
+
+const OF_VAULT: Settings = {
   'replication.allow_forwarding_via_header': [toBoolean],
   'replication.allow_forwarding_via_token': [asIs],
   'replication.best_effort_wal_wait_duration': [toDuration],
@@ -59,9 +71,20 @@ const SETTINGS: Readonly<Record<string, readonly [Convert, string?]>> = {
   disable_performance_standby: [toBoolean],
   disable_standby_reads: [toBoolean, 'disable_performance_standby'],
   disable_ssct_tokens: [mapValue(toBoolean, (is) => (is === true ? 'off' : 'on')), 'switches.consistent_tokens'],
+  enable_unauthenticated_access: [toList],
+}
+
+const OF_OPENBAO: Settings = {
+  'listener.consistency_max_index_wait': [toLimit],
+  'listener.consistency_fallback_behavior': [mapValue(asIs, (behavior) => (behavior === '' ? undefined : behavior))],
+  'listener.consistency_missing_header_forward': [toBoolean],
+  disable_standby_reads: [toBoolean],
+  disable_ssct_tokens: [toBoolean],
+}
+
+const OF_BOTH: Settings = {
   enable_response_header_hostname: [toBoolean],
   enable_response_header_raft_node_id: [toBoolean],
-  enable_unauthenticated_access: [toList],
   allow_audit_log_prefixing: [toBoolean],
   default_lease_ttl: [toLimit],
   max_lease_ttl: [toLimit],
@@ -73,26 +96,52 @@ const SETTINGS: Readonly<Record<string, readonly [Convert, string?]>> = {
   ],
 }
 
-const NOT_SIMULATED = /(?:^|\.)(disable_clustering|consistency_\w+|apply_delay)$/
+const SETTINGS: Readonly<Record<DialectName, Settings>> = {
+  vault: { ...OF_BOTH, ...OF_VAULT },
+  openbao: { ...OF_BOTH, ...OF_OPENBAO },
+}
+
+/** Without the type of a listener: all have the same options, and the last one that sets an option counts. */
+const nameOf = ({ path }: Setting): string =>
+  path
+    .join('.')
+    .replace(/^backend\./, 'storage.')
+    .replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
+
+const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
 const WITHOUT_STANDBYS = ['file', 'inmem']
 
-/** Later files override earlier ones, as with several `-config` flags. Throws UserError. */
-export function readVaultConfig(files: readonly { readonly path: string; readonly text: string }[]): VaultConfig {
+/**
+ * Later files override earlier ones, as with several `-config` flags. `detect` chooses OpenBao if they have a setting
+ * that only it has. Throws UserError.
+ */
+export function readVaultConfig(
+  files: readonly { readonly path: string; readonly text: string }[],
+  wanted: DialectName | 'detect' = 'vault',
+): VaultConfig {
+  const read = files.map(({ path, text }) => ({ file: path, settings: listSettings(path, text) }))
+  const sign = read.flatMap(({ settings }) => settings.map(nameOf)).find((name) => Object.hasOwn(OF_OPENBAO, name))
+  const dialect = wanted === 'detect' ? (sign === undefined ? 'vault' : 'openbao') : wanted
+  const other = DIALECTS[dialect === 'vault' ? 'openbao' : 'vault']
   let server: JsonObject = {}
   let storage: string | null = null
   let joins = 0
   const [ignored, warnings] = [new Set<string>(), new Set<string>()]
-  for (const { path: file, text } of files) {
-    for (const { path, value, line } of listSettings(file, text)) {
-      const name = path.join('.').replace(/^backend\./, 'storage.')
+  if (wanted === 'detect' && sign !== undefined) warnings.add(`Only OpenBao has ${sign}, so the dialect is openbao.`)
+  for (const { file, settings } of read) {
+    for (const setting of settings) {
+      const { value, line } = setting
+      const name = nameOf(setting)
       const [block = '', type = '', key = ''] = name.split('.').map((word) => word.replaceAll(/[^\w-]/g, '?'))
       if (block === 'storage' && type !== '') storage = type
-      const known = Object.hasOwn(SETTINGS, name) ? SETTINGS[name] : undefined
+      const known = Object.hasOwn(SETTINGS[dialect], name) ? SETTINGS[dialect][name] : undefined
       const unsimulated = NOT_SIMULATED.exec(name)?.[1]
       if (known !== undefined) {
         const place = `${file}${line === 0 ? '' : `:${line}`}: ${name}`
-        server = applySetting(server, known[1] ?? name, known[0](value), place)
-      } else if (name === 'storage.raft.retry_join.leader_api_addr') joins += 1
+        server = applySetting(server, known[1] ?? name, known[0](value), place, dialect)
+      } else if (Object.hasOwn(SETTINGS[other.name], name))
+        warnings.add(`Only ${other.product} has ${name}. It has no effect without --dialect ${other.name}.`)
+      else if (name === 'storage.raft.retry_join.leader_api_addr') joins += 1
       else if (unsimulated !== undefined && String(value as string) !== 'false')
         warnings.add(`${unsimulated} bears on standbys, but is not simulated.`)
       else if (block !== 'storage' && block !== 'replication') ignored.add(block)
@@ -100,7 +149,9 @@ export function readVaultConfig(files: readonly { readonly path: string; readonl
         ignored.add(`${block}.${block === 'storage' ? key : type}`)
     }
   }
-  if (storage !== null && WITHOUT_STANDBYS.includes(storage))
+  if (dialect === 'openbao' && storage !== null && storage !== 'raft')
+    warnings.add(`For OpenBao, integrated storage (raft) is simulated in place of ${storage}.`)
+  else if (storage !== null && WITHOUT_STANDBYS.includes(storage))
     warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
   else if (storage !== null && storage !== 'raft') {
     server = setValue(server, ['switches', 'storage'], 'consul')
@@ -108,14 +159,20 @@ export function readVaultConfig(files: readonly { readonly path: string; readonl
   }
   // A node may or may not list itself, and a cluster has an odd number of nodes.
   const standbys = joins < 2 ? null : Math.min(STANDBYS_MAX, joins - (joins % 2))
-  return { server, storage, standbys, ignored: [...ignored], warnings: [...warnings] }
+  return { dialect, server, storage, standbys, ignored: [...ignored], warnings: [...warnings] }
 }
 
-function applySetting(server: JsonObject, name: string, read: ReturnType<Convert>, place: string): JsonObject {
+function applySetting(
+  server: JsonObject,
+  name: string,
+  read: ReturnType<Convert>,
+  place: string,
+  dialect: DialectName,
+): JsonObject {
   if ('wanted' in read) throw new UserError(`${place}: must be ${read.wanted}`)
   if (read.value === undefined) return server
   const changed = setValue(server, name.split('.'), read.value)
-  const checked = parseServeConfig(JSON.stringify(changed), { file: place })
+  const checked = parseServeConfig(JSON.stringify({ dialect, ...changed }), { file: place })
   if ('problems' in checked) throw new UserError(`${place}: ${checked.problems[0]?.message}`)
   return changed
 }

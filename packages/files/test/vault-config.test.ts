@@ -46,6 +46,7 @@ const read = (...texts: string[]) => readVaultConfig(texts.map((text) => ({ path
 test.each([HCL, HCL.replaceAll('\n', '\r\n'), JSON_FORM])('HCL and JSON give the same settings (%#)', (text) => {
   expect(recognizeText(text)).toBe('server-config')
   expect(read(text)).toEqual({
+    dialect: 'vault',
     server: {
       election_timeout: '1s',
       max_lease_ttl: '168h',

@@ -4,6 +4,7 @@
  */
 
 import type { ClusterControl, ClusterState } from '@fourtwelve/cluster'
+import { DIALECTS, type Dialect } from '@fourtwelve/protocol'
 import { startHealthChecks, type HealthChecks } from './health-checks.ts'
 import { createProxy, type Backend, type ProxyOptions } from './proxy.ts'
 import { errorResponse } from './server/http-response.ts'
@@ -11,8 +12,10 @@ import { chooseWorstNode } from './worst-case.ts'
 
 export interface BalancerOptions extends Pick<ProxyOptions, 'tls'> {
   readonly backends: readonly Backend[]
-  /** Whether performance standbys are healthy. */
+  /** Whether standbys that serve reads are healthy. */
   readonly perfStandbyOk: boolean
+  /** It names the parameter for that. Default: Vault. */
+  readonly dialect?: Dialect
 }
 
 export interface Balancer {
@@ -25,8 +28,11 @@ export interface Balancer {
  * Round robin over the nodes whose sys/health returns 200. The plain check `/v1/sys/health` removes performance
  * standbys (473); `?perfstandbyok=true` keeps them. It checks every node once before it listens.
  */
-export function createBalancer({ backends, perfStandbyOk, tls }: BalancerOptions): Balancer {
-  const checks = startHealthChecks(backends, perfStandbyOk ? '/v1/sys/health?perfstandbyok=true' : '/v1/sys/health')
+export function createBalancer({ backends, perfStandbyOk, dialect = DIALECTS.vault, tls }: BalancerOptions): Balancer {
+  const checks = startHealthChecks(
+    backends,
+    perfStandbyOk ? `/v1/sys/health?${dialect.standbyOk}=true` : '/v1/sys/health',
+  )
   let turn = 0
   const proxy = createProxy({
     tls,

@@ -30,6 +30,7 @@ import {
   type OtherCluster,
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
+import { dialectField } from './setup/cluster-dir.ts'
 import type { ClusterIdentity } from './setup/node-setup.ts'
 import { createRealCrypto, generateKeys } from './machine/real-crypto.ts'
 import { packRow, unpackPairs } from './storage/rows.ts'
@@ -84,7 +85,7 @@ export function createClusters(
     { cluster, clusterName }: BootstrapOptions,
     { entries, replies, ...secrets }: Bootstrap,
   ): NewCluster => ({
-    identity: { cluster, clusterName, keys },
+    identity: { cluster, clusterName, keys, ...dialectField(config.dialect) },
     rootToken: config.starts_uninitialized ? null : secrets.rootToken,
     unsealKey: config.starts_uninitialized ? null : secrets.unsealKey,
     row: packRow(entries).bytes,

@@ -11,7 +11,7 @@
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/cluster'
 import { createPauseTimes } from './node/snapshot-pause.ts'
-import { clusterOf, term, type HistoryRecord, type LinkId, type NodeId, epoch } from '@fourtwelve/protocol'
+import { clusterOf, dialectOf, epoch, term, type HistoryRecord, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import {
   databaseFile,
   clearClusterDir,
@@ -41,7 +41,8 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const pauseTimes = new Map(nodes.map((node) => [clusterOf(node), createPauseTimes()]))
   const startedAt = clock()
   const threads = createNodeThreads(nodes, options.onNodeExit)
-  const stored = folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice)
+  const stored =
+    folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice, dialectOf(options.config))
   let groups = stored === null ? createGroups(options, clock) : openGroups(options, stored)
   const primary = (): RaftGroup => {
     const [first] = groups

@@ -1,6 +1,6 @@
 /** The results of clients under load as a table, one row for each. Thresholds use the same figures. */
 
-import { formatDuration, micros } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, micros, type Dialect } from '@fourtwelve/protocol'
 import type { Aggregate, MetricName } from '@fourtwelve/scenario'
 import type { TextStyle } from './text.ts'
 import type { RunReport } from './run-report.ts'
@@ -22,11 +22,11 @@ const count = (title: string, metric: MetricName, rare = false): Figure => ({
 })
 const latency = (title: string, aggregate: Aggregate): Figure => ({ title, metric: 'latency', aggregate, rare: false })
 
-const FIGURES: readonly Figure[] = [
+const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   count('operations', 'operations'),
   count('requests', 'requests'),
   count('ok', 'ok'),
-  count('412', 'http_412'),
+  count(String(behind.status), 'http_412'),
   count('307', 'http_307', true),
   count('400', 'http_400', true),
   count('403', 'http_403', true),
@@ -36,7 +36,7 @@ const FIGURES: readonly Figure[] = [
   count('lost', 'lost', true),
   count('forwarded', 'forwarded'),
   count('retries', 'retries'),
-  count('failed 412', 'failed_412', true),
+  count(`failed ${behind.status}`, 'failed_412', true),
   count('unexpected', 'unexpected', true),
   count('failed jobs', 'failed_jobs', true),
   count('old values', 'old_value_jobs', true),
@@ -50,7 +50,7 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
   if (scenario.clients.length === 0) return []
   const valueOf = (client: string, { metric, aggregate }: Figure): number =>
     run.measurements.value({ name: metric, client }, aggregate)
-  const figures = FIGURES.filter(
+  const figures = listFigures(dialectOf(scenario.server)).filter(
     (figure) => !figure.rare || scenario.clients.some(({ name }) => valueOf(name, figure) > 0),
   )
   const columns: Column[] = [

@@ -1,6 +1,6 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
-import { formatDuration, type Micros } from '@fourtwelve/protocol'
+import { formatDuration, isBehind, type Micros } from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from './text.ts'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from './text-table.ts'
@@ -67,7 +67,7 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
   return {
     cells,
     below: [
-      ...(isNarrow && error !== '' ? [{ text: error, paint: paintOf(reply?.status ?? 0, style) }] : []),
+      ...(isNarrow && error !== '' ? [{ text: error, paint: paintOf(reply, style) }] : []),
       ...(note === null ? [] : [{ text: note, paint: style.dim }]),
       ...(reply?.warnings ?? []).map((warning) => ({ text: `warning: ${warning}`, paint: style.yellow })),
       ...failures.map((failure) => ({ text: `✗ ${failure}`, paint: style.red })),
@@ -93,11 +93,13 @@ function responseOf({ reply }: StepResult, error: string, style: TextStyle): Cel
   const { status, attempts } = reply
   const tries = attempts > 1 ? ` (attempt ${attempts})` : ''
   const text = status === 0 ? 'no response' : truncate(`${status} ${error}`.trim(), RESPONSE_MAX)
-  return { text: `${text}${tries}`, paint: paintOf(status, style) }
+  return { text: `${text}${tries}`, paint: paintOf(reply, style) }
 }
 
-const paintOf = (status: number, { green, yellow, red }: TextStyle): Paint =>
-  status >= 200 && status < 300 ? green : status === 412 ? yellow : red
+function paintOf(reply: StepResult['reply'], { green, yellow, red }: TextStyle): Paint {
+  if (reply === null) return red
+  return reply.status >= 200 && reply.status < 300 ? green : isBehind(reply) ? yellow : red
+}
 
 function servedBy({ reply }: StepResult, isNarrow: boolean): string {
   if (reply === null || reply.servedBy === null) return ''

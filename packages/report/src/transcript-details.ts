@@ -1,8 +1,8 @@
 /** Label and details of each event in a transcript. The format is described in `transcript.ts`. */
 
 import {
-  decodeIndexState,
-  isIndexStateError,
+  dialectOfIndex,
+  isBehind,
   type CallRecord,
   type EntryRecord,
   type HistoryRecord,
@@ -74,7 +74,7 @@ const FORWARD_HEADERS = {
   inconsistent: ['X-Vault-Inconsistent'],
 } as const satisfies Record<CallRecord['forward'], readonly string[]>
 
-function callDetails({ id, attempt, session, method, path, token, index, forward }: CallRecord): string {
+function callDetails({ id, attempt, session, method, path, token, index, forward, inconsistent }: CallRecord): string {
   return [
     `call ${id}`,
     session,
@@ -82,6 +82,7 @@ function callDetails({ id, attempt, session, method, path, token, index, forward
     describeToken(token),
     ...index.map((header) => `index ${headerIndex(header)}`),
     ...FORWARD_HEADERS[forward],
+    ...(inconsistent === undefined ? [] : [inconsistent.join(', ')]),
     ...(attempt > 1 ? [`attempt ${attempt}`] : []),
   ].join(GAP)
 }
@@ -97,12 +98,12 @@ function replyDetails(reply: ReplyRecord): string {
         ? ''
         : `(${cause})`
       : `by ${servedBy} (${cause ?? 'unknown'})`
-  const isBehind = status === 412 && required !== undefined && required > (applied ?? 0)
+  const lacksIndex = isBehind(reply) && required !== undefined && required > (applied ?? 0)
   return [
     `call ${id}`,
     status === 0 ? 'lost' : String(status),
     ...(applied === undefined ? [] : [`at #${applied}`]),
-    ...(isBehind ? [`required #${required}`] : []),
+    ...(lacksIndex ? [`required #${required}`] : []),
     ...(handled === '' ? [] : [handled]),
     ...(lastWritten === undefined || lastWritten === 0 ? [] : [`wrote #${lastWritten}`]),
     ...(index === null ? [] : [`index ${headerIndex(index)}`]),
@@ -133,8 +134,8 @@ function describeToken(token: TokenRecord): string {
 
 /** The local index in a value of X-Vault-Index. */
 function headerIndex(header: string): string {
-  const state = decodeIndexState(header)
-  return isIndexStateError(state) ? '(unreadable)' : `#${state.localIndex}`
+  const state = dialectOfIndex(header)?.decodeIndex(header) ?? null
+  return state === null ? '(unreadable)' : `#${state.localIndex}`
 }
 
 /** Characters of an id that are shown. */

@@ -97,12 +97,12 @@ export function startTranscript(write: (line: string) => void, linesMax: number 
   }
 }
 
-function header({ scenario, seed, nodes, switches, runtime }: RunRecord): string[] {
+function header({ scenario, seed, nodes, switches, runtime, dialect }: RunRecord): string[] {
   return [
     `fourtwelve transcript ${TRANSCRIPT_VERSION}`,
     `scenario  ${scenario}`,
     `seed      ${seed}`,
-    `cluster   ${nodes.join(' ')}, ${switches.edition} with ${switches.storage} storage, ${runtime}`,
+    `cluster   ${nodes.join(' ')}, ${dialect ?? switches.edition} with ${switches.storage} storage, ${runtime}`,
     '',
   ]
 }

@@ -27,6 +27,7 @@ The command gets these environment variables:
   FOURTWELVE_READY_FILE  a file with all of this as JSON, by which fourtwelve ctl finds the cluster
 
 VAULT_NAMESPACE, VAULT_AGENT_ADDR and VAULT_PROXY_ADDR are removed, and so are the BAO_ twins of all these: they belong to another Vault.
+With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
 With --set switches.failover=real, a failover takes as long as in Vault.
@@ -34,7 +35,10 @@ With --set switches.failover=real, a failover takes as long as in Vault.
 Exit codes: that of the command, or 128 + the signal that ended it. 1 if it succeeds without the 412 of --require-412, 4 invalid input, 5 internal error.
 `
 
-type ExecFlags = Pick<ServeFlags, 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'>
+type ExecFlags = Pick<
+  ServeFlags,
+  'dialect' | 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'
+>
 
 export function addExecCommand(program: Command, { io, finish }: CommandContext): void {
   const command = program
@@ -48,7 +52,7 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
   addClusterOptions(command)
     // A reset keeps it, because the command has got it already.
     .option('--root-token <token>', 'root token to use', 'root')
-    .option('--require-412', 'fail if no request got a 412')
+    .option('--require-412', 'fail if no request got a 412 (OpenBao: a 429 for lag)')
     .addHelpText('after', HELP)
     .action(
       async (

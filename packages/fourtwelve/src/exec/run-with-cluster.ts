@@ -1,5 +1,6 @@
 /** Runs a command while a cluster is running, and passes signals on to it. */
 
+import { dialectOf } from '@fourtwelve/protocol'
 import spawn from 'cross-spawn'
 import { UserError, systemError } from '@fourtwelve/files'
 import { textWidth, wrapText } from '@fourtwelve/report/text'
@@ -17,7 +18,8 @@ type Words = readonly [file: string, ...rest: string[]]
 /** Returns the exit code of the command, unless it succeeds without the 412 that is required. */
 export function runWithCluster(words: Words, plan: ServePlan, io: Io, requires412: boolean): Promise<number> {
   const signal = io.untilSignal()
-  const tally = createRequestTally(plan.served.config.switches.storage === 'consul')
+  const dialect = dialectOf(plan.served.config)
+  const tally = createRequestTally(plan.served.config.switches.storage === 'consul', dialect)
   return withCluster(plan, io, {
     onReset: () => tally.forgetWrites(),
     watchRecords: (records) => tally.add(records),
@@ -32,7 +34,7 @@ export function runWithCluster(words: Words, plan: ServePlan, io: Io, requires41
       await running.cluster.collectRecords()
       const counts = tally.count()
       const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
-      const lines = summarizeRequests(counts, requires412, isHard).flatMap((line) =>
+      const lines = summarizeRequests(counts, requires412, isHard, dialect).flatMap((line) =>
         wrapText(line, textWidth(io.stderr)),
       )
       io.stderr.write(`${lines.join('\n')}\n`)

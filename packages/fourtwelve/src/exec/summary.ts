@@ -1,35 +1,43 @@
 /** What `exec` says when its command has ended, so that a pass without any lag misleads no one. */
 
+import type { Dialect } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/report/text'
 import type { RequestCounts } from '@fourtwelve/server'
 
 /** Several HTTP libraries retry a GET but not a POST. */
-const ONLY_READS =
-  'fourtwelve: note: only reads got a 412, but a standby refuses writes too. ' +
-  'To test their retries, send one with a new token to an address in FOURTWELVE_STANDBYS.'
+const noteOnlyReads = ({ behind, newToken }: Dialect): string =>
+  `fourtwelve: note: only reads got a ${behind.status}, but a standby refuses writes too. To test their retries, ` +
+  `send one with a new ${newToken === 'behind' ? 'token' : 'index'} to an address in FOURTWELVE_STANDBYS.`
 
 /** The counts are the last line. `isHard` means that the flags already send every read to a standby that lags. */
-export function summarizeRequests(counts: RequestCounts, requires412: boolean, isHard: boolean): readonly string[] {
+export function summarizeRequests(
+  counts: RequestCounts,
+  requires412: boolean,
+  isHard: boolean,
+  dialect: Dialect,
+): readonly string[] {
+  const { status } = dialect.behind
   const { requests, rejected, stale, forwarded } = counts
   const figures = [
     count(requests, 'request'),
-    `${rejected.toLocaleString('en-US')} got a 412`,
+    `${rejected.toLocaleString('en-US')} got a ${status}`,
     count(stale, 'stale read'),
     ...(forwarded === 0 ? [] : [`${forwarded.toLocaleString('en-US')} forwarded for lag`]),
   ].join(', ')
   if (rejected > 0 && counts.tokenWrites > 0 && counts.rejectedWrites === 0)
-    return [ONLY_READS, `fourtwelve: ${figures}`]
+    return [noteOnlyReads(dialect), `fourtwelve: ${figures}`]
   if (rejected > 0 || (!requires412 && stale + forwarded > 0)) return [`fourtwelve: ${figures}`]
   const problem = requires412
-    ? 'error: no request got a 412, which --require-412 demands.'
-    : 'warning: no request met any lag, so this run says nothing about 412s.'
-  return [`fourtwelve: ${problem} ${suggestFix(counts, isHard)}`, `fourtwelve: ${figures}`]
+    ? `error: no request got a ${status}, which --require-412 demands.`
+    : `warning: no request met any lag, so this run says nothing about ${status}s.`
+  return [`fourtwelve: ${problem} ${suggestFix(counts, isHard, dialect)}`, `fourtwelve: ${figures}`]
 }
 
-function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean): string {
-  if (requests === 0) return 'The command must send its requests to VAULT_ADDR.'
+function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {
+  if (requests === 0) return `The command must send its requests to ${dialect.variablePrefix}_ADDR.`
   if (forwarded > 0) return 'The standbys forwarded what they lacked.'
-  return isHard
+  if (!isHard) return 'Add --lag 1s --balancer worst-case, or use fourtwelve grade.'
+  return dialect.newToken === 'behind'
     ? 'The command must read with a token right after it creates it or logs in: writes go to the active node, and the root token never gets a 412.'
-    : 'Add --lag 1s --balancer worst-case, or use fourtwelve grade.'
+    : 'The command must read right after a write, with the X-Vault-Index of that write: without it, a standby returns what it has.'
 }

@@ -46,7 +46,13 @@ function historyData(report: CheckReport): Omit<RunData, 'unit' | 'recording'> {
     reason: violated === undefined ? `${held} invariants held` : `${violated.name} violated`,
     scenario: null,
     lag: null,
-    zones: { token: run.forwarding?.token === true ? 'fwd' : 'bad', write: 'old' },
+    zones: {
+      token:
+        run.forwarding?.token === true || (run.dialect === 'openbao' && run.switches.consistent_tokens === 'off')
+          ? 'fwd'
+          : 'bad',
+      write: 'old',
+    },
     hasClients: false,
     violation:
       violated?.counterexample === undefined

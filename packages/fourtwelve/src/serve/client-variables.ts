@@ -19,6 +19,10 @@ export const listClientVariables = (
   VAULT_AGENT_ADDR: undefined,
   VAULT_PROXY_ADDR: undefined,
   ...Object.fromEntries(OPENBAO_VARIABLES.map((name) => [name, undefined])),
+  // Libraries that were written for Vault know only its names, so the dialect OpenBao has both.
+  ...(running.dialect.name === 'openbao'
+    ? { BAO_ADDR: running.vaultAddress, BAO_TOKEN: running.rootToken() ?? undefined, BAO_CACERT: caFile ?? undefined }
+    : {}),
   FOURTWELVE_STANDBYS: standbysOf(running).join(','),
   FOURTWELVE_CONTROL: running.controlAddress,
   FOURTWELVE_READY_FILE: readyFile,

@@ -12,11 +12,11 @@ export const addClusterOptions = (command: Command): Command =>
     .option('--standbys <n>', 'number of performance standbys (default: 2)', readStandbys)
     .option('--clusters <n>', 'number of clusters with performance replication (default: 1)', readClusters)
     .option('--lag <lag>', 'replication lag of standbys: 400ms, raft, or a distribution (default: raft, up to 100ms)')
-    .option('--config <file>', "configuration in YAML, or a Vault server's in HCL or JSON")
+    .option('--config <file>', "configuration in YAML, or a Vault or OpenBao server's in HCL or JSON")
     .option('--set <path=value>', 'override a value of the configuration (repeatable)', readSetting)
     .option(
       '--balancer [mode]',
-      'add a load balancer; plain removes performance standbys, perfstandbyok keeps them, worst-case sends every read to the one that is furthest behind',
+      'add a load balancer; plain removes performance standbys, perfstandbyok (OpenBao: standbyok) keeps them, worst-case sends every read to the one that is furthest behind',
       oneOf(BALANCER_MODES),
     )
     .option('--tls', 'serve HTTPS with a new self-signed certificate')

@@ -16,6 +16,7 @@ Examples:
   $ fourtwelve serve --config cluster.yaml --set replication.allow_forwarding_via_token=new_token
   $ fourtwelve serve --port 0 --ready-file ready.json --json
   $ fourtwelve serve --clusters 2 --standbys 1
+  $ fourtwelve serve --dialect openbao --set listener.consistency_max_index_wait=1s
 
 Node n listens on port + n, the control API on port + 100.
 The load balancer listens on port - 1. Port 0 uses any free ports.

@@ -6,6 +6,7 @@
  */
 
 import type { StorageMode } from '@fourtwelve/live'
+import { DIALECT_NAMES, type DialectName } from '@fourtwelve/protocol'
 import {
   formatProblem,
   parseLagText,
@@ -73,7 +74,8 @@ export function readServeConfig(
   const own = parse(text.text)
   const kind = 'problems' in own ? recognizeText(text.text) : null
   if (kind !== null && kind !== 'server-config') throw new UserError(`--config ${file} ${describeFileKind(kind, file)}`)
-  const read = kind === null ? own : parse(translateVaultConfig(file, text.text, warn))
+  const read =
+    kind === null ? own : parse(translateVaultConfig(file, text.text, findDialect(withDialect(dialect, set)), warn))
   if ('problems' in read) throw new UserError(read.problems.map(formatProblem).join('\n'))
   if (uninitialized === true && hasGiven(read.cluster))
     throw new UserError(`${file}: given: with --uninitialized, the cluster starts without data: remove one of them`)
@@ -90,12 +92,22 @@ export function readServeConfig(
   return { ...served, lag: plan.plan }
 }
 
+function findDialect(set: readonly Setting[]): DialectName | 'detect' {
+  const [, value] = set.findLast(([path]) => path === 'dialect') ?? []
+  return DIALECT_NAMES.find((name) => name === value) ?? 'detect'
+}
+
 /** Returns the same settings as a file of `serve`. */
-function translateVaultConfig(path: string, text: string, warn?: (warning: string) => void): string {
-  const { server, standbys, ignored, warnings } = readVaultConfig([{ path, text }])
+function translateVaultConfig(
+  path: string,
+  text: string,
+  wanted: DialectName | 'detect',
+  warn?: (warning: string) => void,
+): string {
+  const { server, dialect, standbys, ignored, warnings } = readVaultConfig([{ path, text }], wanted)
   const lines = ignored.length === 0 ? warnings : [...warnings, `Ignored: ${ignored.join(', ')}.`]
   for (const line of lines) warn?.(`${path}: ${line}`)
-  return JSON.stringify(standbys === null ? server : { ...server, standbys })
+  return JSON.stringify({ dialect, ...server, ...(standbys === null ? {} : { standbys }) })
 }
 
 export const hasGiven = ({ given }: ServeConfig): boolean => Object.values(given).some((list) => list.length > 0)

@@ -1,7 +1,7 @@
 /** Output of `fourtwelve serve`. */
 
 import { describeLag, lagOfLink } from '@fourtwelve/cluster'
-import { clusterLink, clusterOf, linkId, type NodeId } from '@fourtwelve/protocol'
+import { clusterLink, clusterOf, linkId, type Dialect, type NodeId } from '@fourtwelve/protocol'
 import { textWidth, wrapText, type TextStyle } from '@fourtwelve/report/text'
 import { type ServeConfig } from '@fourtwelve/scenario'
 import type { RunningCluster } from '@fourtwelve/server'
@@ -9,10 +9,9 @@ import type { BalancerMode } from '@fourtwelve/server/preflight'
 import { hasGiven, storageOf, type ServeFlags } from './options.ts'
 import { VERSION } from '../terminal/version.ts'
 
-const BALANCING: Readonly<Record<BalancerMode, string>> = {
-  plain: 'round-robin, checks /v1/sys/health, which removes standbys',
-  perfstandbyok: 'round-robin, checks /v1/sys/health?perfstandbyok=true',
-  'worst-case': 'writes go to the active node, reads to the standby that is furthest behind',
+function describeBalancing(mode: BalancerMode, { standbyOk }: Dialect): string {
+  if (mode === 'worst-case') return 'writes go to the active node, reads to the standby that is furthest behind'
+  return `round-robin, checks /v1/sys/health${mode === 'plain' ? ', which removes standbys' : `?${standbyOk}=true`}`
 }
 
 export interface ServeTextOptions {
@@ -26,21 +25,27 @@ export function serveBanner(
   served: ServeConfig,
   { flags, caFile, style }: ServeTextOptions,
 ): string {
-  const { cluster, active, addresses, controlAddress, balancerAddress, isExisting } = running
+  const { cluster, active, addresses, controlAddress, balancerAddress, isExisting, dialect } = running
+  const { program, variablePrefix: prefix } = dialect
   const [, ...others] = active
   const root = running.rootToken()
   const unknownRoot = isExisting
     ? 'Root Token: unchanged; only its hash is stored'
-    : 'Not initialized. Next: vault operator init, and vault operator unseal on each node'
+    : `Not initialized. Next: ${program} operator init, and ${program} operator unseal on each node`
   const nodes = Object.entries(addresses).map(([node, address]) => {
     const leader = active.find((each) => clusterOf(each) === clusterOf(node as NodeId)) ?? active[0]
     const lag = describeLag(lagOfLink(served.lag, linkId(leader, node as NodeId)))
-    return row(node, address, node === leader ? 'active' : `performance standby, lag ${lag}`)
+    return row(node, address, node === leader ? 'active' : `${dialect.standby}, lag ${lag}`)
   })
-  const balancing = BALANCING[flags.balancer === true || flags.balancer === undefined ? 'plain' : flags.balancer]
+  const balancing = describeBalancing(
+    flags.balancer === true || flags.balancer === undefined ? 'plain' : flags.balancer,
+    dialect,
+  )
   return [
     '',
-    style.bold(`fourtwelve ${VERSION}: a simulated Vault Enterprise cluster`),
+    style.bold(
+      `fourtwelve ${VERSION}: a simulated ${dialect.name === 'vault' ? 'Vault Enterprise' : dialect.product} cluster`,
+    ),
     'For testing only: do not store real secrets.',
     '',
     ...[
@@ -55,10 +60,10 @@ export function serveBanner(
       ? ['', '  The directory already contains a cluster, so `given` was not applied.']
       : []),
     '',
-    `  export VAULT_ADDR='${running.vaultAddress}'${clusterNote(running, active[0])}`,
+    `  export ${prefix}_ADDR='${running.vaultAddress}'${clusterNote(running, active[0])}`,
     ...others.map((node) => `  # export VAULT_ADDR='${addresses[node] ?? ''}'${clusterNote(running, node)}`),
-    ...(caFile === null ? [] : [`  export VAULT_CACERT='${caFile}'`]),
-    ...(root === null ? [] : [`  export VAULT_TOKEN='${root}'`]),
+    ...(caFile === null ? [] : [`  export ${prefix}_CACERT='${caFile}'`]),
+    ...(root === null ? [] : [`  export ${prefix}_TOKEN='${root}'`]),
     '',
     ...(cluster.unsealKey === null ? [] : [`  Unseal Key: ${cluster.unsealKey}`]),
     `  ${root === null ? unknownRoot : `Root Token: ${root}`}`,

@@ -80,14 +80,26 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): Stored
     )
   if (file.nodes.join() !== nodes.join())
     throw new DataDirError(`${folder} has ${describeNodes(file.nodes, clustersOf(nodes))}`)
-  const { cluster, clusterName, keys, others = [] } = file
+  const { cluster, clusterName, keys, dialect, others = [] } = file
   const own = { indexKey: keys.indexKey, sealKey: bytes(keys.sealKey), saltKey: bytes(keys.saltKey) }
-  return { format, identities: [{ cluster, clusterName }, ...others].map((names) => ({ ...names, keys: own })) }
+  return {
+    format,
+    identities: [{ cluster, clusterName, ...dialectField(dialect) }, ...others].map((names) => ({
+      ...names,
+      keys: own,
+    })),
+  }
 }
 
 /** It covers the values and not the text, so an editor may save the file in its own way. */
-const computeChecksum = ({ format, cluster, clusterName, nodes, keys, others = [] }: ClusterFile): number =>
-  crc32(JSON.stringify([format, cluster, clusterName, nodes, keys, others]))
+const computeChecksum = ({ format, cluster, clusterName, nodes, keys, others = [], dialect }: ClusterFile): number =>
+  crc32(
+    JSON.stringify([format, cluster, clusterName, nodes, keys, others, ...(dialect === undefined ? [] : [dialect])]),
+  )
+
+/** Vault's is not written. */
+export const dialectField = (dialect: unknown): Pick<ClusterIdentity, 'dialect'> =>
+  dialect === 'openbao' ? { dialect } : {}
 
 const clustersOf = (nodes: readonly NodeId[]): number => new Set(nodes.map(clusterOf)).size
 
@@ -109,10 +121,11 @@ export function writeClusterDir(
 ): void {
   if (first === undefined) throw new Error('a data directory must have a cluster')
   mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const { cluster, clusterName, keys } = first
+  const { cluster, clusterName, keys, dialect } = first
   const hex = (key: Uint8Array): string => Buffer.from(key).toString('hex')
   const file: ClusterFile = {
     format: FORMAT,
+    ...dialectField(dialect),
     cluster,
     clusterName,
     nodes,
@@ -208,6 +221,7 @@ function clusterIn(file: Readonly<Record<string, unknown>>, format: number): Clu
   if (rest.length < others.length || clustersOf(nodes as readonly NodeId[]) !== 1 + rest.length) return null
   return {
     format,
+    ...dialectField(file['dialect']),
     ...first,
     nodes: nodes as readonly NodeId[],
     keys: { indexKey, sealKey, saltKey },

@@ -1,7 +1,7 @@
 /** What the thread of a node starts with. */
 
 import type { LagPlan } from '@fourtwelve/cluster'
-import type { ClusterId, Micros, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
+import type { ClusterId, DialectName, Micros, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
 import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
 import type { StorageMode } from '../storage/node-storage.ts'
 import type { ClusterKeys } from '../machine/real-crypto.ts'
@@ -54,6 +54,8 @@ export type Recording = 'off' | 'asked' | 'always'
 
 /** The keys reject tokens and indexes of other clusters, except those that replicate with this one. */
 export interface ClusterIdentity {
+  /** Absent for Vault. */
+  readonly dialect?: DialectName
   readonly cluster: ClusterId
   readonly clusterName: string
   readonly keys: ClusterKeys

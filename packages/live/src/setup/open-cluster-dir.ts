@@ -1,6 +1,6 @@
 /** Prepares a data directory for its nodes: finishes what a crash has interrupted, checks it, and migrates it. */
 
-import type { Micros, NodeId } from '@fourtwelve/protocol'
+import { dialectOf, DIALECTS, type Dialect, type Micros, type NodeId } from '@fourtwelve/protocol'
 import {
   databaseFile,
   DataDirError,
@@ -20,6 +20,7 @@ export async function openClusterDir(
   nodes: readonly NodeId[],
   now: Micros,
   onNotice?: (notice: string) => void,
+  dialect: Dialect = DIALECTS.vault,
 ): Promise<readonly ClusterIdentity[] | null> {
   // While it has an earlier format, its release may have written to it since disks were staged.
   if ((readClusterDir(folder, nodes)?.format ?? FORMAT) === FORMAT) adoptStagedDisks(folder, nodes)
@@ -28,6 +29,11 @@ export async function openClusterDir(
     requireNoData(folder)
     return null
   }
+  const { name, product } = dialectOf(stored.identities[0] ?? {})
+  if (name !== dialect.name)
+    throw new DataDirError(
+      `${folder} has a cluster of ${product}: start it with --dialect ${name}, or use another data directory`,
+    )
   await checkDisks(listDisks(folder, nodes), stored.format)
   if (stored.format !== FORMAT) {
     onNotice?.(`migrating ${folder} from format ${stored.format} to ${FORMAT}, which earlier releases cannot open`)

@@ -1,7 +1,7 @@
 /** The live console: a sentence about the cluster, its last seconds, its nodes with every fault, and the last requests. */
 
 import type { NodeStatusJson } from '@fourtwelve/cluster'
-import { clusterName } from '@fourtwelve/protocol'
+import { clusterName, dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { Bar } from '../frame/bar.tsx'
 import { useWidth } from '../frame/use-width.ts'
@@ -137,7 +137,11 @@ function VaultAddress({ state, figures }: NodeTableProps): JSX.Element | null {
   const active = figures.find(({ isActive }) => isActive)?.node
   const balancer = state.cluster.value === state.clusters[0] ? state.data.balancerAddress : null
   const address = balancer ?? state.status.value.nodes.find(({ node }) => node === active)?.address
-  return address === undefined ? null : <code class="address">export VAULT_ADDR={address}</code>
+  return address === undefined ? null : (
+    <code class="address">
+      export {dialectOf(state.data).variablePrefix}_ADDR={address}
+    </code>
+  )
 }
 
 interface ExplanationProps {
@@ -147,6 +151,7 @@ interface ExplanationProps {
 
 function Explanation({ state, hasRequests }: ExplanationProps): JSX.Element {
   const { keepsHistory, hasTls } = state.data
+  const { product, variablePrefix } = dialectOf(state.data)
   if (!keepsHistory)
     return (
       <p class="explanation">Requests and log entries are not recorded, because of --no-history. The faults work.</p>
@@ -154,7 +159,7 @@ function Explanation({ state, hasRequests }: ExplanationProps): JSX.Element {
   if (hasRequests)
     return (
       <p class="explanation">
-        Point any Vault client at this address, or at a node. What it asks appears here at once.
+        Point any {product} client at this address, or at a node. What it asks appears here at once.
       </p>
     )
   const { nodes } = state.status.value
@@ -162,7 +167,8 @@ function Explanation({ state, hasRequests }: ExplanationProps): JSX.Element {
   return (
     <p class="explanation">
       <code>
-        curl {hasTls ? '--cacert "$VAULT_CACERT" ' : ''}-H "X-Vault-Token: $VAULT_TOKEN" {address}
+        curl {hasTls ? `--cacert "$${variablePrefix}_CACERT" ` : ''}-H "X-Vault-Token: ${variablePrefix}_TOKEN"{' '}
+        {address}
         /v1/auth/token/lookup-self
       </code>
     </p>

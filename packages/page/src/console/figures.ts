@@ -2,7 +2,14 @@
 
 import { activeNode, type ClusterStatus, type NodeStatusJson } from '@fourtwelve/cluster'
 import type { NodeId } from '@fourtwelve/protocol'
-import { appliedAt, lastWritten, writtenTime, type RecordedRequest, type Recording } from '../recording/recording.ts'
+import {
+  appliedAt,
+  isRefused,
+  lastWritten,
+  writtenTime,
+  type RecordedRequest,
+  type Recording,
+} from '../recording/recording.ts'
 import { lagOf, medianOf, timeText } from './lag-handle.ts'
 
 export interface NodeFigures {
@@ -48,7 +55,7 @@ export function figuresOf(recording: Recording, status: ClusterStatus, now: numb
       isLate: running && missing > 0 && now - since > LATE_MS + LATE_FACTOR * lag,
       lag: isActive ? 0 : lag,
       requestsPerSecond: own.length / (RATE_MS / 1000),
-      refusedPerSecond: own.filter(({ status }) => status === 412).length / (RATE_MS / 1000),
+      refusedPerSecond: own.filter(isRefused).length / (RATE_MS / 1000),
     }
   })
 }

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import { createGeometry, DESKTOP, PHONE, type Geometry } from '../loom/geometry.ts'
 import { HEAD_WIDTH, LaneHead } from '../loom/shapes.tsx'
 import { drawThreads, drawTicks, missingAt, pathOf } from '../loom/threads.ts'
-import { activeAt, lastWritten, type RecordedRequest, type Recording } from '../recording/recording.ts'
+import { activeAt, isRefused, lastWritten, type RecordedRequest, type Recording } from '../recording/recording.ts'
 import { activeSpans, stopsOf } from './lane-states.ts'
 import { markRequests } from './live-marks.ts'
 import { roleOf } from './node-role.ts'
@@ -161,10 +161,12 @@ function Requests({ recording, geometry, now }: PartProps): JSX.Element {
   )
 }
 
-export const explainRefusal = ({ node, method, path, status, error, required, had }: RecordedRequest): string =>
-  status === 412 && required > 0
+export function explainRefusal(request: RecordedRequest): string {
+  const { node, method, path, status, error, required, had } = request
+  return isRefused(request) && required > 0
     ? `${method} ${path}: needs #${required}, ${node} has #${had}.`
     : `${method} ${path}: ${status === 0 ? 'no response' : status} ${error}`
+}
 
 interface AxisProps {
   readonly geometry: Geometry

@@ -3,7 +3,7 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import type { Geometry } from '../loom/geometry.ts'
 import { MARK_SPACE } from '../loom/marks.ts'
-import { hasFailed, type RecordedRequest, type Recording } from '../recording/recording.ts'
+import { hasFailed, isRefused, type RecordedRequest, type Recording } from '../recording/recording.ts'
 
 interface Refusal {
   readonly x: number
@@ -57,7 +57,7 @@ export function markRequests(recording: Recording, { lanes, x, timeAt, width }: 
     const end = Math.round(x(ended) * 2) / 2
     if (hasFailed(request)) {
       // Next to another one, it is a small cross.
-      if (request.status === 412 && hasRoom('refusal', node, end, MARK_SPACE)) refusals.push({ x: end, y, request })
+      if (isRefused(request) && hasRoom('refusal', node, end, MARK_SPACE)) refusals.push({ x: end, y, request })
       else if (end - (last.get(`refusal ${node}`) ?? -Infinity) > HIDDEN && hasRoom('failure', node, end, 2))
         failed.push(`M${end - 3} ${y - 3}l6 6m0 -6l-6 6`)
     } else if (hasRoom('answer', node, end, 1)) {

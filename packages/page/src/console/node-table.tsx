@@ -1,6 +1,7 @@
 /** A row for each node: how far it is, what it is asked, and what can be done to it. */
 
 import type { ClusterStatus, NodeStatusJson } from '@fourtwelve/cluster'
+import { dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { controlsOf } from './controls.ts'
 import type { NodeFigures } from './figures.ts'
@@ -23,7 +24,7 @@ export function NodeTable({ state, figures }: NodeTableProps): JSX.Element {
           <th scope="col">has entry</th>
           <th scope="col">behind</th>
           <th scope="col">requests/s</th>
-          <th scope="col">412/s</th>
+          <th scope="col">{dialectOf(state.data).behind.status}/s</th>
           <th scope="col">lag</th>
           <th scope="col">
             <span class="hidden">faults</span>

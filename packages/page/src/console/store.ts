@@ -2,7 +2,7 @@
 
 import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { partOfCluster, type ClusterStatus } from '@fourtwelve/cluster'
-import { ONLY_CLUSTER, type ClusterName, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import { ONLY_CLUSTER, type ClusterName, type DialectName, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import type { Recording } from '../recording/recording.ts'
 import type { Command } from './controls.ts'
 import { createFeed } from './feed.ts'
@@ -10,6 +10,7 @@ import { createFeed } from './feed.ts'
 export interface ConsoleData {
   readonly view: 'console'
   /** When the page was sent. */
+  readonly dialect: DialectName
   readonly status: ClusterStatus
   /** False with `--no-history`: then there are no requests to draw. */
   readonly keepsHistory: boolean

@@ -87,22 +87,24 @@ function placeStep(
 }
 
 const ZONE_SIZE = 13
-const ZONE_TEXTS: Readonly<Record<ZoneKind, string>> = { bad: '412', fwd: 'forwarded', old: 'old value' }
+const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'old value' }
 
 /** Right of the first mark in the zone. Where there is no room, only its first word, or nothing. */
 export function zoneLabel(
   { kind, flag, lane, from, to }: Omit<Zone, 'label'>,
   marks: readonly Mark[],
   { namesAt }: Geometry,
+  refusal: number,
 ): Label | null {
+  const word = kind === 'bad' ? String(refusal) : ZONE_TEXTS[kind]
   const end = Math.min(to ?? namesAt, namesAt)
   const inside = marks.filter((mark) => mark.lane === lane && mark.x > from - MARK_RADIUS && mark.x < end + MARK_RADIUS)
   const [first, second] = inside
   const x = first !== undefined && first.x < from + MARK_SPACE * 2 ? first.x + MARK_RADIUS + 8 : from + 8
   const until = (first !== undefined && first.x > x ? first : second)?.x ?? Infinity
   const room = Math.min(end, until - MARK_RADIUS) - x - 4
-  const whole = `${ZONE_TEXTS[kind]}: ${flag.what} not here yet`
-  const text = [whole, ZONE_TEXTS[kind]].find((one) => textWidth(one, ZONE_SIZE) <= room)
+  const whole = `${word}: ${flag.what} not here yet`
+  const text = [whole, word].find((one) => textWidth(one, ZONE_SIZE) <= room)
   if (text === undefined) return null
   return { text, x, y: lane.top + lane.height / 2 + ZONE_SIZE / 3, width: textWidth(text, ZONE_SIZE), on: 'standby' }
 }

@@ -1,7 +1,7 @@
 /** What a job does, step by step, in words. */
 
 import { formatTime } from '../frame/format.ts'
-import { appliedTime, requestsOf, type RecordedRequest, type Recording } from '../recording/recording.ts'
+import { appliedTime, isRefused, requestsOf, type RecordedRequest, type Recording } from '../recording/recording.ts'
 
 type StepKind = 'ok' | 'bad' | 'old' | 'fwd'
 
@@ -65,7 +65,7 @@ function actionOf(request: RecordedRequest, written: ReadonlySet<string>): strin
 /** One sentence. */
 export function explainStep({ kind, request }: Step, recording: Recording): string {
   const { node, required, had, status, error, began } = request
-  if (status === 412 && required > 0) {
+  if (isRefused(request) && required > 0) {
     const arrival = appliedTime(recording, node, required)
     const later = arrival === null ? '' : `: it arrives ${((arrival - began) / 1000).toFixed(1)} s later`
     return `Needs #${required}, ${node} has #${had}${later}.`

@@ -1,5 +1,6 @@
 /** What one job does, as marks on the lanes with lines between them, and the entries that it waits for. */
 
+import { dialectOf } from '@fourtwelve/protocol'
 import {
   activeAt,
   appliedTime,
@@ -47,10 +48,12 @@ export function tellStory(
   const requests = requestsOf(recording, job)
   const marks = placeMarks(stepsOf(requests), geometry)
   const flags = flagsOf(recording, requests, geometry)
+  const { behind, newToken } = dialectOf(recording)
   /** Until when a lane lacks an entry that the job wrote before: until then, that one decides what happens. */
   const lacking = new Map<Lane, number>()
   const zones = flags.flatMap((flag): Zone[] => {
     const kind = flag.what === 'token' ? kinds.token : kinds.write
+    const refusal = flag.what === 'token' && newToken === 'denied' ? 403 : behind.status
     const start = writtenTime(recording, flag.index)
     return geometry.lanes.flatMap((lane): Zone[] => {
       if (lane === flag.lane || start === null) return []
@@ -60,7 +63,7 @@ export function tellStory(
       if (from === Infinity || (from > flag.x && (to ?? Infinity) - from < ZONE_MIN)) return []
       lacking.set(lane, to ?? Infinity)
       const zone = { kind, flag, lane, way: wayBetween(flag.lane, lane), from, to }
-      return [{ ...zone, label: hasWords ? zoneLabel(zone, marks, geometry) : null }]
+      return [{ ...zone, label: hasWords ? zoneLabel(zone, marks, geometry, refusal) : null }]
     })
   })
   const down = downPeriods(recording)

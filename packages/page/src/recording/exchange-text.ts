@@ -1,7 +1,7 @@
 /** A request and its response as text. Invariant: it has no token, only the beginning of one. */
 
 import type { SendResult } from '@fourtwelve/cluster'
-import type { JsonObject, VaultReply, VaultRequest } from '@fourtwelve/protocol'
+import { inconsistentValues, type JsonObject, type VaultReply, type VaultRequest } from '@fourtwelve/protocol'
 
 export interface ExchangeText {
   readonly request: string
@@ -24,7 +24,7 @@ const SHOWN_LENGTH = 8
 const shorten = (token: string): string => `${token.startsWith('hv') ? token.slice(0, SHOWN_LENGTH) : ''}…`
 
 function requestText(request: VaultRequest): string {
-  const { method, path, query, token, index, forward, inconsistent, wrapTtl, body } = request
+  const { method, path, query, token, index, forward, wrapTtl, body } = request
   const parameters = new URLSearchParams(
     Object.entries(query).flatMap(([name, value]) => [value].flat().map((one): [string, string] => [name, one])),
   ).toString()
@@ -32,7 +32,7 @@ function requestText(request: VaultRequest): string {
     ['X-Vault-Token', token ?? ''],
     ...index.map((value) => ['X-Vault-Index', value] as const),
     ['X-Vault-Forward', forward],
-    ['X-Vault-Inconsistent', inconsistent],
+    ...inconsistentValues(request).map((value) => ['X-Vault-Inconsistent', value] as const),
     ['X-Vault-Wrap-TTL', wrapTtl],
   ]
   return [
@@ -42,10 +42,11 @@ function requestText(request: VaultRequest): string {
   ].join('\n')
 }
 
-const responseText = ({ status, index, body, text }: VaultReply): string =>
+const responseText = ({ status, index, headers, body, text }: VaultReply): string =>
   [
     statusLine(status),
     ...(index === null ? [] : [`X-Vault-Index: ${index}`]),
+    ...(headers?.['Retry-After'] === undefined ? [] : [`Retry-After: ${headers['Retry-After']}`]),
     ...(body === null ? [] : [bodyText(body)]),
     ...(text === undefined ? [] : [limited(text.body)]),
   ].join('\n')

@@ -1,6 +1,6 @@
 /** Makes a recording from the records of a history, in their order. */
 
-import { clusterOf, type HistoryRecord, type NodeId, type ReplyRecord } from '@fourtwelve/protocol'
+import { clusterOf, type DialectName, type HistoryRecord, type NodeId, type ReplyRecord } from '@fourtwelve/protocol'
 import type { FinishedJob, OnExchange } from '@fourtwelve/scenario'
 import { exchangeText, type ExchangeText } from './exchange-text.ts'
 import { keepTexts } from './keep-texts.ts'
@@ -46,6 +46,7 @@ const toMs = (micros: number): number => Math.round(micros / MICROS_PER_TENTH) /
 
 export function createRecorder(start: RecordingStart = NOTHING): Recorder {
   let { nodes } = start
+  let dialect: DialectName | undefined
   /** Of the clock: a live cluster has that of the machine. */
   let began = 0
   let ended = 0
@@ -87,12 +88,13 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
       ended: time,
       status: reply.status,
       error: reply.errors[0] ?? '',
+      ...(reply.behind === true ? { behind: reply.behind } : null),
       required: inLog(call.node, required),
       had: nodeApplied === 0 ? 0 : positionOf(call.node, nodeApplied),
       servedBy,
       isForwarded: forwarded !== null,
       wrote: inLog(servedBy, lastWritten),
-      createsToken: reply.token?.type === 'service',
+      createsToken: reply.token?.type === 'service' || (dialect === 'openbao' && reply.token?.type === 'short'),
     }
     return reply.waitTimedOut === true ? { ...request, waitTimedOut: true } : request
   }
@@ -105,6 +107,7 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
       switch (record.kind) {
         case 'run':
           nodes = record.nodes
+          dialect = record.dialect
           return
         case 'lead':
           return isOfPrimary(record.node) ? remember(active, [time, record.node], EVENTS_MAX) : undefined
@@ -157,6 +160,7 @@ export function createRecorder(start: RecordingStart = NOTHING): Recorder {
       texts = newest(texts)
     },
     recording: () => ({
+      ...(dialect === undefined ? null : { dialect }),
       nodes,
       ended,
       firstIndex,

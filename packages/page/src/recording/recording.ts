@@ -5,11 +5,13 @@
  * Times are in milliseconds from the start of the run. They are rounded, because a recording is part of a file.
  */
 
-import { clusterOf, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, isBehind, type DialectName, type NodeId } from '@fourtwelve/protocol'
 import type { JobOutcome } from '@fourtwelve/scenario'
 import type { ExchangeText } from './exchange-text.ts'
 
 export interface Recording {
+  /** Absent for Vault. */
+  readonly dialect?: DialectName
   readonly nodes: readonly NodeId[]
   readonly ended: number
   /** The index of the first entry in `written`. The next ones follow without gaps. */
@@ -41,6 +43,8 @@ export interface RecordedRequest {
   /** 0 without a response. */
   readonly status: number
   readonly error: string
+  /** As in the history. Use `isRefused`. */
+  readonly behind?: true
   /** The index that it required, and what `node` had applied. */
   readonly required: number
   readonly had: number
@@ -153,9 +157,13 @@ export function requestsOf({ requests }: Recording, job: RecordedJob): readonly 
 export const stepTimes = (recording: Recording, job: RecordedJob | undefined): readonly number[] =>
   job === undefined ? [] : requestsOf(recording, job).map(({ began }) => began)
 
-/** When a job met its first 412, or else its start. */
+/** Whether the node has said that it is behind: with a 412, or OpenBao's 429. */
+export const isRefused = ({ status, behind }: RecordedRequest): boolean =>
+  isBehind(behind === true ? { status, errors: [], behind } : { status, errors: [] })
+
+/** When a job was first refused, or else its start. */
 export const firstProblem = (recording: Recording, job: RecordedJob): number =>
-  requestsOf(recording, job).find(({ status }) => status === 412)?.began ?? job.began
+  requestsOf(recording, job).find(isRefused)?.began ?? job.began
 
 /** Also without a response. A missing secret is an answer, not a failure. */
 export const hasFailed = ({ status }: RecordedRequest): boolean => status === 0 || (status >= 400 && status !== 404)

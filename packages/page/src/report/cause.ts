@@ -1,7 +1,7 @@
 /** Why jobs failed: a fault that lasted, or the lag. A reader can change how long or how large it was. */
 
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
-import { firstProblem, type Recording } from '../recording/recording.ts'
+import { firstProblem, isRefused, type Recording } from '../recording/recording.ts'
 import { lastingFaults, type LastingFault } from './lasting-faults.ts'
 import { clientJobs, type RecordingWithSteps } from './run-data.ts'
 
@@ -31,6 +31,6 @@ export function findFault(recording: RecordingWithSteps): LastingFault | null {
 function problemTimes(recording: RecordingWithSteps & Recording): readonly number[] {
   const jobs = clientJobs(recording)
   return jobs.length === 0
-    ? recording.requests.flatMap(({ status, began }) => (status === 412 ? [began] : []))
+    ? recording.requests.filter(isRefused).map(({ began }) => began)
     : jobs.flatMap((job) => (job.outcome === 'right' ? [] : [firstProblem(recording, job)]))
 }

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import { formatTime } from '../frame/format.ts'
-import type { RecordedRequest } from '../recording/recording.ts'
+import { isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
 import type { JobPart } from './job-part.ts'
 import { Jump } from './jump.tsx'
@@ -52,7 +52,7 @@ const LONG_WAIT = 100
 function explain(request: RecordedRequest): string {
   const { status, required, had, node, error, isForwarded, servedBy, began, ended, createsToken, waitTimedOut } =
     request
-  if (status === 412 && required > 0) return `Needs #${required}, ${node} has #${had}.`
+  if (isRefused(request) && required > 0) return `Needs #${required}, ${node} has #${had}.`
   if (status >= 300 || status === 0) return error
   const time = (ended ?? began) - began
   if (waitTimedOut === true)

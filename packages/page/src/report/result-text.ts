@@ -1,6 +1,7 @@
 /** The result of a run in a sentence. */
 
-import type { RecordedJob, RecordedRequest } from '../recording/recording.ts'
+import { dialectOf } from '@fourtwelve/protocol'
+import { isRefused, type RecordedJob, type Recording } from '../recording/recording.ts'
 import type { RunData } from './run-data.ts'
 
 export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']): string {
@@ -13,7 +14,9 @@ export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']):
 }
 
 /** Of a scenario without jobs. */
-export function refusedText(requests: readonly RecordedRequest[]): string {
-  const refused = requests.filter(({ status }) => status === 412).length
-  return refused === 0 ? 'No request met a 412.' : `${refused} of ${requests.length} requests met a 412.`
+export function refusedText(recording: Recording): string {
+  const { requests } = recording
+  const { status } = dialectOf(recording).behind
+  const refused = requests.filter(isRefused).length
+  return refused === 0 ? `No request met a ${status}.` : `${refused} of ${requests.length} requests met a ${status}.`
 }

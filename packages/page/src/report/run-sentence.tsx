@@ -17,7 +17,7 @@ export function RunSentence({ state }: { readonly state: RunState }): JSX.Elemen
   return (
     <h1 class="sentence short" aria-live="polite" aria-busy={state.isStale.value}>
       <Cause state={state} />
-      {jobs.length === 0 ? refusedText(recording.requests) : <b class={kind}>{resultText(jobs, state.data.unit)}</b>}
+      {jobs.length === 0 ? refusedText(recording) : <b class={kind}>{resultText(jobs, state.data.unit)}</b>}
     </h1>
   )
 }

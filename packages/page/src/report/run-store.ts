@@ -5,7 +5,14 @@ import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/lag-steps.ts'
 import type { ZoneKinds } from '../loom/marks.ts'
 import { ANSWERS, type Answer, type AnswerKey } from '../simulator/answers.ts'
-import { firstProblem, hasFailed, requestsOf, type RecordedJob, type RecordedRequest } from '../recording/recording.ts'
+import {
+  firstProblem,
+  hasFailed,
+  isRefused,
+  requestsOf,
+  type RecordedJob,
+  type RecordedRequest,
+} from '../recording/recording.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult, SimulationTask } from '../simulator/simulate.ts'
 import { createHandle, findFault, type Handle } from './cause.ts'
@@ -203,8 +210,8 @@ function findStart(recording: RecordingWithSteps): Place {
     return request === undefined ? null : { job: owners.get(request.operation) ?? 0, at: request.began }
   }
   return (
-    find(({ status }, job) => status === 412 && job?.outcome === 'failed') ??
-    find(({ status }) => status === 412) ??
+    find((request, job) => isRefused(request) && job?.outcome === 'failed') ??
+    find(isRefused) ??
     find(hasFailed) ?? { job: 0, at: recording.jobs[0]?.began ?? 0 }
   )
 }

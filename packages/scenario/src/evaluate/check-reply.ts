@@ -1,7 +1,7 @@
 /** Compares a response with what a scenario expects. */
 
 import type { Cluster } from '@fourtwelve/cluster'
-import { formatDuration, micros, type JsonValue, type ServeInfo, type VaultReply } from '@fourtwelve/protocol'
+import { formatDuration, isBehind, micros, type JsonValue, type ServeInfo, type VaultReply } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
 import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
 import { textsOf, valueAt } from '../requests/request.ts'
@@ -46,7 +46,7 @@ export function rejectionReason(reply: VaultReply, { unsupported, required, appl
   const errors = textsOf(reply.body?.['errors'])
   // The last error says so, and names what is available.
   if (unsupported !== undefined) return errors.at(-1) ?? notSimulated([unsupported])
-  if (reply.status === 412 && required > applied) return `required #${required}, applied #${applied}`
+  if (isBehind(reply) && required > applied) return `required #${required}, applied #${applied}`
   return joinErrors(errors)
 }
 

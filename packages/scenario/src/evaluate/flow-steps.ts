@@ -1,5 +1,6 @@
 /** Records what each request of a flow did in a run, so that nobody has to guess it from the request's path. */
 
+import { isBehind } from '@fourtwelve/protocol'
 import type { Exchange } from './own-writes.ts'
 
 export interface FlowStep {
@@ -23,7 +24,7 @@ export class FlowSteps {
     if (exchange.reply.status < 300) step.example ??= exchange
     if (exchange.served.lastWritten > 0) step.writes += 1
     if (exchange.served.forwarded === 'rpc') step.calls += 1
-    else if (isOnActive && exchange.reply.status === 412) step.refused += 1
+    else if (isOnActive && isBehind(exchange.reply)) step.refused += 1
     else if (isOnActive) step.onActive += 1
   }
 

@@ -5,6 +5,7 @@
 import type { SendResult, Fault } from '@fourtwelve/cluster'
 import {
   clusterOf,
+  isBehind,
   micros,
   ONLY_CLUSTER,
   type ClusterName,
@@ -55,7 +56,6 @@ const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
   400: 'http_400',
   403: 'http_403',
   404: 'http_404',
-  412: 'http_412',
   500: 'http_500',
   503: 'http_503',
 }
@@ -97,7 +97,7 @@ export class Measurements {
       }
       const { reply, served } = result.value
       if (reply.status >= 200 && reply.status < 300) counts.ok += 1
-      const metric = STATUS_METRICS[reply.status]
+      const metric = isBehind(reply) ? 'http_412' : STATUS_METRICS[reply.status]
       if (metric !== undefined) counts[metric] += 1
       if (reply.status >= 500 && reply.status <= 599) counts.http_5xx += 1
       if (served.forwarded !== null) counts.forwarded += 1
@@ -131,7 +131,7 @@ export class Measurements {
       counts.operations += 1
       if (isOnActive) counts.on_active_node += 1
       if (!isExpected) counts.unexpected += 1
-      if (status === 412) counts.failed_412 += 1
+      if (served !== null && isBehind(served.reply)) counts.failed_412 += 1
       else if (end.met412 && status >= 200 && status < 300) counts.recovered_412 += 1
       latencies.add(micros(end.ended - end.began))
     }
@@ -177,7 +177,7 @@ export class Measurements {
     return [...this.#unsupported].sort()
   }
 
-  /** Why attempts of a client were rejected, without 412s. The most frequent reason is first. */
+  /** Why attempts of a client were rejected, other than for lag. The most frequent reason is first. */
   rejections(client: string): readonly Rejection[] {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
   }
@@ -219,7 +219,7 @@ export class Measurements {
   #explain(client: string, { reply, served }: ServedReply): void {
     if (served.unsupported !== undefined) this.#unsupported.add(served.unsupported)
     const { status } = reply
-    if (status < 400 || status === 412) return
+    if (status < 400 || isBehind(reply)) return
     const reason = rejectionReason(reply, served)
     const key = `${status} ${reason}`
     const rejections = this.#rejections.get(client) ?? new Map<string, Rejection>()

@@ -16,8 +16,9 @@ import type { SendResult, Random, Cluster } from '@fourtwelve/cluster'
 import {
   callRecord,
   clusterOf,
-  replyRecord,
+  isBehind,
   micros,
+  replyRecord,
   type ClusterName,
   type Micros,
   type NodeId,
@@ -148,7 +149,7 @@ export function runOperation(
   const next = (result: SendResult): void => {
     const reply = result.kind === 'reply' ? result.value.reply : null
     const status = reply === null ? 'lost' : reply.status
-    if (status === 412) met412 = true
+    if (reply !== null && isBehind(reply)) met412 = true
     if (reply !== null) memory.states = remember(policy.index, memory.states, reply.index)
     const elapsed = micros(cluster.now() - began)
     const to = reply?.redirectTo

@@ -12,7 +12,14 @@ import { join } from 'node:path'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/cluster'
 import { createBalancer, createControlServer, createWorstCaseBalancer } from '@fourtwelve/http'
 import { startLiveCluster, type LiveCluster, type StorageMode } from '@fourtwelve/live'
-import { clusterOf, type ClusterName, type HistoryRecord, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  dialectOf,
+  type ClusterName,
+  type Dialect,
+  type HistoryRecord,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import { historyLine } from '@fourtwelve/report'
 import { parseFaultParameters, type ServeConfig } from '@fourtwelve/scenario'
 import { checkGivenReplies, givenRequests } from '@fourtwelve/runner'
@@ -54,6 +61,7 @@ export interface ServeOptions extends Listening {
 
 export interface RunningCluster {
   readonly cluster: LiveCluster
+  readonly dialect: Dialect
   /** The active node of each cluster after the start. */
   readonly active: readonly [NodeId, ...NodeId[]]
   /** With performance replication: the primary after the start. */
@@ -148,7 +156,13 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     parseParameters: parseFaultParameters,
     writeRecord: historyLine,
     drawPage: (status) =>
-      drawConsole({ status, keepsHistory: options.keepsHistory, hasTls: tls !== null, balancerAddress }),
+      drawConsole({
+        status,
+        dialect: options.served.config.dialect,
+        keepsHistory: options.keepsHistory,
+        hasTls: tls !== null,
+        balancerAddress,
+      }),
   })
   const controlPort = await controlServer.listen(ports[nodes.length] ?? 0)
   undo.push(() => controlServer.close())
@@ -159,7 +173,8 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
         ? createWorstCaseBalancer(control, tls ?? undefined)
         : createBalancer({
             backends: nodes.map((node) => ({ node, address: addresses[node] ?? '' })),
-            perfStandbyOk: balancer.mode === 'perfstandbyok',
+            perfStandbyOk: balancer.mode !== 'plain',
+            dialect: dialectOf(options.served.config),
             tls: tls ?? undefined,
           })
     undo.push(() => server.close())
@@ -167,6 +182,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   }
   running = {
     cluster,
+    dialect: dialectOf(options.served.config),
     active: [first, ...others],
     primary: primary == null ? null : clusterOf(primary.node),
     control,

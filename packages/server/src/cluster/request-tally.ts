@@ -1,13 +1,22 @@
 /** Counts the requests of a live cluster, and those that met a lag, from the records of its nodes. */
 
-import { clusterOf, seconds, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  DIALECTS,
+  isBehind,
+  seconds,
+  type CallRecord,
+  type Dialect,
+  type HistoryRecord,
+  type ReplyRecord,
+} from '@fourtwelve/protocol'
 
 export interface RequestCounts {
   /** Without sys/health, which a load balancer asks all the time. */
   readonly requests: number
-  /** Responses with the status 412. */
+  /** Responses of a node that was behind: 412, or OpenBao's 429. */
   readonly rejected: number
-  /** Writes with a token that has an index, and those of them that got a 412. */
+  /** Writes that could get such a response, for their token (OpenBao: their header), and those that got it. */
   readonly tokenWrites: number
   readonly rejectedWrites: number
   /** Reads of a path on a node that lacked an acknowledged write to that path. */
@@ -30,7 +39,7 @@ const REMEMBERED_MAX = 100_000
 const SORTED_AT_ONCE = 20_000
 
 /** With shared storage, as in Consul, the index of a standby lags but its reads do not. */
-export function createRequestTally(isStorageShared: boolean): RequestTally {
+export function createRequestTally(isStorageShared: boolean, dialect: Dialect = DIALECTS.vault): RequestTally {
   const counts = { requests: 0, rejected: 0, tokenWrites: 0, rejectedWrites: 0, stale: 0, forwarded: 0 }
   const calls = new Map<number, { readonly call: CallRecord; readonly write: ReplyRecord | undefined }>()
   const writes = new Map<string, ReplyRecord>()
@@ -41,12 +50,15 @@ export function createRequestTally(isStorageShared: boolean): RequestTally {
     const { call, write } = calls.get(reply.id) ?? {}
     if (call === undefined) return
     calls.delete(reply.id)
-    if (reply.status === 412) counts.rejected += 1
-    if (!isRead(call.method) && call.token.type === 'service') {
+    if (isBehind(reply)) counts.rejected += 1
+    if (
+      !isRead(call.method) &&
+      (dialect.newToken === 'behind' ? call.token.type === 'service' : call.index.length > 0)
+    ) {
       counts.tokenWrites += 1
-      counts.rejectedWrites += Number(reply.status === 412)
+      counts.rejectedWrites += Number(isBehind(reply))
     }
-    if (reply.forwarded === 'new-token' || reply.forwarded === 'inconsistent-header') counts.forwarded += 1
+    if (isForwardedForLag(reply)) counts.forwarded += 1
     if (call.method === 'GET') counts.stale += Number(write !== undefined && isStale(reply, write, isStorageShared))
     else if (reply.status < 300 && (reply.lastWritten ?? 0) > 0) remember(writes, call.path, reply)
   }
@@ -80,6 +92,10 @@ export function createRequestTally(isStorageShared: boolean): RequestTally {
     },
   }
 }
+
+/** The active node knows a token that is new, and not one that is wrong. */
+const isForwardedForLag = ({ forwarded, status }: ReplyRecord): boolean =>
+  forwarded === 'new-token' || forwarded === 'inconsistent-header' || (forwarded === 'unknown-token' && status !== 403)
 
 const isRead = (method: string): boolean => method === 'GET' || method === 'LIST'
 

@@ -6,8 +6,9 @@
 import type { StorageMode } from '@fourtwelve/live'
 import { closestMatch } from '@fourtwelve/scenario'
 
-export type BalancerMode = 'plain' | 'perfstandbyok' | 'worst-case'
-export const BALANCER_MODES: readonly BalancerMode[] = ['plain', 'perfstandbyok', 'worst-case']
+/** `standbyok` is OpenBao's name for `perfstandbyok`. With either, the balancer sends the parameter of the dialect. */
+export type BalancerMode = 'plain' | 'perfstandbyok' | 'standbyok' | 'worst-case'
+export const BALANCER_MODES: readonly BalancerMode[] = ['plain', 'perfstandbyok', 'standbyok', 'worst-case']
 export const STORAGE_MODES: readonly StorageMode[] = ['durable', 'nosync', 'memory']
 export const PORT_MAX = 65_535
 
