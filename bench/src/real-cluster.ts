@@ -38,6 +38,8 @@ export interface RealClusterOptions {
   readonly listener?: Stanza
   /** `performance_multiplier: '1'` starts sooner, but a standby that is held then loses its leader after a second. */
   readonly raft?: Stanza
+  /** A second configuration file, by the number of the node. */
+  readonly hcl?: (node: number) => string
   /** Puts a proxy before each cluster port, for `delay` and `hold`. */
   readonly delayable?: boolean
   /** Default: true. Until the standbys vote, the leader commits alone, they hardly lag, and none can take over. */
@@ -127,10 +129,13 @@ async function createNode(binary: string, at: number, options: RealClusterOption
       ...options.server?.(at),
     }),
   )
+  const hcl = join(folder, 'more.hcl')
+  writeFileSync(hcl, options.hcl?.(at) ?? '')
+  const files = options.hcl === undefined ? [config] : [config, hcl]
   const env = { PATH: process.env['PATH'], HOME: folder }
   // It logs errors about its lock at every start and stop.
   const spawn = (): ReturnType<typeof startProcess> =>
-    startProcess(binary, ['server', `-config=${config}`, '-log-level=error'], 'ignore', env)
+    startProcess(binary, ['server', ...files.map((file) => `-config=${file}`), '-log-level=error'], 'ignore', env)
   let child = spawn()
   const server = { pid: child.pid ?? null, address, token: '' }
   const kill = (): Promise<void> => stopProcess(child, 'SIGKILL')
@@ -197,6 +202,19 @@ export async function until(attempt: () => Promise<unknown>): Promise<void> {
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }
+}
+
+/** Returns the HCL of one more listener with these lines, so that one cluster can try several options. */
+export async function planListener(lines: string): Promise<{ readonly address: string; readonly hcl: string }> {
+  const [port, clusterPort] = [await freePort(), await freePort()]
+  const hcl = `listener "tcp" {
+address = "127.0.0.1:${port}"
+cluster_address = "127.0.0.1:${clusterPort}"
+tls_disable = true
+${lines}
+}
+`
+  return { address: `http://127.0.0.1:${port}`, hcl }
 }
 
 export async function freePort(): Promise<number> {

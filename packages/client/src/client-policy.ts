@@ -1,4 +1,4 @@
-/** What a client does about 412, as plain data. `prepare`, `decide` and `remember` act on it. */
+/** What a client does about a standby that lags, as plain data. `prepare`, `decide` and `remember` act on it. */
 
 import { micros, type Method, type Micros } from '@fourtwelve/protocol'
 
@@ -13,6 +13,8 @@ export interface ClientPolicy {
   }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
+  /** The lines of X-Vault-Inconsistent on every request, also on one without an index, as OpenBao's clients send them. */
+  readonly inconsistent?: readonly string[]
   /**
    * Redirects that a call follows at most, with the same method and body. Only a standby that cannot reach its active
    * node redirects. 0 returns the redirect to the caller.
@@ -75,10 +77,10 @@ export type IndexPolicy =
     }
 
 /**
- * How a new state is merged into the memory: as in the Go client, which can lose a requirement; without loss; or by
- * keeping the one state with the highest local index.
+ * How a new state is merged into the memory: as in the Go client, which can lose a requirement; without loss; by
+ * keeping the one state with the highest local index; or by keeping the last one, as OpenBao's Go client does.
  */
-export type MergeRule = 'go' | 'lossless' | 'highest-local'
+export type MergeRule = 'go' | 'lossless' | 'highest-local' | 'last'
 
 /**
  * Which header asks a standby to forward. Both need `allow_forwarding_via_header` on the server, which otherwise

@@ -1,5 +1,5 @@
 /**
- * Client presets: what real clients of Vault do about 412 by default, or with the one option that the name says.
+ * Client presets: what real clients of Vault and OpenBao do about lag by default, or with the one option that the name says.
  *
  * To add one, add its name to `ClientPreset` and its entry below. The scenario schema (`mitigation`), its errors and
  * the documentation are derived.
@@ -8,7 +8,18 @@
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy, type Wait } from './client-policy.ts'
 
-export type ClientPreset =
+export type ClientPreset = VaultPreset | OpenBaoPreset
+
+export type OpenBaoPreset =
+  | 'bao-strong'
+  | 'bao-strong-shared'
+  | 'bao-retry'
+  | 'bao-forward'
+  | 'bao-await'
+  | 'bao-hvac-forward'
+  | 'bao-hvac-await'
+
+export type VaultPreset =
   | 'none'
   | 'go'
   | 'go-no-retry'
@@ -90,6 +101,18 @@ const FAST_RETRY: RetryPolicy = {
  */
 const AGENT: ClientPolicy = { ...GO, retry: { ...LINEAR_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
+
+/** OpenBao's Go client with DefaultStrongConsistency (docs/openbao.md#clients). Without it, that client is `go`. */
+const BAO_STRONG: ClientPolicy = {
+  ...GO,
+  index: { kind: 'remember', merge: 'last', sharedBy: 'session' },
+  inconsistent: ['await-state', 'forward-active-node'],
+}
+
+const BAO_LIBRARY: ClientPolicy = {
+  ...LIBRARY,
+  index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session' },
+}
 
 /** The policies by name, with a line of help for each. */
 export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { readonly help: string }>> = {
@@ -236,5 +259,40 @@ export const CLIENT_PRESETS: Readonly<Record<ClientPreset, ClientPolicy & { read
     help: 'A Vault Proxy for all sessions: forwards. Needs allow_forwarding_via_header.',
     ...PROXY,
     forward: 'conditional',
+  },
+
+  'bao-strong': {
+    help: "OpenBao's Go client with DefaultStrongConsistency: a standby waits, then forwards.",
+    ...BAO_STRONG,
+  },
+  'bao-strong-shared': {
+    help: 'The same, with one client for all sessions. It keeps the last index it got.',
+    ...BAO_STRONG,
+    index: { kind: 'remember', merge: 'last', sharedBy: 'all' },
+  },
+  'bao-retry': {
+    help: "OpenBao's Go client that sends X-Vault-Index, and retries a 429 twice, after 1 s.",
+    ...BAO_STRONG,
+    inconsistent: ['fail'],
+  },
+  'bao-forward': {
+    help: "OpenBao's Go client that sends X-Vault-Index and forward-active-node.",
+    ...BAO_STRONG,
+    inconsistent: ['forward-active-node'],
+  },
+  'bao-await': {
+    help: "OpenBao's Go client that sends X-Vault-Index and await-state, and retries a 429.",
+    ...BAO_STRONG,
+    inconsistent: ['await-state'],
+  },
+  'bao-hvac-forward': {
+    help: 'hvac or curl that sends X-Vault-Index and forward-active-node to OpenBao.',
+    ...BAO_LIBRARY,
+    inconsistent: ['forward-active-node'],
+  },
+  'bao-hvac-await': {
+    help: 'hvac or curl that sends X-Vault-Index and await-state to OpenBao. No retries.',
+    ...BAO_LIBRARY,
+    inconsistent: ['await-state'],
   },
 }

@@ -7,7 +7,7 @@
  * (docs/vault/formats.md#index-header-format).
  */
 
-import { decodeIndexState, isIndexStateError, type IndexState, type Uint64 } from '@fourtwelve/protocol'
+import { DIALECTS, type IndexValue, type Uint64 } from '@fourtwelve/protocol'
 import type { IndexPolicy, MergeRule } from './client-policy.ts'
 import { mergeReplicationStates } from './merge-replication-states.ts'
 
@@ -20,12 +20,13 @@ const MERGES: Readonly<Record<MergeRule, (memory: IndexMemory, header: string) =
   go: mergeReplicationStates,
   lossless: mergeStates,
   'highest-local': keepHighestLocal,
+  last: (_, header) => [header],
 }
 
 /**
- * The memory after a response with this X-Vault-Index. Null or empty means none, as in most responses: reads and errors
- * have none (docs/vault/replication.md#index-on-responses). Call it with the final response of a call, whatever its
- * status. The Go client ignores the responses before a retry, but those are 412 or 5xx and have no index.
+ * The memory after a response with this X-Vault-Index. Null or empty means none, as in Vault's responses to reads and
+ * errors (docs/vault/replication.md#index-on-responses). Call it with the final response of a call, whatever its
+ * status. The Go client ignores the responses before a retry, but those are errors and have no index.
  */
 export function remember(policy: IndexPolicy, memory: IndexMemory, header: string | null): IndexMemory {
   if (policy.kind === 'forget' || header === null || header === '') return memory
@@ -37,7 +38,7 @@ export const MEMORY_STATES_MAX = 8
 
 interface ReceivedState {
   readonly header: string
-  readonly state: IndexState
+  readonly state: IndexValue
 }
 
 /**
@@ -73,8 +74,8 @@ function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
 }
 
 function decode(header: string): ReceivedState | null {
-  const state = decodeIndexState(header)
-  return isIndexStateError(state) ? null : { header, state }
+  const state = DIALECTS.vault.decodeIndex(header) ?? DIALECTS.openbao.decodeIndex(header)
+  return state === null ? null : { header, state }
 }
 
 /** The one or two states of a cluster that together require what all of them do. */

@@ -1,6 +1,6 @@
 /** What a policy adds to a request: remembered states, and the header that asks a standby to forward. */
 
-import type { VaultRequest } from '@fourtwelve/protocol'
+import { inconsistentFields, inconsistentValues, type VaultRequest } from '@fourtwelve/protocol'
 import type { ClientPolicy } from './client-policy.ts'
 import type { IndexMemory } from './index-memory.ts'
 
@@ -14,7 +14,11 @@ const FORWARD_ALWAYS = 'active-node'
  * request, even if a response in between had a newer state (api/client.go rawRequestWithContext).
  */
 export function prepare(policy: ClientPolicy, memory: IndexMemory, request: VaultRequest): VaultRequest {
-  const index = policy.index.kind === 'remember' ? withRemembered(request.index, memory) : request.index
+  // OpenBao refuses a second X-Vault-Index.
+  const isTaken = policy.inconsistent !== undefined && request.index.length > 0
+  const index = policy.index.kind === 'remember' && !isTaken ? withRemembered(request.index, memory) : request.index
+  if (policy.inconsistent !== undefined && inconsistentValues(request).length === 0)
+    return { ...request, index, ...inconsistentFields(policy.inconsistent) }
   switch (policy.forward) {
     case 'never':
       return index === request.index ? request : { ...request, index }

@@ -1,5 +1,6 @@
 /** The programs that people run against Vault, by the names of `--client` (docs/clients.md#other-clients). */
 
+import type { Dialect } from '@fourtwelve/protocol'
 import type { ClientPreset } from './client-presets.ts'
 
 export const PROGRAM_NAMES = ['hvac', 'cli', 'curl', 'go', 'terraform', 'gitlab', 'ruby', 'operator', 'other'] as const
@@ -24,3 +25,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   operator: { title: 'Secrets Operator, CSI', preset: 'go', keepsConnection: true },
   other: { title: 'other clients', preset: 'none', keepsConnection: false },
 }
+
+/** Each server has a command line of its own. */
+export const nameProgram = (name: ProgramName, { program }: Dialect): string =>
+  name === 'cli' ? `${program} CLI` : PROGRAMS[name].title

@@ -1,7 +1,9 @@
 /** The mitigations that `compare` plays, and the names that `--only` accepts. */
 
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { dialectOf, type DialectName } from '@fourtwelve/protocol'
 import { CHANGES, type ChangeName } from './changes.ts'
-import type { Mitigation } from './mitigation.ts'
+import { isFor, type Mitigation } from './mitigation.ts'
 import { listPrograms } from './situation.ts'
 import type { Workload } from './workload.ts'
 
@@ -16,6 +18,8 @@ const COMBINED: readonly string[] = [
   'sticky+longer-wal-wait',
   'go+new-token-forwarding',
   'go+sticky',
+  'go-strong+longer-wait',
+  'await-state+longer-wait',
 ]
 
 /** Any changes that decide different things, joined with `+`. */
@@ -35,20 +39,30 @@ export function parseMitigation(name: string): Mitigation | { readonly error: st
 
 const isChangeName = (word: string): word is ChangeName => Object.hasOwn(CHANGES, word)
 
-export const MITIGATION_NAMES: readonly string[] = [...SINGLE, ...COMBINED]
-
-export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATION_NAMES.map((name) => {
+const ALL: readonly Mitigation[] = [...SINGLE, ...COMBINED].map((name) => {
   const parsed = parseMitigation(name)
   if ('error' in parsed) throw new Error(`${name}: ${parsed.error}`)
   return parsed
 })
 
+export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> = {
+  vault: ALL.filter((mitigation) => isFor(mitigation, 'vault')),
+  openbao: ALL.filter((mitigation) => isFor(mitigation, 'openbao')),
+}
+
+/** Those of Vault. */
+export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
+
+export const MITIGATION_NAMES: readonly string[] = ALL.map(({ name }) => name)
+
 /** Lists what `compare` plays by default. Mitigations that would only repeat others for these clients are left out. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
   const programs = listPrograms(workload)
-  return ALL_MITIGATIONS.filter(({ name }) =>
-    name.endsWith('-per-client')
+  return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {
+    if (name === 'longer-wait')
+      return workload.clients.some(({ mitigation }) => CLIENT_PRESETS[mitigation].inconsistent?.[0] === 'await-state')
+    return name.endsWith('-per-client')
       ? programs.length > 1
-      : name !== 'batch+hvac-read-your-writes' || programs.join() === 'hvac',
-  )
+      : name !== 'batch+hvac-read-your-writes' || programs.join() === 'hvac'
+  })
 }

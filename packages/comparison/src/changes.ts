@@ -5,13 +5,14 @@
  */
 
 import { PROGRAM_NAMES } from '@fourtwelve/client'
-import { formatDuration, seconds, type Micros } from '@fourtwelve/protocol'
+import { DIALECT_NAMES, formatDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeAliasWrites } from './alias-changes.ts'
 import { CLIENT_CHANGES, type ClientChangeName } from './client-changes.ts'
 import { LINES, writeChildBatchLines, writeWalWaitLines } from './lines/index.ts'
 import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchLines } from './login-changes.ts'
-import { EFFORT, type Change, type NotApplicable } from './mitigation.ts'
+import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type NotApplicable } from './mitigation.ts'
+import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { hasStep } from './rehearsal.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
@@ -21,11 +22,9 @@ const SLEEP: Micros = seconds(5)
 /** The wait must stay well below the timeouts of clients. That of hvac is 30 s. */
 const WAL_WAIT: Micros = seconds(10)
 
-const RESTART = 'Each node needs a restart.'
-const ALL_ON_ACTIVE = 'The active node also gets what standbys now serve to other clients.'
-
 export type ChangeName =
   | ClientChangeName
+  | OpenBaoChangeName
   | keyof typeof PER_CLIENT_CHANGES
   | 'new-token-forwarding'
   | 'disable-performance-standby'
@@ -85,12 +84,13 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
   },
 
   'active-only': {
+    dialects: DIALECT_NAMES,
     phrase: 'send every request to the active node',
     parts: ['balancer'],
     effort: EFFORT.healthCheck,
     decides: 'routing',
     line: 'httpchk GET /v1/sys/health',
-    code: () => [LINES.activeOnly],
+    code: ({ server }) => [server.dialect === 'openbao' ? LINES.baoActiveOnly : LINES.activeOnly],
     price: () => ALL_ON_ACTIVE,
     apply: (scenario) => withRouting(scenario, 'active-only'),
   },
@@ -144,6 +144,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     price: () => 'A standby that does not have the parent token yet returns 403, which no client retries.',
     apply: (scenario) => childBatchTokens(scenario, LINES.childBatchPolicy.text),
   },
+
+  ...OPENBAO_CHANGES,
 }
 
 function withRouting(scenario: Scenario, kind: 'sticky' | 'active-only'): Scenario | NotApplicable {

@@ -1,6 +1,13 @@
 /** What clients, and an Agent or Proxy before them, can do about a 412. */
 
-import { CLIENT_PRESETS, PROGRAM_NAMES, type ClientPreset, type ProgramName } from '@fourtwelve/client'
+import {
+  CLIENT_PRESETS,
+  PROGRAM_NAMES,
+  type ClientPreset,
+  type ProgramName,
+  type VaultPreset,
+} from '@fourtwelve/client'
+import { DIALECT_NAMES } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { LINES, writeSidecarLines, type Snippet } from './lines/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
@@ -88,10 +95,11 @@ const TWO_RETRIES = 'The retries end after 3.0 to 4.5 s.'
 const FIVE_RETRIES = 'The retries end after 15 to 22 s. They also repeat a request after a 429 or a 5xx.'
 const FAST_RETRIES = 'The retries end after 36 s, and the client no longer retries other errors.'
 
-export type ClientChangeName = Exclude<ClientPreset, 'go-no-retry'>
+export type ClientChangeName = Exclude<VaultPreset, 'go-no-retry'>
 
 export const CLIENT_CHANGES: Readonly<Record<ClientChangeName, Change>> = {
   none: {
+    dialects: DIALECT_NAMES,
     phrase: 'change nothing',
     like: 'hvac, node-vault, Spring Vault, VaultSharp, vaultrs and most others',
     parts: [],

@@ -13,7 +13,7 @@ export {
   type Change,
   type Mitigation,
 } from './mitigation.ts'
-export { ALL_MITIGATIONS, listMitigations, MITIGATION_NAMES, parseMitigation } from './all-mitigations.ts'
+export { ALL_MITIGATIONS, listMitigations, MITIGATION_NAMES, MITIGATIONS, parseMitigation } from './all-mitigations.ts'
 export { compareAcrossClusters, type AcrossClusters } from './across-clusters.ts'
 export { clientResults, isHelped, type ClientResult } from './known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.ts'
@@ -47,7 +47,15 @@ export {
   type CurvePoint,
   type Range,
 } from './curve.ts'
-export { builtInWorkload, prepareWorkload, WORKLOADS, type WorkloadName } from './workloads.ts'
+export {
+  builtInWorkload,
+  DEFAULT_FLOWS,
+  prepareWorkload,
+  readDialect,
+  WORKLOADS,
+  writeWorkload,
+  type WorkloadName,
+} from './workloads.ts'
 export {
   activeShare,
   addTotals,

@@ -3,6 +3,7 @@
  * them. Sources are in docs/clients.md#other-clients.
  */
 
+import { dialectOf, type DialectName } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ChangeName } from './changes.ts'
 import type { MitigationResult } from './rank.ts'
@@ -17,7 +18,7 @@ interface KnownClient {
 
 const MAX_RETRIES = 'VAULT_MAX_RETRIES=5'
 
-const KNOWN_CLIENTS: readonly KnownClient[] = [
+const VAULT_CLIENTS: readonly KnownClient[] = [
   {
     name: 'Terraform',
     asItComes: 'read-your-writes',
@@ -42,6 +43,23 @@ const KNOWN_CLIENTS: readonly KnownClient[] = [
   { name: 'GitLab secrets', asItComes: 'none', better: null },
 ]
 
+/** Without an index, no client gets a 429, so the retries of the Go client change nothing. */
+const OPENBAO_CLIENTS: readonly KnownClient[] = [
+  { name: 'bao CLI', asItComes: 'none', better: null },
+  {
+    name: 'Go programs',
+    asItComes: 'none',
+    better: { setting: 'DefaultStrongConsistency', mitigation: 'go-strong' },
+  },
+  { name: 'Python (hvac), curl', asItComes: 'none', better: { setting: 'X-Vault-Index', mitigation: 'index-forward' } },
+  { name: 'GitLab secrets', asItComes: 'none', better: null },
+]
+
+const KNOWN_CLIENTS: Readonly<Record<DialectName, readonly KnownClient[]>> = {
+  vault: VAULT_CLIENTS,
+  openbao: OPENBAO_CLIENTS,
+}
+
 export interface ClientResult {
   readonly client: string
   readonly asItComes: JobTotals
@@ -50,13 +68,16 @@ export interface ClientResult {
 }
 
 /** The clients whose mitigations were played. The baseline stands for those without retries only if it has none. */
-export function clientResults(results: readonly MitigationResult[], { clients }: Scenario): readonly ClientResult[] {
+export function clientResults(
+  results: readonly MitigationResult[],
+  { clients, server }: Scenario,
+): readonly ClientResult[] {
   const hasRetries = clients.some(
     ({ mitigation, retry }) => (mitigation !== 'none' && mitigation !== 'go-no-retry') || retry.max !== null,
   )
   const totalsOf = (name: string | undefined): JobTotals | null =>
     results.find(({ mitigation }) => mitigation.name === name)?.totals ?? null
-  return KNOWN_CLIENTS.flatMap(({ name, asItComes, better }): ClientResult[] => {
+  return KNOWN_CLIENTS[dialectOf(server).name].flatMap(({ name, asItComes, better }): ClientResult[] => {
     const totals = asItComes === 'none' && hasRetries ? null : totalsOf(asItComes)
     const withSetting = totalsOf(better?.mitigation)
     return totals === null || (better !== null && withSetting === null)

@@ -75,7 +75,7 @@ function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scen
   const spread = (cases.length + 1) * APART
   const begins = micros(jobTime + spread)
   const unlucky = cases.map(({ client, lagsFrom, movesAt }, nth): ClientLoad => {
-    const pinned = pinJob(scenario, client, movesAt)
+    const pinned = pinJob(scenario, loseIndex(client), movesAt)
     const before = client.flow.slice(0, lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
     const delay = (at: number): number =>
       (at === 0 ? Math.max(0, jobTime - before) + nth * APART : 0) + (at === lagsFrom ? spread : 0)
@@ -93,6 +93,12 @@ function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scen
     lag: changeLags({ default: constantLag(micros(0)), links: [] }, (model) => ({ ...model, spikes })),
     clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
   }
+}
+
+/** A client that all jobs share keeps the last index of any of them, so an unlucky job sends one that every node has. */
+function loseIndex(client: ClientLoad): ClientLoad {
+  if (client.mitigation !== 'bao-strong-shared') return client
+  return { ...client, mitigation: 'go', flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })) }
 }
 
 /** A standby that has the token but lacks a later write can do more harm than one that lacks both, and forwards. */

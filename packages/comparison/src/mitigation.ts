@@ -1,10 +1,10 @@
 /**
- * A mitigation: one or more changes that keep jobs from failing with 412. Names of several changes are joined with `+`:
+ * A mitigation: one or more changes that keep lag from harming jobs. Names of several changes are joined with `+`:
  * `batch+read-your-writes`.
  */
 
-import { PROGRAMS, type ProgramName } from '@fourtwelve/client'
-import { clusterOf } from '@fourtwelve/protocol'
+import { nameProgram, type ProgramName } from '@fourtwelve/client'
+import { clusterOf, dialectOf, type DialectName } from '@fourtwelve/protocol'
 import { PARTS, USUAL_SITUATION, type Part } from '@fourtwelve/scenario'
 import type { Snippet } from './lines/index.ts'
 import { listPrograms } from './situation.ts'
@@ -14,6 +14,7 @@ import { getSituation, type Workload } from './workload.ts'
 type Subject =
   | 'retries'
   | 'forwarding of new tokens'
+  | 'what standbys forward'
   | 'routing'
   | 'a pause'
   | 'the type of token'
@@ -43,11 +44,16 @@ export const EFFORT: Readonly<Record<Work, number>> = {
   workaround: 20,
 }
 
+export const RESTART = 'Each node needs a restart.'
+export const ALL_ON_ACTIVE = 'The active node also gets what standbys now serve to other clients.'
+
 export interface NotApplicable {
   readonly reason: string
 }
 
 export interface Change {
+  /** The servers that it is for. Default: Vault. */
+  readonly dialects?: readonly DialectName[]
   /** What to do, as an imperative for a sentence. */
   readonly phrase: string
   /** The clients that behave like this by default. */
@@ -94,11 +100,21 @@ export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly
   ...new Map(changes.flatMap(({ code }) => code(workload)).map((snippet) => [snippet.text, snippet])).values(),
 ]
 
-export const tryMitigation = ({ changes }: Mitigation, workload: Workload): Workload | NotApplicable =>
-  changes.reduce<Workload | NotApplicable>(
+export const isFor = ({ changes }: Mitigation, dialect: DialectName): boolean =>
+  changes.every(({ dialects = ['vault'] }) => dialects.includes(dialect))
+
+const OF_OTHER_DIALECT: Readonly<Record<DialectName, NotApplicable>> = {
+  vault: { reason: 'it is for OpenBao: add --dialect openbao' },
+  openbao: { reason: 'it is for Vault, not for OpenBao' },
+}
+
+export function tryMitigation(mitigation: Mitigation, workload: Workload): Workload | NotApplicable {
+  const { name } = dialectOf(workload.server)
+  return mitigation.changes.reduce<Workload | NotApplicable>(
     (changed, { apply }) => ('reason' in changed ? changed : apply(changed)),
-    workload,
+    isFor(mitigation, name) ? workload : OF_OTHER_DIALECT[name],
   )
+}
 
 /** Null if one of the changes does not apply. */
 export function applyMitigation(mitigation: Mitigation, workload: Workload): Workload | null {
@@ -117,7 +133,8 @@ export function findObstacle(mitigation: Mitigation, workload: Workload): string
   const unable = listPrograms(workload).filter((name) =>
     changes.some(({ programs }) => programs?.includes(name) === false),
   )
-  if (unable.length > 0) return `it is not for ${unable.map((name) => PROGRAMS[name].title).join(' or ')}`
+  if (unable.length > 0)
+    return `it is not for ${unable.map((name) => nameProgram(name, dialectOf(workload.server))).join(' or ')}`
   const crossesClusters = workload.clients.some(
     ({ cluster, flow }) =>
       new Set(flow.map((one) => (one.node === null ? (one.cluster ?? cluster) : clusterOf(one.node)))).size > 1,

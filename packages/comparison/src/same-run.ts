@@ -26,7 +26,7 @@ export function isSameRun(played: Scenario, { failed }: JobTotals, other: Scenar
 
 function onlyAddsRetries(few: ClientPreset, more: ClientPreset): boolean {
   const [a, b] = [CLIENT_PRESETS[few], CLIENT_PRESETS[more]]
-  const isEqual = (['index', 'forward', 'timeout', 'neverRetries'] as const).every(
+  const isEqual = (['index', 'forward', 'inconsistent', 'timeout', 'neverRetries'] as const).every(
     (part) => JSON.stringify(a[part]) === JSON.stringify(b[part]),
   )
   return isEqual && beginsWith(b.retry, a.retry)

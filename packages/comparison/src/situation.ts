@@ -25,6 +25,13 @@ const PROGRAM_OF_PRESET: Readonly<Partial<Record<ClientPreset, ProgramName>>> = 
   'hvac-read-your-writes': 'hvac',
   'vault-ruby-retry': 'ruby',
   go: 'go',
+  'bao-strong': 'go',
+  'bao-strong-shared': 'go',
+  'bao-retry': 'go',
+  'bao-forward': 'go',
+  'bao-await': 'go',
+  'bao-hvac-forward': 'hvac',
+  'bao-hvac-await': 'hvac',
 }
 
 /** A guess never contradicts the programs that the user has named. */

@@ -1,6 +1,7 @@
 /** The built-in workloads of `compare` and `sweep`, as scenario files. */
 
 import type { Spikes } from '@fourtwelve/cluster'
+import type { DialectName } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
 import { scaleServiceTimes } from './active-load.ts'
 import { playClaimsOfJobs } from './alias-changes.ts'
@@ -94,7 +95,32 @@ clients:
       - { get: secret/data/registry, token: tok }
 `
 
-export type WorkloadName = 'job' | 'login-and-read' | 'jwt'
+/**
+ * A standby of OpenBao forwards a token that it lacks, so lag harms the jobs whose token every node has. A read that
+ * misses a change returns the old value, and one that misses a new secret gets a 404. The pauses are the job's own work,
+ * during which another job can replace the index of a shared client.
+ */
+const WRITE_AND_READ = `
+question: Which mitigation lets jobs read what they have just written?
+topology: { standbys: 2 }
+lag: 1500ms
+duration: 1s # see fitJobs
+network: { client: 5ms }
+server: { service_time: ${writeServiceTimes('approle')} }
+given:
+  secrets: { secret/data/build: { job: none } }
+clients:
+  - name: job
+    arrival: { rate: 8/s, executor: poisson }
+    routing: random
+    flow:
+      - { post: secret/data/build, body: { data: { job: '\${session}' } }, save: { version: data.version } }
+      - { get: secret/data/build, pause: 10ms }
+      - { post: 'secret/data/build-\${version}', body: { data: { password: letmein } } }
+      - { get: 'secret/data/build-\${version}', pause: 10ms }
+`
+
+export type WorkloadName = 'job' | 'login-and-read' | 'jwt' | 'write-and-read'
 
 export const WORKLOADS: Readonly<Record<WorkloadName, { readonly text: string; readonly help: string }>> = {
   job: { text: JOB, help: 'log in through a load balancer, read a secret, write one, read it back' },
@@ -103,13 +129,26 @@ export const WORKLOADS: Readonly<Record<WorkloadName, { readonly text: string; r
     help: 'log in on the active node, read a secret on a standby at once',
   },
   jwt: { text: JWT_JOB, help: 'log in with a JWT through a load balancer, read two secrets' },
+  'write-and-read': { text: WRITE_AND_READ, help: 'change a secret and read it back, then do the same with a new one' },
+}
+
+export const DEFAULT_FLOWS: Readonly<Record<DialectName, WorkloadName>> = { vault: 'job', openbao: 'write-and-read' }
+
+/** Returns the dialect that settings as of `--set` give to a built-in workload. */
+export const readDialect = (settings: readonly Setting[]): DialectName =>
+  settings.findLast(([path]) => path === 'dialect')?.[1] === 'openbao' ? 'openbao' : 'vault'
+
+/** A healthy OpenBao lags like Raft itself, and that is enough to harm these jobs. */
+export function writeWorkload(name: WorkloadName, settings: readonly Setting[]): string {
+  const { text } = WORKLOADS[name]
+  return readDialect(settings) === 'openbao' ? text.replace(/^lag: .*/m, 'lag: raft') : text
 }
 
 type Prepared = { readonly scenario: Workload } | { readonly problems: readonly string[] }
 
 /** A built-in workload with settings as of `--set`. Without a `duration`, it has as many jobs as it needs. */
 export function builtInWorkload(name: WorkloadName, settings: readonly Setting[], stalls?: Spikes): Prepared {
-  const parsed = parseScenario(WORKLOADS[name].text, { file: name, set: settings })
+  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }

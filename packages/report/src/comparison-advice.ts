@@ -20,9 +20,10 @@ import {
   type Snippet,
   type Workload,
 } from '@fourtwelve/comparison'
-import { formatDuration, linkEnds, MICROS_PER_MS, seconds, type Micros } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, linkEnds, MICROS_PER_MS, seconds, type Micros } from '@fourtwelve/protocol'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
+import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { count } from './text.ts'
 
 export interface Advice {
@@ -57,7 +58,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
     text: [
       isStuck ? `${lag},` : `${lag}: ${mitigation.changes.map(({ phrase }) => phrase).join('; ')}. Then`,
       `${describeOutcome(best)}.`,
-      ...describeLimit(recommendation),
+      ...describeLimit(recommendation, scenario),
     ].join(' '),
     code: writeCode(mitigation, scenario),
     price: describePrice(report, recommendation),
@@ -85,11 +86,11 @@ function describeOutcome({ totals }: ComparedMitigation): string {
   return totals.oldValue === 0 ? `${none} or reads an old value${done}` : `${none}, but ${old} read an old value${done}`
 }
 
-function describeLimit({ best: { limit, totals }, verdict }: Recommendation): readonly string[] {
+function describeLimit({ best: { limit, totals }, verdict }: Recommendation, { server }: Workload): readonly string[] {
   if (limit === null)
     return Object.keys(totals.rejections).length === 0
       ? []
-      : [`Apart from 412, the most frequent error is ${findMainError(totals)}.`]
+      : [`Apart from ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(totals)}.`]
   const subject = totals.oldValue > 0 ? 'Jobs succeed' : 'Jobs stay right'
   if (limit === 'any') return [`${subject} at any lag.`]
   const lag = formatDuration(limit)
@@ -105,7 +106,9 @@ const NOT_COVERED =
   'A standby that lags still misses what others wrote, accepts revoked tokens and applies old policies.'
 
 function describePrice({ scenario }: ComparisonReport, { best, whenBusy }: Recommendation): string {
-  const usesStandbys = activeShare(best.totals) < 1 || best.mitigation.name.includes('new-token-forwarding')
+  const forwardsByIndex = scenario.server.dialect === 'openbao' && listParts(best.mitigation).includes('jobs')
+  const usesStandbys =
+    activeShare(best.totals) < 1 || forwardsByIndex || best.mitigation.name.includes('new-token-forwarding')
   return [
     ...best.mitigation.changes.map(({ price }) => price(scenario)),
     `The active node is ${percent(estimateBusy(best, scenario))} busy${whenBusy === null ? '' : `; above ${percent(BUSY_MAX)}, take ${whenBusy.mitigation.name}`}.`,
@@ -141,6 +144,7 @@ function listWarnings(
     outOfReach === null
       ? ''
       : `${outOfReach.mitigation.name} would be safe, with a change of the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
+    ...listOpenBaoWarnings(scenario),
     needsRepair(scenario)
       ? 'A lag of seconds means that the cluster needs repair: check the disks, CPU and network of the standbys.'
       : '',

@@ -12,7 +12,7 @@ import {
   type Snippet,
   type Verdict,
 } from '@fourtwelve/comparison'
-import type { JsonValue } from '@fourtwelve/protocol'
+import { dialectOf, type DialectName, type JsonValue } from '@fourtwelve/protocol'
 import type { Part } from '@fourtwelve/scenario'
 import { clientRows, type ClientRow } from './client-lines.ts'
 import { writeAdvice } from './comparison-advice.ts'
@@ -28,6 +28,7 @@ import { formatCsv } from './escape.ts'
 
 export interface ComparisonJson {
   readonly workload: string
+  readonly dialect: DialectName
   readonly runtime: 'simulation' | 'live'
   readonly lag: JsonValue
   readonly measured_lag_ms: { readonly p10: number | null; readonly p50: number | null; readonly p90: number | null }
@@ -85,6 +86,7 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
   const [played, stated] = [scenario.lag.default, getStatedLag(scenario).default]
   return {
     workload,
+    dialect: dialectOf(scenario.server).name,
     runtime,
     lag: formatLag(played.kind === 'raft' || stated.kind === 'raft' ? played : { ...played, spikes: stated.spikes }),
     lag_text: describeWholeLag(scenario),

@@ -1,6 +1,6 @@
 /** Says what a comparison has played: the jobs, the lag, and every assumption that decides the result. */
 
-import { PROGRAMS } from '@fourtwelve/client'
+import { nameProgram, PROGRAMS } from '@fourtwelve/client'
 import { describeLag, type LagModel } from '@fourtwelve/cluster'
 import {
   ASSUMED_CORES,
@@ -17,7 +17,7 @@ import {
   type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
-import { formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, MICROS_PER_MS, type Dialect } from '@fourtwelve/protocol'
 import { PARTS, type ClientLoad } from '@fourtwelve/scenario'
 import { percent } from './comparison-rows.ts'
 import { count } from './text.ts'
@@ -89,14 +89,14 @@ export function workloadText({ workload, scenario, runtime }: ComparisonReport):
   const arrivals =
     rate === null ? 'They run' : `Jobs arrive at ${rate}${played === rate ? '' : ` (played at ${played})`},`
   const standbys = scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
-  return `${jobText(workload)} ${arrivals} with ${count(standbys, 'standby')}${runtime === 'live' ? ' of a live cluster' : ''}.`
+  return `${jobText(workload)} ${arrivals} with ${count(standbys, scenario.server.dialect === 'openbao' ? 'OpenBao standby' : 'standby')}${runtime === 'live' ? ' of a live cluster' : ''}.`
 }
 
-function describeClient({ program, mitigation, retry }: ClientLoad): string {
+function describeClient({ program, mitigation, retry }: ClientLoad, dialect: Dialect): string {
   const behavior = retry.max !== null ? `${retry.max} retries` : mitigation === 'none' ? 'no retries' : mitigation
   if (program === undefined) return `a client with ${behavior}`
-  const { title, preset } = PROGRAMS[program]
-  return preset === mitigation && retry.max === null ? title : `${title} with ${behavior}`
+  const title = nameProgram(program, dialect)
+  return PROGRAMS[program].preset === mitigation && retry.max === null ? title : `${title} with ${behavior}`
 }
 
 const ROUTING_TEXTS: Readonly<Record<ClientLoad['routing']['kind'], string>> = {
@@ -114,9 +114,11 @@ export function listAssumptions(scenario: Workload): readonly string[] {
   const join = (texts: readonly string[]): string => [...new Set(texts)].join(' and ')
   const delay =
     network.client.dist === 'constant' ? formatDuration(network.client.value) : `a ${network.client.dist} delay`
-  const speed = hasOwnServiceTimes(serviceTime) ? 'your service times' : `${ASSUMED_CORES} cores`
+  const dialect = dialectOf(scenario.server)
+  const cores = `${ASSUMED_CORES} cores${dialect.name === 'vault' ? '' : ", as fast as Vault's,"}`
+  const speed = hasOwnServiceTimes(serviceTime) ? 'your service times' : cores
   return [
-    `${join(clients.map(describeClient))} (--client)`,
+    `${join(clients.map((client) => describeClient(client, dialect)))} (--client)`,
     `${canChange.length === PARTS.length ? 'anything' : `only ${canChange.join(', ')}`} may change (--can-change)`,
     `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,
     `an active node with ${speed} and ${activeBusy === 0 ? 'no' : percent(activeBusy)} other load (--active-busy)`,
@@ -136,7 +138,8 @@ export function describeSample({ scenario, runs, results }: ComparisonReport): r
 }
 
 /** For people with performance replication. Names the mitigations of the table, in its order. */
-export function acrossClustersText({ results, acrossClusters: across }: ComparisonReport): string {
+export function acrossClustersText({ scenario, results, acrossClusters: across }: ComparisonReport): string {
+  if (scenario.server.dialect === 'openbao') return ''
   if (across === null) return 'Whether they work across clusters is not measured on live clusters.'
   const namesIn = (working: ReadonlySet<string>): string =>
     results.flatMap(({ mitigation: { name } }) => (working.has(name) ? [name] : [])).join(', ') || 'none of these'

@@ -5,6 +5,7 @@
 
 import { CONFIGURATION_LINES } from './configuration.ts'
 import { GO_LINES } from './go.ts'
+import { OPENBAO_LINES } from './openbao.ts'
 import { SCRIPT_LINES } from './scripts.ts'
 import { CHILD_BATCH_POLICY } from './batch-tokens.ts'
 
@@ -14,11 +15,13 @@ export { writeSidecarLines, writeWalWaitLines } from './configuration.ts'
 
 type Lines = typeof GO_LINES &
   typeof SCRIPT_LINES &
+  typeof OPENBAO_LINES &
   typeof CONFIGURATION_LINES & { readonly childBatchPolicy: typeof CHILD_BATCH_POLICY }
 
 export const LINES: Lines = {
   ...GO_LINES,
   ...SCRIPT_LINES,
+  ...OPENBAO_LINES,
   ...CONFIGURATION_LINES,
   childBatchPolicy: CHILD_BATCH_POLICY,
 }

@@ -1,12 +1,13 @@
 /** `fourtwelve compare [FILE]` */
 
 import {
-  ALL_MITIGATIONS,
   compareAcrossClusters,
   compareMitigations,
   listMitigations,
+  MITIGATIONS,
   RUNS_MAX,
   shareRuns,
+  type Mitigation,
 } from '@fourtwelve/comparison'
 import {
   comparisonCsv,
@@ -22,10 +23,16 @@ import type { CommandContext } from '../terminal/command.ts'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
-import { createLiveRunner, LIVE_MITIGATIONS } from './live-runner.ts'
+import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from './pool.ts'
 import { addWorkloadOptions, workloadWords, type PlayedWorkload } from './workload-options.ts'
 import { checkGiven, loadWorkload } from '../inputs/workload.ts'
+
+const NAME_WIDTH = 29
+
+/** A long name has its phrase on the next line. */
+const describeMitigation = ({ name, changes }: Mitigation): string =>
+  `  ${name.length < NAME_WIDTH ? name.padEnd(NAME_WIDTH) : `${name}\n  ${' '.repeat(NAME_WIDTH)}`}${changes.map(({ phrase }) => phrase).join(', and ')}`
 
 const EXAMPLES = `
 Examples:
@@ -33,12 +40,16 @@ Examples:
   $ fourtwelve compare --lag 100ms --client hvac --can-change jobs
   $ fourtwelve compare --lag 2ms --stalls 5s/1h --flow jwt --client gitlab
   $ fourtwelve compare workload.yaml --only none,go,batch+read-your-writes
+  $ fourtwelve compare --dialect openbao --client go --can-change jobs
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
 It exits with 2, and recommends nothing, if the jobs fail without lag and faults too.
 
 Mitigations:
-${ALL_MITIGATIONS.map(({ name, changes }) => `  ${name.padEnd(29)}${changes.map(({ phrase }) => phrase).join(', and ')}`).join('\n')}
+${MITIGATIONS.vault.map(describeMitigation).join('\n')}
+
+Mitigations with --dialect openbao:
+${MITIGATIONS.openbao.map(describeMitigation).join('\n')}
 
 `
 
@@ -58,7 +69,7 @@ export function addCompareCommand(program: Command, { io, finish }: CommandConte
     .command('compare')
     .summary('compare mitigations for your lag, and recommend one')
     .description(
-      'Plays one workload under each mitigation, and recommends one. Without a file, jobs log in through a load balancer, read a secret, write one and read it back.',
+      'Plays one workload under each mitigation, and recommends one. Without a file, jobs log in through a load balancer, read a secret, write one and read it back. On OpenBao, they have a token already, and read back what they write.',
     )
     .argument('[file]', 'a scenario file with clients')
   addWorkloadOptions(command)
@@ -88,7 +99,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   // Loading the page's code would add a tenth to the time of a comparison that needs none.
   const pages = options.report === undefined ? null : await import('../page/write-page.ts')
   const page = pages?.openReport(options.report, io) ?? null
-  const mitigations = only ?? (isLive === true ? LIVE_MITIGATIONS : listMitigations(scenario))
+  const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listMitigations(scenario))
   // A live run takes as long as its workload.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
   const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
@@ -107,7 +118,9 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
         onlyMain: isShort,
         onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
       }),
-      isLive === true || isShort ? null : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
+      isLive === true || isShort || scenario.server.dialect === 'openbao'
+        ? null
+        : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
     ])
     line.end()
     if (comparison.results.length === 0) {

@@ -1,6 +1,6 @@
 /** Runs workloads on live clusters: worker threads, HTTP and real time. */
 
-import { ALL_MITIGATIONS, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
+import { listMitigations, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { WorkloadRunner } from './pool.ts'
 
@@ -14,10 +14,17 @@ const LIVE_NAMES: readonly string[] = [
   'sticky',
   'batch',
   'batch+fast-read-your-writes',
+  'missing-header-forward',
+  'go-strong',
+  'index-forward',
+  'index-retry',
+  'await-state',
+  'await-state+longer-wait',
 ]
 
 /** One of each kind: a live run takes as long as its workload. */
-export const LIVE_MITIGATIONS: readonly Mitigation[] = ALL_MITIGATIONS.filter(({ name }) => LIVE_NAMES.includes(name))
+export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =>
+  listMitigations(scenario).filter(({ name }) => LIVE_NAMES.includes(name))
 
 /** Clusters that run at the same time. Each has a few threads that mostly wait. */
 const CLUSTERS_MAX = 4

@@ -5,6 +5,7 @@ import { MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@
 import { shellQuote } from '@fourtwelve/report'
 import { closestMatch, PARTS } from '@fourtwelve/scenario'
 import { InvalidArgumentError, Option, type Command } from 'commander'
+import { dialectOption } from '../inputs/dialect-option.ts'
 import { readSeed, readSetting } from '../inputs/run-options.ts'
 import { jobsOption } from '../terminal/jobs-option.ts'
 import { listFlags, type WorkloadOptions } from '../inputs/workload.ts'
@@ -19,6 +20,7 @@ const addToList = (text: string, before: string | undefined): string =>
 
 export function addWorkloadOptions(command: Command): void {
   command
+    .addOption(dialectOption())
     .option('--lag <lag>', 'replication lag: 1.5s, 300ms..3s, raft, or as in a scenario file')
     .option('--stalls <time/interval>', 'rare stalls on top of the lag: 5s/1h is a stall of 5s every hour')
     .option('--client <names>', `your programs: ${PROGRAM_NAMES.join(', ')}`, addToList)
@@ -29,9 +31,13 @@ export function addWorkloadOptions(command: Command): void {
     )
     .option('--balancing <unit>', 'the load balancer picks a node for each request, or for each connection')
     .option('--active-busy <share>', 'how busy other traffic keeps the active node: 60%')
-    .option('--standbys <n>', 'number of performance standbys')
+    .option('--standbys <n>', 'number of standbys that serve reads')
     .option('--rate <rate>', 'jobs of each client in the workload: 20/s')
-    .addOption(new Option('--flow <name>', 'built-in workload (default: "job")').choices(Object.keys(WORKLOADS)))
+    .addOption(
+      new Option('--flow <name>', 'built-in workload (default: "job"; for OpenBao: "write-and-read")').choices(
+        Object.keys(WORKLOADS),
+      ),
+    )
     .option('--only <names>', 'compare these mitigations only: go,batch+read-your-writes', readMitigations)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)

@@ -2,8 +2,10 @@
 
 import {
   builtInWorkload,
+  DEFAULT_FLOWS,
   parseStalls,
   prepareWorkload,
+  readDialect,
   rehearse,
   type Workload,
   type WorkloadName,
@@ -11,11 +13,12 @@ import {
 import { GivenError } from '@fourtwelve/runner'
 import type { Scenario, Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/files'
+import type { DialectFlag } from './dialect-option.ts'
 import { loadScenario } from './load-scenario.ts'
 import { refuseVaultFile } from './mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 
-export interface WorkloadOptions {
+export interface WorkloadOptions extends DialectFlag {
   /** Not with a file. */
   readonly flow?: WorkloadName
   readonly lag?: string
@@ -30,8 +33,6 @@ export interface WorkloadOptions {
   readonly set?: readonly Setting[]
 }
 
-const DEFAULT_FLOW: WorkloadName = 'job'
-
 interface LoadedWorkload {
   readonly name: string
   readonly scenario: Workload
@@ -41,6 +42,7 @@ interface LoadedWorkload {
 
 /** Lists the flags that stand for a key of the file, by that key. */
 export const listFlags = ({
+  dialect,
   lag,
   standbys,
   rate,
@@ -49,9 +51,16 @@ export const listFlags = ({
   balancing,
   activeBusy,
 }: WorkloadOptions): readonly Setting[] =>
-  Object.entries({ lag, standbys, rate, client, can_change: canChange, balancing, active_busy: activeBusy }).flatMap(
-    ([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]),
-  )
+  Object.entries({
+    dialect,
+    lag,
+    standbys,
+    rate,
+    client,
+    can_change: canChange,
+    balancing,
+    active_busy: activeBusy,
+  }).flatMap(([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]))
 
 /** Throws UserError. Flags override the file. */
 export function loadWorkload(
@@ -59,9 +68,10 @@ export function loadWorkload(
   options: WorkloadOptions,
   readText: Io['readText'],
 ): LoadedWorkload {
-  const { flow = DEFAULT_FLOW, seed, set = [] } = options
+  const { seed, set = [] } = options
   refuseVaultFile(options.lag, readText)
   const settings = [...set, ...listFlags(options)]
+  const { flow = DEFAULT_FLOWS[readDialect(settings)] } = options
   const stalls = options.stalls === undefined ? undefined : parseStalls(options.stalls)
   if (stalls === null)
     throw new UserError(`--stalls ${options.stalls}: write how long a stall lasts and how often one comes, as in 5s/1h`)
@@ -87,7 +97,7 @@ function unwrap(read: { readonly scenario: Workload } | { readonly problems: rea
 /** The user wrote `--lag 5`, not `--set lag=5`. */
 const nameFlag = (problem: string): string =>
   problem.replace(
-    /^--set (lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
+    /^--set (dialect|lag|standbys|rate|client|can_change|balancing|active_busy)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
     (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
   )
 

@@ -50,6 +50,7 @@ const EXAMPLES = `
 Examples:
   $ fourtwelve sweep --over lag=500ms..6s
   $ fourtwelve sweep --over lag=10ms..5s --over standbys=1,3,5 --only go,fast-retry --save sweep.json
+  $ fourtwelve sweep --dialect openbao --over lag=10ms..3s
   $ fourtwelve sweep ci.yaml --over rate=1/s..100/s --lag 1s
   $ fourtwelve sweep --over lag=10ms..5s --shard 2/4 --save part-2.json
 
@@ -231,10 +232,10 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
   )
 }
 
-/** A user who has described her situation gets what she can follow, instead of the usual selection. */
+/** A user who has described her situation gets what she can follow, instead of the usual selection for Vault. */
 const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
   const { programs, canChange } = getSituation(workload)
-  return programs.length === 0 && canChange.length === PARTS.length
+  return workload.server.dialect === 'vault' && programs.length === 0 && canChange.length === PARTS.length
     ? DEFAULT_MITIGATIONS.map(defaultMitigation)
     : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)
 }

@@ -1,0 +1,142 @@
+/** What OpenBao's servers and clients can do about a standby that lags (docs/openbao.md#choose-a-mitigation). */
+
+import { PROGRAM_NAMES, type OpenBaoPreset, type ProgramName } from '@fourtwelve/client'
+import { formatDuration, seconds, type ListenerStanza, type Micros } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
+import { setPreset } from './client-changes.ts'
+import { LINES, type Snippet } from './lines/index.ts'
+import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change } from './mitigation.ts'
+import { listPrograms } from './situation.ts'
+import { eachClient } from './workload-changes.ts'
+
+/** As in `LINES.baoLongerIndexWait`. It is ten times the lag of a healthy standby. */
+const INDEX_WAIT: Micros = seconds(1)
+
+const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Scenario => ({
+  ...scenario,
+  server: { ...scenario.server, listener: { ...scenario.server.listener, ...listener } },
+})
+
+interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInferior' | 'price'> {
+  readonly go: OpenBaoPreset
+  /** For all other programs, and for one that is not known. They do not retry. Default: that of Go. */
+  readonly others?: OpenBaoPreset
+  /** The lines for each program that can follow. Those of Go are printed where no such program is known. */
+  readonly lines: Readonly<Partial<Record<ProgramName, readonly Snippet[]>>>
+}
+
+const changeJobs = ({ go, others = go, lines, ...change }: JobChange): Change => ({
+  ...change,
+  dialects: ['openbao'],
+  parts: ['jobs'],
+  programs: PROGRAM_NAMES.filter((program) => program in lines),
+  decides: 'retries',
+  code(workload) {
+    const own = listPrograms(workload).flatMap((program) => lines[program] ?? [])
+    return own.length > 0 ? own : (lines.go ?? [])
+  },
+  apply: (workload) => eachClient(workload, (client) => setPreset(client, client.program === 'go' ? go : others)),
+})
+
+const MORE_ON_ACTIVE = 'The longer the lag, the more requests go to the active node.'
+
+export type OpenBaoChangeName =
+  | 'disable-standby-reads'
+  | 'missing-header-forward'
+  | 'longer-wait'
+  | 'go-strong'
+  | 'go-strong-shared'
+  | 'index-forward'
+  | 'index-retry'
+  | 'await-state'
+
+export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
+  'disable-standby-reads': {
+    dialects: ['openbao'],
+    phrase: 'let standbys forward every request',
+    parts: ['servers'],
+    effort: EFFORT.restructuring,
+    decides: 'what standbys forward',
+    line: 'disable_standby_reads',
+    code: () => [LINES.baoDisableStandbyReads],
+    price: () => `${RESTART} ${ALL_ON_ACTIVE}`,
+    apply: (scenario) => ({ ...scenario, server: { ...scenario.server, disable_performance_standby: true } }),
+  },
+
+  'missing-header-forward': {
+    dialects: ['openbao'],
+    phrase: 'let standbys forward requests without consistency headers',
+    parts: ['servers'],
+    effort: EFFORT.restructuring + EFFORT.healthCheck,
+    decides: 'what standbys forward',
+    line: '..._missing_header_forward',
+    code: () => [LINES.baoMissingHeaderForward],
+    price: () =>
+      `${RESTART} A standby then forwards sys/health and sys/leader too, and answers as if it were active: every health check needs the header X-Vault-Inconsistent: fail. A sealed node answers even "bao status" and "bao operator unseal" with 503, so keep a second listener without the option.`,
+    apply: (scenario) => withListener(scenario, { consistency_missing_header_forward: true }),
+  },
+
+  'longer-wait': {
+    dialects: ['openbao'],
+    phrase: `let a standby wait up to ${formatDuration(INDEX_WAIT)} for an index, and then forward`,
+    parts: ['servers'],
+    effort: EFFORT.setting,
+    decides: 'the wait of standbys',
+    line: 'a longer wait',
+    code: () => [LINES.baoLongerIndexWait],
+    price: () => `${RESTART} A request after a write takes as long as the lag, up to ${formatDuration(INDEX_WAIT)}.`,
+    apply: (scenario) =>
+      withListener(scenario, {
+        consistency_max_index_wait: INDEX_WAIT,
+        consistency_fallback_behavior: 'forward-active-node',
+      }),
+  },
+
+  'go-strong': changeJobs({
+    phrase: 'send X-Vault-Index, and let a standby wait briefly and then forward',
+    line: 'DefaultStrongConsistency',
+    go: 'bao-strong',
+    lines: { go: [LINES.baoGoStrong] },
+    effort: EFFORT.variable,
+    price: () => MORE_ON_ACTIVE,
+  }),
+
+  'go-strong-shared': changeJobs({
+    phrase: 'send X-Vault-Index from one Go client that all jobs share',
+    line: 'one client for all jobs',
+    go: 'bao-strong-shared',
+    lines: { go: [LINES.baoGoStrong] },
+    isInferior: true,
+    effort: EFFORT.indexCode,
+    price: () => 'A late response replaces the index with an older one, so some reads are still old.',
+  }),
+
+  'index-forward': changeJobs({
+    phrase: 'send X-Vault-Index, and let standbys forward what they lack',
+    line: 'forward-active-node',
+    go: 'bao-forward',
+    others: 'bao-hvac-forward',
+    lines: { go: [LINES.baoGoStrong, LINES.baoGoForward], hvac: [LINES.baoHvacForward], curl: [LINES.baoCurlForward] },
+    effort: EFFORT.indexCode,
+    price: () => MORE_ON_ACTIVE,
+  }),
+
+  'index-retry': changeJobs({
+    phrase: 'send X-Vault-Index, and retry a 429 twice',
+    line: 'X-Vault-Inconsistent: fail',
+    go: 'bao-retry',
+    lines: { go: [LINES.baoGoStrong, LINES.baoGoFail] },
+    effort: EFFORT.indexCode,
+    price: () => 'Each 429 costs a second, because the client obeys Retry-After. The retries end after 2 s.',
+  }),
+
+  'await-state': changeJobs({
+    phrase: 'send X-Vault-Index, and ask standbys to wait for it',
+    line: 'await-state',
+    go: 'bao-await',
+    others: 'bao-hvac-await',
+    lines: { go: [LINES.baoGoStrong, LINES.baoGoAwait], hvac: [LINES.baoHvacAwait], curl: [LINES.baoCurlAwait] },
+    effort: EFFORT.indexCode,
+    price: () => '',
+  }),
+}

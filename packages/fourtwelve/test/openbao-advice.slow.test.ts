@@ -1,0 +1,24 @@
+/** What `compare` and `sweep` print for OpenBao. */
+
+import { expect, test } from 'vitest'
+import { command } from './memory-io.ts'
+
+const OF_VAULT = /412|Enterprise|performance|enforce_consistency|vault\.hcl|vault CLI|Vault (?:Agent|Proxy)|clusters/
+const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
+const OPENBAO = ['--dialect', 'openbao', '--jobs', '1', '--set', 'duration=4s']
+
+test("compare warns of OpenBao's traps, and says nothing of Vault's", async () => {
+  const { code, out } = await command(['compare', ...OPENBAO, '--runs', '1', '--markdown'])
+  expect(code).toBe(0)
+  expect(flatten(out)).toContain('Recommended: active-only')
+  expect(flatten(out)).toContain('The default wait of await-state, 25ms, is too short')
+  expect(flatten(out)).toContain('loses its index')
+  expect(out).toContain('npx fourtwelve compare --dialect openbao')
+  expect(out).not.toMatch(OF_VAULT)
+})
+
+test('sweep finds the lag at which two retries are used up', async () => {
+  const { out } = await command(['sweep', ...OPENBAO, '--over', 'lag=1500ms,2500ms', '--only', 'index-retry', '--json'])
+  expect(JSON.parse(out).break_points[0]).toMatchObject({ kind: 'stops-being-enough', lag_ms: 1500 })
+  expect(out).not.toMatch(/Enterprise|performance/)
+})
