@@ -2,6 +2,7 @@
 
 import type { ProgramName } from '@fourtwelve/client'
 import { LINES, writeSidecarLines, type Snippet } from '@fourtwelve/comparison'
+import type { DialectName } from '@fourtwelve/protocol'
 import type { GradeFix, TrialName } from '@fourtwelve/report'
 import { basename } from 'node:path'
 
@@ -55,7 +56,9 @@ const RETRY_5XX: Remedy = {
   isDoneByProxy: true,
 }
 
-const REMEDIES: Readonly<Record<Exclude<TrialName, 'baseline'>, Remedy>> = {
+type Remedies = Readonly<Record<Exclude<TrialName, 'baseline'>, Remedy>>
+
+const REMEDIES: Remedies = {
   'new-token': { advice: RETRY_412, lines: { ...GO_RETRIES, ...ONLY_412, ruby: LINES.rubyRetry }, isDoneByProxy: true },
   'long-lag': { advice: RETRY_412, lines: { ...GO_RETRIES, ...ONLY_412 }, isDoneByProxy: true },
   'own-write': {
@@ -78,12 +81,45 @@ const REMEDIES: Readonly<Record<Exclude<TrialName, 'baseline'>, Remedy>> = {
   'bad-login': { advice: 'Do not repeat a login after a 400 or a 403.', lines: ONLY_412, isDoneByProxy: false },
 }
 
-/** `failed`: all trials that the client has failed. The lines for its own writes retry, too, so they replace others. */
-export function findFix(trial: TrialName, client: ProgramName, failed: readonly TrialName[]): GradeFix | null {
+const BAO_RETRIES: Lines = { go: LINES.baoGoRetry5, cli: LINES.baoEnvRetry5, terraform: LINES.envRetry5 }
+const BAO_INDEX: Lines = { go: LINES.baoGoStrong, hvac: LINES.baoHvacForward, curl: LINES.baoCurlForward }
+
+/** `bao agent` and `bao proxy` keep no index, so no advice leads to them. */
+const advise = (advice: string, lines: Lines = {}): Remedy => ({ advice, lines, isDoneByProxy: false })
+
+const OPENBAO_REMEDIES: Remedies = {
+  'new-token': advise(
+    'Send the X-Vault-Index of the login, with X-Vault-Inconsistent: forward-active-node. In a script, use "bao read" and "bao write" in place of "bao kv".',
+    BAO_INDEX,
+  ),
+  'long-lag': advise(
+    'Let the standby forward, with X-Vault-Inconsistent: forward-active-node, or repeat a request more often after a 429.',
+    { ...BAO_INDEX, go: LINES.baoGoForward, terraform: LINES.envRetry5 },
+  ),
+  'own-write': advise(
+    'Send the highest X-Vault-Index so far, with X-Vault-Inconsistent: forward-active-node. Goroutines must not share a Go client. A program that cannot send it needs the active node.',
+    BAO_INDEX,
+  ),
+  'step-down': advise(REMEDIES['step-down'].advice, BAO_RETRIES),
+  crash: advise(REMEDIES.crash.advice, BAO_RETRIES),
+  'rate-limit': advise(REMEDIES['rate-limit'].advice, BAO_RETRIES),
+  overload: advise(REMEDIES.overload.advice, BAO_RETRIES),
+  'stuck-standby': advise('Wait for Retry-After before each retry, and give up in the end.'),
+  'bad-login': advise(REMEDIES['bad-login'].advice),
+}
+
+/** `failed`: all trials that the client has failed. Vault's lines for own writes retry, too, and replace others. */
+export function findFix(
+  trial: TrialName,
+  client: ProgramName,
+  failed: readonly TrialName[],
+  dialect: DialectName,
+): GradeFix | null {
   if (trial === 'baseline') return null
-  const { advice, lines, isDoneByProxy } = REMEDIES[trial]
+  const { advice, lines, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
   const own = lines[client]
-  const better = own !== undefined && failed.includes('own-write') ? OWN_WRITES[client] : undefined
+  const better =
+    dialect === 'vault' && own !== undefined && failed.includes('own-write') ? OWN_WRITES[client] : undefined
   const snippet = better ?? own
   if (snippet !== undefined) return { advice, lines: snippet }
   if (!isDoneByProxy) return { advice, lines: null }

@@ -5,6 +5,7 @@
 
 import type { ProgramName } from '@fourtwelve/client'
 import { createProxy, type ProxyOptions } from '@fourtwelve/http'
+import type { Dialect } from '@fourtwelve/protocol'
 import { TRIAL_NAMES, type GradedTrial, type GradeReport, type TrialName } from '@fourtwelve/report'
 import type { RunningCluster } from '@fourtwelve/server'
 import type { Words } from './client-process.ts'
@@ -17,6 +18,7 @@ import { ALL_TRIALS } from './trials/all-trials.ts'
 export interface GradeOptions {
   /** Its root token must outlast a reset, and its standbys must not lag by themselves. */
   readonly running: RunningCluster
+  readonly dialect: Dialect
   readonly tls: ProxyOptions['tls']
   readonly isRealFailover: boolean
   readonly words: Words
@@ -46,7 +48,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
   let handle: ProxyOptions['handle'] = () => Promise.resolve(null)
   const receive: TrialSetup['receive'] = (next) => (handle = next)
   const gateway = createProxy({ tls, handle: (request, forward, peer) => handle(request, forward, peer) })
-  const stage = createStage(running, options.isRealFailover)
+  const stage = createStage(running, options.dialect, options.isRealFailover)
   const played = new Map<TrialName, Played>()
   try {
     const address = `${tls === undefined ? 'http' : 'https'}://${HOST}:${await gateway.listen(0, HOST)}`
@@ -85,7 +87,10 @@ function summarize(played: ReadonlyMap<TrialName, Played>, options: GradeOptions
       request_count: ending.exchanges.length,
       requests: listRequests(one),
       output: one.output,
-      fix: verdict.result === 'fail' && verdict.met.length > 0 ? findFix(name, client, failed) : null,
+      fix:
+        verdict.result === 'fail' && verdict.met.length > 0
+          ? findFix(name, client, failed, options.dialect.name)
+          : null,
       repeat: options.repeat(name),
     }
   })

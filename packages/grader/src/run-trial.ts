@@ -45,7 +45,7 @@ export async function runTrial(trial: Trial, setup: TrialSetup): Promise<Played>
   if ('result' in run)
     return { verdict: run, ending: { code: null, overrun: null, exchanges: [], baseline }, output: '', durationMs: 0 }
 
-  const log = new ExchangeLog()
+  const log = new ExchangeLog(stage.dialect)
   const repeated = findRepeatedKeys(baseline)
   const start = performance.now()
   const now = (): number => performance.now() - start

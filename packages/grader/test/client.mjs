@@ -14,6 +14,7 @@ const {
   growth = 2,
   retried = [412, 429, 500, 502, 503],
   sendsIndex = false,
+  inconsistent,
   readers = 1,
   ignoresErrors = false,
   logsInAgain = false,
@@ -27,7 +28,11 @@ let index
 
 async function send(method, path, body) {
   for (let attempt = 0; ; attempt++) {
-    const headers = { 'X-Vault-Token': token, ...(sendsIndex && index && { 'X-Vault-Index': index }) }
+    const headers = {
+      'X-Vault-Token': token,
+      ...(sendsIndex && index && { 'X-Vault-Index': index }),
+      ...(inconsistent && { 'X-Vault-Inconsistent': inconsistent }),
+    }
     const response = await fetch(`${process.env.VAULT_ADDR}/v1/${path}`, {
       method,
       headers,
@@ -69,6 +74,7 @@ const STEPS = {
     await sleep(20)
     await read()
   },
+  preflight: () => send('GET', 'sys/internal/ui/mounts/secret/app'),
   health: () => send('GET', 'sys/health'),
 }
 

@@ -45,6 +45,8 @@ export {
   LONG_LAG_MS,
   TRIAL_NAMES,
   TRIALS,
+  describeTrial,
+  listTrials,
   type GradedRequest,
   type GradedTrial,
   type GradeFix,

@@ -22,6 +22,7 @@ Examples:
 A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
+With --dialect openbao, a standby that is behind returns 429, new-token meets a standby that forwards or refuses the token, and overload is left out.
 A trial whose fault the client never meets is not-exercised, for example new-token if it only uses VAULT_TOKEN.
 The command runs once for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
 Its users, roles and secrets come from the key given of --config:

@@ -11,7 +11,7 @@ import type { Io } from '../terminal/io.ts'
 
 export interface GradeFlags extends Pick<
   ServeFlags,
-  'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'
+  'dialect' | 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls'
 > {
   readonly only?: readonly TrialName[]
   /** Milliseconds. */
@@ -32,12 +32,13 @@ const QUIET_ELECTION_TIMEOUT = seconds(60)
 
 /** Throws UserError for a flag or a file that cannot be used. */
 export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
-  const { standbys, clusters, config, tls, set = [], failover, rootToken = 'root' } = flags
+  const { dialect, standbys, clusters, config, tls, set = [], failover, rootToken = 'root' } = flags
   for (const name of ['lag', 'balancer'] as const)
     if (flags[name] !== undefined)
       io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
   const plan = await planServe(
     {
+      ...(dialect === undefined ? {} : { dialect }),
       ...(standbys === undefined ? {} : { standbys }),
       ...(clusters === undefined ? {} : { clusters }),
       ...(config === undefined ? {} : { config }),
@@ -61,9 +62,10 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
 }
 
 export function writeRepeatCommand(words: readonly string[], flags: GradeFlags, trial: TrialName): string {
-  const { config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
+  const { dialect, config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
   const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
   const valued = Object.entries({
+    dialect,
     config,
     standbys,
     clusters,

@@ -2,7 +2,8 @@
 
 import { gradeClient, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
-import { gradeJunit, gradeMarkdown, gradeText, shellQuote, TRIAL_NAMES, type GradeReport } from '@fourtwelve/report'
+import { dialectOf } from '@fourtwelve/protocol'
+import { gradeJunit, gradeMarkdown, gradeText, listTrials, shellQuote, type GradeReport } from '@fourtwelve/report'
 import { chooseTls } from '@fourtwelve/server/preflight'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { listClientVariables } from '../serve/client-variables.ts'
@@ -29,8 +30,14 @@ export async function runGrade(words: Words, flags: GradeFlags, plan: ServePlan,
     if (grades === null) for (const file of [junit, page]) file?.discard()
   }
   if (grades === null) return EXIT.interrupted
-  const { failover } = plan.served.config.switches
-  const report: GradeReport = { version: 1, command: words.map(shellQuote).join(' '), failover, ...grades }
+  const { dialect, switches } = plan.served.config
+  const report: GradeReport = {
+    version: 1,
+    command: words.map(shellQuote).join(' '),
+    dialect,
+    failover: switches.failover,
+    ...grades,
+  }
   if (flags.json === true) io.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
   else
     io.stdout.write(flags.markdown === true ? gradeMarkdown(report) : gradeText(report, textStyle(io.stdout, io.env)))
@@ -51,6 +58,7 @@ async function gradeOnCluster(words: Words, flags: GradeFlags, plan: ServePlan, 
     use: (running, caFile) =>
       gradeClient({
         running,
+        dialect: dialectOf(plan.served.config),
         tls: tls ?? undefined,
         isRealFailover: plan.served.config.switches.failover === 'real',
         words,
@@ -61,7 +69,7 @@ async function gradeOnCluster(words: Words, flags: GradeFlags, plan: ServePlan, 
           if (readyFile !== undefined) writeReadyFile(readyFile, toReady(seen, caFile))
           return { ...io.env, ...listClientVariables(seen, caFile, readyFile) }
         },
-        only: flags.only ?? TRIAL_NAMES,
+        only: flags.only ?? listTrials(plan.served.config.dialect),
         timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
         client: flags.client ?? null,
         repeat: (trial) => writeRepeatCommand(words, flags, trial),

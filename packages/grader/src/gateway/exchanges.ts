@@ -5,7 +5,15 @@
  */
 
 import { isRead, parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
-import { isConsistentToken, isJsonObject, type JsonValue, type NodeId, type ServeInfo } from '@fourtwelve/protocol'
+import {
+  isBehind,
+  isConsistentToken,
+  isJsonObject,
+  type Dialect,
+  type JsonValue,
+  type NodeId,
+  type ServeInfo,
+} from '@fourtwelve/protocol'
 
 export interface Arrival {
   /** Milliseconds since the client started. */
@@ -18,7 +26,7 @@ export interface Arrival {
   /** `status` asks a node about itself, such as `sys/health`. No fault is aimed at it. */
   readonly kind: 'login' | 'read' | 'write' | 'status'
   readonly token: string | null
-  /** Whether its token was created in this trial, and carries an index. */
+  /** Whether its token is a service token that was created in this trial. On Vault, it must carry an index. */
   readonly hasNewToken: boolean
   /** Whether it has X-Vault-Index. */
   readonly hasIndex: boolean
@@ -44,6 +52,8 @@ export interface Exchange extends Arrival {
   readonly status: number
   /** The first of Vault's errors, or nothing. */
   readonly error: string
+  /** The node has refused it, because it lacks an index. */
+  readonly isBehind: boolean
   readonly served: ServeInfo
   readonly createsToken: boolean
 }
@@ -58,8 +68,8 @@ const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
 const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 
 /** Any other response is Vault's answer. A client may expect a 403 or a 404, and ask again later for another reason. */
-export const isFailure = ({ status, kind }: Exchange): boolean =>
-  status === 0 || status === 412 || status === 429 || status >= (kind === 'login' ? 400 : 500)
+export const isFailure = (exchange: Exchange): boolean =>
+  exchange.isBehind || [0, 429].includes(exchange.status) || exchange.status >= (exchange.kind === 'login' ? 400 : 500)
 
 /** Whether the client has got Vault's answer. */
 export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
@@ -69,6 +79,11 @@ export class ExchangeLog {
   readonly #newTokens = new Set<string>()
   /** By key: the failed requests that were not repeated yet. */
   readonly #unrepeated = new Map<string, Exchange[]>()
+  readonly #dialect: Dialect
+
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect
+  }
 
   describe({ method, target, headers }: HttpRequest, at: number): Arrival {
     const [url = '', query = ''] = target.split('?')
@@ -112,13 +127,15 @@ export class ExchangeLog {
     const [error]: readonly JsonValue[] = Array.isArray(errors) ? errors : []
     // A renewal returns the token that it was sent with.
     const isCreated = typeof token === 'string' && token !== '' && token !== arrival.token
-    if (isCreated && isConsistentToken(token)) this.#newTokens.add(token)
+    const isPlain = isCreated && this.#dialect.name === 'openbao' && token.startsWith('s.')
+    if (isPlain || (isCreated && isConsistentToken(token))) this.#newTokens.add(token)
     const exchange: Exchange = {
       ...arrival,
       answeredAt,
       isAbandoned,
       status: response?.status ?? 0,
       error: typeof error === 'string' ? error : '',
+      isBehind: response !== null && isBehind({ status: response.status, body: isJsonObject(body) ? body : null }),
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
       createsToken: isCreated,
     }

@@ -2,13 +2,14 @@
 
 import { activeNode, partOfCluster, type ClusterState } from '@fourtwelve/cluster'
 import type { Backend } from '@fourtwelve/http'
-import { clusterOf, type JsonObject, type JsonValue, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, type Dialect, type JsonObject, type JsonValue, type NodeId } from '@fourtwelve/protocol'
 import { testControl, type ControlMethods, type RunningCluster } from '@fourtwelve/server'
 import { Agent, request } from 'undici'
 import { parseBody } from './exchanges.ts'
 
 export interface Stage {
   readonly control: ControlMethods
+  readonly dialect: Dialect
   readonly isRealFailover: boolean
   /** The node that is active when a trial begins. */
   readonly first: NodeId
@@ -23,7 +24,7 @@ export interface Stage {
   close(): Promise<void>
 }
 
-export function createStage(running: RunningCluster, isRealFailover: boolean): Stage {
+export function createStage(running: RunningCluster, dialect: Dialect, isRealFailover: boolean): Stage {
   const [first] = running.active
   const cluster = clusterOf(first)
   const backendOf = (node: NodeId): Backend => ({ node, address: running.addresses[node] ?? '' })
@@ -33,6 +34,7 @@ export function createStage(running: RunningCluster, isRealFailover: boolean): S
   let sent = 0
   return {
     control: testControl(running.control),
+    dialect,
     isRealFailover,
     first,
     standbys: running.control.nodes.filter((node) => node !== first && clusterOf(node) === cluster),

@@ -7,7 +7,10 @@ import { longLag, newToken, stuckStandby } from './lagging-standby.ts'
 import { ownWrite } from './own-write.ts'
 import { overload, rateLimit } from './pushback.ts'
 import type { Trial } from './trial.ts'
-import { describeBadEnd } from './verdicts.ts'
+import { unknownToken } from './unknown-token.ts'
+import { describeBadEnd, notExercised } from './verdicts.ts'
+
+const NO_OVERLOAD = notExercised('Only Vault Enterprise rejects writes with 503 when it is overloaded.')
 
 const baseline: Trial = () =>
   Promise.resolve({
@@ -23,13 +26,13 @@ const baseline: Trial = () =>
 
 export const ALL_TRIALS: Readonly<Record<TrialName, Trial>> = {
   baseline,
-  'new-token': newToken,
+  'new-token': (context) => (context.stage.dialect.name === 'openbao' ? unknownToken : newToken)(context),
   'long-lag': longLag,
   'own-write': ownWrite,
   'step-down': stepDown,
   crash,
   'rate-limit': rateLimit,
-  overload,
+  overload: (context) => (context.stage.dialect.name === 'openbao' ? Promise.resolve(NO_OVERLOAD) : overload(context)),
   'stuck-standby': stuckStandby,
   'bad-login': badLogin,
 }

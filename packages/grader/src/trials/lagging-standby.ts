@@ -1,4 +1,4 @@
-/** The trials in which a held standby returns 412: `new-token`, `long-lag` and `stuck-standby`. */
+/** The trials in which a held standby says that it is behind: `new-token`, `long-lag` and `stuck-standby`. */
 
 import { LONG_LAG_MS } from '@fourtwelve/report'
 import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
@@ -14,7 +14,7 @@ import {
   notExercised,
 } from './verdicts.ts'
 
-/** How long `stuck-standby` watches a client after its first 412. */
+/** How long `stuck-standby` watches a client after its first refusal. */
 const STUCK_MS = 10_000
 
 interface Lag {
@@ -35,8 +35,12 @@ const createTrial =
     await holdStandby(stage, standby)
     const met: Exchange[] = []
     let [isHeld, hasWritten, isForwarded] = [true, false, false]
+    const { name, behind } = stage.dialect
+    // OpenBao forwards a token that a standby lacks, so only an index can make it refuse.
+    const includesToken = name === 'vault'
     const needsLog = ({ kind, hasNewToken, hasIndex }: Arrival): boolean =>
-      (kind === 'read' || kind === 'write') && (hasNewToken || (includesIndex && hasIndex && hasWritten))
+      (kind === 'read' || kind === 'write') &&
+      ((includesToken && hasNewToken) || (includesIndex && hasIndex && hasWritten))
     return {
       async handle(arrival, send) {
         if (!isHeld || isForwarded || !needsLog(arrival)) {
@@ -49,7 +53,7 @@ const createTrial =
           await releaseStandby(stage, standby)
         }
         const exchange = await send({ node: standby })
-        if (exchange.status !== 412) {
+        if (!exchange.isBehind) {
           // A held standby delays each write that it forwards, which is no part of this trial.
           isForwarded = met.length === 0 && exchange.served.forwarded !== null && exchange.served.forwarded !== 'always'
           return
@@ -59,10 +63,9 @@ const createTrial =
       },
       judge(ending) {
         const index = includesIndex ? ', and sent no X-Vault-Index after a write' : ''
-        const whyUnmet = isForwarded
-          ? 'The standby forwarded its request, so it got no 412.'
-          : `It used no new service token${index}, so it got no 412.`
-        return judge(ending, met, whyUnmet)
+        const unmet = includesToken ? `It used no new service token${index}` : 'It sent no X-Vault-Index after a write'
+        const why = isForwarded ? 'The standby forwarded its request' : unmet
+        return judge(ending, met, `${why}, so it got no ${behind.status}.`)
       },
     }
   }
@@ -73,7 +76,7 @@ const judgeLag: Lag['judge'] = (ending, met, whyUnmet) =>
 /** The two 412s go to the same request. Otherwise two threads that retry once would pass, or not, by their timing. */
 export const newToken: Trial = createTrial({
   includesIndex: false,
-  isOver: (_, __, last) => last.previous?.status === 412,
+  isOver: (_, __, last) => last.previous?.isBehind === true,
   judge: judgeLag,
 })
 
@@ -84,7 +87,7 @@ export const longLag: Trial = createTrial({
     const verdict = judgeLag(ending, met, whyUnmet)
     const tokens = countNewTokens(findLongestRetries(ending.exchanges, met))
     if (verdict.result !== 'pass' || tokens < 2 || hasOutlastedLag(ending, met)) return verdict
-    const reason = `It used ${tokens} new tokens, and kept none until the lag was over. Under a steady lag, each gets a 412.`
+    const reason = `It used ${tokens} new tokens, and kept none until the lag was over. Under a steady lag, each gets a ${met[0]?.status}.`
     return { result: 'fail', reason, met }
   },
 })

@@ -32,7 +32,7 @@ export const ownWrite: Trial = async ({ stage }) => {
   const met: Exchange[] = []
   let state: 'following' | 'held' | 'released' = 'following'
   const isOver = (at: number): boolean =>
-    met.some(({ status, answeredAt }) => status === 412 || at - answeredAt >= STALE_MS)
+    met.some(({ isBehind, answeredAt }) => isBehind || at - answeredAt >= STALE_MS)
   return {
     async handle({ kind, path, at }, send) {
       if (state === 'following' && kind === 'write') {
@@ -44,7 +44,7 @@ export const ownWrite: Trial = async ({ stage }) => {
         if (kind === 'read' && caughtUp.has(path)) whyUnmet = UNMET_AFTER_TOKEN
         const { served, createsToken } = await send()
         if (kind === 'write' && served.lastWritten > 0) written.set(path, served.lastWritten)
-        // The standby must know every token, because a 412 for a new one is the matter of other trials.
+        // The standby must know every token, because a new one is the matter of other trials.
         if (createsToken && state === 'held') await releaseStandby(stage, standby)
         if (createsToken && state === 'held' && met.length > 0) state = 'released'
         else if (createsToken && state === 'held') {
@@ -60,7 +60,7 @@ export const ownWrite: Trial = async ({ stage }) => {
       }
       const exchange = await send(state === 'held' ? { node: standby } : {})
       if (state === 'held') met.push(exchange)
-      if (exchange.status === 412) return
+      if (exchange.isBehind) return
       const isOld = exchange.served.servedBy === standby && exchange.served.applied < index
       if (isOld || stale.has(path)) stale.set(path, isOld)
     },
@@ -72,7 +72,7 @@ export const ownWrite: Trial = async ({ stage }) => {
       const [old] = [...stale].find(([path, isLastOld]) => isLastOld || !hasReadAgain(path)) ?? []
       if (old !== undefined)
         return { result: 'fail', reason: `It wrote ${old}, and then read what was there before.`, met }
-      const rejected = met.filter(({ status }) => status === 412)
+      const rejected = met.filter(({ isBehind }) => isBehind)
       if (rejected.length > 0) return judgeSurvival(ending, rejected)
       const badEnd = describeBadEnd(ending)
       if (badEnd !== null) return { result: 'fail', reason: badEnd, met }

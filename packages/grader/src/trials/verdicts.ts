@@ -80,6 +80,6 @@ export const countNewTokens = (attempts: readonly Exchange[]): number =>
 /** A trial lets the standby catch up with everything. A real one that lags rejects each new token in turn. */
 function noteLogins(attempts: readonly Exchange[]): string {
   const tokens = countNewTokens(attempts)
-  if (tokens < 2 || attempts[0]?.status !== 412) return ''
-  return ` But it used ${count(tokens, 'new token')}, and under a steady lag each would get a 412.`
+  if (tokens < 2 || attempts[0]?.isBehind !== true) return ''
+  return ` But it used ${count(tokens, 'new token')}, and under a steady lag each would get a ${attempts[0].status}.`
 }

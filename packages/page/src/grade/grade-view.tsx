@@ -5,7 +5,7 @@ import {
   listGradeNotes,
   listRequestCells,
   REQUEST_TITLES,
-  TRIALS,
+  describeTrial,
   writeGradeHeadline,
   type GradedTrial,
   type GradeFix,
@@ -48,7 +48,7 @@ function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
               <b>{trial.name}</b> <span class={`badge ${COLORS[trial.result]}`}>{trial.result}</span>{' '}
               <span>{trial.reason}</span>
             </summary>
-            <TrialDetails trial={trial} />
+            <TrialDetails trial={trial} dialect={report.dialect} />
           </details>
         ))}
       </main>
@@ -56,10 +56,13 @@ function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
   )
 }
 
-const TrialDetails = ({ trial }: { readonly trial: GradedTrial }): JSX.Element => (
+const TrialDetails = ({
+  trial,
+  dialect,
+}: { readonly trial: GradedTrial } & Pick<GradeReport, 'dialect'>): JSX.Element => (
   <div>
     <p class="explanation">
-      A client passes if it {TRIALS[trial.name]}. {describeOmitted(trial, trial.requests.length)}
+      A client passes if it {describeTrial(trial.name, dialect)}. {describeOmitted(trial, trial.requests.length)}
     </p>
     {trial.requests.length === 0 ? null : <Requests trial={trial} />}
     {trial.fix === null ? null : <Fix fix={trial.fix} />}

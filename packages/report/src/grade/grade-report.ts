@@ -2,6 +2,7 @@
 
 import type { ProgramName } from '@fourtwelve/client'
 import type { Snippet } from '@fourtwelve/comparison'
+import type { DialectName } from '@fourtwelve/protocol'
 
 /** When a client passes each trial, in the order in which they run. */
 export const TRIALS = {
@@ -22,6 +23,19 @@ export const LONG_LAG_MS = 2_500
 export type TrialName = keyof typeof TRIALS
 export const TRIAL_NAMES = Object.keys(TRIALS) as readonly TrialName[]
 
+const OPENBAO_TRIALS: Readonly<Record<TrialName, string>> = {
+  ...TRIALS,
+  'new-token': 'survives a standby that lacks its new token',
+  'long-lag': 'survives a standby that is held for 2.5 s after its first 429',
+}
+
+export const describeTrial = (name: TrialName, dialect: DialectName): string =>
+  (dialect === 'openbao' ? OPENBAO_TRIALS : TRIALS)[name]
+
+/** Lists the trials that run by default. OpenBao has no protection against overload. */
+export const listTrials = (dialect: DialectName): readonly TrialName[] =>
+  TRIAL_NAMES.filter((name) => dialect === 'vault' || name !== 'overload')
+
 export type TrialResult = 'pass' | 'fail' | 'not-exercised'
 
 export interface GradeReport {
@@ -30,6 +44,7 @@ export interface GradeReport {
   readonly result: 'pass' | 'fail' | 'inconclusive'
   /** As a shell reads it. */
   readonly command: string
+  readonly dialect: DialectName
   readonly client: ProgramName
   readonly failover: 'quick' | 'real'
   readonly trials: readonly GradedTrial[]

@@ -1,5 +1,6 @@
 /** What every form of a grade says in words: the terminal, Markdown, JUnit and the page. */
 
+import { dialectOf } from '@fourtwelve/protocol'
 import { count } from '../text.ts'
 import type { GradedRequest, GradedTrial, GradeReport, TrialName, TrialResult } from './grade-report.ts'
 
@@ -22,7 +23,9 @@ export function writeGradeHeadline({ result, trials }: GradeReport): string {
 const WAITS_SHOWN = 8
 
 /** What was measured, and how the failovers were timed. */
-export function listGradeNotes({ result, trials, longest_lag: lag, failover }: GradeReport): readonly string[] {
+export function listGradeNotes(report: GradeReport): readonly string[] {
+  const { result, trials, longest_lag: lag, failover } = report
+  const { product, behind } = dialectOf(report)
   if (result === 'inconclusive') return [NO_BASELINE]
   const waits = trials.find(({ name }) => name === 'stuck-standby')?.waits_ms ?? []
   const shown = `${waits.slice(0, WAITS_SHOWN).map(formatWait).join(', ')}${waits.length > WAITS_SHOWN ? ', …' : ''}`
@@ -30,23 +33,22 @@ export function listGradeNotes({ result, trials, longest_lag: lag, failover }: G
     lag === null
       ? []
       : waits.length === 0
-        ? ['It does not retry a 412, so it survives no lag that it meets.']
+        ? [`It does not retry a ${behind.status}, so it survives no lag that it meets.`]
         : [
-            `Retries of a 412: ${lag.at_least ? 'at least ' : ''}${waits.length}, after waits of ${shown}.`,
+            `Retries of a ${behind.status}: ${lag.at_least ? 'at least ' : ''}${waits.length}, after waits of ${shown}.`,
             `Longest lag that it survives: ${lag.at_least ? 'at least ' : ''}${formatWait(lag.ms)}.`,
           ]
   const hasFailover = trials.some(({ name }) => name === 'step-down' || name === 'crash')
-  return [...measured, ...(hasFailover ? [FAILOVER_NOTES[failover]] : [])]
+  return [...measured, ...(hasFailover ? [describeFailover(failover, product)] : [])]
 }
 
 const NO_BASELINE =
   'The command must use VAULT_ADDR, and exit with 0 on a cluster without faults. Create the users, roles and secrets that it needs with --config.'
 
-const FAILOVER_NOTES = {
-  quick:
-    'Failover timing: quick. One request failed, and the next waited for the new active node. In Vault, a crash stops writes for about 10 s: test that with --failover real.',
-  real: 'Failover timing: real. Requests failed until another node was active, which took as long as in Vault.',
-} as const
+const describeFailover = (timing: GradeReport['failover'], product: string): string =>
+  timing === 'quick'
+    ? `Failover timing: quick. One request failed, and the next waited for the new active node. In ${product}, a crash stops writes for about 10 s: test that with --failover real.`
+    : `Failover timing: real. Requests failed until another node was active, which took as long as in ${product}.`
 
 export const REQUEST_TITLES: readonly string[] = ['time', 'waited', 'node', 'request', 'response']
 

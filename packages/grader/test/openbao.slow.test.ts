@@ -1,0 +1,31 @@
+/** The trials with `--dialect openbao`. */
+
+import { describe, expect, test } from 'vitest'
+import { client, grade } from './run-grade.ts'
+
+const OPENBAO = ['--dialect', 'openbao']
+const LAG_TRIALS = [...OPENBAO, '--only', 'new-token,long-lag,own-write']
+
+describe.concurrent('on OpenBao, a client', { timeout: 600_000 }, () => {
+  test('that sends the index and retries a 429 passes every trial', async () => {
+    const { code, results, trials } = await grade(OPENBAO, client({ retries: 4, waitMs: 200, sendsIndex: true }))
+    expect([code, new Set(Object.values(results)), 'overload' in results]).toEqual([0, new Set(['pass']), false])
+    expect(trials['own-write']?.requests.map(({ status }) => status)).toEqual([200, 200, 429, 200])
+  })
+
+  test('that lets standbys forward needs no retry', async () => {
+    const { results } = await grade(LAG_TRIALS, client({ sendsIndex: true, inconsistent: 'forward-active-node' }))
+    expect(results).toEqual({ baseline: 'pass', 'new-token': 'pass', 'long-lag': 'not-exercised', 'own-write': 'pass' })
+  })
+
+  test("that sends no index fails at the preflight of `bao kv` and at its own write, and gets OpenBao's lines", async () => {
+    const words = client({ steps: ['login', 'preflight', 'write', 'read'] })
+    const { results, trials, report } = await grade([...LAG_TRIALS, '--client', 'hvac'], words)
+    expect(results).toMatchObject({ 'new-token': 'fail', 'long-lag': 'not-exercised', 'own-write': 'fail' })
+    expect(trials['new-token']?.reason).toContain('sys/internal/ui/mounts/secret/app with 403')
+    expect(trials['own-write']?.fix?.lines?.text).toContain('forward-active-node')
+    expect(trials['own-write']?.repeat).toContain('--dialect openbao')
+    const said = report.trials.map(({ reason, fix }) => `${reason} ${fix?.advice}`).join()
+    expect(said).not.toMatch(/412|Proxy/)
+  })
+})
