@@ -62,6 +62,21 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/system.md#rate-limits',
   },
   {
+    name: 'openbao-behind',
+    title: '429 without an error text',
+    status: 429,
+    // The Go client prints a list of errors, each after an asterisk. With a health check, a body has no such list.
+    pattern: /Code: 429\. Errors:(?! ?\*)|429 Too Many Requests(?:(?!HTTP\/).){0,600}?\{ ?"errors": ?\[ ?\] ?\}/,
+    meaning: 'A standby of OpenBao has not reached the X-Vault-Index of the request. This is no rate limit.',
+    lag: [
+      'yes',
+      'With await-state, it has waited for consistency_max_index_wait, which is only about 25 ms by default.',
+    ],
+    retry: ['safe', `${NOT_EXECUTED}. To avoid the wait, send X-Vault-Inconsistent: forward-active-node.`],
+    scenario: '52-openbao-await-state',
+    page: 'docs/openbao.md',
+  },
+  {
     name: 'too-many-requests',
     title: 'Too Many Requests',
     status: 429,

@@ -166,6 +166,31 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/requests.md#forwarding-headers',
   },
   {
+    name: 'openbao-inconsistent-header',
+    title: 'invalid "X-Vault-Inconsistent" header',
+    status: 400,
+    pattern:
+      /(?:unknown (?:second )?value|at most two values) for ["']?X-Vault-Inconsistent|X-Vault-Inconsistent=[\w-]{1,20} cannot be used with more than one value/,
+    meaning:
+      'OpenBao takes fail, forward-active-node or await-state, in lower case. Only await-state may have one of the ' +
+      'others after it, on a header line of its own.',
+    lag: ['no', 'The header is wrong. fetch and some proxies join two lines with a comma, which OpenBao refuses.'],
+    retry: ['useless', 'Send one value, and set the fallback with consistency_fallback_behavior in the listener.'],
+    scenario: null,
+    page: 'docs/openbao.md',
+  },
+  {
+    name: 'openbao-index-header',
+    title: 'invalid "X-Vault-Index" header',
+    status: 400,
+    pattern: /(?:failed to decode|expected at most one value for) ["']?X-Vault-Index/,
+    meaning: "OpenBao takes one X-Vault-Index, as it has sent it. This one is damaged, repeated, or in Vault's format.",
+    lag: ['no', 'The header is wrong, as it is when a client has kept an index of Vault.'],
+    retry: ['useless', 'Send only the highest index that this cluster has returned, unchanged.'],
+    scenario: null,
+    page: 'docs/openbao.md',
+  },
+  {
     name: 'batch-token-limit',
     title: 'batch tokens cannot ...',
     status: 400,

@@ -121,7 +121,7 @@ describe('errors', () => {
     ],
     ['failed to persist lease entry: cannot write to readonly storage', 'readonly-storage'],
     ['Code: 429. Errors: * request path "a": rate limit quota exceeded', 'rate-limit'],
-    ['HTTP/1.1 429 Too Many Requests\r\nRetry-After: 1\r\n\r\n{"errors":[]}', 'too-many-requests'],
+    ['HTTP/1.1 429 Too Many Requests\r\nRetry-After: 1\r\n\r\n{"errors":[]}', 'openbao-behind'],
     ['dial tcp 10.0.0.1:8200: connect: connection refused', 'connection-refused'],
   ])('recognizes %j', (text, name) => {
     expect(names(text)).toEqual([name])
@@ -148,7 +148,9 @@ describe('errors', () => {
   it.each(KNOWN_ERRORS)('$name names a scenario that shows it', ({ name, scenario }) => {
     expect(scenario === null || existsSync(new URL(`scenarios/${scenario}.yaml`, ROOT))).toBe(true)
     // A transcript has the status and the message of each response. A client words the other errors itself.
-    const shownAs = { 'wait-timeout': 'wait timed out', 'terraform-absent': '  404  ' }[name]
+    const shownAs = { 'wait-timeout': 'wait timed out', 'terraform-absent': '  404  ', 'openbao-behind': '  429  ' }[
+      name
+    ]
     if (scenario === null || NOT_IN_TRANSCRIPTS.has(name)) return
     const transcript = readFileSync(new URL(`scenarios/expected/${scenario}.txt`, ROOT), 'utf8')
     const lines = transcript.split('\n').map((line) => line.replace(/call \d+ {2}(\d{3}) /, 'status $1 '))
@@ -240,4 +242,24 @@ it('never throws', () => {
       expect(typeof words(parts.join(''))).toBe('string')
     }),
   )
+})
+
+describe("OpenBao's errors", () => {
+  it.each([
+    ['URL: GET http://bao/v1/secret/data/app\nCode: 429. Errors:\n\n', 'openbao-behind'],
+    ['HTTP/1.1 429 Too Many Requests\nRetry-After: 1\nContent-Length: 14\n\n{"errors":[]}', 'openbao-behind'],
+    ['Code: 429. Errors:\n\n* request path "a": rate limit quota exceeded', 'rate-limit'],
+    [
+      'HTTP/1.1 429 Too Many Requests\n\n{"standby":true}\nHTTP/1.1 404 Not Found\n\n{"errors":[]}',
+      'too-many-requests',
+    ],
+    [String.raw`{"errors":["failed to decode \"X-Vault-Index\""]}`, 'openbao-index-header'],
+    ['* expected at most one value for "X-Vault-Index"', 'openbao-index-header'],
+    ['* unknown value for "X-Vault-Inconsistent" header', 'openbao-inconsistent-header'],
+    ['* unknown second value for "X-Vault-Inconsistent": must either be', 'openbao-inconsistent-header'],
+    ['* expected at most two values for "X-Vault-Inconsistent"', 'openbao-inconsistent-header'],
+    ['X-Vault-Inconsistent=fail cannot be used with more than one value', 'openbao-inconsistent-header'],
+  ])('knows %j', (text, name) => {
+    expect(names(text).filter((found) => found !== 'not-found')).toEqual([name])
+  })
 })

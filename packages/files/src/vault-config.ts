@@ -69,8 +69,6 @@ const OF_VAULT: Settings = {
   'replication.logshipper_buffer_length': [mapValue(toInteger, (length) => (length === 0 ? undefined : length))],
   'replication.replication_canary_write_interval_seconds': [toInteger],
   disable_performance_standby: [toBoolean],
-  disable_standby_reads: [toBoolean, 'disable_performance_standby'],
-  disable_ssct_tokens: [mapValue(toBoolean, (is) => (is === true ? 'off' : 'on')), 'switches.consistent_tokens'],
   enable_unauthenticated_access: [toList],
 }
 
@@ -108,6 +106,10 @@ const nameOf = ({ path }: Setting): string =>
     .replace(/^backend\./, 'storage.')
     .replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 
+/** Returns what shows that a setting is OpenBao's. Vault has no blocks for audit devices or for its initialization. */
+const findSign = (name: string): string | undefined =>
+  Object.hasOwn(OF_OPENBAO, name) ? name : /^(audit|initialize)\./.exec(name)?.[1]
+
 const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
 const WITHOUT_STANDBYS = ['file', 'inmem']
 
@@ -117,10 +119,10 @@ const WITHOUT_STANDBYS = ['file', 'inmem']
  */
 export function readVaultConfig(
   files: readonly { readonly path: string; readonly text: string }[],
-  wanted: DialectName | 'detect' = 'vault',
+  wanted: DialectName | 'detect' = 'detect',
 ): VaultConfig {
   const read = files.map(({ path, text }) => ({ file: path, settings: listSettings(path, text) }))
-  const sign = read.flatMap(({ settings }) => settings.map(nameOf)).find((name) => Object.hasOwn(OF_OPENBAO, name))
+  const sign = read.flatMap(({ settings }) => settings.flatMap((one) => findSign(nameOf(one)) ?? [])).at(0)
   const dialect = wanted === 'detect' ? (sign === undefined ? 'vault' : 'openbao') : wanted
   const other = DIALECTS[dialect === 'vault' ? 'openbao' : 'vault']
   let server: JsonObject = {}
@@ -157,6 +159,7 @@ export function readVaultConfig(
     server = setValue(server, ['switches', 'storage'], 'consul')
     if (storage !== 'consul') warnings.add(`The storage ${storage} is simulated as Consul, which all nodes share, too.`)
   }
+  if (server['listener'] !== undefined) ignored.delete('listener')
   // A node may or may not list itself, and a cluster has an odd number of nodes.
   const standbys = joins < 2 ? null : Math.min(STANDBYS_MAX, joins - (joins % 2))
   return { dialect, server, storage, standbys, ignored: [...ignored], warnings: [...warnings] }

@@ -65,11 +65,16 @@ test.each([HCL, HCL.replaceAll('\n', '\r\n'), JSON_FORM])('HCL and JSON give the
 })
 
 test('later files add to earlier ones, and what is not simulated is said', () => {
-  expect(read('storage "consul" {}', 'disable_standby_reads = true\ndisable_clustering = true')).toMatchObject({
+  expect(read('storage "consul" {}', 'disable_performance_standby = true\ndisable_clustering = true')).toMatchObject({
     server: { switches: { storage: 'consul' }, disable_performance_standby: true },
     warnings: ['disable_clustering bears on standbys, but is not simulated.'],
   })
 })
+
+test.each(['disable_standby_reads = true', 'audit "file" "log" { options { file_path = "stdout" } }'])(
+  '%s shows that the server is OpenBao',
+  (text) => expect(read('storage "raft" {}', text).dialect).toBe('openbao'),
+)
 
 test.each([
   ['ui = true\nmax_lease_ttl = "soon"', 'vault.hcl:2: max_lease_ttl: must be a duration'],

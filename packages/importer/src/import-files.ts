@@ -3,7 +3,7 @@
 import { SAMPLES_MIN } from '@fourtwelve/probe'
 import { rehearse } from '@fourtwelve/comparison'
 import { UserError } from '@fourtwelve/files'
-import type { JsonObject } from '@fourtwelve/protocol'
+import { DIALECTS, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/report/text'
 import { GivenError } from '@fourtwelve/runner'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
@@ -15,7 +15,7 @@ import {
   chooseServer,
   describeGaps,
   findsForwarding,
-  GUESSED_LAG,
+  GUESSED_LAGS,
   STANDBYS_FORWARD,
   writeScenario,
   type Sources,
@@ -32,13 +32,21 @@ export interface Imported extends Sources, WrittenScenario {
 }
 
 /** Throws UserError. */
-export async function importFiles(inputs: readonly Input[], clientsMax: number = CLIENTS_DEFAULT): Promise<Imported> {
+export async function importFiles(
+  inputs: readonly Input[],
+  clientsMax: number = CLIENTS_DEFAULT,
+  stated?: DialectName,
+): Promise<Imported> {
   const warnings: string[] = []
-  const { files, log, skippedLines, config, probe } = await readInputs(inputs, (text) => warnings.push(text))
-  const workload = log === null ? createExampleWorkload() : findWorkload(log, clientsMax)
+  const { dialect, files, log, skippedLines, config, probe } = await readInputs(
+    inputs,
+    (text) => warnings.push(text),
+    stated,
+  )
+  const workload = log === null ? createExampleWorkload(dialect) : findWorkload(log, clientsMax)
   if (workload.clients.length === 0)
     throw new UserError('the audit log has no login, and no successful request with a token: take a longer one')
-  const sources = { ...workload, config, probe }
+  const sources = { ...workload, dialect, config, probe }
   const written = writeScenario(sources)
   if (log?.isCutOff === true)
     warnings.push(`The log has more than ${count(REQUESTS_MAX, 'request')}, so only its earliest part is used.`)
@@ -46,10 +54,10 @@ export async function importFiles(inputs: readonly Input[], clientsMax: number =
   return { ...sources, ...written, files, server: chooseServer(sources), skippedLines, warnings }
 }
 
-function listWarnings({ log, clients, config, probe }: Sources): readonly string[] {
+function listWarnings({ dialect, log, clients, config, probe }: Sources): readonly string[] {
   const folded = clients.reduce((sum, { others }) => sum + others.length, 0)
   const missing = log?.missingLogins ?? 0
-  const guess = `so the lag is a guess, ${GUESSED_LAG}`
+  const guess = `so the lag is a guess, ${GUESSED_LAGS[dialect]}`
   const candidates = [
     log === null && 'There is no audit log, so the jobs are an example.',
     probe === null && `There is no probe's file, ${guess}. Measure it with \`fourtwelve probe --save FILE\`.`,
@@ -64,9 +72,9 @@ function listWarnings({ log, clients, config, probe }: Sources): readonly string
     probe?.lag != null &&
       probe.standbys.every(({ samples }) => samples < SAMPLES_MIN) &&
       'The probe took few samples, so the lag is rough. A longer --duration gives more.',
-    probe?.product === 'openbao' &&
-      probe.lag !== null &&
-      'The lag is that of OpenBao, but the scenario plays Vault Enterprise, whose standbys follow other rules.',
+    probe !== null &&
+      probe.product !== dialect &&
+      `The probe measured ${DIALECTS[probe.product].product}, but the scenario plays ${DIALECTS[dialect].product}, as --dialect says.`,
     missing > 0 &&
       `The log lacks the login or creation of ${count(missing, 'new token')}. Each node has a log of its own: pass all of them.`,
     folded > 0 &&

@@ -3,4 +3,4 @@
 export { importFiles, type Imported } from './import-files.ts'
 export { CLIENTS_DEFAULT, CLIENTS_MAX, describeJob, type Client } from './jobs/clients.ts'
 export type { Input } from './read-inputs.ts'
-export { formatRate, WHERE_412S_ARE } from './scenario/write-scenario.ts'
+export { formatRate, NOT_IN_LOG } from './scenario/write-scenario.ts'

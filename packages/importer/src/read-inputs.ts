@@ -12,6 +12,7 @@ import {
 } from '@fourtwelve/files'
 import { readVaultConfig, type VaultConfig } from '@fourtwelve/files/vault-config'
 import { readProbeResult, type SavedProbe } from '@fourtwelve/probe'
+import type { DialectName } from '@fourtwelve/protocol'
 import { RequestLog } from './log/request-log.ts'
 import { decodeChunks, forEachLine, LINE_LENGTH_MAX, peek, type Chunks } from './log/text-stream.ts'
 
@@ -26,6 +27,7 @@ export interface ReadFile {
 }
 
 export interface ReadInputs {
+  readonly dialect: DialectName
   readonly files: readonly ReadFile[]
   readonly log: RequestLog | null
   /** Lines of logs that are cut, or no entries. */
@@ -38,8 +40,12 @@ const HEAD_LENGTH = 1 << 18
 /** The keys that Vault's configuration shares with that of `serve` do not identify a file for other commands. */
 const SETTING_IN_JSON = /^\s*\{\s*"(?:replication|disable_\w+|enable_\w+|\w+_lease_ttl)"/
 
-/** Throws UserError. */
-export async function readInputs(inputs: readonly Input[], warn: (text: string) => void): Promise<ReadInputs> {
+/** Unless the dialect is stated, the probe tells it, or else the configuration. Throws UserError. */
+export async function readInputs(
+  inputs: readonly Input[],
+  warn: (text: string) => void,
+  stated?: DialectName,
+): Promise<ReadInputs> {
   const files: ReadFile[] = []
   const configs: { readonly path: string; readonly text: string }[] = []
   let log: RequestLog | null = null
@@ -72,7 +78,9 @@ export async function readInputs(inputs: readonly Input[], warn: (text: string) 
   )
   if (unused.length === files.length) throw new UserError(unused.join('\n'))
   for (const text of unused) warn(text)
-  return { files, log, skippedLines, config: configs.length === 0 ? null : readVaultConfig(configs), probe }
+  const known = stated ?? probe?.product
+  const config = configs.length === 0 ? null : readVaultConfig(configs, known)
+  return { dialect: known ?? config?.dialect ?? 'vault', files, log, skippedLines, config, probe }
 }
 
 async function readWhole(name: string, texts: AsyncIterable<string>): Promise<string> {
@@ -91,7 +99,7 @@ async function readLog(name: string, texts: AsyncIterable<string>, log: RequestL
   const refuse = (): never => {
     throw new UserError(
       `${name} is none of the files that import reads:\n` +
-        '  an audit log of Vault, with a JSON object on each line\n' +
+        '  an audit log of Vault or OpenBao, with a JSON object on each line\n' +
         "  a server's configuration, in HCL or JSON\n" +
         '  the file of `fourtwelve probe --save`',
     )

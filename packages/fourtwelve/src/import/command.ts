@@ -4,13 +4,14 @@ import { UserError } from '@fourtwelve/files'
 import { CLIENTS_DEFAULT, CLIENTS_MAX, importFiles, type Imported, type Input } from '@fourtwelve/importer'
 import { InvalidArgumentError, type Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
+import { dialectOption, type DialectFlag } from '../inputs/dialect-option.ts'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { describeImport, toImportJson } from './report.ts'
 
-interface ImportOptions {
+interface ImportOptions extends DialectFlag {
   readonly output?: string
   readonly force?: true
   readonly clients: number
@@ -19,7 +20,7 @@ interface ImportOptions {
 
 const STANDARD_INPUT = '-'
 
-const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content: audit logs give the jobs, a server's configuration in HCL or JSON gives the settings, and the file of probe --save gives the lag.
+const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content: audit logs give the jobs, a server's configuration in HCL or JSON gives the settings, and the file of probe --save gives the lag. The probe's file or a setting that only OpenBao has makes it a scenario for OpenBao; with audit logs alone, add --dialect openbao.
 
 Pass the audit logs of all nodes, in any order, plain or in gzip. Paths and names are copied into the scenario, so read it before you share it.`
 
@@ -40,11 +41,12 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
     .option('-o, --output <file>', 'write the scenario there, instead of to standard output')
     .option('--force', 'overwrite an existing file')
     .option('--clients <n>', 'most kinds of jobs that get a client of their own', readClients, CLIENTS_DEFAULT)
+    .addOption(dialectOption())
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (paths: readonly string[], options: ImportOptions) => {
       const ifExists = checkOutput(paths, options)
-      const imported = await importWithProgress([...new Set(paths)], options.clients, io)
+      const imported = await importWithProgress([...new Set(paths)], options, io)
       const output = options.output === STANDARD_INPUT ? null : (options.output ?? null)
       if (output !== null) {
         const sink = io.createFile(output, ifExists)
@@ -82,7 +84,11 @@ function checkOutput(paths: readonly string[], { output, force }: ImportOptions)
   return 'replace'
 }
 
-async function importWithProgress(paths: readonly string[], clientsMax: number, io: Io): Promise<Imported> {
+async function importWithProgress(
+  paths: readonly string[],
+  { clients, dialect }: ImportOptions,
+  io: Io,
+): Promise<Imported> {
   const progress = startProgressLine(io)
   const sizes = paths.map((path) => findStats(path)?.size ?? 0)
   const total = sizes.includes(0) ? null : sizes.reduce((sum, size) => sum + size, 0)
@@ -101,7 +107,7 @@ async function importWithProgress(paths: readonly string[], clientsMax: number, 
     chunks: readChunks(path),
   }))
   try {
-    return await importFiles(inputs, clientsMax)
+    return await importFiles(inputs, clients, dialect)
   } finally {
     progress.end()
   }

@@ -1,6 +1,6 @@
 /** What `fourtwelve import` found, as text and as JSON. */
 
-import { describeJob, formatRate, WHERE_412S_ARE, type Client, type Imported } from '@fourtwelve/importer'
+import { describeJob, formatRate, NOT_IN_LOG, type Client, type Imported } from '@fourtwelve/importer'
 import type { JsonObject } from '@fourtwelve/protocol'
 import { shellQuote, textTable, type Column } from '@fourtwelve/report'
 import { count, textWidth, wrapText, type TextStyle } from '@fourtwelve/report/text'
@@ -12,6 +12,7 @@ export function describeImport(imported: Imported, output: string | null, style:
   const lag = probe?.lag ?? null
   const settings = config === null ? [] : listKeys(config.server)
   const facts = [
+    imported.dialect === 'openbao' && 'Server: OpenBao. The scenario follows its rules, with dialect: openbao.',
     lag !== null && `Lag: ${typeof lag === 'string' ? lag : Object.entries(lag).flat().join(' ')}, as probed.`,
     probe?.stalls !== undefined && `Stalls: ${probe.stalls}.`,
     config !== null && `Storage: ${config.storage ?? 'not named'}. Settings: ${settings.join(', ') || 'the defaults'}.`,
@@ -28,7 +29,7 @@ export function describeImport(imported: Imported, output: string | null, style:
     log === null ? [] : listClients(clients, style),
     facts.flatMap(wrap),
     ...warnings.map((warning) => wrap(warning).map(style.yellow)),
-    log === null ? [] : wrap(WHERE_412S_ARE),
+    log === null ? [] : wrap(NOT_IN_LOG[imported.dialect]),
     output === null
       ? ['Save it with --output mine.yaml. Then:', '  npx fourtwelve compare mine.yaml']
       : ['Next:', `  npx fourtwelve compare ${shellQuote(output)}`],
@@ -38,7 +39,7 @@ export function describeImport(imported: Imported, output: string | null, style:
 
 const listKeys = (object: JsonObject): readonly string[] =>
   Object.entries(object).flatMap(([key, value]) =>
-    key === 'replication' || key === 'switches' ? Object.keys(value ?? {}) : key,
+    key === 'replication' || key === 'listener' || key === 'switches' ? Object.keys(value ?? {}) : key,
   )
 
 const countOthers = ({ others }: Client): number => others.reduce((sum, { starts }) => sum + starts.length, 0)
@@ -66,6 +67,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
   const { clients, log, config, probe } = imported
   return {
     output,
+    dialect: imported.dialect,
     files: imported.files,
     clients: log === null ? [] : clients.map(toClientJson),
     log: log && {
@@ -77,7 +79,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
       jobs: log.jobs,
       skipped_lines: imported.skippedLines,
       missing_logins: log.missingLogins,
-      note: WHERE_412S_ARE,
+      note: NOT_IN_LOG[imported.dialect],
     },
     storage: config?.storage ?? null,
     server: imported.server,

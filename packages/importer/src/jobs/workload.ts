@@ -1,7 +1,7 @@
 /** Turns the requests of audit logs into clients, and into the load that no client stands for. */
 
 import { scaleServiceTimes } from '@fourtwelve/comparison'
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND, type DialectName } from '@fourtwelve/protocol'
 import { isRead, type Action, type Operation } from '../log/operation.ts'
 import type { RequestLog } from '../log/request-log.ts'
 import { countPeak } from './arrival.ts'
@@ -78,8 +78,11 @@ const SERVICE_TIMES = scaleServiceTimes('approle')
 /** In seconds. */
 const estimateWork = (action: Action): number => SERVICE_TIMES[isRead(action) ? 'read' : 'write'] / MICROS_PER_SECOND
 
-/** Without a log, the jobs are those of the usual CI pipeline. */
-export function createExampleWorkload(): LoggedWorkload {
+/**
+ * Without a log, the jobs are those of the usual CI pipeline. On OpenBao they have a token already, because a standby
+ * forwards the requests of a new one, which would hide its old values.
+ */
+export function createExampleWorkload(dialect: DialectName): LoggedWorkload {
   const inKv = (action: Action, key: string): Operation => ({
     action,
     namespace: '',
@@ -93,12 +96,13 @@ export function createExampleWorkload(): LoggedWorkload {
     inKv('update', 'data/build'),
     inKv('read', 'data/build'),
   ]
-  const steps = operations.map((operation, at): TypicalStep => {
+  const own = dialect === 'openbao' ? operations.slice(1) : operations
+  const steps = own.map((operation, at): TypicalStep => {
     return {
       operation,
       token: 0,
       pause: at === 0 ? 0 : 10,
-      readsBack: at === 3 ? 2 : null,
+      readsBack: at === own.length - 1 ? at - 1 : null,
       varies: false,
       isLate: false,
     }

@@ -3,7 +3,7 @@
 import { parseStalls } from '@fourtwelve/comparison'
 import type { VaultConfig } from '@fourtwelve/files/vault-config'
 import type { SavedProbe } from '@fourtwelve/probe'
-import { formatDuration, seconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { formatDuration, seconds, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { count, wrapText } from '@fourtwelve/report/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { stringify } from 'yaml'
@@ -15,6 +15,7 @@ import { Setup, type Role } from './setup.ts'
 import { findSigningKeys } from './transit.ts'
 
 export interface Sources extends LoggedWorkload {
+  readonly dialect: DialectName
   readonly config: VaultConfig | null
   readonly probe: SavedProbe | null
 }
@@ -25,14 +26,23 @@ export interface WrittenScenario {
   readonly replaced: readonly string[]
 }
 
-export const WHERE_412S_ARE: string =
+const WHERE_412S_ARE: string =
   'A 412 is never in an audit log: Vault rejects the request before it logs. Look for 412s in the logs of your ' +
   'clients or your load balancer, in the metric vault_core_response_status_code, or in the server log with ' +
   'log_requests_level.'
 
+/** What an audit log does not show of the harm that lag does. */
+export const NOT_IN_LOG: Readonly<Record<DialectName, string>> = {
+  vault: WHERE_412S_ARE,
+  openbao:
+    'An audit log of OpenBao shows an old value as a successful read, and never has the 429 of a standby that is ' +
+    'behind: look for those in the logs of your clients or your load balancer. A login that a standby forwards is ' +
+    'in its log as a failed request.',
+}
+
 const NAMES_ARE_COPIED = 'Paths and names are copied from the audit log. Read them before you share this file.'
 
-export const GUESSED_LAG = '1500ms'
+export const GUESSED_LAGS: Readonly<Record<DialectName, string>> = { vault: '1500ms', openbao: 'raft' }
 const STANDBYS_DEFAULT = 2
 /** A run has about as many jobs, within these seconds. */
 const RUN = { jobs: 400, timeMin: 5, timeMax: 600 }
@@ -50,7 +60,7 @@ const comment = (text: string, indent: string = ''): readonly string[] =>
   wrapText(text, COMMENT_WIDTH - indent.length).map((line) => `${indent}# ${line}`)
 
 export function writeScenario(sources: Sources): WrittenScenario {
-  const { clients, log } = sources
+  const { dialect, clients, log } = sources
   const setup = new Setup(clients.flatMap(({ kind }) => kind.steps.map(({ operation }) => operation.namespace)))
   const isVersioned = detectVersions(clients.map(({ kind }) => kind))
   const shared = { setup, isVersioned, signingKeys: findSigningKeys(clients.map(({ kind }) => kind)) }
@@ -59,8 +69,9 @@ export function writeScenario(sources: Sources): WrittenScenario {
   const duration = Math.max(RUN.timeMin, Math.min(RUN.timeMax, Math.ceil(RUN.jobs / rate / 5) * 5))
   const lines = [
     ...comment('Written by `fourtwelve import`. Next: npx fourtwelve compare FILE'),
-    ...(log === null ? [] : [...comment(NAMES_ARE_COPIED), ...comment(WHERE_412S_ARE)]),
+    ...(log === null ? [] : [...comment(NAMES_ARE_COPIED), ...comment(NOT_IN_LOG[dialect])]),
     'question: Which mitigation keeps these jobs from failing?',
+    ...(dialect === 'vault' ? [] : [`dialect: ${dialect}`]),
     ...writeLag(sources),
     ...writeServer(sources),
     `duration: ${formatDuration(seconds(duration))}`,
@@ -91,13 +102,15 @@ export const findsForwarding = (probe: SavedProbe | null): boolean =>
   probe?.lag === null && probe.standbys.length > 0 && probe.standbys.every(({ state }) => state === 'serves-no-reads')
 
 export const STANDBYS_FORWARD: string =
-  'The probed standbys serve no reads, so those of the scenario forward every request. Lag then causes no 412 and no ' +
-  'stale read, and there is nothing to mitigate.'
+  'The probed standbys serve no reads, so those of the scenario forward every request. Lag then causes no error and ' +
+  'no stale read, and there is nothing to mitigate.'
 
 /** Returns the settings of the scenario. The running cluster counts for more than its configuration. */
-export const chooseServer = ({ probe, config }: Sources): JsonObject => ({
+export const chooseServer = ({ dialect, probe, config }: Sources): JsonObject => ({
   ...config?.server,
-  ...(findsForwarding(probe) ? { disable_performance_standby: true } : {}),
+  ...(findsForwarding(probe)
+    ? { [dialect === 'vault' ? 'disable_performance_standby' : 'disable_standby_reads']: true }
+    : {}),
 })
 
 /** Returns 0 if the probe does not tell. */
@@ -110,7 +123,7 @@ function countProbed(probe: SavedProbe | null): number {
   ).length
 }
 
-function writeLag({ probe, config }: Sources): readonly string[] {
+function writeLag({ dialect, probe, config }: Sources): readonly string[] {
   const probed = countProbed(probe)
   const joined = config?.standbys ?? 0
   // A probe knows only the nodes that it was given.
@@ -126,7 +139,7 @@ function writeLag({ probe, config }: Sources): readonly string[] {
   return [
     topology,
     lag === null
-      ? `lag: ${GUESSED_LAG} # a guess: measure yours with \`fourtwelve probe\``
+      ? `lag: ${GUESSED_LAGS[dialect]} # a guess: measure yours with \`fourtwelve probe\``
       : `lag: ${inline(addStalls(lag, probe?.stalls))} # as probed`,
   ]
 }

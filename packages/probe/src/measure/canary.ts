@@ -5,11 +5,12 @@
  */
 
 import { UserError } from '@fourtwelve/files'
+import { isBehind, type JsonObject } from '@fourtwelve/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { asObject, describeReply, type Failure, type Reply, type Request, type Timed } from '../connection/endpoint.ts'
 import type { Credentials } from '../connection/settings.ts'
 import { encodePath, guessCanary, placeCanary, writePolicy, type CanaryPaths } from './canary-path.ts'
-import { isBehind, OWN_ANSWER, type Server, type StatusFailure, type Target } from './status.ts'
+import { OWN_ANSWER, type Server, type StatusFailure, type Target } from './status.ts'
 
 /** Long enough for the election after a crash. */
 const REMOVAL_MS_MAX = 45_000
@@ -152,7 +153,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
     },
     async read(target, signal) {
       const reply = await send(target, { method: 'GET', path, headers: readHeaders, credentials, signal })
-      if ('error' in reply || !([200, 404, 412].includes(reply.status) || isBehind(reply))) return toFailure(reply)
+      if ('error' in reply || !([200, 404].includes(reply.status) || lacksIndex(reply))) return toFailure(reply)
       const data = paths.kvVersion === 1 ? readData(reply) : asObject(readData(reply)['data'])
       return { position: Number(data['position']) || 0, sentAt: reply.sentAt, receivedAt: reply.receivedAt }
     },
@@ -160,7 +161,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       if (server.product !== 'openbao' || lastIndex === null) return false
       const headers = { ...OWN_ANSWER, 'X-Vault-Index': lastIndex }
       const reply = await send(target, { method: 'GET', path, headers, credentials, signal })
-      return 'status' in reply && isBehind(reply)
+      return 'status' in reply && lacksIndex(reply)
     },
     async remove(listTargets) {
       if (!isCreated && doubtedAt === null) return null
@@ -177,3 +178,5 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
   }
   return canary
 }
+
+const lacksIndex = ({ status, body }: Reply): boolean => isBehind({ status, body: body as JsonObject })

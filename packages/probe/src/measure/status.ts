@@ -1,7 +1,7 @@
 /** What a node says about itself without a token. */
 
 import { truncate } from '@fourtwelve/report/text'
-import { describeReply, type Endpoint, type Failure, type Reply, type Timed } from '../connection/endpoint.ts'
+import { describeReply, type Endpoint, type Failure, type Timed } from '../connection/endpoint.ts'
 import type { Product } from '../saved/saved-probe.ts'
 
 /** Without it, an OpenBao standby with `consistency_missing_header_forward` lets the active node answer. */
@@ -102,7 +102,3 @@ function isAtLeast({ version }: Server, major: number, minor: number): boolean {
 /** OpenBao's standbys serve reads since 2.5. No status path tells whether that is disabled, so only `--write` does. */
 export const expectReads = (server: Server, status: Status): boolean =>
   server.product === 'openbao' ? isAtLeast(server, 2, 5) : status.isPerformanceStandby
-
-/** How an OpenBao standby refuses an index that it has not reached. The 429 of a quota has an error text. */
-export const isBehind = ({ status, body }: Reply): boolean =>
-  status === 429 && Array.isArray(body['errors']) && body['errors'].length === 0

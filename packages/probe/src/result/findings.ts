@@ -1,6 +1,6 @@
 /** Puts the figures of a probe into sentences, for the terminal, the page and the saved file. */
 
-import { formatDuration, seconds } from '@fourtwelve/protocol'
+import { DIALECTS, formatDuration, seconds } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/report/text'
 import { formatMs } from '../samples/fit-lag.ts'
 import type { Measured, StandbyResult } from './probe-result.ts'
@@ -13,7 +13,7 @@ const STALLS_MIN = 3
 export const formatSeconds = (time: number): string => formatDuration(seconds(Math.round(time)))
 
 export const nameServer = ({ product, version }: Pick<Measured, 'product' | 'version'>): string =>
-  `${product === 'vault' ? 'Vault' : 'OpenBao'} ${version}`.trimEnd()
+  `${DIALECTS[product].product} ${version}`.trimEnd()
 
 const listIn = ({ standbys }: Measured, wanted: StandbyResult['state']): readonly StandbyResult[] =>
   standbys.filter(({ state }) => state === wanted)
@@ -31,7 +31,7 @@ export function summarize(result: Measured): string {
       return `${who} at least ${behind} behind at the end.`
     }
     case 'serves-no-reads':
-      return 'These standbys serve no reads, so their lag causes no 412 and no stale read.'
+      return `These standbys serve no reads, so their lag causes no ${DIALECTS[result.product].behind.status} and no stale read.`
     case 'no-standby':
       return 'No standby was reached, so the lag is unknown.'
     case 'no-writes':

@@ -1,5 +1,6 @@
 /** The commands that follow from a probe. */
 
+import { DIALECTS } from '@fourtwelve/protocol'
 import { shellQuote } from '@fourtwelve/report'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import type { LagValue } from '../saved/saved-probe.ts'
@@ -22,7 +23,7 @@ const formatLag = (lag: LagValue): string =>
 /** `savedAs` is the file of `--save`. */
 export function listNextSteps(result: Measured, savedAs: string | null): readonly NextStep[] {
   const { product, key, outcome, method, lag } = result
-  const program = product === 'vault' ? 'vault' : 'bao'
+  const { program } = DIALECTS[product]
   const probe = ['npx', 'fourtwelve', 'probe', ...result.addresses.map(({ address }) => address)]
   const steps: NextStep[] = []
   if (key?.removed === false)
@@ -37,17 +38,18 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   if (lag === null) return steps
   const standbys = countStandbys(result)
   const flags = [
+    ...(product === 'vault' ? [] : ['--dialect', product]),
     '--lag',
     formatLag(lag),
     ...(result.stalls === undefined ? [] : ['--stalls', result.stalls]),
     ...(standbys === null ? [] : ['--standbys', String(standbys)]),
   ]
-  const purpose = `Find the mitigation for ${outcome === 'lag' ? 'this lag' : 'the lag of the other standbys'}`
+  const purpose = `Find ${product === 'vault' ? 'the' : "OpenBao's"} mitigation for ${outcome === 'lag' ? 'this lag' : 'the lag of the other standbys'}`
   steps.push({ purpose, command: join('npx', 'fourtwelve', 'compare', ...flags) })
   if (savedAs !== null)
     steps.push({
       purpose: 'Or make a scenario of it, with your audit log and configuration',
-      command: join('npx', 'fourtwelve', 'import', 'audit.log', 'vault.hcl', savedAs, '--output', 'mine.yaml'),
+      command: join('npx', 'fourtwelve', 'import', 'audit.log', `${product}.hcl`, savedAs, '--output', 'mine.yaml'),
     })
   return steps
 }

@@ -1,0 +1,32 @@
+import { importFiles } from '@fourtwelve/importer'
+import { parseScenario } from '@fourtwelve/scenario'
+import { expect, test } from 'vitest'
+
+const CONFIG = 'storage "raft" {}\nlistener "tcp" {\n  consistency_max_index_wait = "2s"\n}'
+const probeOf = (product: string) =>
+  JSON.stringify({ kind: 'fourtwelve-probe', format: 1, product, version: '2.7.2', standbys: [], lag: '70ms' })
+
+async function read(texts: readonly string[], dialect?: 'vault' | 'openbao') {
+  const inputs = texts.map((text, at) => ({ name: `file${at}`, chunks: [Buffer.from(text)] }))
+  const { text, warnings } = await importFiles(inputs, undefined, dialect)
+  return { ...parseScenario(text, { file: 'mine.yaml' }).scenario, warnings: warnings.join(' ') }
+}
+
+test("OpenBao's configuration gives its dialect, its options, and the lag of a healthy cluster", async () => {
+  const { server, lag, warnings } = await read([CONFIG])
+  expect(server).toMatchObject({ dialect: 'openbao', listener: { consistency_max_index_wait: 2_000_000 } })
+  expect(lag.default.kind).toBe('raft')
+  expect(warnings).not.toMatch(/Edit the scenario|not simulated/)
+})
+
+test('the flag counts for more than the probe, and the probe for more than the configuration', async () => {
+  expect((await read([probeOf('openbao')])).server.dialect).toBe('openbao')
+  expect(await read([CONFIG, probeOf('vault')])).toMatchObject({
+    server: { dialect: 'vault' },
+    warnings: expect.stringContaining('Only OpenBao has listener.consistency_max_index_wait'),
+  })
+  expect(await read([probeOf('vault')], 'openbao')).toMatchObject({
+    server: { dialect: 'openbao' },
+    warnings: expect.stringContaining('The probe measured Vault'),
+  })
+})
