@@ -33,6 +33,21 @@ describe.skipIf(!hasBrowser())('the playground', () => {
     return page
   }
 
+  it('changes to OpenBao and back, and keeps that in its address', async () => {
+    const page = await open('#with=batch')
+    await page.getByRole('button', { name: 'OpenBao' }).click()
+    await page.waitForURL(/#dialect=openbao/)
+    await page.getByRole('radio', { name: /Index, and retry/ }).check()
+    await page.locator('.loom').getByText('429').first().waitFor()
+    await page.waitForURL(/#dialect=openbao&with=fail/)
+    await page.reload()
+    await page.getByText('compare --dialect openbao --lag 1.5s').waitFor()
+    expect(await page.locator('main').innerText()).not.toMatch(/\b412\b|Batch/)
+    await page.getByRole('button', { name: 'Vault' }).click()
+    await page.getByRole('radio', { name: /Batch tokens/ }).waitFor()
+    await page.waitForURL((url) => url.hash === '')
+  })
+
   it('shows the nodes at the time that somebody points at, and keeps it after a click', async () => {
     const page = await open('')
     const [time, head] = [page.locator('.pill.time'), page.locator('.loom .head').first()]

@@ -7,7 +7,7 @@ export { createRecorder, type Recorder } from './recording/recorder.ts'
 export { cutRecording, type Recording } from './recording/recording.ts'
 export { simulate } from './simulator/simulate.ts'
 export { encodeScenario } from './playground/scenario-link.ts'
-export { ANSWERS } from './simulator/answers.ts'
+export { ANSWERS, listAnswers } from './simulator/answers.ts'
 export { computePlayground } from './playground/compute.ts'
 export {
   drawJob,

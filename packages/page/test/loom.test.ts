@@ -1,6 +1,6 @@
 /** The picture of a job: what it says, and that its labels do not overlap. */
 
-import { ANSWERS, simulate, type Recording } from '@fourtwelve/page'
+import { ANSWERS, listAnswers, simulate, type Recording } from '@fourtwelve/page'
 import { nodeId } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { createGeometry, DESKTOP, PHONE, type Geometry } from '../dist/loom/geometry.js'
@@ -66,6 +66,11 @@ describe('the picture of a job', () => {
 
   it.each(ANSWERS)('knows what a request meets before $key is simulated', ({ mitigation, zones }) => {
     expect(simulate({ scenario: null, settings: [['duration', '1s']], mitigation })).toMatchObject({ zones })
+  })
+
+  it.each(listAnswers('openbao'))('knows the same for $key on OpenBao', ({ mitigation, zones }) => {
+    const task = { scenario: 'write-and-read', dialect: 'openbao', settings: [['duration', '200ms']], mitigation }
+    expect(simulate(task)).toMatchObject({ zones })
   })
 
   it('measures the time to a usable token from the call of the login to the first success', () => {

@@ -32,6 +32,13 @@ describe('the address of a playground state', () => {
     expect(parseState(hash, INITIAL)).toEqual(INITIAL),
   )
 
+  it("keeps OpenBao's dialect, and takes only its answers", () => {
+    const state = parseState('#dialect=openbao&with=await', INITIAL)
+    expect(formatState(state, INITIAL)).toBe('#dialect=openbao&with=await')
+    expect(parseState('#dialect=openbao&with=batch', INITIAL).answer).toBe('none')
+    expect(parseState('#with=await&dialect=consul', INITIAL)).toEqual(INITIAL)
+  })
+
   it('has more jobs with a scenario, and chooses one itself', () => {
     expect(parseState('#scenario=eJw&job=960', INITIAL)).toMatchObject({ scenario: 'eJw', job: 960 })
     expect(parseState('#scenario=eJw', INITIAL).job).toBe(0)

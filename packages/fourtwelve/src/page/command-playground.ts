@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { CommandContext } from '../terminal/command.ts'
+import { dialectOption, type DialectFlag } from '../inputs/dialect-option.ts'
 import { checkGiven, loadWorkload } from '../inputs/workload.ts'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import { readScenario } from '../inputs/shipped-scenarios.ts'
@@ -16,7 +17,7 @@ import { lagOf } from './comparison-data.ts'
 import { openBrowser } from './open-browser.ts'
 import { pageText, readPlayground } from './write-page.ts'
 
-interface PlaygroundOptions {
+interface PlaygroundOptions extends DialectFlag {
   readonly flow?: WorkloadName
   readonly out?: string
 }
@@ -29,7 +30,12 @@ export function addPlaygroundCommand(program: Command, { io, finish }: CommandCo
     .description(
       'Writes a page and opens it in the browser. Drag the lag, choose a mitigation, and see which jobs fail and why. It works offline.',
     )
-    .addOption(new Option('--flow <name>', 'built-in workload (default: "job")').choices(Object.keys(WORKLOADS)))
+    .addOption(dialectOption())
+    .addOption(
+      new Option('--flow <name>', 'built-in workload (default: "job"; for OpenBao: "write-and-read")').choices(
+        Object.keys(WORKLOADS),
+      ),
+    )
     .option('--out <file>', 'write the page to this file, and do not open it')
     .action(async (scenario: string | undefined, options: PlaygroundOptions) =>
       finish(await playground(scenario, options, io)),
@@ -37,8 +43,9 @@ export function addPlaygroundCommand(program: Command, { io, finish }: CommandCo
 }
 
 async function playground(scenario: string | undefined, options: PlaygroundOptions, io: Io): Promise<ExitCode> {
-  const { flow = 'job', out } = options
-  const own = scenario === undefined && flow === 'job' ? {} : await packWorkload(scenario, options, io)
+  const { dialect = 'vault', flow = 'job', out } = options
+  const own =
+    scenario === undefined && flow === 'job' && dialect === 'vault' ? {} : await packWorkload(scenario, options, io)
   const path = out ?? join(tmpdir(), 'fourtwelve-playground.html')
   const file = io.createFile(path, 'replace')
   file.write(pageText({ ...readPlayground(), ...own }))
@@ -68,5 +75,12 @@ async function packWorkload(
     stderr.write(
       `${name}: the playground shows a lag of ${time / 1000}s as ${lag / 1000}s. For your lag, use \`compare --report\`.\n`,
     )
-  return { hash: `#lag=${lag / 1000}s&scenario=${encoded}`, ...(written === null ? {} : { file: { text, written } }) }
+  const isOpenBao = scenario.server.dialect === 'openbao'
+  const isUsual = written === null && options.flow === undefined
+  const parts = [
+    ...(isOpenBao ? ['dialect=openbao'] : []),
+    `lag=${lag / 1000}s`,
+    ...(isUsual ? [] : [`scenario=${encoded}`]),
+  ]
+  return { hash: `#${parts.join('&')}`, ...(written === null ? {} : { file: { text, written } }) }
 }

@@ -72,6 +72,7 @@ export function explainStep({ kind, request }: Step, recording: Recording): stri
   }
   switch (kind) {
     case 'bad':
+      if (status === 404 && error === '') return `404: ${node} has #${had}, and no such secret.`
       return status === 0 ? 'No response.' : `${status} ${error}`
     case 'old':
       return `${node} has #${had}: the write of this job is newer.`

@@ -53,7 +53,8 @@ export function tellStory(
   const lacking = new Map<Lane, number>()
   const zones = flags.flatMap((flag): Zone[] => {
     const kind = flag.what === 'token' ? kinds.token : kinds.write
-    const refusal = flag.what === 'token' && newToken === 'denied' ? 403 : behind.status
+    // A client that sends the index of its login is refused for that index, before its token is looked at.
+    const refusal = flag.what === 'token' && newToken === 'denied' && kinds.write !== 'bad' ? 403 : behind.status
     const start = writtenTime(recording, flag.index)
     return geometry.lanes.flatMap((lane): Zone[] => {
       if (lane === flag.lane || start === null) return []

@@ -1,35 +1,47 @@
 /** The address keeps the state of the playground, so that a link shows somebody else the same. */
 
+import { DEFAULT_FLOWS } from '@fourtwelve/comparison'
 import { batch, effect } from '@preact/signals'
 import { openWorkload } from './own-workload.ts'
 import { decodeScenario } from './scenario-link.ts'
 import { showUsualJob, type Playground } from './store.ts'
-import { formatState, parseState } from './url-state.ts'
+import { formatState, parseState, type UrlState } from './url-state.ts'
 
 /** Shows what the address says. */
 export function openAddress(state: Playground, hash: string): void {
-  const { data, lag, answer, job, at, scenario } = state
+  const { data, lag, answer, job, at, scenario, dialect } = state
   const opened = parseState(hash, data.initial)
-  const isOther = opened.scenario !== scenario.peek()
+  const isOther = opened.scenario !== scenario.peek() || opened.dialect !== dialect.peek()
   batch(() => {
     lag.value = opened.lag
     answer.value = opened.answer
     job.value = opened.job
     at.value = opened.at
     scenario.value = opened.scenario
+    dialect.value = opened.dialect
+    if (isOther) void openScenario(state, opened.scenario)
   })
-  if (isOther) void openScenario(state, opened.scenario)
 }
 
+/** Shows the same lag on the other server. A built-in workload of the address stays. */
+export function chooseDialect(state: Playground, dialect: UrlState['dialect']): void {
+  const { data, lag, scenario } = state
+  const start = { ...data.initial, lag: lag.peek(), scenario: scenario.peek(), dialect }
+  openAddress(state, formatState({ ...start, job: 0 }, data.initial))
+}
+
+const STATES_OPENBAO = /^["']?dialect["']?:\s*["']?openbao/m
+
 async function openScenario(state: Playground, encoded: string | null): Promise<void> {
-  if (encoded === null) return showUsualJob(state, null)
-  const decoded = await decodeScenario(encoded)
+  if (encoded === null && state.dialect.peek() === undefined) return showUsualJob(state, null)
+  const decoded = encoded === null ? { text: DEFAULT_FLOWS.openbao } : await decodeScenario(encoded)
   // Meanwhile there can be another one.
   if (state.scenario.peek() !== encoded) return
   if ('error' in decoded) return showUsualJob(state, decoded.error)
   batch(() => {
+    if (STATES_OPENBAO.test(decoded.text)) state.dialect.value = 'openbao'
     state.problem.value = null
-    state.own.value = openWorkload(decoded.text)
+    state.own.value = openWorkload(decoded.text, state.dialect.peek())
   })
 }
 
@@ -37,10 +49,17 @@ async function openScenario(state: Playground, encoded: string | null): Promise<
 const UNCHANGED_MS = 200
 
 /** Writes the state to the address. */
-export function keepAddress({ data, lag, answer, job, at, scenario }: Playground): void {
+export function keepAddress({ data, lag, answer, job, at, scenario, dialect }: Playground): void {
   keepHash(() =>
     formatState(
-      { lag: lag.value, answer: answer.value, job: job.value, at: at.value, scenario: scenario.value },
+      {
+        lag: lag.value,
+        answer: answer.value,
+        job: job.value,
+        at: at.value,
+        scenario: scenario.value,
+        dialect: dialect.value,
+      },
       data.initial,
     ),
   )

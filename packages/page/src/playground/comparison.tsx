@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { Badge } from './advice.tsx'
 import { formatShare } from '../frame/format.ts'
 import { useWidth } from '../frame/use-width.ts'
-import { ANSWERS, type Answer } from '../simulator/answers.ts'
+import { listAnswers, type Answer } from '../simulator/answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
 import { findFlow, type Playground } from './store.ts'
@@ -35,7 +35,7 @@ export function Comparison({ state }: { readonly state: Playground }): JSX.Eleme
         </tr>
       </thead>
       <tbody>
-        {ANSWERS.map((answer) => (
+        {listAnswers(state.wanted.value.dialect).map((answer) => (
           <AnswerRow key={answer.key} answer={answer} state={state} width={width} />
         ))}
       </tbody>

@@ -11,14 +11,15 @@ const COMPARING = 'Comparing all mitigations at this lag'
 
 export function keepAdvising({ data, wanted, lag, facts, advice }: Playground, client: AdvisingClient | null): void {
   const scenario = computed(() => wanted.value.scenario)
-  const adviceByLag = computed(
-    () => new Map<number, PageAdvice>(scenario.value === null ? [[data.initial.lag, data.advice]] : []),
-  )
+  const dialect = computed(() => wanted.value.dialect)
+  // Both signals are read, so that a change of either forgets what is known.
+  const isUsual = (): boolean => [scenario.value, dialect.value].every((value) => value == null)
+  const adviceByLag = computed(() => new Map<number, PageAdvice>(isUsual() ? [[data.initial.lag, data.advice]] : []))
   effect(() => {
-    facts.value = scenario.value === null ? data.facts : null
+    facts.value = isUsual() ? data.facts : null
   })
   effect(() => {
-    const source = { scenario: scenario.value, lag: lag.value }
+    const source = { scenario: scenario.value, dialect: dialect.value, lag: lag.value }
     const known = adviceByLag.value
     advice.value =
       known.get(source.lag) ?? (client === null ? 'Without Web Workers, this page cannot compare.' : `${COMPARING}…`)

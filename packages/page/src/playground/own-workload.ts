@@ -8,18 +8,21 @@ import { missingRun, nextRun, startSweep, SWEEP_MS_MAX, withResult } from '../la
 import type { AdvisingClient, SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
 import type { WorkloadSource } from '../simulator/read-workload.ts'
-import { ANSWERS } from '../simulator/answers.ts'
+import { listAnswers } from '../simulator/answers.ts'
+import type { UrlState } from './url-state.ts'
 
 export interface OwnWorkload {
   /** The scenario file, or the name of a built-in workload. */
   readonly text: string
+  readonly dialect: UrlState['dialect']
   readonly sweep: SweepData
 }
 
-export const openWorkload = (text: string): OwnWorkload => ({
+export const openWorkload = (text: string, dialect?: UrlState['dialect']): OwnWorkload => ({
   text,
+  dialect,
   sweep: startSweep(
-    ANSWERS.map(({ key }) => key),
+    listAnswers(dialect).map(({ key }) => key),
     LAG_MAX,
   ),
 })
@@ -55,26 +58,29 @@ export function sweepWorkload(
   lag: ReadonlySignal<number>,
   simulator: SimulatorClient,
 ): () => void {
-  const text = own.peek()?.text
+  const first = own.peek()
+  const isSame = (other: OwnWorkload | null): other is OwnWorkload =>
+    other !== null && other.text === first?.text && other.dialect === first.dialect
   const until = performance.now() + SWEEP_MS_MAX
   const isRunning = signal(false)
   /** Answers with a run that had no result. The sweep would repeat that run forever. */
   const abandoned = new Set<string>()
   return effect(() => {
     const workload = own.value
-    if (isRunning.value || workload === null || workload.text !== text) return
+    if (isRunning.value || !isSame(workload)) return
+    const { text, dialect } = workload
     const answers = Object.entries(workload.sweep.answers).filter(([name]) => !abandoned.has(name))
     const sweep = { ...workload.sweep, answers: Object.fromEntries(answers) }
     const run = missingRun(sweep, [lag.value]) ?? (performance.now() < until ? nextRun(sweep) : null)
-    const answer = ANSWERS.find(({ key }) => key === run?.answer)
+    const answer = listAnswers(dialect).find(({ key }) => key === run?.answer)
     if (run === null || answer === undefined) return
     isRunning.value = true
-    const task = { scenario: text, lag: run.lag, mitigation: answer.mitigation }
+    const task = { scenario: text, dialect, lag: run.lag, mitigation: answer.mitigation }
     simulator.runLater(task, (result) => {
       const latest = own.peek()
       const swept = resultOf(result)
       if (swept === null) abandoned.add(run.answer)
-      else if (latest?.text === text) own.value = { text, sweep: withResult(latest.sweep, run.answer, run.lag, swept) }
+      else if (isSame(latest)) own.value = { ...latest, sweep: withResult(latest.sweep, run.answer, run.lag, swept) }
       isRunning.value = false
     })
   })

@@ -1,5 +1,6 @@
 /** The playground: a sentence, one job in time, 100 jobs under each answer, and the line to change. */
 
+import type { DialectName } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { AdviceBody, LinesAndPrice } from './advice.tsx'
 import { Bar } from '../frame/bar.tsx'
@@ -14,6 +15,7 @@ import { TimeAxis } from '../loom/time-axis.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import { SweepProgress } from '../lag/sweep-progress.tsx'
 import { Comparison } from './comparison.tsx'
+import { DialectControl } from './dialect-control.tsx'
 import { Legend } from './legend.tsx'
 import { JobsGrid } from '../frame/jobs-grid.tsx'
 import { CopyLink } from '../frame/copy-link.tsx'
@@ -27,17 +29,24 @@ const PHONE_WIDTH = 620
 /** Room for a note in the picture. */
 const WIDE = 850
 
+const EXPLANATIONS: Readonly<Record<DialectName, string>> = {
+  vault: "A Vault node that does not have a job's token yet answers 412.",
+  openbao: 'An OpenBao standby that lacks a write answers as if it had not happened.',
+}
+
 export function PlaygroundView({ state }: { readonly state: Playground }): JSX.Element {
   return (
     <>
-      <Bar actions={<CopyLink />} />
+      <Bar actions={<CopyLink />}>
+        <DialectControl state={state} />
+      </Bar>
       <main>
         <header class="top">
           <div>
             <Sentence state={state} />
             <p class="explanation">
               <span class="intro">{describeJobs(state)} </span>
-              A Vault node that does not have a job's token yet answers 412. <b>Drag the underlined lag.</b>
+              {EXPLANATIONS[state.wanted.value.dialect ?? 'vault']} <b>Drag the underlined lag.</b>
               {state.figures.value.weighed === undefined
                 ? ''
                 : ' This run stalls more often than the file says; the table corrects for that.'}
@@ -209,6 +218,11 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
   const { identity, plan, ...recorded } = state.recorded.value
   const own = state.own.value
   const flow = findFlow(state)
+  const workload = [
+    ...(own !== null && flow === null ? ['scenario.yaml'] : []),
+    ...(own?.dialect === undefined ? [] : ['--dialect', own.dialect]),
+    ...(flow === null || state.scenario.value === null ? [] : ['--flow', flow]),
+  ]
   const facts = state.facts.value?.[key]
   const isKnown = isSameRun(recorded, state.wanted.value)
   const constant = `${state.lag.value / 1000}s`
@@ -225,7 +239,7 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
         <>
           <p class="small">The same run on your machine</p>
           <code>
-            npx fourtwelve compare {own === null ? '' : flow === null ? 'scenario.yaml ' : `--flow ${flow} `}
+            npx fourtwelve compare {workload.map((word) => `${word} `).join('')}
             <span class={own === null ? 'whole' : ''}>--lag {option} --runs 1</span>
           </code>
         </>

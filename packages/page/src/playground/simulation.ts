@@ -5,7 +5,7 @@ import type { SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
 import { answerOf } from '../simulator/answers.ts'
 import { sweepWorkload } from './own-workload.ts'
-import { isSameRun, showUsualJob, type Playground, type Wanted } from './store.ts'
+import { isSameRun, isSameWorkload, showUsualJob, type Playground, type Wanted } from './store.ts'
 import { sweepResult } from '../lag/sweep-data.ts'
 import { withResult } from '../lag/sweep.ts'
 
@@ -25,10 +25,10 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
     const isUrgent = isStale.value
     if (asked !== null && isSameRun(asked, task) && (asked.isUrgent || !isUrgent)) return
     asked = { ...task, isUrgent }
-    const { mitigation } = answerOf(task.answer)
+    const { mitigation } = answerOf(task.answer, task.dialect)
     // The first run takes longest: it is made before somebody waits for it.
     const run = isUrgent ? simulator.run : simulator.runLater
-    run({ scenario: task.scenario, lag: task.lag, mitigation }, (result) => {
+    run({ scenario: task.scenario, dialect: task.dialect, lag: task.lag, mitigation }, (result) => {
       if ('problems' in result) return fail(state, task, result.problems)
       if (result.recording.jobs.length === 0)
         return fail(state, { ...task, answer: 'none' }, [
@@ -36,8 +36,8 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
         ])
       // A late result of an earlier state is better than none, but not than the right one.
       if (!isSameRun(task, wanted.peek()) && !isStale.peek()) return
-      if (task.scenario !== wanted.peek().scenario) return
-      const isFirst = task.scenario !== known.scenario
+      if (!isSameWorkload(task, wanted.peek())) return
+      const isFirst = !isSameWorkload(task, known)
       batch(() => {
         recorded.value = { ...result, ...task, plan: result.lag, hasAllJobs: true }
         if (task.scenario !== null) showOwn(state, task, result)
@@ -52,7 +52,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
 /** Not every answer applies to every scenario: then it is shown as it is. */
 function fail(state: Playground, task: Wanted, problems: readonly string[]): void {
   if (task.scenario === null) throw new Error(problems.join('\n'))
-  if (state.own.peek()?.text !== task.scenario) return
+  if (!isSameWorkload(task, state.wanted.peek())) return
   if (task.answer === 'none') showUsualJob(state, problems.join('\n'))
   else state.answer.value = 'none'
 }

@@ -34,6 +34,7 @@ export interface Wanted {
   readonly answer: AnswerKey
   /** The text of a scenario file. Null: the usual job. */
   readonly scenario: string | null
+  readonly dialect?: UrlState['dialect']
 }
 
 interface Recorded extends Wanted {
@@ -45,8 +46,10 @@ interface Recorded extends Wanted {
   readonly hasAllJobs: boolean
 }
 
+export const isSameWorkload = (a: Wanted, b: Wanted): boolean => a.scenario === b.scenario && a.dialect === b.dialect
+
 export const isSameRun = (a: Wanted, b: Wanted): boolean =>
-  a.lag === b.lag && a.answer === b.answer && a.scenario === b.scenario
+  a.lag === b.lag && a.answer === b.answer && isSameWorkload(a, b)
 
 export interface Playground extends LagControl {
   readonly data: PlaygroundData
@@ -60,6 +63,8 @@ export interface Playground extends LagControl {
   readonly at: Signal<number | null>
   /** As in the address. */
   readonly scenario: Signal<string | null>
+  /** As in the address. `wanted` has that of the workload that is shown. */
+  readonly dialect: Signal<UrlState['dialect']>
   /** Null: the usual job. */
   readonly own: Signal<OwnWorkload | null>
   /** Why the scenario of the address is not shown. */
@@ -96,10 +101,13 @@ export function createPlayground(data: PlaygroundData): Playground {
   const recorded = signal<Recorded>({ ...data, ...initial, hasAllJobs: false })
   const recording = computed(() => recorded.value.recording)
   const recordedJob = computed(() => recording.value.jobs[job.value - 1])
+  // While the file of an address is unpacked, the answer may be one of the next dialect.
+  const current = computed(() => answerOf(answer.value, own.value?.dialect))
   const wanted = computed((): Wanted => ({
     lag: lag.value,
-    answer: answer.value,
+    answer: current.value.key,
     scenario: own.value?.text ?? null,
+    dialect: own.value?.dialect,
   }))
   const sweep = computed(() => own.value?.sweep ?? data.sweep)
   let latest = figuresAt(data.sweep, initial.answer, initial.lag) ?? figuresOf({ fates: '', time: null, busy: 0 })
@@ -117,12 +125,13 @@ export function createPlayground(data: PlaygroundData): Playground {
     sweep,
     recordedJob,
     scenario: signal(initial.scenario),
+    dialect: signal(initial.dialect),
     facts: signal(data.facts),
     advice: signal(data.advice),
     problem: signal(null),
     isShowing: signal(false),
     pointed: signal(null),
-    current: computed(() => answerOf(answer.value)),
+    current,
     // Until the first result of a scenario is there, those before it stay.
     figures: computed(() => (latest = figuresAt(sweep.value, answer.value, lag.value) ?? latest)),
     isEstimate: computed(() => !hasResult(sweep.value, answer.value, lag.value)),

@@ -1,7 +1,7 @@
-/** The state of the playground in its address: `#lag=1.5s&with=retry&job=44&at=0.0s&scenario=eJx...`. */
+/** The state of the playground in its address: `#dialect=openbao&lag=1.5s&with=fail&job=44&at=0.0s&scenario=eJx...`. */
 
 import { clampLag } from '../lag/lag-steps.ts'
-import { ANSWERS, type AnswerKey } from '../simulator/answers.ts'
+import { listAnswers, type AnswerKey } from '../simulator/answers.ts'
 
 export interface UrlState {
   /** In milliseconds, as `clampLag` returns it. */
@@ -13,17 +13,20 @@ export interface UrlState {
   readonly at: number | null
   /** See scenario-link.ts. Null: the usual job. */
   readonly scenario: string | null
+  /** Absent for Vault. */
+  readonly dialect?: 'openbao' | undefined
 }
 
 const JOBS = 100
 const OWN_JOBS_MAX = 100_000
 
-const firstJob = ({ scenario }: Pick<UrlState, 'scenario'>, initial: UrlState): number =>
-  scenario === null ? initial.job : 0
+const firstJob = ({ scenario, dialect }: Pick<UrlState, 'scenario' | 'dialect'>, initial: UrlState): number =>
+  scenario === null && dialect === undefined ? initial.job : 0
 
 /** What is as in `initial` is left out. */
 export function formatState(state: UrlState, initial: UrlState): string {
   const parts = [
+    state.dialect === undefined ? '' : `dialect=${state.dialect}`,
     state.lag === initial.lag ? '' : `lag=${state.lag / 1000}s`,
     state.answer === initial.answer ? '' : `with=${state.answer}`,
     state.job === firstJob(state, initial) ? '' : `job=${state.job}`,
@@ -39,13 +42,15 @@ export function parseState(hash: string, initial: UrlState): UrlState {
   const lag = parseSeconds(parameters.get('lag'))
   const job = Number(parameters.get('job') ?? Number.NaN)
   const scenario = parameters.get('scenario')
+  const dialect = parameters.get('dialect') === 'openbao' ? 'openbao' : undefined
   const jobs = scenario === null ? JOBS : OWN_JOBS_MAX
   return {
     lag: lag === null ? initial.lag : clampLag(lag),
-    answer: ANSWERS.find(({ key }) => key === parameters.get('with'))?.key ?? initial.answer,
-    job: Number.isInteger(job) && job >= 1 && job <= jobs ? job : firstJob({ scenario }, initial),
+    answer: listAnswers(dialect).find(({ key }) => key === parameters.get('with'))?.key ?? initial.answer,
+    job: Number.isInteger(job) && job >= 1 && job <= jobs ? job : firstJob({ scenario, dialect }, initial),
     at: parseSeconds(parameters.get('at')),
     scenario,
+    dialect,
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { batch, computed } from '@preact/signals'
 import { keepHash } from '../playground/address.ts'
-import { ANSWERS } from '../simulator/answers.ts'
+import { listAnswers } from '../simulator/answers.ts'
 import type { LagControl } from '../lag/lag-control.ts'
 import { parseSeconds } from '../playground/url-state.ts'
 import type { ComparisonState, RunChoice } from './comparison-store.ts'
@@ -111,7 +111,8 @@ function runParts(state: RunState): readonly Part[] {
     {
       name: 'with',
       read: () => answer.value,
-      open: (text) => (answer.value = ANSWERS.find(({ key }) => key === text)?.key ?? null),
+      open: (text) =>
+        (answer.value = listAnswers(state.data.scenario?.server.dialect).find(({ key }) => key === text)?.key ?? null),
     },
     {
       name: 'job',

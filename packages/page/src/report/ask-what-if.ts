@@ -2,7 +2,7 @@
 
 import { effect } from '@preact/signals'
 import { stepOf } from '../lag/lag-steps.ts'
-import { ANSWERS } from '../simulator/answers.ts'
+import { listAnswers } from '../simulator/answers.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { Handle } from './cause.ts'
 import { clientJobs, withSteps } from './run-data.ts'
@@ -13,11 +13,12 @@ export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
   const { data, asItRan, cause, times, whatIf, limit, taskOf } = state
   if (data.scenario === null || !data.hasClients) return
   if (cause !== null && clientJobs(asItRan).some(({ outcome }) => outcome === 'failed')) limit.value = 'calculating'
-  whatIf.value = ANSWERS.map((answer) => ({ answer, times: '', outcomes: 'calculating' }))
+  const answers = listAnswers(data.scenario.server.dialect)
+  whatIf.value = answers.map((answer) => ({ answer, times: '', outcomes: 'calculating' }))
   effect(() => {
     const own = times.value
     const next = (at: number): void => {
-      const answer = ANSWERS[at]
+      const answer = answers[at]
       if (answer === undefined) {
         if (cause !== null && limit.peek() === 'calculating') findLimit(state, cause, simulator)
         return

@@ -4,7 +4,7 @@ import { batch, computed, effect, signal, type ReadonlySignal, type Signal } fro
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/lag-steps.ts'
 import type { ZoneKinds } from '../loom/marks.ts'
-import { ANSWERS, type Answer, type AnswerKey } from '../simulator/answers.ts'
+import { listAnswers, type Answer, type AnswerKey } from '../simulator/answers.ts'
 import {
   firstProblem,
   hasFailed,
@@ -96,7 +96,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
     const chosen: Changes = {
       lag: changedTime(lag),
       stall: changedTime(stall),
-      answer: ANSWERS.find((one) => one.key === answer.peek()) ?? null,
+      answer: listAnswers(scenario?.server.dialect).find((one) => one.key === answer.peek()) ?? null,
       ...changes,
     }
     const changed =

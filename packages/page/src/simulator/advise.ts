@@ -1,11 +1,11 @@
 /** Finds what `compare` says of a workload: its recommendation, and the lines and limits of each answer. */
 
 import {
-  CHANGES,
   compareMitigations,
   findLagLimit,
   findObstacle,
   listMitigations,
+  parseMitigation,
   rehearse,
   shareRuns,
   tryMitigation,
@@ -16,7 +16,7 @@ import {
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { writeAdvice, type Advice } from '@fourtwelve/report'
 import type { Limit } from '../lag/sweep-data.ts'
-import { ANSWERS, type AnswerKey } from './answers.ts'
+import { listAnswers, type AnswerKey } from './answers.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
 import { playWorkload } from './simulate.ts'
 
@@ -90,15 +90,19 @@ export async function findFacts(workload: Workload): Promise<Facts> {
   const hasLimits =
     error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
   const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
-  for (const { key, mitigation: name } of ANSWERS) {
-    const mitigation = { name, changes: [CHANGES[name]] }
+  for (const { key, mitigation: name } of listAnswers(workload.server.dialect)) {
+    const mitigation = parseMitigation(name)
+    if ('error' in mitigation) throw new Error(mitigation.error)
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) continue
     const limit = hasLimits ? await findLagLimit(changed, time, ({ failed }) => failed === 0, playWorkload) : null
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),
-      price: CHANGES[name].price(workload),
+      price: mitigation.changes
+        .map(({ price }) => price(workload))
+        .join(' ')
+        .trim(),
       limit: typeof limit === 'number' ? limit / MICROS_PER_MS : limit,
     }
   }

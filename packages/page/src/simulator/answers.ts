@@ -1,9 +1,11 @@
 /** The answers that the playground compares: what people choose between. `compare` has more. */
 
-import type { ChangeName } from '@fourtwelve/comparison'
+import type { DialectName } from '@fourtwelve/protocol'
 import type { ZoneKinds } from '../loom/marks.ts'
 
-export type AnswerKey = 'none' | 'retry' | 'index' | 'token' | 'proxy' | 'batch' | 'sticky' | 'active'
+type VaultKey = 'retry' | 'index' | 'token' | 'proxy' | 'batch' | 'sticky'
+type OpenBaoKey = 'disable' | 'strong' | 'shared' | 'forward' | 'fail' | 'await' | 'wait'
+export type AnswerKey = 'none' | 'active' | VaultKey | OpenBaoKey
 
 export interface Answer {
   readonly key: AnswerKey
@@ -12,13 +14,14 @@ export interface Answer {
   /** Ends the sentence "When standbys are 1.5 s behind ...". */
   readonly who: string
   /** As `compare --only` takes it. */
-  readonly mitigation: ChangeName
+  readonly mitigation: string
   readonly text: string
   /** Where the simulation is simpler than what it stands for. */
   readonly limits?: string
   readonly zones: ZoneKinds
 }
 
+/** Those of Vault. */
 export const ANSWERS: readonly Answer[] = [
   {
     key: 'none',
@@ -95,8 +98,101 @@ export const ANSWERS: readonly Answer[] = [
   },
 ]
 
-export function answerOf(key: string): Answer {
-  const answer = ANSWERS.find((one) => one.key === key)
+const STALE: ZoneKinds = { token: 'fwd', write: 'old' }
+const FORWARDED: ZoneKinds = { token: 'fwd', write: 'fwd' }
+const REFUSED: ZoneKinds = { token: 'bad', write: 'bad' }
+
+const OPENBAO_ANSWERS: readonly Answer[] = [
+  {
+    key: 'none',
+    title: 'Do nothing',
+    subtitle: 'bao, hvac, the Go client as it comes',
+    who: 'and clients do nothing about it',
+    mitigation: 'none',
+    text: 'A standby answers from its own state, without a warning. A changed secret has its old value there, and a new one is a 404.',
+    zones: STALE,
+  },
+  {
+    key: 'active',
+    title: 'Active node only',
+    subtitle: 'a health check of the load balancer',
+    who: 'and only the active node is asked',
+    mitigation: 'active-only',
+    text: 'The load balancer sends every request to the active node, which has every write.',
+    zones: STALE,
+  },
+  {
+    key: 'disable',
+    title: 'No reads on standbys',
+    subtitle: 'disable_standby_reads on the servers',
+    who: 'and forward every request',
+    mitigation: 'disable-standby-reads',
+    text: 'A standby sends every request on to the active node. It works for every client.',
+    zones: FORWARDED,
+  },
+  {
+    key: 'strong',
+    title: 'Strong consistency',
+    subtitle: 'a Go client for each job',
+    who: 'and each job has a strongly consistent client',
+    mitigation: 'go-strong',
+    text: 'The client sends the index of its last response. A standby that lacks it waits for 25 ms, and then forwards.',
+    zones: FORWARDED,
+  },
+  {
+    key: 'shared',
+    title: 'The same, shared',
+    subtitle: 'one Go client for all jobs',
+    who: 'and all jobs share one Go client',
+    mitigation: 'go-strong-shared',
+    text: 'The client keeps the last index that it got, not the highest. The more jobs overlap, the more often one loses the index of its write.',
+    zones: FORWARDED,
+  },
+  {
+    key: 'forward',
+    title: 'Index, and forward',
+    subtitle: 'forward-active-node: Go, hvac, curl',
+    who: 'and clients ask them to forward',
+    mitigation: 'index-forward',
+    text: 'The client sends X-Vault-Index. A standby that lacks it forwards the request at once.',
+    zones: FORWARDED,
+  },
+  {
+    key: 'fail',
+    title: 'Index, and retry',
+    subtitle: 'fail: Go, 2 retries',
+    who: 'and clients send X-Vault-Index and retry',
+    mitigation: 'index-retry',
+    text: 'A standby that lacks the index answers 429, and the client tries again after a second. Two retries outlast 2 s of lag.',
+    zones: REFUSED,
+  },
+  {
+    key: 'await',
+    title: 'Index, and wait',
+    subtitle: 'await-state, with the default of 25 ms',
+    who: 'and clients ask them to wait',
+    mitigation: 'await-state',
+    text: 'The default wait is shorter than the lag of a healthy standby. After it comes a 429, which only the Go client retries.',
+    zones: REFUSED,
+  },
+  {
+    key: 'wait',
+    title: 'Index, and wait longer',
+    subtitle: 'await-state for 1 s, then forward',
+    who: 'and wait up to 1 s for an index',
+    mitigation: 'await-state+longer-wait',
+    text: 'A standby holds the request until it has the index, and then answers it. After a second, it forwards instead.',
+    zones: FORWARDED,
+  },
+]
+
+export const listAnswers = (dialect: DialectName | undefined): readonly Answer[] =>
+  dialect === 'openbao' ? OPENBAO_ANSWERS : ANSWERS
+
+/** An answer of the other dialect stands for the first. */
+export function answerOf(key: AnswerKey, dialect: DialectName | undefined): Answer {
+  const answers = listAnswers(dialect)
+  const answer = answers.find((one) => one.key === key) ?? answers[0]
   if (answer === undefined) throw new Error(`unknown answer ${key}`)
   return answer
 }

@@ -1,6 +1,7 @@
 /** Reads the workload of a task, and prepares it as `compare` does. */
 
 import { prepareWorkload, WORKLOADS, type Workload } from '@fourtwelve/comparison'
+import type { DialectName } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Scenario, type Setting } from '@fourtwelve/scenario'
 import { withLag } from '../lag/with-lag.ts'
 
@@ -12,11 +13,19 @@ export interface WorkloadSource {
   readonly scenario: string | { readonly written: Scenario } | Workload | null
   /** They apply to a text and to a built-in workload. */
   readonly settings?: readonly Setting[]
+  /** It applies like a setting. */
+  readonly dialect?: DialectName | undefined
   /** The median lag in milliseconds: a distribution is scaled. Absent: as in the scenario. */
   readonly lag?: number | undefined
 }
 
-export function readWorkload({ scenario, settings = [], lag }: WorkloadSource): ReturnType<typeof prepareWorkload> {
+export function readWorkload({
+  scenario,
+  settings: given = [],
+  dialect,
+  lag,
+}: WorkloadSource): ReturnType<typeof prepareWorkload> {
+  const settings: readonly Setting[] = dialect === undefined ? given : [...given, ['dialect', dialect]]
   const source = scenario ?? 'job'
   if (typeof source !== 'string')
     return 'written' in source ? prepareWorkload(withLag(source.written, lag), []) : { scenario: withLag(source, lag) }
