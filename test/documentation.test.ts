@@ -118,6 +118,7 @@ const TOPICS: Readonly<Record<string, readonly number[]>> = {
   'Failover and recovery': [21, 22, 23, 24, 25, 27, 28, 30, 31],
   'Several clusters': [43, 44, 45, 46, 47, 48],
   'Consul and the Community edition': [14, 15],
+  OpenBao: [50, 51, 52],
 }
 const SCENARIO_FILES = readdirSync(join(ROOT, 'scenarios')).filter((file) => file.endsWith('.yaml'))
 
@@ -135,7 +136,7 @@ const results = (name: string): ReturnType<typeof readResult<{ sections: readonl
 
 function measuredOn(name: string): string {
   const { date, machine } = results(name)
-  const script = ['package', 'probe', 'failover'].includes(name) ? `bench:${name}` : name
+  const script = ['package', 'probe', 'failover', 'twin'].includes(name) ? `bench:${name}` : name
   const hardware = `${machine.cores} cores (${machine.cpu})`
   return `\`npm run ${script}\` measured this on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}:`
 }

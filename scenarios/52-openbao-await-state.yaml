@@ -1,0 +1,32 @@
+# A healthy standby of OpenBao learns of a commit within 50 to 100 ms.
+question: Does X-Vault-Inconsistent await-state make a standby of OpenBao wait for my write?
+answer:
+  Only for about 25 ms by default, which is less than the lag of a healthy standby. Then it returns 429. Raise
+  consistency_max_index_wait, or send forward-active-node as a second line of the header.
+dialect: openbao
+topology: { standbys: 1 }
+lag: 75ms
+given:
+  secrets: { secret/data/app: { color: blue } }
+steps:
+  - { node: n0, put: secret/data/app, body: { data: { color: red } }, save: { written: index }, expect: 200 }
+  - node: n1
+    get: secret/data/app
+    index: written
+    inconsistent: await-state
+    expect: { status: 429, after: 25ms }
+    note: the wait is over before the write arrives
+  - node: n1
+    get: secret/data/app
+    index: written
+    inconsistent: [await-state, forward-active-node]
+    expect: { status: 200, served_by: n0, after: 25ms, body: { data.data.color: red } }
+    note: as the Go client sends it with DefaultStrongConsistency
+  - node: n1
+    get: secret/data/app
+    index: written
+    inconsistent: await-state
+    expect: { status: 200, served_by: n1, body: { data.data.color: red } }
+    note: the write arrives during this wait
+expect:
+  must_happen: [forwarded == 1]
