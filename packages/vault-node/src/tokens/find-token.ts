@@ -7,7 +7,7 @@
 
 import { BATCH_PREFIX, openBatchToken, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import { namespacePathOf } from '../namespaces/namespace.ts'
-import { decodeToken } from '../records/consistent-token.ts'
+import { decodeToken, tokenCrypto } from '../records/consistent-token.ts'
 import type { Lease } from '../records/lease.ts'
 import {
   expireTimeOf,
@@ -84,7 +84,7 @@ export function findByAccessor(
 
 /** Of the id in a consistent token, or of the text itself. */
 const saltedIdOf = (node: NodeState, crypto: CryptoPort, presented: string): string =>
-  decodeToken(node.tokenCache, crypto, presented).saltedId
+  decodeToken(node.tokenCache, tokenCrypto(node, crypto), presented).saltedId
 
 /** A batch token contains its entry. Its parent, if it has one, must be valid on this node. */
 function findBatchToken(node: NodeState, crypto: CryptoPort, now: Micros, presented: string): TokenLookup {

@@ -168,8 +168,10 @@ function withVersion(
   const full = number - before.oldestVersion >= kept
   const pruneFrom = full ? number - kept : 0
   const versions: Record<string, VersionMetadata> = {}
-  for (const [version, metadata] of Object.entries(before.versions))
-    if (Number(version) > pruneFrom) versions[version] = metadata
+  for (let version = Math.max(before.oldestVersion, pruneFrom + 1); version < number; version++) {
+    const metadata = before.versions[version]
+    if (metadata !== undefined) versions[version] = metadata
+  }
   versions[number] = added
   const after: SecretMetadata = {
     ...before,
