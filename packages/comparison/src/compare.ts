@@ -3,6 +3,7 @@
  * numbers, so that a difference comes from the mitigation.
  */
 
+import { micros, type Micros } from '@fourtwelve/protocol'
 import { JOBS_MIN } from './fit-jobs.ts'
 import { findLagLimit, type IsEnough, type LagLimit } from './lag-limit.ts'
 import { isBaseline, isContender, tryMitigation, type Mitigation } from './mitigation.ts'
@@ -85,9 +86,17 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
     return { mitigation: candidate.mitigation, totals, limit }
   }
   const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> => findLimit(candidate, false, isEnough)
+  const today = candidates.find(({ mitigation }) => isBaseline(mitigation))?.sample(runs)
+  const preview = async ({ sample }: Candidate, first: number): Promise<readonly Micros[] | null> => {
+    if (first >= runs || today === undefined || !hasEqualJobs(workload)) return null
+    const [{ jobs }, { times, strata }] = await Promise.all([today, sample(first)])
+    return strata === undefined ? [...Array<Micros>(jobs - times.length).fill(micros(0)), ...times] : null
+  }
   const [measured, [control, withFaults]] = await Promise.all([
-    onlyMain ? measureShortlist(candidates, workload, { measure, screen }) : Promise.all(candidates.map(measure)),
-    playControls(workload, candidates.find(({ mitigation }) => isBaseline(mitigation))?.sample(runs), simulate),
+    onlyMain
+      ? measureShortlist(candidates, workload, { measure, screen, preview })
+      : Promise.all(candidates.map(measure)),
+    playControls(workload, today, simulate),
   ])
   const results = rank(measured)
   return {
@@ -101,6 +110,10 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
     recommendation: control.failed > 0 ? null : recommend(results, workload),
   }
 }
+
+/** Elsewhere, a slow mitigation may finish fewer jobs than another. */
+const hasEqualJobs = ({ cooldown, clients }: Workload): boolean =>
+  cooldown === 0 && clients.every(({ arrival }) => arrival.kind !== 'closed')
 
 /** Plays the jobs without lag, and then with the faults alone, unless none of them fails today. */
 async function playControls(
@@ -151,11 +164,9 @@ async function countRuns(workload: Workload, candidates: readonly Candidate[], i
   const deciding = (contenders.length > 0 ? contenders : candidates).toSorted(
     (a, b) => addEffort(a, workload) - addEffort(b, workload),
   )
-  // Elsewhere, a slow mitigation may finish fewer jobs.
-  const hasEqualJobs = workload.cooldown === 0 && workload.clients.every(({ arrival }) => arrival.kind !== 'closed')
   const batch = isLazy ? WITNESSES : deciding.length
   const needsMore = async (runs: number): Promise<boolean> => {
-    const isLast = hasEqualJobs && runs >= RUNS_FOR_RANKING_MAX
+    const isLast = hasEqualJobs(workload) && runs >= RUNS_FOR_RANKING_MAX
     for (let count = isLazy && isLast ? 1 : batch; ; count += batch) {
       const played = await Promise.all(
         deciding.slice(0, count).map(async ({ mitigation, sample }) => ({ mitigation, totals: await sample(runs) })),
@@ -163,7 +174,7 @@ async function countRuns(workload: Workload, candidates: readonly Candidate[], i
       const jobs = Math.min(...played.map(({ totals }) => totals.jobs))
       const mayGrow = runs < RUNS_FOR_RANKING_MAX && jobs < JOBS_MAX
       if ((jobs < JOBS_MIN && runs < JOBS_MIN) || (mayGrow && isUncertain(rank(played)))) return true
-      if (count >= deciding.length || (hasEqualJobs && !mayGrow)) return false
+      if (count >= deciding.length || (hasEqualJobs(workload) && !mayGrow)) return false
     }
   }
   let runs = inRound

@@ -35,14 +35,14 @@ export type IsEnough = (limit: LagLimit) => boolean
 
 /**
  * `jobTime` is how long a job takes without lag. The search ends early, with an upper bound of the limit, as soon as
- * `isEnough` rejects that bound.
+ * `isEnough` says the same of all that the limit may still be.
  */
 export async function findLagLimit(
   scenario: Scenario,
   jobTime: Micros,
   holds: Holds,
   run: RunWorkload,
-  isEnough: IsEnough = () => true,
+  isEnough?: IsEnough,
 ): Promise<LagLimit> {
   const holdsAt = async (lag: number): Promise<boolean> =>
     holds(await run(planUnluckyJobs(scenario, jobTime, micros(lag))))
@@ -50,7 +50,7 @@ export async function findLagLimit(
   let [good, bad] = [-1, STEPS.length]
   while (bad - good > 1) {
     const bound = STEPS[bad - 1] ?? micros(0)
-    if (!isEnough(bound)) return bound
+    if (isEnough !== undefined && isEnough(bound) === isEnough(STEPS[good] ?? micros(0))) return bound
     const middle = Math.floor((good + bad) / 2)
     if (await holdsAt((STEPS[middle] ?? 0) * JUST_BELOW)) good = middle
     else bad = middle

@@ -3,7 +3,7 @@
  * they could still have. One that loses even so, to a flawless result, would also lose if it were measured.
  */
 
-import { micros } from '@fourtwelve/protocol'
+import { micros, type Micros } from '@fourtwelve/protocol'
 import type { IsEnough, LagLimit } from './lag-limit.ts'
 import { isBaseline, type Mitigation } from './mitigation.ts'
 import { rank } from './rank.ts'
@@ -14,40 +14,55 @@ import type { Workload } from './workload.ts'
 interface Measuring<Candidate> {
   /** Plays the sample, and finds the limit. */
   measure(candidate: Candidate): Promise<ComparedMitigation>
-  /** Plays only a few unlucky jobs. Returns their limit, or an upper bound of it that `isEnough` rejects. */
+  /** Plays only a few unlucky jobs. Returns an upper bound of their limit, of which `isEnough` says the same. */
   screen(candidate: Candidate, isEnough: IsEnough): Promise<LagLimit>
+  /** Plays the first runs. Returns a time for each job of the sample, 0 where it is unknown. Null: play all runs. */
+  preview(candidate: Candidate, runs: number): Promise<readonly Micros[] | null>
 }
 
-/** One job that takes no time and no work. */
-const PERFECT: JobTotals = { ...NO_JOBS, jobs: 1, times: [micros(0)] }
+interface Assumed extends ComparedMitigation {
+  /** The number of measurements so far: the screening, then one run after the other. */
+  readonly steps: number
+}
 
-const assumeBest = ({ mitigation }: { readonly mitigation: Mitigation }, limit: LagLimit): ComparedMitigation => ({
-  mitigation,
-  totals: PERFECT,
-  limit,
-})
+const isAssumed = (result: ComparedMitigation): result is Assumed => 'steps' in result
 
-const isAssumed = ({ totals }: ComparedMitigation): boolean => totals === PERFECT
+/** Jobs that all succeed and cause no work. */
+const assumePerfect = (times: readonly Micros[]): JobTotals => ({ ...NO_JOBS, jobs: times.length, times })
 
 /** Returns measured results only, in the order of `candidates`. */
 export async function measureShortlist<Candidate extends { readonly mitigation: Mitigation }>(
   candidates: readonly Candidate[],
   workload: Workload,
-  { measure, screen }: Measuring<Candidate>,
+  { measure, screen, preview }: Measuring<Candidate>,
 ): Promise<readonly ComparedMitigation[]> {
-  let rows = candidates.map((candidate) => ({ candidate, result: assumeBest(candidate, 'any'), isScreened: false }))
+  const learnMore = async (candidate: Candidate, assumed: Assumed): Promise<Assumed | ComparedMitigation> => {
+    const next = { ...assumed, steps: assumed.steps + 1 }
+    if (assumed.steps === 0)
+      return { ...next, limit: await screen(candidate, (limit) => judge({ ...assumed, limit }, workload) === 'safe') }
+    const times = await preview(candidate, assumed.steps)
+    return times === null ? measure(candidate) : { ...next, totals: assumePerfect(times) }
+  }
+  let rows = candidates.map((candidate) => {
+    const best: Assumed = {
+      mitigation: candidate.mitigation,
+      totals: assumePerfect([micros(0)]),
+      limit: 'any',
+      steps: 0,
+    }
+    return { candidate, result: best as ComparedMitigation }
+  })
   for (;;) {
     const results = rows.map(({ result }) => result)
     const { leading, needed } = findOpen(results, workload)
     if (leading.size + needed.size === 0) return results.filter((result) => !isAssumed(result))
     rows = await Promise.all(
-      rows.map(async (row) => {
-        const { candidate, result, isScreened } = row
-        if (needed.has(result) || (leading.has(result) && isScreened))
-          return { ...row, result: await measure(candidate) }
-        if (!leading.has(result)) return row
-        const isSafe: IsEnough = (limit) => judge(assumeBest(candidate, limit), workload) === 'safe'
-        return { candidate, result: assumeBest(candidate, await screen(candidate, isSafe)), isScreened: true }
+      rows.map(async ({ candidate, result }) => {
+        if (needed.has(result)) return { candidate, result: await measure(candidate) }
+        return {
+          candidate,
+          result: isAssumed(result) && leading.has(result) ? await learnMore(candidate, result) : result,
+        }
       }),
     )
   }

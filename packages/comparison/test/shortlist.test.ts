@@ -36,6 +36,8 @@ it('gives the advice of all results, whatever they are', async () => {
       const short = await measureShortlist(results, workload, {
         measure: async (result) => result,
         screen: async ({ unluckyLimit }) => unluckyLimit,
+        preview: async ({ totals: { times } }, runs) =>
+          runs > 1 ? null : [...Array(100 - times.length).fill(0), ...times.map((time) => 0.95 * time)],
       })
       const advise = (known) => withoutLosers({ recommendation: recommend(rank(known), workload) })
       expect(advise(short)).toEqual(advise(results))
