@@ -35,7 +35,21 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   server: ['cluster', 'files', 'http', 'live', 'page', 'protocol', 'report', 'runner', 'scenario', 'simulation'],
   grader: ['client', 'cluster', 'comparison', 'files', 'http', 'protocol', 'report', 'server'],
   importer: ['client', 'comparison', 'files', 'probe', 'protocol', 'report', 'runner', 'scenario'],
+  against: [
+    'cluster',
+    'comparison',
+    'files',
+    'probe',
+    'protocol',
+    'report',
+    'runner',
+    'scenario',
+    'simulation',
+    'vault-formats',
+    'vault-node',
+  ],
   fourtwelve: [
+    'against',
     'grader',
     'importer',
     'explain',
@@ -61,6 +75,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 const IMPURE = new Set([
+  'against',
   'grader',
   'page',
   'live',

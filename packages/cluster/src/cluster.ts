@@ -34,6 +34,8 @@ export interface Cluster {
   after(delay: Micros, then: () => void): void
   /** Sends a request to a node. `id` numbers the attempts of the whole run, from 1; log entries name it. */
   send(node: NodeId, id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
+  /** For a real cluster, whose `state` has no positions: waits until the node has caught up, or says why it has not. */
+  awaitApplied?(node: NodeId, done: (problem: string | null) => void): void
   inject(fault: Fault): void
   state(): readonly NodeStatus[]
   /** Adds a record of a client to the history. The cluster adds its own. */

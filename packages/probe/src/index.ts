@@ -1,7 +1,17 @@
 /** Connects to a real Vault or OpenBao, and measures its lag. */
 
-export { createEndpoint, describeReply, type Endpoint } from './connection/endpoint.ts'
-export { readConnectionSettings, readCredentials } from './connection/settings.ts'
+export {
+  createEndpoint,
+  describeReply,
+  type Endpoint,
+  type Failure,
+  type Reply,
+  type Request,
+} from './connection/endpoint.ts'
+export { readConnectionSettings, readCredentials, type Credentials, type Environment } from './connection/settings.ts'
+export { encodePath } from './measure/canary-path.ts'
+export { discoverCluster, LOOKS } from './measure/discover.ts'
+export { OWN_ANSWER, readStatus, type Server, type Target } from './measure/status.ts'
 export {
   DEFAULT_RATE,
   DURATION_DAYS_MAX,

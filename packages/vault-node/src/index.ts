@@ -25,6 +25,9 @@ export { isPermitted } from './is-permitted.ts'
 export { convertLegacyState } from './legacy-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
 export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'
+export { decodePolicyText, parsePolicy } from './policy/parse-policy.ts'
+export { byPriority, matchesPath, pathPattern } from './policy/path-pattern.ts'
+export type { PathRule } from './policy/policy.ts'
 export { epochIn, epochOf } from './records/consistent-token.ts'
 export {
   followedPrimary,

@@ -1,5 +1,6 @@
 /** The options of `fourtwelve run`. */
 
+import { RATE_MAX, RATE_MIN } from '@fourtwelve/against/load'
 import type { Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/files'
 import { InvalidArgumentError } from 'commander'
@@ -17,12 +18,19 @@ export interface RunOptions {
   readonly trace?: true
   readonly updateExpected?: true
   readonly live?: true
+  /** Each has one address, or several with commas. */
+  readonly against?: readonly string[]
+  readonly yes?: true
+  readonly mitigation?: string
+  readonly rate?: number
   /** `main.ts` loads it before the modules that it changes. */
   readonly mutant?: string
 }
 
 /** Throws UserError if options exclude each other. */
-export function checkRunOptions({ live, mutant, seed, set, twice, updateExpected }: RunOptions): void {
+export function checkRunOptions(options: RunOptions): void {
+  const { live, mutant, seed, set, twice, updateExpected } = options
+  checkAgainst(options)
   if (mutant !== undefined && (live === true || updateExpected === true)) {
     throw new UserError('--mutant cannot be used with --live or --update-expected')
   }
@@ -34,6 +42,31 @@ export function checkRunOptions({ live, mutant, seed, set, twice, updateExpected
       '--update-expected cannot be used with --seed, --set or --dialect: golden files are for the files as they are',
     )
   }
+}
+
+function checkAgainst(options: RunOptions): void {
+  const find = (...keys: readonly (keyof RunOptions)[]): string | undefined =>
+    keys.find((key) => options[key] !== undefined)?.replace('updateExpected', 'update-expected')
+  if (options.against === undefined) {
+    const lone = find('yes', 'mitigation', 'rate')
+    if (lone !== undefined) throw new UserError(`--${lone} is for --against: add that, or remove it`)
+    return
+  }
+  const recording = find('history', 'trace', 'report')
+  if (recording !== undefined)
+    throw new UserError(
+      `--against cannot be used with --${recording}, because a real server does not tell what its nodes do: use --json or --junit`,
+    )
+  const other = find('live', 'twice', 'mutant', 'updateExpected')
+  if (other !== undefined) throw new UserError(`--against cannot be used with --${other}`)
+}
+
+export const readAddresses = (text: string, before: readonly string[] = []): readonly string[] => [...before, text]
+
+export function readRate(text: string): number {
+  const rate = Number(/^(\d+)(?:\/s)?$/.exec(text)?.[1])
+  if (rate >= RATE_MIN && rate <= RATE_MAX) return rate
+  throw new InvalidArgumentError(`Use an integer from ${RATE_MIN} to ${RATE_MAX}.`)
 }
 
 export function readSeed(text: string): number {

@@ -1,5 +1,6 @@
 /** `fourtwelve run FILE...` */
 
+import { DEFAULT_RATE } from '@fourtwelve/against/load'
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { junitXml, truncate } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/files'
@@ -13,7 +14,14 @@ import { openReport, writeReport } from '../page/write-page.ts'
 import type { Io, TextSink } from '../terminal/io.ts'
 import { runFile, type FileResult } from './run-file.ts'
 import { expandShipped } from '../inputs/shipped-scenarios.ts'
-import { checkRunOptions, readSeed, readSetting, type RunOptions } from '../inputs/run-options.ts'
+import {
+  checkRunOptions,
+  readAddresses,
+  readRate,
+  readSeed,
+  readSetting,
+  type RunOptions,
+} from '../inputs/run-options.ts'
 
 const NAME_WIDTH = Math.max(...Object.keys(CLIENT_PRESETS).map((name) => name.length))
 
@@ -23,6 +31,9 @@ Examples:
   $ fourtwelve run scenarios/01*.yaml            one of this package, in any directory
   $ fourtwelve run *.yaml --junit report.xml
   $ fourtwelve run scenario.yaml --seed 7 --set lag=2s --set clients.ci.mitigation=go --json
+  $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
+
+--against writes to a real cluster, below a prefix of its own, and removes it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It exits with 1 if something remains.
 
 Mitigations of a client:
 ${Object.entries(CLIENT_PRESETS)
@@ -45,6 +56,18 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--live', 'run on a live cluster in real time, over HTTP')
+    .option(
+      '--against <address,...>',
+      'also play on a real Vault or OpenBao: every node, or a load balancer',
+      readAddresses,
+    )
+    .option('--yes', 'with --against: agree to its plan without a question')
+    .option('--mitigation <name>', 'with --against: play with this mitigation of compare')
+    .option(
+      '--rate <n>',
+      `with --against: the most requests a second to each address (default: ${DEFAULT_RATE})`,
+      readRate,
+    )
     .option('--verbose', 'print the whole report of each scenario')
     .option('--json', 'print one line of JSON for each file')
     .option('--report <file>', 'write a page that shows the run, and works offline')
@@ -62,6 +85,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
 
 async function run(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
   checkRunOptions(options)
+  if (options.against !== undefined) return (await import('./against.ts')).runAgainst(files, options, io)
   if (options.mutant !== undefined) {
     ;(await import('../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
   }

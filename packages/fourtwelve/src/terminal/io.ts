@@ -40,9 +40,11 @@ export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>
   /**
    * Resolves at SIGINT, SIGTERM or SIGHUP, and with SIGTERM when the npx or npm that started this command has ended.
-   * Another signal at least a second later exits at once.
+   * Another signal at least a second later exits at once, unless `mayExit` returns false.
    */
-  readonly untilSignal: () => Promise<NodeJS.Signals>
+  readonly untilSignal: (mayExit?: () => boolean) => Promise<NodeJS.Signals>
+  /** Prints a question to standard error, and reads a line. Absent unless standard input is a terminal. */
+  readonly ask?: (question: string) => Promise<string>
   /** Monotonic, in milliseconds. */
   now(): number
 }

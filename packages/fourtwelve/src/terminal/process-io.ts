@@ -13,6 +13,7 @@ import {
 } from '@fourtwelve/files'
 import { closeSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { isatty } from 'node:tty'
 import { EXIT } from './exit-codes.ts'
 import type { Output, Io, TextSink } from './io.ts'
 
@@ -43,6 +44,7 @@ export function nodeIo(): Io {
     },
     readInputChunks: () => process.stdin,
     untilSignal,
+    ...(isatty(0) ? { ask } : {}),
     env: process.env,
     now: () => performance.now(),
   }
@@ -58,13 +60,16 @@ const isStartedByNpm = (): boolean => process.env['npm_lifecycle_script']?.inclu
 /** A terminal and its shell may both forward one Ctrl-C. Signals within this time count as one. */
 const SAME_SIGNAL_MS = 1_000
 
-function untilSignal(): Promise<NodeJS.Signals> {
+function untilSignal(mayExit: () => boolean = () => true): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     let first: number | null = null
     const onSignal = (signal: NodeJS.Signals): void => {
       const now = performance.now()
       first ??= now
-      if (now - first > SAME_SIGNAL_MS) process.exit(EXIT.interrupted)
+      if (now - first > SAME_SIGNAL_MS) {
+        if (mayExit()) process.exit(EXIT.interrupted)
+        first = now
+      }
       resolve(signal)
     }
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal)
@@ -75,6 +80,17 @@ function untilSignal(): Promise<NodeJS.Signals> {
       resolve('SIGTERM')
     }, PARENT_CHECK_MS).unref()
   })
+}
+
+async function ask(question: string): Promise<string> {
+  const lines = (await import('node:readline')).createInterface({ input: process.stdin })
+  process.stderr.write(question)
+  try {
+    for await (const line of lines) return line
+    return ''
+  } finally {
+    lines.close()
+  }
 }
 
 const outputOf = (stream: NodeJS.WriteStream): Output => ({

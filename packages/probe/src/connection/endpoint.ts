@@ -7,6 +7,7 @@
  * - Nothing that it returns contains the token, even if the server repeats it.
  */
 
+import type { Method } from '@fourtwelve/protocol'
 import { oneLine, truncate } from '@fourtwelve/report/text'
 import { Agent, request as requestHttp, type IncomingMessage } from 'node:http'
 import { Agent as TlsAgent, request as requestHttps } from 'node:https'
@@ -18,15 +19,19 @@ const RESPONSE_BYTES_MAX = 2 ** 20
 const ERROR_LENGTH_MAX = 200
 
 export interface Request {
-  readonly method: 'GET' | 'POST' | 'DELETE'
+  readonly method: Exclude<Method, 'LIST'>
   /** Below `/v1/`, and encoded. */
   readonly path: string
-  readonly headers?: Readonly<Record<string, string>>
+  /** A list is sent as several lines. */
+  readonly headers?: Readonly<Record<string, string | string[]>>
   readonly body?: object
   readonly credentials?: Credentials
   /** A load balancer for TCP keeps a connection on one node. */
   readonly isNewConnection?: boolean
   readonly signal?: AbortSignal | undefined
+  readonly timeoutMs?: number
+  /** If it says so when the request's turn comes, the request is not sent. Unlike `signal`, it cuts none short. */
+  readonly isObsolete?: () => boolean
 }
 
 /** The server has answered at some time between these two, which are from `performance.now`. */
@@ -41,6 +46,8 @@ export interface Reply extends Timed {
   readonly body: Readonly<Record<string, unknown>>
   /** The header `X-Vault-Index`. */
   readonly index: string | null
+  readonly retryAfter: string | null
+  readonly location: string | null
 }
 
 export interface Failure {
@@ -70,7 +77,8 @@ export function createEndpoint(address: string, tls: TlsSettings, rate: number):
   return {
     address,
     async send(request) {
-      await waitForTurn()
+      await waitForTurn(request)
+      if (request.isObsolete?.() === true) return { error: 'it was not sent' }
       requests += 1
       try {
         return await exchange(address, request.isNewConnection === true ? fresh : kept, request)
@@ -86,25 +94,26 @@ export function createEndpoint(address: string, tls: TlsSettings, rate: number):
   }
 }
 
-function limitRate(rate: number): () => Promise<void> {
+function limitRate(rate: number): (request: Request) => Promise<void> {
   const begins: number[] = []
   let queue = Promise.resolve()
-  const takeTurn = async (): Promise<void> => {
+  const takeTurn = async ({ isObsolete }: Request): Promise<void> => {
+    if (isObsolete?.() === true) return
     const due = begins.length < rate ? 0 : (begins.shift() ?? 0) + 1000
     while (performance.now() < due) await sleep(due - performance.now())
     begins.push(performance.now())
   }
-  return () => (queue = queue.then(takeTurn))
+  return (request) => (queue = queue.then(() => takeTurn(request)))
 }
 
 async function exchange(address: string, agent: Agent, request: Request): Promise<Reply> {
-  const { method, path, body, credentials, signal } = request
+  const { method, path, body, credentials, signal, timeoutMs = RESPONSE_MS_MAX } = request
   const isTls = agent instanceof TlsAgent
   const headers = {
     'User-Agent': 'fourtwelve',
     'X-Vault-Request': 'true',
     ...request.headers,
-    ...(body === undefined ? {} : { 'Content-Type': 'application/json' }),
+    ...(body === undefined ? {} : { 'Content-Type': `application/${method === 'PATCH' ? 'merge-patch+' : ''}json` }),
     ...(credentials === undefined ? {} : { 'X-Vault-Token': credentials.token }),
     ...(typeof credentials?.namespace === 'string' ? { 'X-Vault-Namespace': credentials.namespace } : {}),
   }
@@ -115,10 +124,7 @@ async function exchange(address: string, agent: Agent, request: Request): Promis
     if (socket.connecting)
       socket.prependOnceListener(isTls ? 'secureConnect' : 'connect', () => (sentAt = performance.now()))
   })
-  const timer = setTimeout(
-    () => outgoing.destroy(new Error(`no response in ${RESPONSE_MS_MAX / 1000}s`)),
-    RESPONSE_MS_MAX,
-  )
+  const timer = setTimeout(() => outgoing.destroy(new Error(`no response in ${timeoutMs / 1000}s`)), timeoutMs)
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.on('response', resolve).on('error', reject)
@@ -128,9 +134,17 @@ async function exchange(address: string, agent: Agent, request: Request): Promis
     })
     const receivedAt = performance.now()
     const parsed = parseBody(await readBody(response), credentials?.token)
-    const index = response.headers['x-vault-index']
+    const { 'x-vault-index': index, 'retry-after': retryAfter = null, location = null } = response.headers
     const status = response.statusCode ?? 0
-    return { status, body: parsed, index: typeof index === 'string' ? index : null, sentAt, receivedAt }
+    return {
+      status,
+      body: parsed,
+      index: typeof index === 'string' ? index : null,
+      retryAfter,
+      location,
+      sentAt,
+      receivedAt,
+    }
   } finally {
     clearTimeout(timer)
   }

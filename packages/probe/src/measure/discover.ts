@@ -35,7 +35,7 @@ export async function discoverCluster(endpoints: readonly Endpoint[], signal: Ab
   const server = first.answer
   const foreign = unsealed.find(({ answer }) => answer.clusterId !== server.clusterId)
   if (foreign !== undefined)
-    throw new UserError(`${first.address} and ${foreign.address} belong to different clusters: probe one at a time`)
+    throw new UserError(`${first.address} and ${foreign.address} belong to different clusters: give those of one`)
   const targets = found.map(async ({ endpoint, answer }): Promise<Target> => {
     const isAlone = endpoints.length === 1
     if ('error' in answer) return { endpoint, isShared: isAlone, hasLeaderPath: true }

@@ -129,8 +129,11 @@ export function runSteps(
       case 'wait-until-applied': {
         const node = nodeOfRole(step.node, cluster.state())
         if (node === null) return end(`wait until ${step.node} has caught up`, noNode(step.node))
+        const endWait = (problem: string | null): void =>
+          end(`wait until ${node} has caught up`, problem === null ? {} : failed(problem))
+        if (cluster.awaitApplied !== undefined) return cluster.awaitApplied(node, endWait)
         return pollUntil(cluster, hasApplied(cluster, node), APPLIED_TIMEOUT, (isApplied) =>
-          end(`wait until ${node} has caught up`, isApplied ? {} : failed(notApplied(node))),
+          endWait(isApplied ? null : notApplied(node)),
         )
       }
       case 'wait-until-active': {

@@ -1,0 +1,117 @@
+/** Decides, before any request, whether a scenario may be played on a real cluster, and what it will create there. */
+
+import { UserError } from '@fourtwelve/files'
+import { formatDuration, micros, seconds, type Micros, type JsonValue, type VaultRequest } from '@fourtwelve/protocol'
+import { givenRequests } from '@fourtwelve/runner'
+import {
+  describeFault,
+  describeFaultRow,
+  initialValues,
+  requestOf,
+  sumPlannedTime,
+  type RequestTemplate,
+  type Scenario,
+} from '@fourtwelve/scenario'
+import { Layout } from '../sandbox/layout.ts'
+import { Refusal } from '../sandbox/refusal.ts'
+import { listIssued, moveRequest } from '../sandbox/sandbox.ts'
+import { createState, ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
+
+export const RUN_SECONDS_MAX = 1_800
+/** A run is stopped so long after its planned end. */
+export const OVERTIME_SECONDS_MAX = 300
+/** Tokens last so much longer than the planned run, for its overtime and for the setup. */
+const TOKEN_MARGIN_SECONDS = 600
+const REFUSALS_SHOWN_MAX = 8
+/** It stands for a value that only the run knows. No name of a mount or a policy may have a tilde. */
+const UNKNOWN = '~saved'
+
+export interface Plan {
+  readonly scenario: Scenario
+  readonly layout: Layout
+  /** What the user's token sends for the scenario. */
+  readonly ofUser: readonly (Moved & Pick<VaultRequest, 'method'>)[]
+  readonly hasBatchTokens: boolean
+  /** How long the run takes if every request is answered at once. */
+  readonly time: Micros
+}
+
+/** Throws UserError with all that is refused. */
+export function checkScenario(scenario: Scenario): Plan {
+  const pauses = scenario.clients.map(({ flow }) => flow.reduce((sum, { pause }) => sum + pause, 0))
+  const time = micros(sumPlannedTime(scenario) + Math.max(0, ...pauses))
+  const layout = new Layout(Math.ceil(time / seconds(60)) * 60 + TOKEN_MARGIN_SECONDS)
+  const state = createState(layout)
+  const refusals = [...checkWhole(scenario, time)]
+  const ofUser: Plan['ofUser'][number][] = []
+  let hasBatchTokens = false
+  const check = (place: string, shown: string, request: VaultRequest, isGiven: boolean): Moved | null => {
+    try {
+      const moved = moveRequest(request, state, isGiven)
+      if (moved?.sender === 'user') ofUser.push({ ...moved, method: request.method })
+      if (moved?.alias !== undefined) state.credentials.add('token', moved.alias, moved.alias)
+      hasBatchTokens ||= /type":"(?:default-)?batch"/.test(JSON.stringify(moved?.body ?? {}))
+      return moved
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error
+      refusals.push(`${place}: ${request.method} ${shown}: ${error.message}`)
+      return null
+    }
+  }
+  const checkTemplate = (place: string, template: RequestTemplate, saved: Map<string, JsonValue>): void => {
+    if (template.remoteAddress !== null) refusals.push(`${place}: remote_address: a real server sees the real address`)
+    const moved = check(place, template.path, requestOf(template, saved, ROOT), false)
+    pretendToSave(template, moved, saved, state)
+  }
+
+  for (const request of givenRequests(scenario.given))
+    check(request.place, request.path, { ...request, token: ROOT }, true)
+  const saved = initialValues(scenario, null)
+  for (const [at, step] of scenario.steps.entries()) {
+    if (step.kind === 'request') checkTemplate(`step ${at + 1}`, step.request, saved)
+    if (step.kind === 'fault' && step.fault.kind !== 'lag')
+      refusals.push(`step ${at + 1}: ${describeFault(step.fault, step.for)}: ${NO_FAULTS}`)
+  }
+  for (const { name, flow } of scenario.clients) {
+    const ofFlow = initialValues(scenario, UNKNOWN)
+    for (const [at, template] of flow.entries()) checkTemplate(`client ${name}, request ${at + 1}`, template, ofFlow)
+  }
+  if (refusals.length > 0) throw new UserError(describeRefusals(refusals))
+  layout.close()
+  return { scenario, layout, ofUser, hasBatchTokens, time }
+}
+
+const NO_FAULTS = 'it cannot inject a fault into a real cluster'
+
+function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
+  if (scenario.topology.length > 1) yield 'topology: it has several clusters, and --against plays on one'
+  if (scenario.runtime === 'simulation') yield 'runtime: it needs the exact times of a simulation'
+  if (time > seconds(RUN_SECONDS_MAX))
+    yield `it takes longer than the limit of ${formatDuration(seconds(RUN_SECONDS_MAX))}: shorten \`duration\` and the waits`
+  for (const row of scenario.faults)
+    if ((row.kind === 'once' ? [row.fault] : row.faults).some(({ kind }) => kind !== 'lag'))
+      yield `faults: ${describeFaultRow(row)}: ${NO_FAULTS}`
+}
+
+/** After a refused request, its values count as tokens and the like, so that one mistake is reported once. */
+function pretendToSave(
+  { save }: RequestTemplate,
+  moved: Moved | null,
+  saved: Map<string, JsonValue>,
+  { credentials }: SandboxState,
+): void {
+  const issued = listIssued(moved ?? { path: 'auth/token/', body: {} })
+  for (const one of save) {
+    const kind = one.from === 'body' ? issued[one.path.join('.')] : undefined
+    saved.set(one.name, kind === undefined ? UNKNOWN : credentials.add(kind, `${UNKNOWN}-${kind}`, `~${kind}`))
+  }
+}
+
+function describeRefusals(refusals: readonly string[]): string {
+  const more = refusals.length - REFUSALS_SHOWN_MAX
+  return [
+    'it cannot be played on a real cluster, and nothing was sent:',
+    ...refusals.slice(0, REFUSALS_SHOWN_MAX).map((text) => `  - ${text}`),
+    ...(more > 0 ? [`  - and ${more} more`] : []),
+  ].join('\n')
+}

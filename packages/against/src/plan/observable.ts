@@ -1,0 +1,67 @@
+/** Leaves out of a scenario what only a simulation can do or see. */
+
+import { micros } from '@fourtwelve/protocol'
+import type { MetricName, ReplyExpectation, RequestTemplate, Scenario, Step } from '@fourtwelve/scenario'
+
+/** A real server tells neither who has answered nor what it has stored. */
+const UNSEEN_METRICS: ReadonlySet<MetricName> = new Set([
+  'forwarded',
+  'on_active_node',
+  'wal_entries',
+  'storage_writes',
+  'elections',
+  'faults',
+  'faults_skipped',
+  'kills',
+  'restarts',
+  'write_outage',
+])
+
+export const isSeen = (name: MetricName): boolean => !UNSEEN_METRICS.has(name)
+
+/** The keys of an expectation that are not checked. The two times follow from the simulated lag. */
+export const listUnchecked = (expect: ReplyExpectation | null): readonly string[] =>
+  Object.entries({
+    served_by: expect?.servedBy,
+    forwarded: expect?.forwarded,
+    after: expect?.after,
+    within: expect?.within,
+  }).flatMap(([key, value]) => (value === null || value === undefined ? [] : key))
+
+function keepSeen<Template extends RequestTemplate>(request: Template): Template {
+  const { expect } = request
+  if (expect === null) return request
+  const isEmpty = expect.status.length + expect.body.length === 0 && expect.error === null && expect.warning === null
+  return {
+    ...request,
+    expect: isEmpty ? null : { ...expect, servedBy: null, forwarded: null, after: null, within: null },
+  }
+}
+
+const keepStep = (step: Step): Step =>
+  step.kind === 'request'
+    ? { ...step, request: keepSeen(step.request) }
+    : step.kind === 'fault'
+      ? { kind: 'wait', for: micros(0), note: step.note }
+      : step
+
+/** The scenario has no faults but changes of the lag. */
+export function keepObservable(scenario: Scenario): Scenario {
+  const { expect, server } = scenario
+  const thresholds = (expect.liveThresholds ?? expect.thresholds).filter(({ metric }) => isSeen(metric.name))
+  return {
+    ...scenario,
+    // With Consul, the runner would take every read for fresh.
+    server: { ...server, switches: { ...server.switches, storage: 'raft' } },
+    cooldown: micros(0),
+    faults: [],
+    steps: scenario.steps.map(keepStep),
+    clients: scenario.clients.map((client) => ({ ...client, flow: client.flow.map(keepSeen) })),
+    expect: {
+      ...expect,
+      thresholds,
+      liveThresholds: null,
+      mustHappen: expect.mustHappen.filter(({ metric }) => isSeen(metric.name)),
+    },
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * A run on a real cluster, from the check of the token to the removal of what it created.
+ * Invariant: whatever ends `perform`, it has tried to remove everything, and `listRemains` names what is left.
+ */
+
+import { UserError } from '@fourtwelve/files'
+import { readCredentials, type Environment } from '@fourtwelve/probe'
+import { DIALECTS, type Micros } from '@fourtwelve/protocol'
+import type { RunReport } from '@fourtwelve/report'
+import { checkScenario } from './plan/check-scenario.ts'
+import { checkLoad } from './plan/load.ts'
+import { listNeeds, writeNeededPolicy } from './plan/needs.ts'
+import { keepObservable } from './plan/observable.ts'
+import { checkToken } from './remote/check-token.ts'
+import { requireNodes, type Connection } from './remote/connect.ts'
+import { Operator } from './remote/operator.ts'
+import { play, StoppedError, type Played } from './remote/play.ts'
+import { setUp, type Site } from './remote/set-up.ts'
+import { Traces, type Remains } from './remote/traces.ts'
+import { collectResult, type AgainstResult, type Outcome } from './result/against-result.ts'
+import { describePlan, describeRemains } from './result/plan-text.ts'
+import { createState } from './sandbox/state.ts'
+
+export type Progress = 'setting up' | Micros | 'removing'
+
+export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | 'repro'> {
+  readonly env: Environment
+  /** Ends the run early. It still removes what it created. */
+  readonly signal: AbortSignal
+}
+
+export interface PreparedRun {
+  describePlan(width: number): string
+  /** Throws UserError. Null if the signal has ended it. */
+  perform(onProgress: (progress: Progress) => void): Promise<AgainstResult | null>
+  /** With the commands that remove it. Null if nothing is on the cluster now. */
+  describeRemains(): string | null
+}
+
+/** Plays the scenario of `simulated`. Until `perform`, it writes nothing. Throws UserError. */
+export async function prepareRealRun(
+  simulated: RunReport,
+  connection: Connection,
+  { env, signal, ...described }: RealRunOptions,
+): Promise<PreparedRun> {
+  const { scenario, run } = simulated
+  const { requests } = run.measurements.counts()
+  const plan = checkScenario(scenario)
+  requireNodes(scenario, connection)
+  checkLoad(scenario, requests, connection.nodes.length, connection.rate)
+  const { program, variablePrefix } = DIALECTS[connection.server.product]
+  const user = readCredentials(env, connection.server.product)
+  if (user === null)
+    throw new UserError(
+      `--against needs a token: set ${variablePrefix}_TOKEN, or log in. It needs this policy:\n\n${writeNeededPolicy(listNeeds(plan))}`,
+    )
+  const [operator, traces] = [new Operator(connection, user), new Traces()]
+  const site: Site = { plan, connection, operator, traces, state: createState(plan.layout) }
+  await checkToken(operator, plan, signal)
+  const observable = keepObservable(scenario)
+  const listRemains = (): readonly Remains[] => traces.listRemains(program)
+
+  return {
+    describePlan: (width) => describePlan(plan, { connection, namespace: user.namespace, requests, width }),
+    async perform(onProgress) {
+      let played: Played | string
+      try {
+        onProgress('setting up')
+        played = await play(site, observable, await setUp(site, signal), { signal, onProgress })
+      } catch (error) {
+        if (signal.aborted) return null
+        if (!(error instanceof StoppedError)) throw error
+        played = `it was stopped, because ${error.message}`
+      } finally {
+        onProgress('removing')
+        await traces.remove(operator)
+      }
+      const { prefix } = plan.layout
+      return collectResult({ ...described, simulated, observable, played, connection, prefix, remains: listRemains() })
+    },
+    describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), traces.error)),
+  }
+}

@@ -1,0 +1,104 @@
+/** One request of the scenario on its way to a real node, and its response on the way back. */
+
+import type { SendResult } from '@fourtwelve/cluster'
+import { encodePath, type Request } from '@fourtwelve/probe'
+import {
+  epoch,
+  inconsistentValues,
+  NO_INDEX,
+  walIndex,
+  type ServeInfo,
+  type VaultReply,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
+import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
+import { ROOT, type Moved } from '../sandbox/state.ts'
+import type { RemoteNode } from './connect.ts'
+import { bodyOf, isSuccess } from './operator.ts'
+import type { Senders, Site } from './set-up.ts'
+import type { WriteOrder } from './write-order.ts'
+
+/** Longer than the longest wait of a standby that `compare` recommends. */
+const SCENARIO_RESPONSE_MS_MAX = 15_000
+
+export interface Player extends Site {
+  readonly senders: Senders
+  readonly order: WriteOrder
+  readonly now: () => number
+  readonly isOver: () => boolean
+  readonly onForeignRedirect: () => void
+}
+
+/** Throws Refusal before anything is sent. */
+export function exchange(player: Player, target: RemoteNode, request: VaultRequest): Promise<SendResult> {
+  const moved = moveRequest(request, player.state, false)
+  if (moved === null) throw new Error('only a row of `given` needs no request')
+  return send(player, target, request, moved)
+}
+
+async function send(player: Player, target: RemoteNode, request: VaultRequest, moved: Moved): Promise<SendResult> {
+  const { state, traces, operator, order, now } = player
+  const sentAt = now()
+  const [settle, findShown] = [traces.note(moved), order.begin(request.method, moved)]
+  const answer = await target.endpoint.send({
+    ...writeRequest(player, request, moved),
+    isNewConnection: target.isShared,
+  })
+  settle(answer)
+  const shown = findShown(answer, now())
+  if ('error' in answer) return { kind: 'lost', reason: answer.error }
+  const hasWritten = isSuccess(answer) && request.method !== 'GET' && request.method !== 'LIST'
+  if (hasWritten) operator.lastIndex = answer.index ?? operator.lastIndex
+  const { status, index, retryAfter, location } = answer
+  const next = player.connection.nodes.find(({ endpoint }) => location?.startsWith(`${endpoint.address}/`))
+  if (location !== null && next === undefined) player.onForeignRedirect()
+  const reply: VaultReply = {
+    status,
+    index,
+    body: Object.keys(answer.body).length === 0 ? null : restoreBody(moved, bodyOf(answer), state),
+    ...(retryAfter === null ? {} : { headers: { 'Retry-After': retryAfter } }),
+    ...(next === undefined || status !== 307 ? {} : { redirectTo: next.node }),
+  }
+  // The runner needs these fields to judge a job. A server sends none of them, so no result shows them.
+  const served: ServeInfo = {
+    node: target.node,
+    servedBy: player.connection.nodes[0]?.node ?? target.node,
+    applied: walIndex(shown),
+    nodeApplied: NO_INDEX,
+    required: NO_INDEX,
+    epoch: epoch(0),
+    forwarded: null,
+    lastWritten: walIndex(hasWritten ? Math.max(1, sentAt) : 0),
+    waitTimedOut: false,
+  }
+  return { kind: 'reply', value: { reply, served } }
+}
+
+function writeRequest({ state, senders, operator, isOver }: Player, request: VaultRequest, moved: Moved): Request {
+  const { method, token, index, forward } = request
+  const { namespace } = operator.user
+  const query = new URLSearchParams(
+    Object.entries(request.query).flatMap(([key, values]) =>
+      [values].flat().map((value): [string, string] => [key, value]),
+    ),
+  )
+  // Some proxies do not know the method LIST, so Vault's own client sends this.
+  if (method === 'LIST') query.set('list', 'true')
+  const real =
+    token === null ? null : token === ROOT ? senders[moved.sender ?? 'root'] : state.credentials.find('token', token)
+  const inconsistent = inconsistentValues(request)
+  return {
+    method: method === 'LIST' ? 'GET' : method,
+    path: encodePath(moved.path) + (query.size === 0 ? '' : `?${query.toString()}`),
+    headers: {
+      ...(index.length === 0 ? {} : { 'X-Vault-Index': [...index] }),
+      ...(inconsistent.length === 0 ? {} : { 'X-Vault-Inconsistent': [...inconsistent] }),
+      ...(forward === '' ? {} : { 'X-Vault-Forward': forward }),
+      ...(namespace === null ? {} : { 'X-Vault-Namespace': namespace }),
+    },
+    ...(['POST', 'PUT', 'PATCH'].includes(method) ? { body: moved.body } : {}),
+    ...(real === null ? {} : { credentials: { token: real, namespace } }),
+    timeoutMs: SCENARIO_RESPONSE_MS_MAX,
+    isObsolete: isOver,
+  }
+}

@@ -1,0 +1,126 @@
+/** Creates the run's own tokens and the `given` data, and waits until every node has them. */
+
+import { UserError } from '@fourtwelve/files'
+import { describeReply, encodePath, LOOKS } from '@fourtwelve/probe'
+import type { JsonObject } from '@fourtwelve/protocol'
+import { givenRequests } from '@fourtwelve/runner'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Plan } from '../plan/check-scenario.ts'
+import { DEFAULT_POLICY, writeRootPolicy } from '../sandbox/policy-text.ts'
+import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
+import { ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
+import { enable } from '../sandbox/system-requests.ts'
+import type { Connection, RemoteNode } from './connect.ts'
+import { allowMs, bodyOf, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
+import type { Traces } from './traces.ts'
+
+const SETUP_REQUEST_MS_MAX = 15_000
+/** For a node to show a write. */
+const CATCH_UP_MS_MAX = 60_000
+const POLL_MS = 20
+const MARKER_PATH = 'cubbyhole/fourtwelve-marker'
+
+export interface Site {
+  readonly plan: Plan
+  readonly connection: Connection
+  readonly operator: Operator
+  readonly traces: Traces
+  readonly state: SandboxState
+}
+
+/** The real tokens that stand for the scenario's root token. */
+export type Senders = Readonly<Record<'root' | NonNullable<Moved['sender']>, string>>
+
+/** Throws UserError, or the reason of the signal. No request is open then. */
+export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
+  const { plan, operator, traces, state, connection } = site
+  const { layout, scenario } = plan
+  const write = async (
+    what: string,
+    order: Omit<Order, 'method'>,
+    note: () => (answer: Answer) => void,
+  ): Promise<Answer> => {
+    signal.throwIfAborted()
+    const settle = note()
+    const answer = await operator.send({ ...order, method: 'POST' }, allowMs(SETUP_REQUEST_MS_MAX, signal))
+    settle(answer)
+    signal.throwIfAborted()
+    if (isSuccess(answer)) return answer
+    throw new UserError(`${what}: the cluster answered ${state.credentials.hide(describeReply(answer))}`)
+  }
+  const writeMoved = (what: string, moved: Moved, token: string = operator.user.token): Promise<Answer> =>
+    write(what, { path: encodePath(moved.path), body: moved.body, token }, () => traces.note(moved))
+  const writePolicy = (policy: string, text: string): Promise<Answer> =>
+    writeMoved(`cannot write the policy ${policy}`, {
+      path: `sys/policies/acl/${policy}`,
+      body: { policy: text },
+      creates: { policy },
+    })
+  const createToken = async (token: string, fields: JsonObject, note: Parameters<typeof write>[2]): Promise<string> => {
+    const ttl = `${layout.tokenSeconds}s`
+    const body = { ...fields, ttl, explicit_max_ttl: ttl, no_default_policy: true, display_name: layout.prefix }
+    const created = readField(
+      await write('cannot create a token', { path: 'auth/token/create', body, token }, note),
+      'auth',
+      'client_token',
+    )
+    if (typeof created === 'string') return created
+    throw new UserError('cannot create a token: the response has none')
+  }
+
+  await writePolicy(layout.prefix, writeRootPolicy(layout))
+  await writePolicy(layout.defaultPolicy, DEFAULT_POLICY)
+  // A child of the user's token would inherit the policies of the user's entity.
+  const first = { policies: [layout.prefix, ...layout.named], no_parent: true }
+  const parent = await createToken(operator.user.token, first, () => traces.noteToken())
+  const root = await createToken(parent, { policies: [layout.prefix] }, () => traces.note({}))
+  const senders = { user: operator.user.token, parent, root }
+  for (const [sender, token] of Object.entries(senders))
+    state.credentials.conceal(token, sender === 'root' ? ROOT : '(token)')
+  if (layout.mounts.includes(layout.secret))
+    await writeMoved(`cannot mount ${layout.secret.path}`, enable(layout.secret, {}, layout))
+  for (const request of givenRequests(scenario.given)) {
+    const moved = moveRequest({ ...request, token: ROOT }, state, true)
+    if (moved === null) continue
+    const answer = await writeMoved(`${request.place}: given: ${request.path}`, moved, senders[moved.sender ?? 'root'])
+    restoreBody(moved, bodyOf(answer), state)
+  }
+  // A new mount of KV version 2 refuses requests for a moment, on each node.
+  const configs = traces.listMounts().flatMap(({ path, type }) => (type === 'kv2' ? `${path}/config` : []))
+  const problem = await awaitNodes(site, connection.nodes, root, signal, configs)
+  signal.throwIfAborted()
+  if (problem !== null) throw new UserError(problem)
+  return senders
+}
+
+/** Writes a marker, and reads it on the nodes, which is the same in every product. Returns null, or what went wrong. */
+export async function awaitNodes(
+  { operator, traces }: Site,
+  nodes: readonly RemoteNode[],
+  token: string,
+  signal: AbortSignal,
+  ready: readonly string[] = [],
+): Promise<string | null> {
+  const mayGoOn = allowMs(CATCH_UP_MS_MAX, signal)
+  const marker = String(performance.now())
+  const settle = traces.note({})
+  const written = await operator.send(
+    { method: 'POST', path: MARKER_PATH, body: { marker }, token, isRepeatable: true },
+    mayGoOn,
+  )
+  settle(written)
+  if (!isSuccess(written)) return `cannot write a marker: ${describeReply(written)}`
+  const awaitNode = async (node: RemoteNode): Promise<string | null> => {
+    for (const path of [MARKER_PATH, ...ready])
+      for (let seen = 0; seen < (node.isShared ? LOOKS : 1);) {
+        const read = await operator.readOn(node, path, token)
+        const isThere = isSuccess(read) && (path !== MARKER_PATH || readField(read, 'data', 'marker') === marker)
+        seen = isThere ? seen + 1 : 0
+        if (isThere) continue
+        if (!mayGoOn()) return `${node.endpoint.address} does not show a write after ${CATCH_UP_MS_MAX / 1000}s`
+        await sleep(POLL_MS)
+      }
+    return null
+  }
+  return (await Promise.all(nodes.map(awaitNode))).find((problem) => problem !== null) ?? null
+}

@@ -1,0 +1,46 @@
+/**
+ * Tells from responses alone whether a read is older than a write. A real server does not say what it has applied, so
+ * times stand in for indexes: a value is older than a write only if it was acknowledged before that write was sent.
+ */
+
+import { isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
+import type { Moved } from '../sandbox/state.ts'
+import { bodyOf, isDoubtful, type Answer } from './operator.ts'
+
+export const UNBOUNDED: number = Number.MAX_SAFE_INTEGER
+const ABSENT = 'absent'
+
+const describeValue = (value: JsonValue | undefined): string =>
+  JSON.stringify(value ?? null, (_, part: JsonValue) =>
+    isJsonObject(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1))) : part,
+  )
+
+/** KV version 2 has versions, which decide without this. Other paths do not return what was written. */
+const returnsWrites = ({ mount, path }: Moved): boolean =>
+  path.startsWith('cubbyhole/') || (mount?.type === 'kv1' && !path.startsWith('sys/'))
+
+export class WriteOrder {
+  /** By path and value, the writes that are open, and when the last one was acknowledged. */
+  readonly #writes = new Map<string, { open: number; acknowledged: number }>()
+
+  /** Call it before the request is sent. What it returns gives the time of the write that the answer shows. */
+  begin(method: Method, moved: Moved): (answer: Answer, now: number) => number {
+    if (!returnsWrites(moved) || method === 'LIST') return () => UNBOUNDED
+    if (method === 'GET')
+      return (answer) => {
+        const isAbsent = 'status' in answer && answer.status === 404
+        const write = this.#writes.get(`${moved.path} ${isAbsent ? ABSENT : describeValue(bodyOf(answer)['data'])}`)
+        // What no request of the run has written is from `given`.
+        return write === undefined ? 0 : write.open > 0 ? UNBOUNDED : write.acknowledged
+      }
+    const key = `${moved.path} ${method === 'DELETE' ? ABSENT : describeValue(moved.body)}`
+    const write = this.#writes.get(key) ?? { open: 0, acknowledged: 0 }
+    this.#writes.set(key, write)
+    write.open += 1
+    return (answer, now) => {
+      if (!isDoubtful(answer)) write.open -= 1
+      write.acknowledged = now
+      return UNBOUNDED
+    }
+  }
+}

@@ -1,0 +1,235 @@
+/** The result of a run on a real cluster. Invariant: `real` has only what responses have shown. */
+
+import { nameServer } from '@fourtwelve/probe'
+import { DIALECTS, MICROS_PER_MS } from '@fourtwelve/protocol'
+import {
+  conditionValue,
+  formatCondition,
+  runJson,
+  verdictReason,
+  type RunJson,
+  type RunReport,
+} from '@fourtwelve/report'
+import { count } from '@fourtwelve/report/text'
+import {
+  evaluateRun,
+  type ConditionResult,
+  type CountName,
+  type Scenario,
+  type StepResult,
+  type Verdict,
+} from '@fourtwelve/scenario'
+import { isSeen, listUnchecked } from '../plan/observable.ts'
+import type { Connection } from '../remote/connect.ts'
+import type { Played } from '../remote/play.ts'
+import type { Remains } from '../remote/traces.ts'
+
+/** With more of its requests delayed by the rate limit, a run that passes shows nothing: a delay hides lag. */
+const DELAYED_SHARE_MAX = 0.05
+
+export interface RealStep {
+  readonly step: number
+  readonly action: string
+  readonly node: string | null
+  /** 0 without a response, null without a request. */
+  readonly status: number | null
+  readonly errors: readonly string[]
+  readonly warnings: readonly string[]
+  readonly attempts: number | null
+  readonly took_ms: number | null
+  readonly verdict: StepResult['verdict']
+  readonly failures: readonly string[]
+  /** The keys of `expect` that only the simulation checks. */
+  readonly unchecked: readonly string[]
+}
+
+export interface RealCondition extends ConditionResult {
+  readonly shown: string
+}
+
+export interface RealRun {
+  readonly verdict: Verdict
+  readonly reason: string
+  readonly steps: readonly RealStep[]
+  readonly thresholds: readonly RealCondition[]
+  readonly must_happen: readonly RealCondition[]
+  /** The thresholds and conditions that only the simulation checks. */
+  readonly unchecked: readonly string[]
+  /** Responses which say that the node is behind: 412 from Vault, 429 from OpenBao. */
+  readonly behind: number
+  readonly counters: Readonly<Partial<Record<CountName, number>>>
+  readonly clients: readonly RealClient[]
+}
+
+export interface RealClient {
+  readonly name: string
+  readonly jobs: number
+  readonly failed_jobs: number
+  readonly old_value_jobs: number
+  /** The most frequent first, without those of a node that is behind. */
+  readonly rejections: readonly { readonly status: number; readonly reason: string; readonly count: number }[]
+}
+
+/** As printed by `--json`. */
+export interface AgainstResult {
+  readonly scenario: string
+  readonly runtime: 'real'
+  /** Of the real cluster. */
+  readonly verdict: Verdict
+  readonly reason: string
+  readonly server: { readonly name: string; readonly product: string; readonly version: string }
+  readonly nodes: readonly { readonly node: string; readonly address: string }[]
+  readonly prefix: string
+  readonly mitigation: string | null
+  /** Null if the run was stopped. */
+  readonly real: RealRun | null
+  readonly simulation: RunJson
+  readonly notes: readonly string[]
+  /** Empty if all that the run created is removed. */
+  readonly remains: readonly Remains[]
+}
+
+export interface Outcome {
+  readonly simulated: RunReport
+  /** What was played on the real cluster. */
+  readonly observable: Scenario
+  /** Or why the run was stopped. */
+  readonly played: Played | string
+  readonly connection: Connection
+  readonly prefix: string
+  readonly mitigation: string | null
+  readonly notes: readonly string[]
+  readonly remains: readonly Remains[]
+  readonly repro: string
+}
+
+export function collectResult(outcome: Outcome): AgainstResult {
+  const { simulated, played, connection, prefix, mitigation, remains } = outcome
+  const { server, nodes } = connection
+  const real = typeof played === 'string' ? null : describeRun(outcome, played)
+  return {
+    scenario: simulated.scenario.name,
+    runtime: 'real',
+    verdict: real?.verdict ?? 'inconclusive',
+    reason: typeof played === 'string' ? played : (real?.reason ?? ''),
+    server: { name: nameServer(server), product: server.product, version: server.version },
+    nodes: nodes.map(({ node, endpoint }) => ({ node, address: endpoint.address })),
+    prefix,
+    mitigation,
+    real,
+    simulation: runJson(simulated, outcome.repro),
+    notes: [...outcome.notes, ...(typeof played === 'string' || real === null ? [] : listNotes(outcome, played, real))],
+    remains,
+  }
+}
+
+function describeRun({ simulated, observable }: Outcome, played: Played): RealRun {
+  const { run } = played
+  const { measurements } = run
+  const { steps, expect } = simulated.scenario
+  const evaluation = evaluateRun(observable, run, [], true)
+  const describe = (item: ConditionResult): RealCondition => ({
+    ...item,
+    value: conditionValue(observable, item),
+    shown: formatCondition(observable, item),
+  })
+  const unchecked = [...(expect.liveThresholds ?? expect.thresholds), ...expect.mustHappen]
+    .filter(({ metric }) => !isSeen(metric.name))
+    .map(({ text }) => text)
+  const report = { ...simulated, scenario: observable, run, evaluation }
+  const doubt = findDoubt(report, played, unchecked.length > 0)
+  return {
+    verdict: doubt === null ? evaluation.verdict : 'inconclusive',
+    reason: doubt ?? explainVerdict(report),
+    steps: run.steps.map(({ step, action, reply, verdict, failures }, at) => {
+      const written = steps[at]
+      return {
+        step,
+        action: written?.kind === 'fault' ? `${simulated.run.steps[at]?.action} (simulation only)` : action,
+        node: reply?.node ?? null,
+        status: reply?.status ?? null,
+        errors: reply?.errors ?? [],
+        warnings: reply?.warnings ?? [],
+        attempts: reply?.attempts ?? null,
+        took_ms: reply === null ? null : reply.took / MICROS_PER_MS,
+        verdict,
+        failures,
+        unchecked: written?.kind === 'request' ? listUnchecked(written.request.expect) : [],
+      }
+    }),
+    thresholds: evaluation.thresholds.map(describe),
+    must_happen: evaluation.mustHappen.map(describe),
+    unchecked,
+    behind: played.behind,
+    counters: Object.fromEntries(Object.entries(measurements.counts()).filter(([name]) => isSeen(name as CountName))),
+    clients: observable.clients.map(({ name: client }) => {
+      const read = (name: CountName): number => measurements.value({ name, client }, { kind: 'count' })
+      const jobs = { jobs: read('jobs'), failed_jobs: read('failed_jobs'), old_value_jobs: read('old_value_jobs') }
+      return { name: client, ...jobs, rejections: measurements.rejections(client) }
+    }),
+  }
+}
+
+const hasChecks = ({ run, evaluation }: RunReport): boolean =>
+  evaluation.thresholds.length + evaluation.mustHappen.length > 0 ||
+  run.steps.some(({ verdict }) => verdict === 'pass' || verdict === 'fail')
+
+/** Why the run shows nothing, whatever its checks say. */
+function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean): string | null {
+  const { requests, lost, ok, jobs, failed_jobs: failed } = report.run.measurements.counts()
+  if (requests > 0 && requests === lost) return 'no request got a response'
+  if (!hasChecks(report))
+    return hasUnchecked || report.scenario.steps.length > 0
+      ? 'nothing is expected that a response shows: expect a status, or add a threshold on failed_jobs'
+      : `nothing is expected, and ${failed} of ${count(jobs, 'job')} failed: add expect: {thresholds: {failed_jobs: [count==0]}}`
+  if (report.evaluation.verdict === 'pass' && failed > 0 && ok === 0) return 'no request of a job succeeded'
+  if (report.evaluation.verdict === 'pass' && delayed > DELAYED_SHARE_MAX * requests)
+    return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less`
+  return null
+}
+
+export function explainVerdict(report: RunReport): string {
+  const { verdict } = report.evaluation
+  const { jobs, failed_jobs: failed, old_value_jobs: old } = report.run.measurements.counts()
+  const ofJobs = `of ${count(jobs, 'job')}, ${failed === 0 ? 'none' : failed} failed and ${old === 0 ? 'none' : old} read an old value`
+  if (verdict === 'pass') return jobs === 0 ? 'all expectations were met' : `all expectations were met; ${ofJobs}`
+  return verdict === 'threshold-missed' && jobs > 0 ? ofJobs : verdictReason(report)
+}
+
+function listNotes({ simulated, connection, mitigation }: Outcome, played: Played, real: RealRun): readonly string[] {
+  const { scenario, evaluation } = simulated
+  const standbys = connection.nodes.length - 1
+  const { old_value_jobs: old = 0, failed_jobs: failed = 0, jobs = 0 } = real.counters
+  const keys = new Set([
+    ...real.steps.flatMap(({ unchecked }) => unchecked),
+    ...scenario.clients.flatMap(({ flow }) => flow.flatMap(({ expect }) => listUnchecked(expect))),
+  ])
+  const notes: readonly (readonly [boolean, string])[] = [
+    [
+      jobs > 0 && played.behind + old + failed === 0,
+      `No job showed any lag. That proves a mitigation only if jobs go wrong on this cluster without it${mitigation === null ? '' : ': compare with a run before the change, and without --mitigation'}.`,
+    ],
+    [
+      real.verdict !== evaluation.verdict && standbys > 0,
+      "The file's `lag` and `server` apply to the simulation alone. `fourtwelve probe` measures the real lag, and --set lag=TIME simulates it.",
+    ],
+    [
+      jobs > 0 && standbys !== scenario.topology[0].standbys,
+      standbys === 0
+        ? 'Every real request went to the one address. Only the simulation follows `routing`.'
+        : `The simulation has ${count(scenario.topology[0].standbys, 'standby')}, and the real run has ${standbys}: --set topology.standbys=${standbys} makes them equal.`,
+    ],
+    [keys.size + real.unchecked.length > 0, `Only the simulation checks ${[...keys, ...real.unchecked].join(', ')}.`],
+    [
+      played.behind > 0,
+      `${count(played.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,
+    ],
+    [played.delayed > 0, `--rate delayed ${count(played.delayed, 'request')}.`],
+    [
+      played.foreignRedirects > 0,
+      `${count(played.foreignRedirects, 'redirect')} named an address that was not given. The run follows no such redirect.`,
+    ],
+    [played.hasFailedOver, 'Another node became active during the run.'],
+  ]
+  return notes.flatMap(([applies, text]) => (applies ? text : []))
+}

@@ -1,0 +1,131 @@
+/**
+ * Where the mounts and policies of a scenario are on a real cluster.
+ * Invariant: every name begins with the prefix of the run, and none is added after the user has seen the plan.
+ */
+
+import { randomBytes } from 'node:crypto'
+import { Refusal } from './refusal.ts'
+
+export const PREFIX_START = 'fourtwelve-'
+const MOUNTS_MAX = 50
+const POLICIES_MAX = 100
+const NAME = /^[a-z\d_][\w.@-]{0,99}$/i
+
+export const ENGINE_TYPES = ['kv1', 'kv2', 'transit'] as const
+export const AUTH_TYPES = ['userpass', 'approle', 'jwt', 'oidc', 'kubernetes'] as const
+type MountType = (typeof ENGINE_TYPES)[number] | (typeof AUTH_TYPES)[number]
+
+export interface Mount {
+  /** On the real cluster, with `auth/` for an auth method, and without a slash at the end. */
+  readonly path: string
+  readonly type: MountType
+}
+
+export const isAuthMount = ({ path }: Mount): boolean => path.startsWith('auth/')
+
+/** Below `sys/`, where it is enabled and disabled. */
+export const systemPathOf = (mount: Mount): string => `sys/${isAuthMount(mount) ? '' : 'mounts/'}${mount.path}`
+
+/** A path of the scenario. `namespace` is empty or ends with a slash. */
+export interface ScopedPath {
+  readonly namespace: string
+  readonly path: string
+}
+
+export function requireName(name: string, what: string): void {
+  if (!NAME.test(name))
+    throw new Refusal(`the name of ${what} must be written out, in letters, digits, "-", "_" and ".", for the plan`)
+}
+
+export class Layout {
+  readonly prefix: string = PREFIX_START + randomBytes(5).toString('hex')
+  /** It stands for `default`, which a cluster may have extended. */
+  readonly defaultPolicy: string = `${this.prefix}-default`
+  readonly mounts: Mount[] = []
+  /** The policies that the run writes. One has the name of the prefix: that of the token which stands for root. */
+  readonly policies: Set<string> = new Set([this.prefix, this.defaultPolicy])
+  /** The policies that tokens and roles get. They need not exist. */
+  readonly named: Set<string> = new Set([this.defaultPolicy])
+  /** Those of the scenario. They become folders below the prefix. */
+  readonly namespaces: string[] = []
+  /** Every simulated cluster starts with it. It is mounted only if the scenario uses it. */
+  readonly secret: Mount = { path: `${this.prefix}/secret`, type: 'kv2' }
+  /** How long a token of the run lasts at most. */
+  readonly tokenSeconds: number
+  #isClosed = false
+
+  constructor(tokenSeconds: number) {
+    this.tokenSeconds = tokenSeconds
+  }
+
+  close(): void {
+    this.#isClosed = true
+  }
+
+  #requireOpen(what: string): void {
+    if (this.#isClosed) throw new Refusal(`${what} is not in the plan`)
+  }
+
+  split(path: string, within: string = ''): ScopedPath {
+    const whole = within + path
+    const namespace = this.namespaces.findLast((one) => whole.startsWith(one) && one.startsWith(within)) ?? within
+    return { namespace, path: whole.slice(namespace.length) }
+  }
+
+  addNamespace(parent: string, name: string): void {
+    requireName(name, 'a namespace')
+    if (this.namespaces.includes(`${parent}${name}/`)) return
+    this.#requireOpen(`the namespace ${name}`)
+    this.namespaces.push(`${parent}${name}/`)
+  }
+
+  /** Moves a path, or a pattern of a policy, below the prefix. */
+  move({ namespace, path }: ScopedPath): string {
+    return path.startsWith('auth/')
+      ? `auth/${this.prefix}/${namespace}${path.slice('auth/'.length)}`
+      : `${this.prefix}/${namespace}${path}`
+  }
+
+  addMount(scoped: ScopedPath, type: MountType): Mount {
+    for (const name of scoped.path.split('/')) requireName(name, 'a mount')
+    const path = this.move(scoped)
+    const other = [this.secret, ...this.mounts].find(
+      (mount) => `${mount.path}/`.startsWith(`${path}/`) || path.startsWith(`${mount.path}/`),
+    )
+    if (other !== undefined && (other.path !== path || other.type !== type))
+      throw new Refusal('another mount of the scenario is in its way: give it a path of its own')
+    return this.#use(other ?? { path, type })
+  }
+
+  /** The mount that has this path of the real cluster. */
+  findMount(path: string): Mount | null {
+    const mount = [this.secret, ...this.mounts].find((one) => `${path}/`.startsWith(`${one.path}/`))
+    return mount === undefined ? null : this.#use(mount)
+  }
+
+  #use(mount: Mount): Mount {
+    if (this.mounts.includes(mount)) return mount
+    this.#requireOpen(`the mount ${mount.path}`)
+    if (this.mounts.push(mount) > MOUNTS_MAX) throw new Refusal(`a scenario may have at most ${MOUNTS_MAX} mounts`)
+    return mount
+  }
+
+  /** Returns the name on the real cluster. `into` is `policies` or `named`. */
+  addPolicy(namespace: string, written: string, into: Set<string>): string {
+    const name = written.trim().toLowerCase()
+    if (name === 'root') throw new Refusal('the policy root reaches all data: name a policy of `given`')
+    requireName(name, 'a policy')
+    const scope = namespace === '' || name === 'default' ? '' : `.${this.namespaces.indexOf(namespace) + 1}`
+    const moved = `${this.prefix}${scope}-${name}`
+    if (into.has(moved)) return moved
+    this.#requireOpen(`the policy ${name}`)
+    if (into.add(moved).size > POLICIES_MAX) throw new Refusal(`a scenario may have at most ${POLICIES_MAX} policies`)
+    return moved
+  }
+
+  /** Gives the names of the scenario back to a text of the server. */
+  restore(text: string): string {
+    if (text === this.prefix) return 'root'
+    return text.includes(this.prefix) ? text.replaceAll(new RegExp(`${this.prefix}(?:\\.\\d+)?[-/]`, 'g'), '') : text
+  }
+}

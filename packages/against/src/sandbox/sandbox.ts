@@ -1,0 +1,73 @@
+/**
+ * Turns a request of a scenario into one that stays below the prefix of the run, or refuses it, and gives the names of
+ * the scenario back to the response. The plan and the run use the same function, so each request is checked twice.
+ */
+
+import { isJsonObject, type JsonObject, type JsonValue, type VaultRequest } from '@fourtwelve/protocol'
+import { valueAt } from '@fourtwelve/scenario'
+import type { IssuedKind } from './credentials.ts'
+import { isAuthMount } from './layout.ts'
+import { moveMountRequest } from './mount-requests.ts'
+import { readBody, Refusal, requireKeys, requirePlainPath } from './refusal.ts'
+import { ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
+import { moveSystemRequest } from './system-requests.ts'
+import { moveTokenRequest } from './token-requests.ts'
+
+const QUERY_KEYS = ['version', 'list', 'depth', 'standbyok', 'perfstandbyok', 'standbycode', 'performancestandbycode']
+
+/** Throws Refusal. Null for a row of `given` that needs no request. */
+export function moveRequest(request: VaultRequest, state: SandboxState, isGiven: boolean): Moved | null {
+  const { layout, credentials } = state
+  requirePlainPath(request.path)
+  requireKeys(request.query, QUERY_KEYS, 'query parameter')
+  if (request.headerNamespace !== '' || request.wrapTtl !== '') throw new Refusal('it has a header that is not allowed')
+  if (request.token !== null && request.token !== ROOT) credentials.find('token', request.token)
+  const isWrite = ['POST', 'PUT', 'PATCH'].includes(request.method)
+  const asked: Asked = { ...layout.split(request.path), request, body: readBody(request), isWrite, isGiven }
+  const { namespace, path, body } = asked
+  if (isGiven && path.startsWith('sys/namespaces/')) {
+    layout.addNamespace(namespace, path.slice('sys/namespaces/'.length))
+    return null
+  }
+  if (path.startsWith('auth/token/')) return moveTokenRequest(asked, state)
+  if (/^cubbyhole(?:\/|$)/.test(path)) return { path, body }
+  if (/^(?:sys|identity)(?:\/|$)/.test(path)) return moveSystemRequest(asked, state)
+  const moved = layout.move(asked)
+  const mount = layout.findMount(moved)
+  if (mount === null) throw new Refusal('the scenario has no mount there: enable one in `given`')
+  return moveMountRequest(asked, moved, mount, state)
+}
+
+/** By their place in the response, the values that the server issues in reply to a request. */
+export function listIssued({ path, mount }: Moved): Readonly<Record<string, IssuedKind>> {
+  const created = { 'auth.client_token': 'token', 'auth.accessor': 'accessor', 'auth.entity_id': 'entity' } as const
+  if (path.startsWith('auth/token/'))
+    return { ...created, 'data.id': 'token', 'data.accessor': 'accessor', 'data.entity_id': 'entity' }
+  if (mount === undefined || !isAuthMount(mount)) return {}
+  if (path.startsWith('sys/')) return { 'data.accessor': 'mount-accessor' }
+  return { ...created, 'data.secret_id': 'secret-id', 'data.role_id': 'secret-id' }
+}
+
+export function restoreBody(moved: Moved, body: JsonObject, state: SandboxState): JsonObject {
+  const { credentials, layout, policyTexts } = state
+  for (const [place, kind] of Object.entries(listIssued(moved))) {
+    const real = valueAt(body, place.split('.'))
+    if (typeof real !== 'string' || real === '') continue
+    const isNewToken = place === 'auth.client_token'
+    const alias = credentials.add(kind, real, isNewToken ? moved.alias : undefined)
+    const policies = valueAt(body, ['auth', 'token_policies'])
+    if (isNewToken && !(Array.isArray(policies) && policies.includes(layout.defaultPolicy)))
+      state.withoutDefault.add(alias)
+  }
+  // Vault lists the default policy in a token, but not in a role.
+  const isRole = moved.path.startsWith(`auth/${layout.prefix}/`) && moved.login === undefined
+  const restore = (value: JsonValue): JsonValue => {
+    if (typeof value === 'string') return policyTexts.get(value) ?? layout.restore(credentials.hide(value))
+    if (isJsonObject(value)) return restoreObject(value)
+    if (!Array.isArray(value)) return value
+    return (value as readonly JsonValue[]).filter((item) => !isRole || item !== layout.defaultPolicy).map(restore)
+  }
+  const restoreObject = (object: JsonObject): JsonObject =>
+    Object.fromEntries(Object.entries(object).map(([key, value]) => [key, restore(value)]))
+  return restoreObject(body)
+}

@@ -1,0 +1,184 @@
+/** `fourtwelve run FILE... --against ADDRESS,...` */
+
+import {
+  checkScenario,
+  connect,
+  createSuite,
+  createTwin,
+  prepareRealRun,
+  writeResultText,
+  type AgainstResult,
+  type Connection,
+  type PreparedRun,
+  type Progress,
+  type TwinSource,
+} from '@fourtwelve/against'
+import { DEFAULT_RATE } from '@fourtwelve/against/load'
+import { MITIGATION_NAMES, parseMitigation, type Mitigation } from '@fourtwelve/comparison'
+import { UserError } from '@fourtwelve/files'
+import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
+import { junitXml, reproCommand, shellQuote, type JunitSuite, type RunReport } from '@fourtwelve/report'
+import { textWidth, wrapLines } from '@fourtwelve/report/text'
+import { GivenError } from '@fourtwelve/runner'
+import { closestMatch, type Setting } from '@fourtwelve/scenario'
+import { loadScenario } from '../inputs/load-scenario.ts'
+import type { RunOptions } from '../inputs/run-options.ts'
+import { EXIT, exitCodeOf, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
+import type { Io } from '../terminal/io.ts'
+import { startProgressLine, textStyle } from '../terminal/output.ts'
+import { realCryptoFor } from './scenario-crypto.ts'
+import { simulateScenario } from './simulate-scenario.ts'
+
+interface CheckedFile {
+  readonly simulated: RunReport
+  readonly run: PreparedRun
+}
+
+/** No file is played unless all can be, and the user has agreed to all plans. */
+export async function runAgainst(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
+  const mitigation = options.mitigation === undefined ? null : readMitigation(options.mitigation)
+  const sources: (TwinSource & { readonly file: string })[] = []
+  for (const file of files) {
+    const source = await inFile(file, io, () => loadFile(file, mitigation, options, io))
+    if (source !== null) sources.push({ ...source, file })
+  }
+  if (sources.length < files.length) return EXIT.badInput
+  const junit = options.junit === undefined ? null : io.createFile(options.junit, 'replace')
+  const suites: JunitSuite[] = []
+  const interruption = new AbortController()
+  let connection: Connection | undefined
+  try {
+    const opened = await connect(options.against ?? [], io.env, options.rate ?? DEFAULT_RATE, interruption.signal)
+    connection = opened
+    const checked: CheckedFile[] = []
+    for (const source of sources) {
+      const one = await inFile(source.file, io, () => prepareFile(source, opened, interruption.signal, io))
+      if (one === null) return EXIT.badInput
+      checked.push(one)
+    }
+    for (const { run } of checked) io.stderr.write(run.describePlan(textWidth(io.stderr)))
+    if (options.yes !== true) await requireConsent(io)
+    return await performAll(checked, interruption, io, (result, simulated) => {
+      const text =
+        options.json === true
+          ? `${JSON.stringify(result)}\n`
+          : writeResultText(result, simulated, textStyle(io.stdout, io.env))
+      io.stdout.write(suites.length > 0 && options.json !== true ? `\n${text}` : text)
+      suites.push(createSuite(result))
+    })
+  } finally {
+    connection?.close()
+    const skipped = files
+      .slice(suites.length)
+      .map((file): JunitSuite => ({ kind: 'not-run', file, why: 'it was not played to its end' }))
+    junit?.write(junitXml([...suites, ...skipped]))
+    junit?.close()
+  }
+}
+
+function readMitigation(name: string): Mitigation {
+  const parsed = parseMitigation(name)
+  if (!('error' in parsed)) return parsed
+  const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
+  throw new UserError(
+    `--mitigation: ${parsed.error}${match === null ? ': see compare --list' : ` (did you mean "${match}"?)`}`,
+  )
+}
+
+/** Prints what is wrong with the file, and returns null then. */
+async function inFile<Result>(file: string, io: Io, act: () => Result | Promise<Result>): Promise<Result | null> {
+  try {
+    return await act()
+  } catch (error) {
+    if (!(error instanceof UserError || error instanceof GivenError)) throw error
+    const text = error instanceof GivenError ? error.message : `${file}: ${error.message}`
+    io.stderr.write(`${wrapLines(text, textWidth(io.stderr))}\n`)
+    return null
+  }
+}
+
+function loadFile(file: string, mitigation: Mitigation | null, options: RunOptions, io: Io): TwinSource | null {
+  const load = (set: readonly Setting[], warn?: (warning: string) => void): ReturnType<typeof loadScenario> =>
+    loadScenario(file, { set, seed: options.seed ?? null, readText: io.readText, warn })
+  const loaded = load(options.set, (warning) => io.stderr.write(`${warning}\n`))
+  if ('problems' in loaded) {
+    io.stderr.write(`${loaded.problems.join('\n')}\n`)
+    return null
+  }
+  checkScenario(loaded.scenario)
+  const loadAgain: TwinSource['load'] = (set) => {
+    const again = load(set)
+    return 'scenario' in again ? again.scenario : null
+  }
+  return { scenario: loaded.scenario, set: options.set, load: loadAgain, mitigation }
+}
+
+async function prepareFile(
+  source: TwinSource & { readonly file: string },
+  connection: Connection,
+  signal: AbortSignal,
+  { env }: Io,
+): Promise<CheckedFile> {
+  const { scenario, set, notes } = createTwin(source, connection.server)
+  const simulated = simulateScenario(scenario, { realCrypto: await realCryptoFor(scenario) })
+  const mitigation = source.mitigation?.name ?? null
+  const played = reproCommand({ file: source.file, seed: scenario.seed, set })
+  const addresses = connection.nodes.map(({ endpoint }) => endpoint.address).join(',')
+  const repro = mitigation === null ? played : `${played} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
+  return { simulated, run: await prepareRealRun(simulated, connection, { env, signal, mitigation, notes, repro }) }
+}
+
+async function requireConsent({ ask }: Io): Promise<void> {
+  if (ask === undefined) throw new UserError('nothing was written: add --yes to agree to this plan')
+  if (!/^y(?:es)?$/i.test((await ask('Go on? [y/N] ')).trim())) throw new UserError('nothing was written')
+}
+
+async function performAll(
+  files: readonly CheckedFile[],
+  interruption: AbortController,
+  io: Io,
+  deliver: (result: AgainstResult, simulated: RunReport) => void,
+): Promise<ExitCode> {
+  let repeats = 0
+  const mayExit = (): boolean => {
+    if (++repeats === 1) io.stderr.write('\nStill removing what the run created. Another Ctrl-C leaves it there.\n')
+    return repeats > 1
+  }
+  void io.untilSignal(mayExit).then(() => interruption.abort())
+  const codes: ExitCode[] = []
+  for (const { run, simulated } of files) {
+    const line = startProgressLine(io)
+    const printRemains = (): void => io.stderr.write(run.describeRemains() ?? '')
+    process.once('exit', printRemains)
+    try {
+      const result = await run.perform((progress) => {
+        if (typeof progress === 'string') line.end()
+        line.update(() => describeProgress(progress))
+      })
+      line.end()
+      if (result !== null) deliver(result, simulated)
+      codes.push(result === null ? EXIT.interrupted : exitCodeOf(result.verdict))
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error
+      line.end()
+      const removed = run.describeRemains() === null ? '\nAll that the run created is removed.' : ''
+      io.stderr.write(`${wrapLines(`fourtwelve: ${error.message}${removed}`, textWidth(io.stderr))}\n`)
+      codes.push(EXIT.badInput)
+    } finally {
+      line.end()
+      process.off('exit', printRemains)
+      printRemains()
+    }
+    if (run.describeRemains() !== null) return EXIT.fail
+    if (!interruption.signal.aborted) continue
+    io.stderr.write('Interrupted. All that the run created is removed.\n')
+    return EXIT.interrupted
+  }
+  if (files.length > 1) io.stderr.write(`\n${summarize(codes)}\n`)
+  return worstExitCode(codes)
+}
+
+const describeProgress = (progress: Progress): string =>
+  typeof progress === 'string'
+    ? progress
+    : `playing: ${formatDuration(seconds(wholeSeconds(progress)))}. Ctrl-C stops the run, and cleans up.`
