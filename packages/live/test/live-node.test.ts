@@ -110,6 +110,7 @@ async function twoNodes(
       links,
       clock,
       record: () => undefined,
+      recordEntries: () => undefined,
     })
     const host = { node, links, rows }
     hosts.push(host)

@@ -7,7 +7,7 @@ export { appliedPosition, entriesBetween, knownCommitted, termAt, type LogPositi
 export { laneOf, type RaftMessage } from './messages.ts'
 export { isAtUncommittedLimit, propose, UNCOMMITTED_MAX } from './propose.ts'
 export { Queue } from './queue.ts'
-export { bootstrap, restart, startTimeouts, type PersistedState } from './restart.ts'
+export { bootstrap, restart, startTimeouts, type PersistedLog, type PersistedState } from './restart.ts'
 export { committedState, persistedState } from './snapshot.ts'
 export type { KeyChange, StateMachine } from './state-machine.ts'
 export { createRaft, electsQuickly, type HardState, type RaftState } from './state.ts'

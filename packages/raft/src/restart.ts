@@ -13,9 +13,13 @@ import { electsQuickly, type HardState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
 /** What a node's disk holds: a checkpoint, and the log after it. */
-export interface PersistedState extends LogPosition {
+export interface PersistedState extends PersistedLog {
   /** The state at `index`. A value may be newer, if the entry that wrote it is in `entries` and committed. */
   readonly values: Iterable<readonly [string, StoredValue]>
+}
+
+/** The same for a state machine that has loaded its state already. */
+export interface PersistedLog extends LogPosition {
   readonly entries: Iterable<WalEntry>
   /** The last commit index that was persisted; the log may be committed further. */
   readonly committed: WalIndex
@@ -59,11 +63,11 @@ const REPLAYED_AT_ONCE = 256
 const FIRST_TIMEOUT_FACTOR = 3
 
 /** Continues from what a disk held. `isClusterStart`: all nodes start together, so no leader counts on this one. */
-export function restart(turn: RaftTurn, persisted: PersistedState, isClusterStart: boolean): void {
+export function restart(turn: RaftTurn, persisted: PersistedState | PersistedLog, isClusterStart: boolean): void {
   const { raft, machine, monotonicNow } = turn
   const { log } = raft
   const { index, term, chain, entries, committed, hardState } = persisted
-  machine.restore(turn, persisted.values)
+  if ('values' in persisted) machine.restore(turn, persisted.values)
   log.firstIndex = walIndex(index + 1)
   log.prevTerm = term
   log.lastIndex = index

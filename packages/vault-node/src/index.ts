@@ -8,6 +8,7 @@ export {
   postponeTimeouts,
   type HardState,
   type LogPosition,
+  type PersistedLog,
   type PersistedState,
   type Snapshot,
 } from '@fourtwelve/raft'
@@ -36,10 +37,18 @@ export {
   type OtherCluster,
   type ReplicationRole,
 } from './records/replication-role.ts'
+export {
+  countTokenKeys,
+  findCreatedToken,
+  listTokenChanges,
+  type TokenModel,
+  type WholeToken,
+} from './records/whole-token.ts'
 export { recoverNode } from './recover.ts'
 export { workKind } from './request/resolve.ts'
 export { findNewRsaBits } from './router/new-rsa-bits.ts'
 export { listApiPaths } from './router/registry.ts'
+export { listStateParts, type StateLoader, type StatePart } from './state/load-state.ts'
 export { reportedRole } from './state/node-condition.ts'
 export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './state/node-state.ts'
 export type { Effect } from './state/turn.ts'

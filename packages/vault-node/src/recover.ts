@@ -1,7 +1,8 @@
 /** Starts a node from its disk. It serves no reads before it has caught up with what it may have shown earlier. */
 
 import type { CryptoPort, Micros } from '@fourtwelve/protocol'
-import { restart, type PersistedState } from '@fourtwelve/raft'
+import { restart, type PersistedLog, type PersistedState } from '@fourtwelve/raft'
+import { createStateLoader, type StateLoader } from './state/load-state.ts'
 import { firstCondition } from './state/node-condition.ts'
 import { NodeState, type NodeOptions } from './state/node-state.ts'
 import { beginTurn } from './step.ts'
@@ -11,14 +12,16 @@ interface RecoverOptions extends Omit<NodeOptions, 'active'> {
   readonly isClusterStart?: boolean
 }
 
+/** `persisted` may be a function that loads the state itself, and returns the log after it. */
 export function recoverNode(
   options: RecoverOptions,
-  persisted: PersistedState,
+  persisted: PersistedState | ((loader: StateLoader) => PersistedLog),
   now: Micros,
   crypto: CryptoPort,
 ): NodeState {
   const node = new NodeState({ ...options, active: null })
-  restart(beginTurn(node, now, crypto), persisted, options.isClusterStart === true)
+  const log = typeof persisted === 'function' ? persisted(createStateLoader(node)) : persisted
+  restart(beginTurn(node, now, crypto), log, options.isClusterStart === true)
   node.condition = firstCondition(node)
   // Calls are numbered from the time on: a reply to a call from before the restart must match none.
   node.waiting.nextCall = now

@@ -82,8 +82,11 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
  * no client has received them, and without a lease they would never expire.
  */
 function resumeRevocations(node: NodeState): void {
+  // Most tokens have the path of the one before, and a new text would have to be hashed.
+  let leases = { path: '', prefix: leasePrefix('') }
   for (const { value: entry } of node.store.itemsUnder<TokenEntry>(TOKEN_PREFIX)) {
-    const hasLease = node.store.getIn(leasePrefix(entry.path), entry.saltedId) !== undefined
+    if (entry.path !== leases.path) leases = { path: entry.path, prefix: leasePrefix(entry.path) }
+    const hasLease = node.store.getIn(leases.prefix, entry.saltedId) !== undefined
     if (entry.numUses === REVOCATION_PENDING || !(hasLease || isNonExpiringRoot(entry)))
       queueRevocation(node, entry.saltedId)
   }

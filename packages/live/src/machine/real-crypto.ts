@@ -3,10 +3,10 @@
  * from @noble. node:crypto has no BLAKE2b with a key, and is slower at encrypting a text as short as a token.
  */
 
-import { createHmac, createSecretKey, randomFillSync, randomUUID } from 'node:crypto'
+import { randomFillSync, randomUUID } from 'node:crypto'
 import { chacha20poly1305 } from '@noble/ciphers/chacha.js'
-import { blake2b } from '@noble/hashes/blake2.js'
 import { SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
+import { createMac, createSaltedHash } from './keyed-hashes.ts'
 import { openLegacy } from './legacy-cipher.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
@@ -31,21 +31,19 @@ export const generateKeys = (): ClusterKeys => ({
  */
 export function createRealCrypto(keys: ClusterKeys, random: (length: number) => Uint8Array = pooledRandom): CryptoPort {
   checkKeys(keys)
-  const indexKey = createSecretKey(keys.indexKey, 'ascii')
   const sealKey = keys.sealKey.slice()
-  const salt = { key: keys.saltKey.slice(), dkLen: SALTED_ID_BYTES }
+  const salt = createSaltedHash(keys.saltKey)
   return {
     random,
-    mac: (data) => new Uint8Array(createHmac('sha256', indexKey).update(data).digest()),
+    mac: createMac(utf8(keys.indexKey)),
     seal: (plain, nonce) => seal(plain, nonce, sealKey),
     open: (sealed, nonce) => open(sealed, nonce, sealKey),
     openLegacy: (blob) => openLegacy(blob, sealKey),
-    saltedId: (id) => `h${Buffer.from(blake2b(utf8(id), salt)).toString('hex')}`,
+    saltedId: (id) => `h${salt(id)}`,
   }
 }
 
 const KEY_BYTES = 32
-const SALTED_ID_BYTES = 32
 const SEAL_TAG_BYTES = 16
 const DECRYPTION_FAILED = 'invalid tag'
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/

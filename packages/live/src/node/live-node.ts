@@ -4,15 +4,7 @@
  */
 
 import { ActiveFaults, isOwnRejection, releaseRecord, type SendResult } from '@fourtwelve/cluster'
-import {
-  clusterOf,
-  entryRecord,
-  micros,
-  type CryptoPort,
-  type LinkId,
-  type Micros,
-  type WalEntry,
-} from '@fourtwelve/protocol'
+import { clusterOf, micros, type CryptoPort, type LinkId, type Micros } from '@fourtwelve/protocol'
 import {
   findNewRsaBits,
   isPermitted,
@@ -45,6 +37,7 @@ export interface LiveNodeDeps extends Pick<
   readonly links: NodeLinks
   readonly clock: Clock
   readonly record: Recorder['record']
+  readonly recordEntries: Recorder['recordEntries']
   /** A hold has ended by its `rejections`. */
   readonly onRelease: (link: LinkId) => void
 }
@@ -149,7 +142,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
         if (isOwnRejection(effect.response)) countRejection()
         return
       case 'append':
-        if (effect.origin === 'written') recordEntries(effect.entries)
+        if (effect.origin === 'written') deps.recordEntries(clock(), state.id, effect.entries)
         log.append(effect.entries)
         return endTurnSoon()
       case 'truncate':
@@ -206,11 +199,6 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       deps.onRelease(link)
       for (const each of [lag, primaryLag]) each.changeGate(link, (gate) => gate.catchUp())
     }
-  }
-
-  function recordEntries(entries: readonly WalEntry[]): void {
-    const t = clock()
-    for (const entry of entries) record?.(entryRecord(t, state.id, entry))
   }
 
   /** Group commit: the entries of this turn of the event loop become one row. */

@@ -80,6 +80,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       links,
       clock,
       record: recorder.record,
+      recordEntries: recorder.recordEntries,
       onRelease: (link) => report({ kind: 'released', link }),
     })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)

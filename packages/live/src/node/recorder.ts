@@ -3,17 +3,32 @@
  * several times the memory, and the garbage collector copies each of them twice.
  */
 
-import { completeReply, type HistoryRecord, type ReplyDraft } from '@fourtwelve/protocol'
+import {
+  completeReply,
+  entryRecord,
+  type ClusterId,
+  type HistoryRecord,
+  type Micros,
+  type NodeId,
+  type ReplyDraft,
+  type WalEntry,
+  type WalIndex,
+} from '@fourtwelve/protocol'
 import { Packr } from 'msgpackr'
 import type { Recording } from '../setup/node-setup.ts'
+import { TokenPacker, type PackedCreation } from '../storage/packed-tokens.ts'
+import { packMeta, unpackMeta } from '../storage/rows.ts'
 
 type Draft = Exclude<HistoryRecord, { kind: 'reply' }> | ReplyDraft
 
-const complete = (draft: Draft): HistoryRecord => (draft.kind === 'reply' ? completeReply(draft) : draft)
+/** The entries that create a token: the next one of its part. Their records are made when somebody asks. */
+type TokenDraft = readonly [t: Micros, node: NodeId, cluster: ClusterId, first: WalIndex]
 
 export interface Recorder {
   /** Null if nothing is recorded, so that callers need not make a record: `record?.(...)`. */
   readonly record: ((record: Draft) => void) | null
+  /** Records each of them. */
+  readonly recordEntries: (t: Micros, node: NodeId, entries: readonly WalEntry[]) => void
   /** Sends everything so far, in parts: the node continues between them. */
   send(): Promise<void>
   /** Sends everything at once. */
@@ -30,8 +45,16 @@ const PARTS_PER_TURN = 10
 /** Usual records take half of it, but clients choose how long their paths are. */
 const BYTES_MAX = 64 * 2 ** 20
 
+interface PackedPart {
+  readonly drafts: Uint8Array
+  /** Encoded as in rows, because clients choose the names in the metadata of a token. */
+  readonly creations: Uint8Array
+}
+
+const sizeOf = ({ drafts, creations }: PackedPart): number => drafts.length + creations.length
+
 interface Part {
-  readonly packed: Uint8Array
+  readonly packed: PackedPart
   readonly isAfterCut: boolean
 }
 
@@ -41,26 +64,34 @@ type PostRecords = (records: readonly HistoryRecord[], isCut: boolean) => void
 export function createRecorder(recording: Recording, post: PostRecords): Recorder {
   // With `structures`, the names of fields are not in the bytes.
   const packr = new Packr({ structures: [] })
-  const parts: Uint8Array[] = []
-  let newest: Draft[] = []
+  const parts: PackedPart[] = []
+  let newest: (Draft | TokenDraft)[] = []
+  let creations: PackedCreation[] = []
+  /** The records that `newest` stands for. */
+  let length = 0
+  let tokens = new TokenPacker()
   let bytes = 0
   let isCut = false
 
   const packNewest = (): void => {
     if (newest.length === 0) return
-    const part = new Uint8Array(packr.pack(newest))
+    const part = { drafts: new Uint8Array(packr.pack(newest)), creations: packMeta(creations) }
     parts.push(part)
-    bytes += part.length
+    bytes += sizeOf(part)
+    creations = []
     newest = []
+    length = 0
+    tokens = new TokenPacker()
   }
-  const record = (one: Draft): void => {
+  const add = (one: Draft | TokenDraft, records: number): void => {
     newest.push(one)
+    length += records
     if (recording === 'always' && newest.length === 1) setImmediate(flush)
-    if (newest.length === PART_LENGTH) packNewest()
+    if (length >= PART_LENGTH) packNewest()
     if (recording === 'always') return
     // One part stays, to report the cut.
     while (parts.length > PARTS_MAX || (bytes > BYTES_MAX && parts.length > 1)) {
-      bytes -= parts.shift()?.length ?? 0
+      for (const oldest of parts.splice(0, 1)) bytes -= sizeOf(oldest)
       isCut = true
     }
   }
@@ -72,11 +103,31 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
     if (taken.length > 0) isCut = false
     return taken
   }
-  const sendPart = ({ packed, isAfterCut }: Part): void =>
-    post((packr.unpack(packed) as Draft[]).map(complete), isAfterCut)
+  const unpackPart = (packed: PackedPart): readonly HistoryRecord[] => {
+    const left = (unpackMeta(packed.creations) as PackedCreation[]).toReversed()
+    const ofPart = new TokenPacker()
+    return (packr.unpack(packed.drafts) as typeof newest).flatMap((draft): readonly HistoryRecord[] => {
+      if ('kind' in draft) return [draft.kind === 'reply' ? completeReply(draft) : draft]
+      const [t, node, cluster, first] = draft
+      const creation = left.pop()
+      if (creation === undefined) throw new Error('a part must have each token that it names')
+      return ofPart.unpackCreation(creation, cluster, first).map((entry) => entryRecord(t, node, entry))
+    })
+  }
+  const sendPart = ({ packed, isAfterCut }: Part): void => post(unpackPart(packed), isAfterCut)
   const flush = (): void => takeParts().forEach(sendPart)
   return {
-    record: recording === 'off' ? null : record,
+    record: recording === 'off' ? null : (one) => add(one, 1),
+    recordEntries(t, node, entries) {
+      if (recording === 'off') return
+      for (let at = 0, entry = entries[0]; entry !== undefined; entry = entries[at]) {
+        const creation = tokens.packCreation(entries, at)
+        const records = creation?.[3].length ?? 1
+        if (creation !== null) creations.push(creation)
+        add(creation === null ? entryRecord(t, node, entry) : [t, node, entry.cluster, entry.index], records)
+        at += records
+      }
+    },
     async send() {
       if (recording === 'always') return flush()
       for (const [at, part] of takeParts().entries()) {

@@ -7,7 +7,8 @@ import { addChecksum } from '../storage/checksum.ts'
 import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { LogPosition } from '../storage/node-storage.ts'
-import { loadState, openTables, TABLE_NAMES } from '../storage/tables.ts'
+import { loadState } from '../storage/load-state.ts'
+import { openTables, TABLE_NAMES } from '../storage/tables.ts'
 
 interface Migration {
   readonly format: number

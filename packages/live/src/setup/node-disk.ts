@@ -41,7 +41,14 @@ export async function loadNode(
   }
   const loaded = storage.load()
   if (loaded !== null) {
-    const state = recoverNode({ ...options, isClusterStart }, { ...loaded, values: loaded.pairs }, clock(), crypto)
+    // The node keeps the last entries for its followers.
+    const through = loaded.committed - config.replication.logshipper_buffer_length
+    const state = recoverNode(
+      { ...options, isClusterStart },
+      (loader) => loaded.loadInto(loader, through),
+      clock(),
+      crypto,
+    )
     return { state, isRecovered: true }
   }
   if (bootstrapRow === null) throw new Error(`${id} has an empty disk: start it with a bootstrap row`)

@@ -7,7 +7,8 @@ import { writeSync } from 'node:fs'
 import { ABORT } from 'lmdb'
 import { DiskDamage } from '../storage/checksum.ts'
 import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
-import { DISK_FORMAT, loadState, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
+import { verifyState } from '../storage/load-state.ts'
+import { DISK_FORMAT, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
 function verifyValues(tables: Tables, format: DiskFormat): void {
   for (const name of TABLE_NAMES) {
@@ -18,17 +19,6 @@ function verifyValues(tables: Tables, format: DiskFormat): void {
       if (--unread < 0) break
     }
     if (unread !== 0) throw new DiskDamage(`its table "${name}" is incomplete`)
-  }
-}
-
-function verifyState(tables: Tables, format: DiskFormat): void {
-  const loaded = loadState(tables, format)
-  if (loaded === null) throw new DiskDamage('its checkpoint is missing')
-  for (const [key] of loaded.pairs) if (typeof key !== 'string') throw new DiskDamage('its checkpoint is invalid')
-  let expected = loaded.index + 1
-  for (const { index } of loaded.entries) {
-    if (index !== expected) throw new DiskDamage(`entry ${expected} of its log is missing`)
-    expected += 1
   }
 }
 

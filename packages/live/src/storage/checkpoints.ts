@@ -8,17 +8,17 @@
  */
 
 import type { WalIndex } from '@fourtwelve/protocol'
-import { appliedPosition, knownCommitted, type NodeState } from '@fourtwelve/vault-node'
+import { appliedPosition, knownCommitted, listStateParts, type NodeState } from '@fourtwelve/vault-node'
 import type { NodeStorage } from './node-storage.ts'
-import type { StoredPair } from './rows.ts'
+import type { Slice } from './rows.ts'
 
 /**
  * A checkpoint is written when the disk has this many obsolete entries and pairs, and more of them than current ones.
  * So the cost of an entry does not grow with the state, and a state that only grows is never copied.
  */
 const OBSOLETE_MIN = 50_000
-/** Pairs in one slice. */
-const SLICE_PAIRS = 512
+/** Keys that are read for one slice. */
+const SLICE_KEYS = 512
 /** How often the commit index is saved while it changes. */
 const SAVE_COMMIT_EVERY_MS = 1000
 
@@ -66,13 +66,13 @@ export function createCheckpoints(
     const position = appliedPosition(state.raft.log)
     const writer = storage.beginCheckpoint(position)
     const { size } = state.store
-    const pairs = state.store.entries()
+    const parts = listStateParts(state.store)
     const slice = (): void => {
       if (isStopped || number !== last) return
-      const part: StoredPair[] = []
-      while (part.length < SLICE_PAIRS) {
-        const pair = pairs.next()
-        if (pair.done === true) {
+      const part: Slice[number][] = []
+      for (let keys = 0; keys < SLICE_KEYS; keys++) {
+        const next = parts.next()
+        if (next.done === true) {
           writer.slice(part)
           writePending()
           const newest = state.raft.log.applied
@@ -88,9 +88,9 @@ export function createCheckpoints(
           }
           return finishIfCommitted()
         }
-        part.push(pair.value)
+        if (next.value !== null) part.push(next.value)
       }
-      writer.slice(part)
+      if (part.length > 0) writer.slice(part)
       setImmediate(slice)
     }
     slice()

@@ -1,6 +1,6 @@
 /** How the disks of earlier releases are read. They have today's tables, without checksums. */
 
-import { createUnpack, toEntries, type StoredPair } from './rows.ts'
+import { createUnpack, requireFormat, type StoredPair } from './rows.ts'
 import { DISK_FORMAT, type DiskFormat } from './tables.ts'
 
 const FORMAT_3: DiskFormat = { ...DISK_FORMAT, verify: (_table, _key, stored) => stored }
@@ -10,8 +10,8 @@ const unpackPlain = createUnpack(() => ({ useRecords: false, int64AsType: 'numbe
 
 const FORMAT_2: DiskFormat = {
   ...FORMAT_3,
-  unpackRow: (bytes) => toEntries(unpackPlain(bytes), 2),
-  unpackPairs: (bytes) => unpackPlain(bytes) as StoredPair[],
+  decodeRow: (bytes) => requireFormat(unpackPlain(bytes), 2),
+  unpackSlice: (bytes) => unpackPlain(bytes) as StoredPair[],
   unpackMeta: unpackPlain,
   hardStateKey: 'ballot',
 }

@@ -9,18 +9,12 @@
 
 import { join } from 'node:path'
 import { walIndex, type WalIndex } from '@fourtwelve/protocol'
+import { countTokenKeys } from '@fourtwelve/vault-node'
 import { addChecksum } from './checksum.ts'
+import { loadState } from './load-state.ts'
 import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './node-storage.ts'
-import { packMeta, packPairs, type StoredPair } from './rows.ts'
-import {
-  DISK_FORMAT,
-  loadState,
-  openTables,
-  readMeta,
-  TABLE_NAMES,
-  type CheckpointRecord,
-  type Slot,
-} from './tables.ts'
+import { packMeta, isToken, packSlice, type StoredPair } from './rows.ts'
+import { DISK_FORMAT, openTables, readMeta, TABLE_NAMES, type CheckpointRecord, type Slot } from './tables.ts'
 
 /** Pairs in one row of an installed snapshot. */
 const INSTALL_SLICE_PAIRS = 1024
@@ -67,11 +61,11 @@ export function openLmdbStorage(
     let written = 0
     void tables[slot].clearAsync()
     return {
-      slice(pairs) {
+      slice(parts) {
         if (number !== lastCheckpoint) return
-        void tables[slot].put(slices, addChecksum(slot, slices, packPairs(pairs)))
+        void tables[slot].put(slices, addChecksum(slot, slices, packSlice(parts)))
         slices += 1
-        written += pairs.length
+        for (const part of parts) written += isToken(part) ? countTokenKeys(part) : 1
       },
       async finish() {
         if (number !== lastCheckpoint) return

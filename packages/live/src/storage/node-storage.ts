@@ -4,8 +4,8 @@
  */
 
 import type { Term, WalEntry, WalIndex } from '@fourtwelve/protocol'
-import type { HardState } from '@fourtwelve/vault-node'
-import type { Row, StoredPair } from './rows.ts'
+import type { HardState, PersistedLog, StateLoader } from '@fourtwelve/vault-node'
+import type { Row, Slice, StoredPair } from './rows.ts'
 
 /** `durable` survives a power loss, `nosync` a crash of the process, `memory` nothing. */
 export type StorageMode = 'durable' | 'nosync' | 'memory'
@@ -44,7 +44,7 @@ export interface LogPosition {
 }
 
 export interface CheckpointWriter {
-  slice(pairs: readonly StoredPair[]): void
+  slice(parts: Slice): void
   /** Makes this checkpoint the current one, and cuts the log before it. */
   finish(): Promise<void>
 }
@@ -56,6 +56,8 @@ export interface LoadedState extends LogPosition {
   readonly committed: WalIndex
   /** Null if the node has never voted. */
   readonly hardState: HardState | null
+  /** Loads the checkpoint and the log up to the committed index `through`, faster than from `pairs` and `entries`. */
+  loadInto(loader: StateLoader, through: number): PersistedLog
 }
 
 /** Keeps nothing, for tests and benchmarks. Everything is flushed at the end of the turn. */

@@ -17,7 +17,9 @@ import {
   type WalEntry,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { listTokenChanges, type StatePart, type WholeToken } from '@fourtwelve/vault-node'
 import { Packr, Unpackr, type Options } from 'msgpackr'
+import { TokenPacker, type PackedCreation, type PackedToken } from './packed-tokens.ts'
 
 /** The fields of a token's accessor, entry and lease. Other objects are written with their names. */
 const STRUCTURES: readonly string[] = [
@@ -69,10 +71,11 @@ export interface Row {
   readonly bytes: Uint8Array
 }
 
-/** Increase it with every change of the format, and FORMAT of `cluster-dir.ts` too. */
+/** Increase it when earlier rows can no longer be read. Every change needs a new FORMAT in `cluster-dir.ts`. */
 const ROW_FORMAT = 3
 
-type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, entries: readonly PackedEntry[]]
+export type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: readonly RowPart[]]
+type RowPart = PackedEntry | PackedCreation
 type PackedEntry = readonly [
   term: Term,
   time: Micros,
@@ -86,13 +89,19 @@ type PackedChange = readonly [scope: StorageScope, namespace: string, key: strin
 export function packRow(entries: readonly WalEntry[]): Row {
   const [first, last] = [entries[0], entries.at(-1)]
   if (first === undefined || last === undefined) throw new Error('a row must have an entry')
-  const packed = entries.map((entry, at) => {
+  entries.forEach((entry, at) => {
     if (entry.index !== first.index + at || entry.cluster !== first.cluster)
       throw new Error(
         `entry ${entry.index} of ${entry.cluster} cannot follow in a row from ${first.index} of ${first.cluster}`,
       )
-    return packEntry(entry)
   })
+  const tokens = new TokenPacker()
+  const packed: RowPart[] = []
+  for (let at = 0, entry = entries[0]; entry !== undefined; entry = entries[at]) {
+    const part = tokens.packCreation(entries, at) ?? packEntry(entry)
+    packed.push(part)
+    at += countEntries(part)
+  }
   const row: PackedRow = [ROW_FORMAT, first.cluster, first.index, packed]
   return { first: first.index, last: last.index, bytes: pack(row) }
 }
@@ -105,28 +114,67 @@ const packEntry = ({ term, time, request, changes, digest }: WalEntry): PackedEn
   digest,
 ]
 
-/** Throws for a row in another format. */
-export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(unpack(bytes), ROW_FORMAT)
+export const isCreation = (part: RowPart): part is PackedCreation => Array.isArray(part[0])
+export const countEntries = (part: RowPart): number => (isCreation(part) ? part[3].length : 1)
 
-export function toEntries(row: unknown, rowFormat: number): readonly WalEntry[] {
-  const [format, cluster, first, entries] = row as PackedRow
-  if (format !== rowFormat)
+/** Throws for a row in another format. */
+export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(decodeRow(bytes))
+
+/** Likewise, without creating its entries. */
+export const decodeRow = (bytes: Uint8Array): PackedRow => requireFormat(unpack(bytes), ROW_FORMAT)
+
+export function requireFormat(row: unknown, rowFormat: number): PackedRow {
+  if ((row as PackedRow)[0] !== rowFormat)
     throw new Error(`a row of the log does not have format ${rowFormat} of this version: use another data directory`)
-  return entries.map(([term, time, request, changes, digest], at) => ({
-    format: WAL_FORMAT,
-    cluster,
-    term,
-    index: walIndex(first + at),
-    time,
-    request,
-    changes: changes.map(([scope, namespace, key, value]) => ({ scope, namespace, key, value })),
-    digest,
-  }))
+  return row as PackedRow
 }
+
+export function toEntries([, cluster, first, parts]: PackedRow): readonly WalEntry[] {
+  const tokens = new TokenPacker()
+  const entries: WalEntry[] = []
+  for (const part of parts) {
+    const index = walIndex(first + entries.length)
+    if (isCreation(part)) entries.push(...tokens.unpackCreation(part, cluster, index))
+    else entries.push(toEntry(part, cluster, index))
+  }
+  return entries
+}
+
+export const toEntry = (
+  [term, time, request, changes, digest]: PackedEntry,
+  cluster: ClusterId,
+  index: WalIndex,
+): WalEntry => ({
+  format: WAL_FORMAT,
+  cluster,
+  term,
+  index,
+  time,
+  request,
+  changes: changes.map(([scope, namespace, key, value]) => ({ scope, namespace, key, value })),
+  digest,
+})
 
 export type StoredPair = readonly [string, StoredValue]
 export const packPairs = (pairs: readonly StoredPair[]): Uint8Array => pack(pairs)
 export const unpackPairs = (bytes: Uint8Array): readonly StoredPair[] => unpack(bytes) as StoredPair[]
+
+/** A part of a checkpoint. */
+export type Slice = readonly NonNullable<StatePart>[]
+export const isToken = (part: Slice[number]): part is WholeToken => 'model' in part
+export const toPairs = (part: Slice[number]): readonly StoredPair[] =>
+  isToken(part) ? listTokenChanges(part).map(({ key, value }) => [key, value]) : [part]
+
+export function packSlice(slice: Slice): Uint8Array {
+  const tokens = new TokenPacker()
+  return pack(slice.map((part) => (isToken(part) ? tokens.pack(part) : part)))
+}
+
+export function unpackSlice(bytes: Uint8Array): Slice {
+  const tokens = new TokenPacker()
+  const parts = unpack(bytes) as readonly (StoredPair | PackedToken)[]
+  return parts.map((part) => (part.length === 2 ? part : tokens.unpack(part)))
+}
 
 export const packMeta = (value: unknown): Uint8Array => pack(value)
 export const unpackMeta = (bytes: Uint8Array): unknown => unpack(bytes)

@@ -7,6 +7,7 @@
 
 import type { Lease } from '../records/lease.ts'
 import { CHILD_ENTRY, type AccessorEntry, type TokenEntry } from '../records/token-entry.ts'
+import type { TokenModel } from '../records/whole-token.ts'
 import { ACCESSOR_PREFIX, CHILD_PREFIX, LEASE_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
 import type { Item, Store } from '../storage/store.ts'
 
@@ -41,6 +42,10 @@ export class TokenCompactor {
     if (!prefix.startsWith(LEASE_PREFIX) || (value as Lease).owner !== name) return item
     const owner = this.#shareIds(name).saltedId
     return { prefix: this.#text(prefix), name: owner, value: { ...value, owner } }
+  }
+
+  compactModel([entry, lease]: TokenModel): TokenModel {
+    return [this.#entry(entry), lease]
   }
 
   #entry(entry: TokenEntry): TokenEntry {
@@ -95,4 +100,4 @@ function remember<Value>(shared: Map<string, Value>, key: string, value: Value):
 const reuseOrCopy = (kept: string, text: string): string => (kept === text ? kept : copyOf(text))
 
 /** In V8, a part of a text keeps all of it in memory: a whole request, or a whole row of the log. */
-const copyOf = (text: string): string => [text.slice(0, 1), text.slice(1)].join('')
+export const copyOf = (text: string): string => [text.slice(0, 1), text.slice(1)].join('')

@@ -97,9 +97,14 @@ export class Store {
    * All keys and values. The store may change while the caller iterates. Tokens come first, so that a node that loads
    * them can share their ids (`compact-tokens.ts`).
    */
+  *items(): Generator<Item> {
+    yield* this.#itemsIn(TOKEN_PREFIX)
+    for (const prefix of this.#byPrefix.keys()) if (prefix !== TOKEN_PREFIX) yield* this.#itemsIn(prefix)
+  }
+
+  /** The same, with whole keys. */
   *entries(): Generator<[string, StoredValue]> {
-    yield* this.#entriesIn(TOKEN_PREFIX)
-    for (const prefix of this.#byPrefix.keys()) if (prefix !== TOKEN_PREFIX) yield* this.#entriesIn(prefix)
+    for (const { prefix, name, value } of this.items()) yield [prefix + name, value]
   }
 
   applyChange({ key, value }: KeyChange): void {
@@ -126,8 +131,8 @@ export class Store {
     this.#size = 0
   }
 
-  *#entriesIn(prefix: string): Generator<[string, StoredValue]> {
-    for (const [name, value] of this.#byPrefix.get(prefix) ?? []) if (value !== undefined) yield [prefix + name, value]
+  *#itemsIn(prefix: string): Generator<Item> {
+    for (const [name, value] of this.#byPrefix.get(prefix) ?? []) if (value !== undefined) yield { prefix, name, value }
   }
 
   /** Also adds those above it that are new. */

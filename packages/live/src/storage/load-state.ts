@@ -1,0 +1,144 @@
+/** Reads the state of a node from its tables. */
+
+import { mixNumber, NO_INDEX, walIndex, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
+import type { HardState, StateLoader } from '@fourtwelve/vault-node'
+import { DiskDamage } from './checksum.ts'
+import type { LoadedState, LogPosition } from './node-storage.ts'
+import { TokenPacker } from './packed-tokens.ts'
+import {
+  countEntries,
+  isCreation,
+  isToken,
+  toEntries,
+  toEntry,
+  toPairs,
+  type PackedRow,
+  type Slice,
+  type StoredPair,
+} from './rows.ts'
+import { readMeta, type CheckpointRecord, type DiskFormat, type Tables } from './tables.ts'
+
+/** Returns null for a new disk. */
+export function loadState(tables: Tables, format: DiskFormat): LoadedState | null {
+  const checkpoint = readMeta<CheckpointRecord>(tables, format, 'checkpoint')
+  if (checkpoint === null) return null
+  const { index, term, chain } = checkpoint
+  const hardState = readMeta<HardState>(tables, format, format.hardStateKey)
+  const committed = readMeta<WalIndex>(tables, format, 'committed') ?? NO_INDEX
+  return {
+    index,
+    term,
+    chain,
+    entries: readEntries(tables, format, index),
+    hardState,
+    committed,
+    pairs: readPairs(readSlices(tables, format, checkpoint)),
+    loadInto(loader, through) {
+      for (const slice of readSlices(tables, format, checkpoint))
+        for (const part of slice) {
+          if (isToken(part)) loader.addToken(part)
+          else loader.change({ key: part[0], value: part[1] })
+        }
+      let position: LogPosition = { index, term, chain }
+      for (const { row, end } of readRows(tables, format, index)) {
+        if (position.index >= through) break
+        position = loadRow(loader, row, position, Math.min(end, through))
+      }
+      return { ...position, hardState, committed, entries: readEntries(tables, format, position.index) }
+    },
+  }
+}
+
+/** Throws DiskDamage if the checkpoint cannot be decoded, or if the log after it has a gap. */
+export function verifyState(tables: Tables, format: DiskFormat): void {
+  const checkpoint = readMeta<CheckpointRecord>(tables, format, 'checkpoint')
+  if (checkpoint === null) throw new DiskDamage('its checkpoint is missing')
+  for (const slice of readSlices(tables, format, checkpoint))
+    if (slice.some((part) => !isToken(part) && typeof part[0] !== 'string'))
+      throw new DiskDamage('its checkpoint is invalid')
+  let last: number = checkpoint.index
+  for (const { row, end } of readRows(tables, format, checkpoint.index)) {
+    const [, , first, parts] = row
+    requireNoGap(last, first)
+    last = Math.max(
+      last,
+      Math.min(
+        end,
+        parts.reduce((index, part) => index + countEntries(part), first - 1),
+      ),
+    )
+  }
+}
+
+function requireNoGap(last: number, next: number): void {
+  if (next > last + 1) throw new DiskDamage(`entry ${last + 1} of its log is missing`)
+}
+
+/** Loads the entries of a row that are after `position`, up to `end`. Returns the position after them. */
+function loadRow(
+  loader: StateLoader,
+  [, cluster, first, parts]: PackedRow,
+  position: LogPosition,
+  end: number,
+): LogPosition {
+  let { index, term, chain } = position
+  requireNoGap(index, first)
+  const tokens = new TokenPacker()
+  let next = first
+  for (const part of parts) {
+    const start = next
+    next = walIndex(start + countEntries(part))
+    if (isCreation(part) && start > index && next - 1 <= end) {
+      loader.addToken(tokens.unpack(part[0]))
+      index = walIndex(next - 1)
+      term = part[1]
+      for (const digest of part[3]) chain = mixNumber(chain, digest)
+      continue
+    }
+    for (const entry of isCreation(part)
+      ? tokens.unpackCreation(part, cluster, start)
+      : [toEntry(part, cluster, start)]) {
+      if (entry.index <= index || entry.index > end) continue
+      for (const change of entry.changes) loader.change(change)
+      index = entry.index
+      term = entry.term
+      chain = mixNumber(chain, entry.digest)
+    }
+  }
+  return { index, term, chain }
+}
+
+interface StoredRow {
+  readonly row: PackedRow
+  /** The last entry that counts: a row that starts inside an earlier one replaces the rest of that one. */
+  readonly end: number
+}
+
+/** The rows with entries after `after`. */
+function* readRows({ log }: Tables, format: DiskFormat, after: WalIndex): Generator<StoredRow> {
+  const [start = 0] = log.getKeys({ start: after + 1, reverse: true, limit: 1 })
+  let row: PackedRow | null = null
+  for (const { key, value } of log.getRange({ start })) {
+    const next = format.decodeRow(format.verify('log', key, value))
+    if (row !== null) yield { row, end: Number(key) - 1 }
+    row = next
+  }
+  if (row !== null) yield { row, end: Number.POSITIVE_INFINITY }
+}
+
+function* readEntries(tables: Tables, format: DiskFormat, after: WalIndex): Generator<WalEntry> {
+  for (const { row, end } of readRows(tables, format, after))
+    for (const entry of toEntries(row)) if (entry.index > after && entry.index <= end) yield entry
+}
+
+function* readSlices(tables: Tables, format: DiskFormat, { place, slices }: CheckpointRecord): Generator<Slice> {
+  for (let slice = 0; slice < slices; slice++) {
+    const stored = tables[place].get(slice)
+    if (stored === undefined) throw new DiskDamage(`slice ${slice} of ${slices} of its checkpoint is missing`)
+    yield format.unpackSlice(format.verify(place, slice, stored))
+  }
+}
+
+function* readPairs(slices: Iterable<Slice>): Generator<StoredPair> {
+  for (const slice of slices) yield* slice.flatMap(toPairs)
+}
