@@ -18,19 +18,23 @@ const SEED_MS_MAX = 5_000
 const FILE = new URL('./mutant-seeds.json', import.meta.url)
 const stored: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
 
-const fuzz = (task: Pick<FuzzTask, 'mutant' | 'first' | 'count' | 'endsAt'>, onRun = () => {}) =>
+const fuzz = (task: Pick<FuzzTask, 'mutant' | 'dialect' | 'first' | 'count' | 'endsAt'>, onRun = () => {}) =>
   runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, onRun)
 
-it.each(ALL_MUTANTS)('$caughtBy catches $name', { timeout: SEEDS * SEED_MS_MAX }, async ({ name, caughtBy }) => {
-  const task = { mutant: name, endsAt: { invariant: caughtBy } }
-  const finding =
-    (await fuzz({ ...task, first: stored[name] ?? 1, count: 1 })) ?? (await fuzz({ ...task, first: 1, count: SEEDS }))
-  expect(finding, `npx fourtwelve mutants --only ${name} --seeds ${SEEDS}`).not.toBeNull()
-  if (finding === null || finding.seed === stored[name]) return
-  stored[name] = finding.seed
-  if (process.env['UPDATE'] === '1') writeFileSync(FILE, `${JSON.stringify(stored, null, 2)}\n`)
-  else console.info(`${name} needed a search. To store its seed: UPDATE=1 npx vitest run test/mutants.slow`)
-})
+it.each(ALL_MUTANTS)(
+  '$caughtBy catches $name',
+  { timeout: SEEDS * SEED_MS_MAX },
+  async ({ name, caughtBy, dialect }) => {
+    const task = { mutant: name, dialect, endsAt: { invariant: caughtBy } }
+    const finding =
+      (await fuzz({ ...task, first: stored[name] ?? 1, count: 1 })) ?? (await fuzz({ ...task, first: 1, count: SEEDS }))
+    expect(finding, `npx fourtwelve mutants --only ${name} --seeds ${SEEDS}`).not.toBeNull()
+    if (finding === null || finding.seed === stored[name]) return
+    stored[name] = finding.seed
+    if (process.env['UPDATE'] === '1') writeFileSync(FILE, `${JSON.stringify(stored, null, 2)}\n`)
+    else console.info(`${name} needed a search. To store its seed: UPDATE=1 npx vitest run test/mutants.slow`)
+  },
+)
 
 it('every invariant catches a mutant', () => {
   const catching = new Set<string>(ALL_MUTANTS.map(({ caughtBy }) => caughtBy))
