@@ -41,8 +41,15 @@ it('every invariant catches a mutant', () => {
   expect(INVARIANTS.map(({ name }) => name).filter((name) => !catching.has(name))).toEqual([])
 })
 
-it('the baseline has no violations', { timeout: BASELINE_SEEDS * SEED_MS_MAX }, async () => {
-  let played = 0
-  expect(await fuzz({ mutant: null, first: 1, count: BASELINE_SEEDS, endsAt: 'any' }, () => void played++)).toBeNull()
-  expect(played).toBe(BASELINE_SEEDS)
-})
+it.each([
+  ['vault', BASELINE_SEEDS],
+  ['openbao', runs(40, 400)],
+] as const)(
+  'the baseline of %s has no violations',
+  { timeout: BASELINE_SEEDS * SEED_MS_MAX },
+  async (dialect, count) => {
+    let played = 0
+    expect(await fuzz({ mutant: null, dialect, first: 1, count, endsAt: 'any' }, () => void played++)).toBeNull()
+    expect(played).toBe(count)
+  },
+)

@@ -42,6 +42,12 @@ export function withFailover({ file, forgeries }: Draft, failover: Switches['fai
   return { file: { ...file, server: { ...file.server, switches } }, forgeries }
 }
 
+/** One more preset would change the scenario of every seed of Vault that a release has printed. */
+function isDrawn(preset: string, dialect: DialectName): boolean {
+  if (dialect === 'openbao') return preset.startsWith('bao-') || preset === 'none' || preset === 'go'
+  return !preset.startsWith('bao-') && preset !== 'hvac-read-your-writes'
+}
+
 /** `streams` are those of the seed. `kind` null: a script or a load. */
 export function generateScenario(
   streams: Streams,
@@ -60,8 +66,7 @@ export function generateScenario(
   // OpenBao has no DR secondary that could be promoted.
   const choices = generateFaultChoices(diceOf(streams('faults'))).filter((name) => !isOpenBao || name !== 'promote')
   const mixes = diceOf(streams('behaviour'))
-  // One more draw would change the scenario of every seed that a release has printed.
-  const mitigations = MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes' && mixes.happens(0.6))
+  const mitigations = MITIGATIONS.filter((name) => isDrawn(name, dialect) && mixes.happens(0.6))
   const known = mitigations.length === 0 ? ['none'] : mitigations
   const common = {
     question: `Does every invariant hold in the scenario of seed ${seed}?`,

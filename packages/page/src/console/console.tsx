@@ -26,6 +26,7 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
     nodes: status.nodes,
     hasRequests: requests.length > 0 || !keepsHistory,
     forwardsTokens,
+    dialect: state.data.dialect,
   })
   const [element, width] = useWidth(WIDTH)
   return (

@@ -1,7 +1,7 @@
 /** What the console says of each node, and the sentence about the whole cluster. */
 
 import { activeNode, type ClusterStatus, type NodeStatusJson } from '@fourtwelve/cluster'
-import type { NodeId } from '@fourtwelve/protocol'
+import type { DialectName, NodeId } from '@fourtwelve/protocol'
 import {
   appliedAt,
   isRefused,
@@ -75,12 +75,16 @@ export interface Facts {
   readonly hasRequests: boolean
   /** `allow_forwarding_via_token`: standbys forward what they lack. */
   readonly forwardsTokens: boolean
+  /** Default: Vault. */
+  readonly dialect?: DialectName
 }
 
 /** The worst first: writes need an active node. */
-export function tellState({ figures, nodes, hasRequests, forwardsTokens }: Facts): Sentence {
-  const does = (verb: 'refuse' | 'refuses'): string =>
-    ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
+export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: Facts): Sentence {
+  const does = (verb: 'refuse' | 'refuses'): string => {
+    if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
+    return nodes.some(({ role }) => role === 'performance-standby') ? ' and may return old values.' : '.'
+  }
   if (!figures.some(({ isActive }) => isActive))
     return { subject: '', strong: 'No node is active', rest: ': writes have to wait.', isProblem: true }
   const late = figures.filter(({ isLate }) => isLate)

@@ -130,7 +130,9 @@ export function runOperation(
     tries = cause === 'retry' ? tries + 1 : 1
     const node = cause === 'first' ? firstNode : (redirectedTo ?? route())
     // The memory of a Proxy can lose what one session received, when others merge their values into it.
-    const remembers = policy.index.kind === 'remember' && policy.index.sharedBy === 'session'
+    // So can a client that keeps the last value, and not the highest.
+    const { index } = policy
+    const remembers = index.kind === 'remember' && index.sharedBy === 'session' && index.merge !== 'last'
     const call = { id, operation, attempt: attempts, session: session.name, node, request, remembers }
     cluster.record(callRecord(cluster.now(), call))
     const finishThis = (result: SendResult): void => {

@@ -4,7 +4,7 @@
  */
 
 import { sampler, type Cluster } from '@fourtwelve/cluster'
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { dialectOf, micros, type Micros } from '@fourtwelve/protocol'
 import { expectationFor, checkReply } from '../evaluate/check-reply.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import type { FlowRequest, ReplyExpectation } from '../model/request-template.ts'
@@ -27,13 +27,13 @@ interface ClientDeps {
 /** `done` is called once, after the last flow has ended. */
 export function runClients(
   cluster: Cluster,
-  scenario: Pick<Scenario, 'duration' | 'values'>,
+  scenario: Pick<Scenario, 'duration' | 'values' | 'server'>,
   load: ClientLoad,
   { counters, measurements, onJob }: ClientDeps,
   done: () => void,
 ): void {
   const duration = scenario.duration ?? micros(0)
-  const sessions = createSessions(cluster, load)
+  const sessions = createSessions(cluster, load, dialectOf(scenario.server))
   const flowsMax = load.flowsMax ?? Infinity
   let started = 0
   let running = 0

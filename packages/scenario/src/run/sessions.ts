@@ -2,7 +2,15 @@
 
 import { CLIENT_PRESETS, type ClientPolicy, type RetryPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/cluster'
-import { clusterOf, micros, type ClusterName, type Micros, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  DIALECTS,
+  micros,
+  type ClusterName,
+  type Dialect,
+  type Micros,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import type { ClientLoad, RetryOverride } from '../model/scenario.ts'
 import { createMemory, createSession, type Session } from '../requests/operation.ts'
 
@@ -21,8 +29,8 @@ export interface Sessions {
 /** New sessions use the same random numbers again after as many flows. There is a limit to the streams of a run. */
 const STREAMS_MAX = 10_000
 
-export function createSessions(cluster: Cluster, load: ClientLoad): Sessions {
-  const policy = withRetry(CLIENT_PRESETS[load.mitigation], load.retry)
+export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect): Sessions {
+  const policy = withRetry(CLIENT_PRESETS[load.mitigation], load.retry, dialect)
   const shared = policy.index.kind === 'remember' && policy.index.sharedBy === 'all' ? createMemory() : null
   const create = (name: string, stream: number): RoutedSession => ({
     session: createSession(cluster, name, policy, {
@@ -48,9 +56,13 @@ export function createSessions(cluster: Cluster, load: ClientLoad): Sessions {
 }
 
 /** A preset with the overrides of the file. Without `max`, a preset that never retries stays as it is. */
-export function withRetry(policy: ClientPolicy, { max, min, maxWait }: RetryOverride): ClientPolicy {
+export function withRetry(
+  policy: ClientPolicy,
+  { max, min, maxWait }: RetryOverride,
+  dialect: Dialect = DIALECTS.vault,
+): ClientPolicy {
   if (max === null && min === null && maxWait === null) return policy
-  const base = policy.retry.kind === 'none' ? (max === null ? null : retryOn412()) : policy.retry
+  const base = policy.retry.kind === 'none' ? (max === null ? null : retryWhenBehind(dialect)) : policy.retry
   if (base === null) return policy
   if (base.kind === 'listed') {
     const { waits } = base
@@ -76,11 +88,11 @@ export function withRetry(policy: ClientPolicy, { max, min, maxWait }: RetryOver
   return { ...policy, retry }
 }
 
-/** The waits of the Go client, but only on 412. */
-function retryOn412(): Extract<RetryPolicy, { readonly kind: 'linear-jitter' }> {
+/** The waits of the Go client, but only on the status of a node that is behind. */
+function retryWhenBehind({ behind }: Dialect): Extract<RetryPolicy, { readonly kind: 'linear-jitter' }> {
   const { retry } = CLIENT_PRESETS.go
   if (retry.kind !== 'linear-jitter') throw new Error('the preset `go` must retry')
-  return { ...retry, statuses: [412], retryServerErrors: false }
+  return { ...retry, statuses: [behind.status], retryServerErrors: false }
 }
 
 /** Each cluster has its own turn in a round robin. */
