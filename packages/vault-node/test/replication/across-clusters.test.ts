@@ -40,6 +40,13 @@ describe('a service token in another cluster', () => {
     const token = createToken(clusters, 'east/n0')
     expect([statusOf(clusters, 'west/n0', { token }), statusOf(clusters, 'east/n1', { token })]).toEqual([403, 200])
   })
+
+  it('stays valid at home with `foreign_token: 403`, if a node has first seen it in a body', () => {
+    const clusters = started(withConfig({ foreign_token: '403' }))
+    const token = createToken(clusters, 'east/n0')
+    const { status } = clusters.ask('east/n0', 'POST', 'sys/capabilities', { body: { token, paths: [SECRET] } }).reply
+    expect([status, statusOf(clusters, 'east/n0', { token })]).toEqual([200, 200])
+  })
 })
 
 describe('a batch token in another cluster', () => {
