@@ -47,7 +47,7 @@ export interface RealClusterOptions {
 }
 
 /** `delay` and `hold` act on all that the leader sends to this node. Held for over 5 s, it forgets who leads. */
-export interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
+interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
   kill(): Promise<void>
   /** After `kill`. Resolves when the node serves requests. */
   restart(): Promise<void>

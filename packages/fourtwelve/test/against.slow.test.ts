@@ -116,7 +116,7 @@ describe.concurrent('run --against', () => {
       expect(today.json, today.text).toMatchObject({ verdict: 'threshold-missed', server: { product: 'openbao' } })
       expect(today.json.simulation.repro).toContain('openbao')
       expect(today.json.real?.counters.old_value_jobs).toBeGreaterThan(0)
-      expect(await play('--mitigation', 'active-only')).toMatchObject({
+      expect(await play('--mitigation', 'go-strong')).toMatchObject({
         code: 0,
         json: { real: { counters: { jobs: 20 } } },
       })

@@ -17,7 +17,7 @@ import { Refusal } from '../sandbox/refusal.ts'
 import { listIssued, moveRequest } from '../sandbox/sandbox.ts'
 import { createState, ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
 
-export const RUN_SECONDS_MAX = 1_800
+const RUN_SECONDS_MAX = 1_800
 /** A run is stopped so long after its planned end. */
 export const OVERTIME_SECONDS_MAX = 300
 /** Tokens last so much longer than the planned run, for its overtime and for the setup. */

@@ -27,7 +27,7 @@ export function checkLoad({ clients }: Scenario, requests: number, addresses: nu
     return sum + perSecond / (isSpread ? addresses : 1)
   }, 0)
   if (wanted <= rate) return
-  const [{ name = '' } = {}] = clients
+  const name = clients[0]?.name ?? 'NAME'
   throw new UserError(
     `its clients send up to ${Math.ceil(wanted)} requests a second to an address, and the limit is ${rate}: lower their rates, as with --set clients.${name}.arrival.rate=5/s, or raise --rate`,
   )

@@ -13,6 +13,7 @@ import {
 } from '@fourtwelve/protocol'
 import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
 import { ROOT, type Moved } from '../sandbox/state.ts'
+import { STATUS_PATH } from '../sandbox/system-requests.ts'
 import type { RemoteNode } from './connect.ts'
 import { bodyOf, isSuccess } from './operator.ts'
 import type { Senders, Site } from './set-up.ts'
@@ -76,7 +77,7 @@ async function send(player: Player, target: RemoteNode, request: VaultRequest, m
 
 function writeRequest({ state, senders, operator, isOver }: Player, request: VaultRequest, moved: Moved): Request {
   const { method, token, index, forward } = request
-  const { namespace } = operator.user
+  const namespace = STATUS_PATH.test(moved.path) ? null : operator.user.namespace
   const query = new URLSearchParams(
     Object.entries(request.query).flatMap(([key, values]) =>
       [values].flat().map((value): [string, string] => [key, value]),

@@ -7,7 +7,7 @@ import { isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
 import type { Moved } from '../sandbox/state.ts'
 import { bodyOf, isDoubtful, type Answer } from './operator.ts'
 
-export const UNBOUNDED: number = Number.MAX_SAFE_INTEGER
+const UNBOUNDED = Number.MAX_SAFE_INTEGER
 const ABSENT = 'absent'
 
 const describeValue = (value: JsonValue | undefined): string =>

@@ -43,7 +43,7 @@ export interface RealStep {
   readonly unchecked: readonly string[]
 }
 
-export interface RealCondition extends ConditionResult {
+interface RealCondition extends ConditionResult {
   readonly shown: string
 }
 
@@ -61,7 +61,7 @@ export interface RealRun {
   readonly clients: readonly RealClient[]
 }
 
-export interface RealClient {
+interface RealClient {
   readonly name: string
   readonly jobs: number
   readonly failed_jobs: number

@@ -11,9 +11,8 @@ const MOUNTS_MAX = 50
 const POLICIES_MAX = 100
 const NAME = /^[a-z\d_][\w.@-]{0,99}$/i
 
-export const ENGINE_TYPES = ['kv1', 'kv2', 'transit'] as const
 export const AUTH_TYPES = ['userpass', 'approle', 'jwt', 'oidc', 'kubernetes'] as const
-type MountType = (typeof ENGINE_TYPES)[number] | (typeof AUTH_TYPES)[number]
+type MountType = 'kv1' | 'kv2' | 'transit' | (typeof AUTH_TYPES)[number]
 
 export interface Mount {
   /** On the real cluster, with `auth/` for an auth method, and without a slash at the end. */
@@ -32,7 +31,7 @@ export interface ScopedPath {
   readonly path: string
 }
 
-export function requireName(name: string, what: string): void {
+function requireName(name: string, what: string): void {
   if (!NAME.test(name))
     throw new Refusal(`the name of ${what} must be written out, in letters, digits, "-", "_" and ".", for the plan`)
 }

@@ -9,7 +9,8 @@ import { movePolicy } from './policy-text.ts'
 import { limitTtl, movePolicyNames, ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
 import { Refusal, requireKeys } from './refusal.ts'
 
-const STATUS_PATH = /^sys\/(?:health|leader|seal-status)$/
+/** These exist only in the root namespace. */
+export const STATUS_PATH: RegExp = /^sys\/(?:health|leader|seal-status)$/
 const TTL_FIELDS = ['default_lease_ttl', 'max_lease_ttl']
 const TUNING_FIELDS = [...TTL_FIELDS, 'token_type', 'description', 'user_lockout_config']
 
@@ -68,10 +69,13 @@ function moveMounting({ namespace, body, isWrite, request }: Asked, path: string
 
 function readType(path: string, { type, options }: JsonObject): Mount['type'] {
   const isSecondVersion = isJsonObject(options) && [2, '2'].some((version) => version === options['version'])
-  const found = path.startsWith('auth/')
-    ? AUTH_TYPES.find((known) => known === type)
-    : ({ kv: isSecondVersion ? 'kv2' : 'kv1', 'kv-v2': 'kv2', transit: 'transit' } as const)[String(type) as 'kv']
-  if (typeof found === 'string') return found
+  const engines = new Map<unknown, Mount['type']>([
+    ['kv', isSecondVersion ? 'kv2' : 'kv1'],
+    ['kv-v2', 'kv2'],
+    ['transit', 'transit'],
+  ])
+  const found = path.startsWith('auth/') ? AUTH_TYPES.find((known) => known === type) : engines.get(type)
+  if (found !== undefined) return found
   throw new Refusal(
     type === 'database'
       ? 'the database engine would make the server contact another host: remove it, and the requests to it'
