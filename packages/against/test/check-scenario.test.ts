@@ -98,7 +98,10 @@ test('a policy with wildcards reaches only the run, and gets no sudo on tokens',
     (path) => `path "${path}" { capabilities = ["update", "sudo"] }`,
   )
   const { ofUser, layout } = check(`given: { policies: { p: '${rules.join(' ')}' } }\nsteps: [{ wait: 1s }]`)
-  const text = (ofUser[0]!.body['policy'] as string).replaceAll(layout.prefix, 'RUN')
+  const text = ofUser
+    .map(({ body }) => body['policy'] as string)
+    .join()
+    .replaceAll(layout.prefix, 'RUN')
   expect([...text.matchAll(/path "(.*)" {\n.*\[(.*)\]/g)].map(([, path, granted]) => `${path} ${granted}`)).toEqual([
     'RUN/* "update", "sudo"',
     'auth/RUN/* "update", "sudo"',
