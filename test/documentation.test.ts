@@ -24,6 +24,7 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '../bench/dist/row.js'
+import { formatTwin } from '../bench/dist/twin-table.js'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { listApiPaths } from '../packages/vault-node/dist/index.js'
 import { CATALOG } from '../packages/vault-plugins/dist/index.js'
@@ -213,6 +214,7 @@ const LISTS: Readonly<Record<string, string>> = {
   soak: resultText('soak'),
   failover: resultText('failover'),
   probe: resultText('probe'),
+  twin: `${measuredOn('twin')}\n\n\`\`\`text\n${formatTwin(readResult('twin'))}\`\`\`\n`,
   scenarios: Object.entries(TOPICS)
     .map(([topic, numbers]) => `\n## ${topic}\n\n${scenarioList(numbers)}`)
     .join(''),

@@ -13,6 +13,8 @@ export interface Twin {
   /** The version of the real server. */
   readonly server: string
   readonly rate: number
+  /** The load average of the machine at the end of the real jobs. */
+  readonly load: number
   readonly sections: readonly { readonly title: string; readonly rows: readonly TwinRow[] }[]
 }
 
@@ -44,7 +46,7 @@ function formatRow(row: TwinRow): string {
   return formatLine(mitigation, [...shares, String(measured.jobs), (100 * measureError(row)).toFixed(1)])
 }
 
-export function formatTwin({ server, rate, sections }: Twin): string {
+export function formatTwin({ server, rate, load, sections }: Twin): string {
   const rows = sections.flatMap((section) => section.rows)
   const missed = rows.filter((row) => measureError(row) > ERROR_MAX).length
   const spread = Math.max(...rows.map(({ measured }) => measureSpread(measured)))
@@ -52,6 +54,7 @@ export function formatTwin({ server, rate, sections }: Twin): string {
     `Three nodes of ${server}, ${rate} jobs a second.\n`,
     ...sections.map((section) => `${section.title}\n${formatLine('', TITLES)}${section.rows.map(formatRow).join('')}`),
     `${rows.length - missed} of ${rows.length} predictions are within ${100 * ERROR_MAX} points.\n` +
-      `The sampling error of a real share is at most ${(100 * spread).toFixed(1)} points (95%).\n`,
+      `The sampling error of a real share is at most ${(100 * spread).toFixed(1)} points (95%).\n` +
+      `The load average was ${load.toFixed(1)}. A busy machine adds lag, which is not predicted.\n`,
   ].join('\n')
 }

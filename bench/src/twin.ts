@@ -18,6 +18,7 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { runWorkload } from '@fourtwelve/runner'
+import { loadavg } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, run } from './command.ts'
 import { ask, BAO, planListener, startRealCluster, until, versionOf, type RealCluster } from './real-cluster.ts'
@@ -26,7 +27,7 @@ import { buildPlayer, type Counts } from './twin-jobs.ts'
 import { formatTwin, measureSpread, type TwinRow } from './twin-table.ts'
 
 const RATE = 25
-const BATCH_JOBS = 100
+const BATCH_JOBS = 200
 /** Jobs are added until the 95% interval of each share is at most this to each side. */
 const SPREAD_MAX = { measured: 0.05, predicted: 0.03 }
 /** Longer than the default of `await-state`, and shorter than a retry. */
@@ -136,6 +137,7 @@ async function measureTwin(jobsMax: number): Promise<Parameters<typeof formatTwi
       measured.push(await measure(one))
     }
   }
+  const [load = 0] = loadavg()
   await Promise.all([usual.stop(), withoutReads.stop()])
 
   // A simulation blocks this process, and with it the proxies between the real nodes, so it comes last.
@@ -149,7 +151,7 @@ async function measureTwin(jobsMax: number): Promise<Parameters<typeof formatTwi
     }
     sections.push({ title, rows })
   }
-  return { server, rate: RATE, sections }
+  return { server, rate: RATE, load, sections }
 }
 
 await run(

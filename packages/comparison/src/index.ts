@@ -6,6 +6,7 @@ export {
   clientsOf,
   findObstacle,
   isBaseline,
+  isContender,
   lineOf,
   listParts,
   tryMitigation,
@@ -77,7 +78,7 @@ export {
 export { scaleServiceTimes } from './active-load.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 export { parseStalls } from './stalls.ts'
-export { rehearse } from './rehearsal.ts'
+export { hasStep, rehearse } from './rehearsal.ts'
 export {
   LINES,
   writeBatchRoleLines,

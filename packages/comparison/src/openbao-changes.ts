@@ -21,7 +21,7 @@ interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInfer
   readonly go: OpenBaoPreset
   /** For all other programs, and for one that is not known. They do not retry. Default: that of Go. */
   readonly others?: OpenBaoPreset
-  /** The lines for each program that can follow. Those of Go are printed where no such program is known. */
+  /** The lines for each program that can follow. Where none is known, those of hvac match what is played. */
   readonly lines: Readonly<Partial<Record<ProgramName, readonly Snippet[]>>>
 }
 
@@ -33,7 +33,7 @@ const changeJobs = ({ go, others = go, lines, ...change }: JobChange): Change =>
   decides: 'retries',
   code(workload) {
     const own = listPrograms(workload).flatMap((program) => lines[program] ?? [])
-    return own.length > 0 ? own : (lines.go ?? [])
+    return own.length > 0 ? own : (lines.hvac ?? lines.go ?? [])
   },
   apply: (workload) => eachClient(workload, (client) => setPreset(client, client.program === 'go' ? go : others)),
 })

@@ -17,6 +17,11 @@ test("compare warns of OpenBao's traps, and says nothing of Vault's", async () =
   expect(out).not.toMatch(OF_VAULT)
 })
 
+test('jobs that only read need no change, but `bao kv` and revoked tokens are named', async () => {
+  const { out } = await command(['compare', ...OPENBAO, '--flow', 'jwt', '--lag', '1s', '--only', 'none,active-only'])
+  expect(flatten(out)).toMatch(/^Recommended: no change.*accepts revoked tokens.*"bao kv" gets a 403.*Assumed: OpenBao/)
+})
+
 test('sweep finds the lag at which two retries are used up', async () => {
   const { out } = await command(['sweep', ...OPENBAO, '--over', 'lag=1500ms,2500ms', '--only', 'index-retry', '--json'])
   expect(JSON.parse(out).break_points[0]).toMatchObject({ kind: 'stops-being-enough', lag_ms: 1500 })

@@ -23,7 +23,7 @@ import {
 import { dialectOf, formatDuration, linkEnds, MICROS_PER_MS, seconds, type Micros } from '@fourtwelve/protocol'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
-import { listOpenBaoWarnings } from './openbao-warnings.ts'
+import { leavesReadsToStandbys, listOpenBaoWarnings } from './openbao-warnings.ts'
 import { count } from './text.ts'
 
 export interface Advice {
@@ -106,9 +106,10 @@ const NOT_COVERED =
   'A standby that lags still misses what others wrote, accepts revoked tokens and applies old policies.'
 
 function describePrice({ scenario }: ComparisonReport, { best, whenBusy }: Recommendation): string {
-  const forwardsByIndex = scenario.server.dialect === 'openbao' && listParts(best.mitigation).includes('jobs')
   const usesStandbys =
-    activeShare(best.totals) < 1 || forwardsByIndex || best.mitigation.name.includes('new-token-forwarding')
+    activeShare(best.totals) < 1 ||
+    leavesReadsToStandbys(best.mitigation, scenario) ||
+    best.mitigation.name.includes('new-token-forwarding')
   return [
     ...best.mitigation.changes.map(({ price }) => price(scenario)),
     `The active node is ${percent(estimateBusy(best, scenario))} busy${whenBusy === null ? '' : `; above ${percent(BUSY_MAX)}, take ${whenBusy.mitigation.name}`}.`,
@@ -144,7 +145,7 @@ function listWarnings(
     outOfReach === null
       ? ''
       : `${outOfReach.mitigation.name} would be safe, with a change of the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
-    ...listOpenBaoWarnings(scenario),
+    ...listOpenBaoWarnings(scenario, best.mitigation),
     needsRepair(scenario)
       ? 'A lag of seconds means that the cluster needs repair: check the disks, CPU and network of the standbys.'
       : '',

@@ -89,7 +89,7 @@ export function workloadText({ workload, scenario, runtime }: ComparisonReport):
   const arrivals =
     rate === null ? 'They run' : `Jobs arrive at ${rate}${played === rate ? '' : ` (played at ${played})`},`
   const standbys = scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
-  return `${jobText(workload)} ${arrivals} with ${count(standbys, scenario.server.dialect === 'openbao' ? 'OpenBao standby' : 'standby')}${runtime === 'live' ? ' of a live cluster' : ''}.`
+  return `${jobText(workload)} ${arrivals} with ${count(standbys, 'standby')}${runtime === 'live' ? ' of a live cluster' : ''}.`
 }
 
 function describeClient({ program, mitigation, retry }: ClientLoad, dialect: Dialect): string {
@@ -118,6 +118,7 @@ export function listAssumptions(scenario: Workload): readonly string[] {
   const cores = `${ASSUMED_CORES} cores${dialect.name === 'vault' ? '' : ", as fast as Vault's,"}`
   const speed = hasOwnServiceTimes(serviceTime) ? 'your service times' : cores
   return [
+    ...(dialect.name === 'vault' ? [] : [`${dialect.product} (--dialect)`]),
     `${join(clients.map((client) => describeClient(client, dialect)))} (--client)`,
     `${canChange.length === PARTS.length ? 'anything' : `only ${canChange.join(', ')}`} may change (--can-change)`,
     `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,

@@ -4,6 +4,7 @@ import {
   AXES,
   findObstacle,
   getSituation,
+  isContender,
   listMitigations,
   shareRuns,
   tryMitigation,
@@ -235,7 +236,9 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
 /** A user who has described her situation gets what she can follow, instead of the usual selection for Vault. */
 const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
   const { programs, canChange } = getSituation(workload)
-  return workload.server.dialect === 'vault' && programs.length === 0 && canChange.length === PARTS.length
+  if (workload.server.dialect === 'openbao')
+    return listMitigations(workload).filter((one) => isContender(one, workload) && findObstacle(one, workload) === null)
+  return programs.length === 0 && canChange.length === PARTS.length
     ? DEFAULT_MITIGATIONS.map(defaultMitigation)
     : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)
 }

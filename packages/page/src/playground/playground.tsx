@@ -31,7 +31,7 @@ const WIDE = 850
 
 const EXPLANATIONS: Readonly<Record<DialectName, string>> = {
   vault: "A Vault node that does not have a job's token yet answers 412.",
-  openbao: 'An OpenBao standby that lacks a write answers as if it had not happened.',
+  openbao: 'By default, an OpenBao standby that lacks a write answers without it.',
 }
 
 export function PlaygroundView({ state }: { readonly state: Playground }): JSX.Element {

@@ -141,11 +141,11 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   },
   {
     key: 'shared',
-    title: 'The same, shared',
-    subtitle: 'one Go client for all jobs',
+    title: 'Shared Go client',
+    subtitle: 'strong consistency, one client for all jobs',
     who: 'and all jobs share one Go client',
     mitigation: 'go-strong-shared',
-    text: 'The client keeps the last index that it got, not the highest. The more jobs overlap, the more often one loses the index of its write.',
+    text: 'The client keeps the last index that it got, not the highest. A late response then costs a job the index of its write. That is rare here, where all responses take the same time, but not on a real cluster.',
     zones: FORWARDED,
   },
   {
