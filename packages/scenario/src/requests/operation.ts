@@ -102,6 +102,7 @@ export function runOperation(
   const memory = findMemory(session, firstNode)
   const request = prepare(session.policy, memory.states, template)
   const policy = policyFor(session.policy, request)
+  const remembers = sendsAllReceived(policy, template)
   /** The target of the last redirect. */
   let redirectedTo: NodeId | null = null
   let redirects = 0
@@ -129,10 +130,6 @@ export function runOperation(
     attempts += 1
     tries = cause === 'retry' ? tries + 1 : 1
     const node = cause === 'first' ? firstNode : (redirectedTo ?? route())
-    // The memory of a Proxy can lose what one session received, when others merge their values into it.
-    // So can a client that keeps the last value, and not the highest.
-    const { index } = policy
-    const remembers = index.kind === 'remember' && index.sharedBy === 'session' && index.merge !== 'last'
     const call = { id, operation, attempt: attempts, session: session.name, node, request, remembers }
     cluster.record(callRecord(cluster.now(), call))
     const finishThis = (result: SendResult): void => {
@@ -175,3 +172,13 @@ export function runOperation(
 
   attempt('first')
 }
+
+/**
+ * Whether the request covers every index that its session has received. A Proxy can lose one when it merges those of
+ * other sessions, and so can a client that keeps the last one. For OpenBao, the request's own replaces the remembered.
+ */
+const sendsAllReceived = ({ index, inconsistent }: ClientPolicy, request: VaultRequest): boolean =>
+  index.kind === 'remember' &&
+  index.sharedBy === 'session' &&
+  index.merge !== 'last' &&
+  (inconsistent === undefined || request.index.length === 0)

@@ -72,6 +72,19 @@ test('a wait ends when the node is sealed', () => {
   expect(errorsIn(group.responseTo(id)!)).toEqual(['Vault is sealed'])
 })
 
+test('with consistency_missing_header_forward, a sealed node answers for itself only with a header', () => {
+  const config = withConfig(
+    {},
+    {},
+    { dialect: 'openbao', listener: { ...listener, consistency_missing_header_forward: true } },
+  )
+  const group = new NodeGroup({ config })
+  group.happen(1, { kind: 'condition', condition: 'sealed' })
+  expect(
+    ['', 'fail'].map((inconsistent) => group.ask(1, 'GET', 'sys/seal-status', { inconsistent }).reply.status),
+  ).toEqual([503, 200])
+})
+
 test('a standby that becomes active serves all that wait, also for an index that never comes', () => {
   const { group, write, wait } = start()
   const future = btoa(atob(write(1)).replace(/"\d+"/, '"999999"'))
