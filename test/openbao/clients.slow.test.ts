@@ -14,7 +14,7 @@ const GO_CLIENT = new URL('../../tmp/clients/openbao-go/client', import.meta.url
 
 async function start() {
   const { ready } = await serve({}, '--dialect', 'openbao', '--standbys', '1', '--lag', '0ms', '--config', CONFIG)
-  const env = { ...cleanEnvironment(), BAO_ADDR: ready.addresses['n1'], BAO_TOKEN: ready.root_token! }
+  const env = { ...cleanEnvironment(), BAO_ADDR: ready.addresses['n1'], BAO_TOKEN: ready.root_token }
   const control = async (fault: string, more = {}): Promise<void> => {
     const body = JSON.stringify({ link: 'n0->n1', ...more })
     const response = await fetch(`${ready.control}/${fault}`, { method: 'POST', body })

@@ -26,7 +26,7 @@ function send(address: string, rootToken: string, request: Request): Promise<Rep
       text(response).then(
         (content) =>
           resolve({
-            status: response.statusCode!,
+            status: response.statusCode,
             body: header('content-type') === 'application/json' && content !== '' ? JSON.parse(content) : null,
             index: header('x-vault-index'),
             retryAfter: header('retry-after'),

@@ -621,7 +621,7 @@ const OPTIONS: readonly Rule[] = [
     rule('a new token with its index and forward-active-node', BY_ACTIVE, async (stage) => {
       await stage.twin.hold()
       const { body, index } = await stage.arrange('POST auth/token/create', { policies: ['app'] })
-      return stage.standby(SHARED, { token: body.auth.client_token, index: [index!], inconsistent: [FORWARD] })
+      return stage.standby(SHARED, { token: body.auth.client_token, index: [index], inconsistent: [FORWARD] })
     }),
     rule('a lookup of a new token', refused(403, 'bad token'), newToken({}, 'POST auth/token/lookup', inBody)),
     rule('a revocation of a new token', refused(403, 'bad token'), newToken({}, 'POST auth/token/revoke', inBody)),

@@ -59,7 +59,7 @@ describe.skipIf(lacks(BAO, 'version'))('OpenBao and its twin', () => {
   afterAll(() => Promise.all(running.map((cluster) => cluster.stop())))
 
   test.each(RULES.map((rule, number) => ({ ...rule, number })))('$variant: $name', async (rule) => {
-    const [real, live] = await Promise.all(twins.get(rule.variant)!.map((twin) => playRule(twin, rule, rule.number)))
+    const [real, live] = await Promise.all(twins.get(rule.variant).map((twin) => playRule(twin, rule, rule.number)))
     expect(real).toMatchObject(rule.expected)
     expect(live).toEqual(real)
   })

@@ -21,7 +21,7 @@ export interface Request {
 
 export interface Reply {
   readonly status: number
-  readonly body: any
+  readonly body: ReturnType<typeof JSON.parse>
   readonly index: string | null
   readonly retryAfter: string | null
   /** The node that made the response. */
@@ -75,7 +75,7 @@ export interface Summary {
   readonly fields: readonly string[]
 }
 
-export const summarize = ({ status, by, body, index, retryAfter }: Reply): Summary => ({
+const summarize = ({ status, by, body, index, retryAfter }: Reply): Summary => ({
   status,
   by,
   errors: body?.errors,
@@ -133,7 +133,7 @@ export class Stage {
   async fallBehind(): Promise<string> {
     await this.write('old')
     await this.twin.hold()
-    return (await this.write('new')).index!
+    return (await this.write('new')).index
   }
 }
 

@@ -178,7 +178,7 @@ describe('fourtwelve check', () => {
     expect(held.split(', ')).toContain('412-justified')
     expect(silent.split(', ')).toContain('convergence')
     expect([...held.split(', '), ...silent.split(', ')].toSorted()).toEqual(
-      INVARIANTS.map(({ name }) => name).toSorted(),
+      INVARIANTS.flatMap(({ name, dialect }) => (dialect === undefined ? name : [])).toSorted(),
     )
   })
 

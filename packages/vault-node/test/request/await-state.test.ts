@@ -24,7 +24,7 @@ function start(given: readonly VaultRequest[] = [], more = {}) {
     config: withConfig({ ...switches, failover: 'quick', ...more }, {}, rest),
   })
   const write = (value: number): string =>
-    group.ask(0, 'PUT', 'secret/data/a', { json: { data: { value } } }).reply.index!
+    group.ask(0, 'PUT', 'secret/data/a', { json: { data: { value } } }).reply.index
   const wait = (index: string, method: Method = 'GET', path = 'secret/data/a'): number =>
     group.begin(1, group.request(method, path, { index: [index], inconsistent: 'await-state', json: { data: {} } }))
   return { group, write, wait }
@@ -42,7 +42,7 @@ test('a wait ends when its own index is applied, whatever waits before it', () =
   expect(group.responseTo(early)?.served).toMatchObject({ servedBy: 'n1', applied })
   expect(group.responseTo(late)).toBeNull()
   group.catchUp()
-  expect(dataIn(group.responseTo(late)!)['data']).toEqual({ value: 2 })
+  expect(dataIn(group.responseTo(late))['data']).toEqual({ value: 2 })
 })
 
 test('a wait ends at its deadline, and not before, even if the clock is set', () => {
@@ -54,12 +54,12 @@ test('a wait ends at its deadline, and not before, even if the clock is set', ()
   expect(group.responseTo(id)).toBeNull()
   group.pass(milliseconds(1))
   group.settle()
-  expect(isBehind(group.responseTo(id)!.reply)).toBe(true)
+  expect(isBehind(group.responseTo(id).reply)).toBe(true)
 })
 
 test('a request that has waited finds a mount that is new since it arrived', () => {
   const { group, wait } = start()
-  const id = wait(group.ask(0, 'POST', 'sys/mounts/new', { json: { type: 'kv' } }).reply.index!, 'PUT', 'new/key')
+  const id = wait(group.ask(0, 'POST', 'sys/mounts/new', { json: { type: 'kv' } }).reply.index, 'PUT', 'new/key')
   group.catchUp()
   expect(group.responseTo(id)?.reply.status).toBe(204)
 })
@@ -69,7 +69,7 @@ test('a wait ends when the node is sealed', () => {
   const id = wait(write(1))
   group.happen(1, { kind: 'condition', condition: 'sealed' })
   group.settle()
-  expect(errorsIn(group.responseTo(id)!)).toEqual(['Vault is sealed'])
+  expect(errorsIn(group.responseTo(id))).toEqual(['Vault is sealed'])
 })
 
 test('with consistency_missing_header_forward, a sealed node answers for itself only with a header', () => {
@@ -93,7 +93,7 @@ test('a standby that becomes active serves all that wait, also for an index that
   group.happen(0, { kind: 'step-down' })
   group.catchUp()
   expect(group.activeOrdinal).toBe(1)
-  expect(ids.map((id) => dataIn(group.responseTo(id)!)['version'])).toEqual([2, 3])
+  expect(ids.map((id) => dataIn(group.responseTo(id))['version'])).toEqual([2, 3])
 })
 
 test('a request that waits counts once for a rate limit, and keeps its headers', () => {
@@ -105,7 +105,7 @@ test('a request that waits counts once for a rate limit, and keeps its headers',
   const id = wait(index)
   group.catchUp()
   expect(group.responseTo(id)?.reply).toMatchObject({ status: 200, headers: { 'X-Ratelimit-Remaining': '0' } })
-  const { reply } = group.responseTo(wait(index))!
+  const { reply } = group.responseTo(wait(index))
   expect([reply.status, isBehind(reply)]).toEqual([429, false])
 })
 
@@ -113,7 +113,7 @@ test('beyond the limit, a request gets a 503', () => {
   const { group, write, wait } = start()
   const index = write(1)
   for (let count = 0; count < AWAITING_MAX; count++) wait(index)
-  expect(errorsIn(group.responseTo(wait(index))!)).toEqual(['too many requests wait for an index'])
+  expect(errorsIn(group.responseTo(wait(index)))).toEqual(['too many requests wait for an index'])
   expect(group.node(1).waiting.states.length).toBe(AWAITING_MAX)
 })
 
