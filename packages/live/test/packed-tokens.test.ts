@@ -18,7 +18,15 @@ import {
   type JsonObject,
   type WalEntry,
 } from '@fourtwelve/protocol'
-import { appliedPosition, bootstrapCluster, bootstrapNode, listStateParts, recoverNode } from '@fourtwelve/vault-node'
+import {
+  appliedPosition,
+  bootstrapCluster,
+  bootstrapNode,
+  continueLoading,
+  listStateParts,
+  recoverNode,
+  step,
+} from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
@@ -151,6 +159,28 @@ test('a node that loads its log up to any index has the state that the entries g
     expect(new Map(node.store.entries())).toEqual(new Map(whole.store.entries()))
     expect(node.raft.log.firstIndex).toBe(Math.max(through, early.raft.log.applied) + 1)
   }
+
+  // Each question is the first one to a store whose tokens are still in its backlog.
+  const recover = () => recoverNode(NODE, (loader) => loaded.loadInto(loader, ENTRIES.length), NOW, crypto)
+  expect(recover().store.backlog?.size).toBeGreaterThan(20)
+  expect(recover().store.size).toBe(whole.store.size)
+  const keys = ENTRIES.flatMap(({ changes }) => changes.map(({ key }) => key)).filter((key) => key.startsWith('sys/'))
+  for (const key of keys) {
+    expect(recover().store.get(key)).toEqual(whole.store.get(key))
+    const { store } = recover()
+    store.applyChange({ key, value: null })
+    expect(new Map(store.entries())).toEqual(new Map([...whole.store.entries()].filter(([other]) => other !== key)))
+  }
+  for (const prefix of new Set(
+    keys.flatMap((key) => [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index + 1))),
+  )) {
+    expect(recover().store.list(prefix)).toEqual(whole.store.list(prefix))
+    expect(recover().store.count(prefix)).toBe(whole.store.count(prefix))
+  }
+  const leader = recover()
+  step(leader, { kind: 'timer' }, NOW, crypto)
+  expect([leader.role, leader.revocations.length, continueLoading(leader)]).toEqual(['active', 0, false])
+  expect([leader.expiries.size, leader.expiries.next()]).toEqual([whole.expiries.size, whole.expiries.next()])
 })
 
 test('the MAC of a token is the HMAC of node:crypto, for data of any length', () => {

@@ -44,12 +44,12 @@ export class TokenCompactor {
     return { prefix: this.#text(prefix), name: owner, value: { ...value, owner } }
   }
 
+  /** Without the ids of its own token, because looking for them would load that token. */
   compactModel([entry, lease]: TokenModel): TokenModel {
-    return [this.#entry(entry), lease]
+    return [this.#entry(entry, { saltedId: '', accessor: '' }), lease]
   }
 
-  #entry(entry: TokenEntry): TokenEntry {
-    const { saltedId, accessor } = this.#shareIds(entry.saltedId, entry.accessor)
+  #entry(entry: TokenEntry, { saltedId, accessor } = this.#shareIds(entry.saltedId, entry.accessor)): TokenEntry {
     return {
       ...entry,
       type: this.#text(entry.type),

@@ -2,48 +2,35 @@
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
-import { CHILD_ENTRY, type AccessorEntry, type TokenEntry } from '../records/token-entry.ts'
-import {
-  findStoredToken,
-  toTokenEntry,
-  toTokenLease,
-  type TokenModel,
-  type WholeToken,
-} from '../records/whole-token.ts'
+import { type AccessorEntry, type TokenEntry } from '../records/token-entry.ts'
+import { findStoredToken, type TokenModel, type WholeToken } from '../records/whole-token.ts'
 import { ACCESSOR_PREFIX, childPrefix, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 import { applyChange } from './apply-change.ts'
-import { copyOf } from './compact-tokens.ts'
 import type { NodeState } from './node-state.ts'
+import { TokenBacklog } from './token-backlog.ts'
 
 export interface StateLoader {
   change(change: KeyChange): void
-  /** The same as its changes, without joining their keys and splitting them again. */
+  /** The same as its changes, but an expired token is only deleted after `continueLoading` has reached it. */
   addToken(token: WholeToken): void
 }
 
 /** For a node that does not run yet. */
 export function createStateLoader(node: NodeState): StateLoader {
-  const { store, compactor } = node
-  const prepare = (given: TokenModel) => {
-    const model = compactor?.compactModel(given) ?? given
-    const [{ parent, path }] = model
-    return { given, model, children: parent === '' ? null : childPrefix(parent), leases: leasePrefix(path) }
-  }
-  let last: ReturnType<typeof prepare> | null = null
-  return {
-    change: (change) => void applyChange(node, change),
-    addToken(given) {
-      const { model, creationTime } = given
-      if (last?.given !== model) last = prepare(model)
-      const [saltedId, accessor] = [copyOf(given.saltedId), copyOf(given.accessor)]
-      const token = { model: last.model, saltedId, accessor, creationTime }
-      store.put({ prefix: ACCESSOR_PREFIX, name: accessor, value: { saltedId } })
-      if (last.children !== null) store.put({ prefix: last.children, name: saltedId, value: CHILD_ENTRY })
-      store.put({ prefix: TOKEN_PREFIX, name: saltedId, value: toTokenEntry(token) })
-      store.put({ prefix: last.leases, name: saltedId, value: toTokenLease(token) })
-    },
-  }
+  const backlog = new TokenBacklog(node)
+  node.store.backlog = backlog
+  return { change: (change) => void applyChange(node, change), addToken: (token) => backlog.add(token) }
+}
+
+/** Tokens that are loaded between two requests. */
+const SLICE_TOKENS = 256
+
+/** Puts more of the tokens from the disk into the store. Returns whether some are left. */
+export function continueLoading({ store }: NodeState): boolean {
+  store.backlog?.loadSome(SLICE_TOKENS)
+  if (store.backlog?.size === 0) store.backlog = null
+  return store.backlog !== null
 }
 
 /** Null stands for a key that came with its token, so that the caller can pause between any two keys. */
