@@ -32,7 +32,9 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { createRecorder } from '../dist/node/recorder.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
+import { verifyState } from '../dist/storage/load-state.js'
 import { packRow, packSlice, toPairs, unpackRow, unpackSlice } from '../dist/storage/rows.js'
+import { DISK_FORMAT, openTables } from '../dist/storage/tables.js'
 import { replay } from './disk-state.ts'
 
 const NOW = micros(1_780_000_000_000_000)
@@ -181,6 +183,26 @@ test('a node that loads its log up to any index has the state that the entries g
   step(leader, { kind: 'timer' }, NOW, crypto)
   expect([leader.role, leader.revocations.length, continueLoading(leader)]).toEqual(['active', 0, false])
   expect([leader.expiries.size, leader.expiries.next()]).toEqual([whole.expiries.size, whole.expiries.next()])
+})
+
+test('the check of a disk finds a gap between rows with tokens', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-tokens-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const verifyRows = async (...rows: (readonly WalEntry[])[]) => {
+    const storage = openLmdbStorage(folder, 'nosync', () => undefined)
+    await storage.install({ index: walIndex(0), term: term(0), chain: 0 }, [])
+    for (const row of rows) storage.append(packRow(row))
+    await storage.close()
+    const tables = openTables(join(folder, 'data.mdb'), 'existing')
+    try {
+      verifyState(tables, DISK_FORMAT)
+    } finally {
+      await tables.root.close()
+    }
+  }
+  const missing = `entry ${ENTRIES.length - 4} of its log is missing`
+  await expect(verifyRows(ENTRIES.slice(0, -5), ENTRIES.slice(-4))).rejects.toThrow(missing)
+  await verifyRows(ENTRIES.slice(0, -4), ENTRIES.slice(-4))
 })
 
 test('the MAC of a token is the HMAC of node:crypto, for data of any length', () => {

@@ -1,6 +1,6 @@
 /** How the disks of earlier releases are read. They have today's tables, without checksums. */
 
-import { createUnpack, requireFormat, type StoredPair } from './rows.ts'
+import { createUnpack, requireFormat, toSpan, type PackedRow, type StoredPair } from './rows.ts'
 import { DISK_FORMAT, type DiskFormat } from './tables.ts'
 
 const FORMAT_3: DiskFormat = { ...DISK_FORMAT, verify: (_table, _key, stored) => stored }
@@ -8,9 +8,12 @@ const FORMAT_3: DiskFormat = { ...DISK_FORMAT, verify: (_table, _key, stored) =>
 /** Format 2 has no records, so it has numbers in the bytes that name a structure today. */
 const unpackPlain = createUnpack(() => ({ useRecords: false, int64AsType: 'number' }))
 
+const decodePlainRow = (bytes: Uint8Array): PackedRow => requireFormat(unpackPlain(bytes), 2) as PackedRow
+
 const FORMAT_2: DiskFormat = {
   ...FORMAT_3,
-  decodeRow: (bytes) => requireFormat(unpackPlain(bytes), 2),
+  decodeRow: decodePlainRow,
+  readSpan: (bytes) => toSpan(decodePlainRow(bytes)),
   unpackSlice: (bytes) => unpackPlain(bytes) as StoredPair[],
   unpackMeta: unpackPlain,
   hardStateKey: 'ballot',

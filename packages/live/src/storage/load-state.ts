@@ -40,7 +40,7 @@ export function loadState(tables: Tables, format: DiskFormat): LoadedState | nul
           else loader.change({ key: part[0], value: part[1] })
         }
       let position: LogPosition = { index, term, chain }
-      for (const { row, end } of readRows(tables, format, index)) {
+      for (const { row, end } of readRows(tables, format, index, format.decodeRow)) {
         if (position.index >= through) break
         position = loadRow(loader, row, position, Math.min(end, through))
       }
@@ -57,16 +57,9 @@ export function verifyState(tables: Tables, format: DiskFormat): void {
     if (slice.some((part) => !isToken(part) && typeof part[0] !== 'string'))
       throw new DiskDamage('its checkpoint is invalid')
   let last: number = checkpoint.index
-  for (const { row, end } of readRows(tables, format, checkpoint.index)) {
-    const [, , first, parts] = row
-    requireNoGap(last, first)
-    last = Math.max(
-      last,
-      Math.min(
-        end,
-        parts.reduce((index, part) => index + countEntries(part), first - 1),
-      ),
-    )
+  for (const { row, end } of readRows(tables, format, checkpoint.index, format.readSpan)) {
+    requireNoGap(last, row.first)
+    last = Math.max(last, Math.min(end, row.last))
   }
 }
 
@@ -108,18 +101,23 @@ function loadRow(
   return { index, term, chain }
 }
 
-interface StoredRow {
-  readonly row: PackedRow
+interface StoredRow<Decoded> {
+  readonly row: Decoded
   /** The last entry that counts: a row that starts inside an earlier one replaces the rest of that one. */
   readonly end: number
 }
 
 /** The rows with entries after `after`. */
-function* readRows({ log }: Tables, format: DiskFormat, after: WalIndex): Generator<StoredRow> {
+function* readRows<Decoded>(
+  { log }: Tables,
+  format: DiskFormat,
+  after: WalIndex,
+  decode: (bytes: Uint8Array) => Decoded,
+): Generator<StoredRow<Decoded>> {
   const [start = 0] = log.getKeys({ start: after + 1, reverse: true, limit: 1 })
-  let row: PackedRow | null = null
+  let row: Decoded | null = null
   for (const { key, value } of log.getRange({ start })) {
-    const next = format.decodeRow(format.verify('log', key, value))
+    const next = decode(format.verify('log', key, value))
     if (row !== null) yield { row, end: Number(key) - 1 }
     row = next
   }
@@ -127,7 +125,7 @@ function* readRows({ log }: Tables, format: DiskFormat, after: WalIndex): Genera
 }
 
 function* readEntries(tables: Tables, format: DiskFormat, after: WalIndex): Generator<WalEntry> {
-  for (const { row, end } of readRows(tables, format, after))
+  for (const { row, end } of readRows(tables, format, after, format.decodeRow))
     for (const entry of toEntries(row)) if (entry.index > after && entry.index <= end) yield entry
 }
 

@@ -75,6 +75,8 @@ export interface Row {
 const ROW_FORMAT = 3
 
 export type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: readonly RowPart[]]
+/** A row with tokens says how many entries it has, so that the check of a disk need not decode them. */
+type CountedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: Uint8Array, entries: number]
 type RowPart = PackedEntry | PackedCreation
 type PackedEntry = readonly [
   term: Term,
@@ -102,7 +104,9 @@ export function packRow(entries: readonly WalEntry[]): Row {
     packed.push(part)
     at += countEntries(part)
   }
-  const row: PackedRow = [ROW_FORMAT, first.cluster, first.index, packed]
+  const row: PackedRow | CountedRow = packed.some(isCreation)
+    ? [ROW_FORMAT, first.cluster, first.index, pack(packed), entries.length]
+    : [ROW_FORMAT, first.cluster, first.index, packed]
   return { first: first.index, last: last.index, bytes: pack(row) }
 }
 
@@ -121,12 +125,25 @@ export const countEntries = (part: RowPart): number => (isCreation(part) ? part[
 export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(decodeRow(bytes))
 
 /** Likewise, without creating its entries. */
-export const decodeRow = (bytes: Uint8Array): PackedRow => requireFormat(unpack(bytes), ROW_FORMAT)
+export function decodeRow(bytes: Uint8Array): PackedRow {
+  const row = requireFormat(unpack(bytes), ROW_FORMAT)
+  return row.length === 4 ? row : [row[0], row[1], row[2], unpack(row[3]) as RowPart[]]
+}
 
-export function requireFormat(row: unknown, rowFormat: number): PackedRow {
+/** The indexes of the first and the last entry. */
+export type RowSpan = Pick<Row, 'first' | 'last'>
+
+export const readSpan = (bytes: Uint8Array): RowSpan => toSpan(requireFormat(unpack(bytes), ROW_FORMAT))
+
+export function toSpan(row: PackedRow | CountedRow): RowSpan {
+  const entries = row.length === 5 ? row[4] : row[3].reduce((sum, part) => sum + countEntries(part), 0)
+  return { first: row[2], last: walIndex(row[2] + entries - 1) }
+}
+
+export function requireFormat(row: unknown, rowFormat: number): PackedRow | CountedRow {
   if ((row as PackedRow)[0] !== rowFormat)
     throw new Error(`a row of the log does not have format ${rowFormat} of this version: use another data directory`)
-  return row as PackedRow
+  return row as PackedRow | CountedRow
 }
 
 export function toEntries([, cluster, first, parts]: PackedRow): readonly WalEntry[] {

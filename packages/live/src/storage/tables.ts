@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DiskDamage, verifyChecksum } from './checksum.ts'
 import type { LogPosition } from './node-storage.ts'
-import { decodeRow, unpackMeta, unpackSlice } from './rows.ts'
+import { decodeRow, readSpan, unpackMeta, unpackSlice } from './rows.ts'
 
 export const TABLE_NAMES = ['log', 'state-a', 'state-b', 'meta'] as const
 type TableName = (typeof TABLE_NAMES)[number]
@@ -29,6 +29,7 @@ export interface CheckpointRecord extends LogPosition {
 export interface DiskFormat {
   readonly verify: typeof verifyChecksum
   readonly decodeRow: typeof decodeRow
+  readonly readSpan: typeof readSpan
   readonly unpackSlice: typeof unpackSlice
   readonly unpackMeta: typeof unpackMeta
   readonly hardStateKey: string
@@ -37,6 +38,7 @@ export interface DiskFormat {
 export const DISK_FORMAT: DiskFormat = {
   verify: verifyChecksum,
   decodeRow,
+  readSpan,
   unpackSlice,
   unpackMeta,
   hardStateKey: 'hard-state',
