@@ -82,7 +82,7 @@ function callDetails({ id, attempt, session, method, path, token, index, forward
     describeToken(token),
     ...index.map((header) => `index ${headerIndex(header)}`),
     ...FORWARD_HEADERS[forward],
-    ...(inconsistent === undefined ? [] : [inconsistent.join(', ')]),
+    ...(inconsistent?.[0] === 'await-state' ? [inconsistent.join(', ')] : []),
     ...(attempt > 1 ? [`attempt ${attempt}`] : []),
   ].join(GAP)
 }
