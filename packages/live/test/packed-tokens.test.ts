@@ -99,7 +99,10 @@ test('entries that are almost those of a token stay as they are', () => {
       ...values.map((value) => ({ value })),
     ]
     return [
-      ...[{ term: 2 }, { time: 1 }, { request: 'other' }, { changes: [change, change] }],
+      { term: 2 },
+      { time: 1 },
+      { request: 'other' },
+      { changes: [change, change] },
       ...changes.map((other) => ({ changes: [{ ...change, ...other }] })),
     ].map((other) => ({ ...entry, ...other }) as WalEntry)
   }
