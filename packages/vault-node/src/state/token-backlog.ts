@@ -1,5 +1,5 @@
 /**
- * The tokens that a restarted node has read from its disk, but not yet put into its store: that takes most of a restart.
+ * The tokens that a restarted node has read from its disk, but not yet put into its store, which takes far longer.
  * Each goes there when one of its keys is used, and the runtime loads the others between requests.
  *
  * Invariant: the store gives the same answers as with all of them in it.
