@@ -183,7 +183,7 @@ describe.each(names)('package %s', (name) => {
         const found = [
           /'node:/,
           // A comparison waits for the runs that its caller performs, in threads or in a browser.
-          ...(name === 'comparison' ? [] : [/\basync\b/, /\bawait\b(?!-state)/, /\bPromise\b/]),
+          ...(name === 'comparison' ? [] : [/\basync\b/, /(?<!-)\bawait\b(?!-state)/, /\bPromise\b/]),
           /\bMath\.random\b/,
           // Engines differ in their last bits: packages/cluster/src/math/exact-math.ts has what is needed.
           /\bMath\.(a?(cos|sin|tan)h?|atan2|cbrt|exp|expm1|hypot|log|log10|log1p|log2|pow)\b/,

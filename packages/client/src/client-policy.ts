@@ -13,7 +13,7 @@ export interface ClientPolicy {
   }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
-  /** The lines of X-Vault-Inconsistent on every request, also on one without an index, as OpenBao's clients send them. */
+  /** The lines of X-Vault-Inconsistent. OpenBao's clients send them with every request, even without an index. */
   readonly inconsistent?: readonly string[]
   /**
    * Redirects that a call follows at most, with the same method and body. Only a standby that cannot reach its active

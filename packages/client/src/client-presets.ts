@@ -1,5 +1,5 @@
 /**
- * Client presets: what real clients of Vault and OpenBao do about lag by default, or with the one option that the name says.
+ * Client presets: what real clients do about lag by default, or with the one option that the name says.
  *
  * To add one, add its name to `ClientPreset` and its entry below. The scenario schema (`mitigation`), its errors and
  * the documentation are derived.

@@ -95,7 +95,7 @@ function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scen
   }
 }
 
-/** A client that all jobs share keeps the last index of any of them, so an unlucky job sends one that every node has. */
+/** A shared client keeps the last index of any job, so an unlucky job sends one that every node has. */
 function loseIndex(client: ClientLoad): ClientLoad {
   if (client.mitigation !== 'bao-strong-shared') return client
   return { ...client, mitigation: 'go', flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })) }

@@ -97,8 +97,8 @@ clients:
 
 /**
  * A standby of OpenBao forwards a token that it lacks, so lag harms the jobs whose token every node has. A read that
- * misses a change returns the old value, and one that misses a new secret gets a 404. The pauses are the job's own work,
- * during which another job can replace the index of a shared client.
+ * misses a change returns the old value, and one that misses a new secret gets a 404. The pauses are the job's own
+ * work, during which another job can replace the index of a shared client.
  */
 const WRITE_AND_READ = `
 question: Which mitigation lets jobs read what they have just written?
