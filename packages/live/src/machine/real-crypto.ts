@@ -1,13 +1,9 @@
-/**
- * The crypto port with real cryptography: HMAC-SHA256 and random bytes from node:crypto, ChaCha20-Poly1305 and BLAKE2b
- * from @noble. node:crypto has no BLAKE2b with a key, and is slower at encrypting a text as short as a token.
- */
+/** The crypto port with real cryptography. Random bytes come from node:crypto: libsodium needs four for each. */
 
-import { randomFillSync, randomUUID } from 'node:crypto'
-import { chacha20poly1305 } from '@noble/ciphers/chacha.js'
+import { createHmac, createSecretKey, randomFillSync, randomUUID } from 'node:crypto'
 import { SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
-import { createMac, createSaltedHash } from './keyed-hashes.ts'
 import { openLegacy } from './legacy-cipher.ts'
+import { useCiphers } from './token-ciphers.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
 export interface ClusterKeys {
@@ -32,20 +28,20 @@ export const generateKeys = (): ClusterKeys => ({
 export function createRealCrypto(keys: ClusterKeys, random: (length: number) => Uint8Array = pooledRandom): CryptoPort {
   checkKeys(keys)
   const sealKey = keys.sealKey.slice()
-  const salt = createSaltedHash(keys.saltKey)
+  const saltKey = keys.saltKey.slice()
+  const indexKey = createSecretKey(keys.indexKey, 'ascii')
   return {
     random,
-    mac: createMac(utf8(keys.indexKey)),
+    mac: (data) => new Uint8Array(createHmac('sha256', indexKey).update(data).digest()),
     seal: (plain, nonce) => seal(plain, nonce, sealKey),
     open: (sealed, nonce) => open(sealed, nonce, sealKey),
     openLegacy: (blob) => openLegacy(blob, sealKey),
-    saltedId: (id) => `h${salt(id)}`,
+    saltedId: (id) => `h${useCiphers().hash(utf8(id), saltKey)}`,
   }
 }
 
 const KEY_BYTES = 32
 const SEAL_TAG_BYTES = 16
-const DECRYPTION_FAILED = 'invalid tag'
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 
 function checkKeys(keys: ClusterKeys): void {
@@ -65,18 +61,12 @@ function seal(plain: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array
   if (nonce.length !== SEAL_NONCE_BYTES) {
     throw new Error(`a nonce must have ${SEAL_NONCE_BYTES} bytes, not ${nonce.length}: get them from random()`)
   }
-  return chacha20poly1305(key, nonce).encrypt(plain)
+  return useCiphers().encrypt(plain, nonce, key)
 }
 
 function open(sealed: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array | null {
   if (nonce.length !== SEAL_NONCE_BYTES || sealed.length < SEAL_TAG_BYTES) return null
-  try {
-    return chacha20poly1305(key, nonce).decrypt(sealed)
-  } catch (error) {
-    // Any other error is a bug.
-    if (error instanceof Error && error.message.includes(DECRYPTION_FAILED)) return null
-    throw error
-  }
+  return useCiphers().decrypt(sealed, nonce, key)
 }
 
 /** Filling the pool takes as long as thirty ids, and serves hundreds. */
