@@ -7,6 +7,7 @@ import { UserError } from '@fourtwelve/files'
 import { readCredentials, type Environment } from '@fourtwelve/probe'
 import { DIALECTS, type Micros } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { checkScenario } from './plan/check-scenario.ts'
 import { checkLoad } from './plan/load.ts'
 import { listNeeds, writeNeededPolicy } from './plan/needs.ts'
@@ -66,7 +67,13 @@ export async function prepareRealRun(
       let played: Played | string
       try {
         onProgress('setting up')
-        played = await play(site, observable, await setUp(site, signal), { signal, onProgress })
+        // The question, or the files before this one, may have used up the token's time.
+        await checkToken(operator, plan, signal)
+        const senders = await setUp(site, signal)
+        // The requests of the setup count for the rate during one second, and must not delay those of the scenario.
+        if (connection.nodes.some(({ endpoint }) => endpoint.countRequests() + requests > connection.rate))
+          await sleep(1000, null, { signal })
+        played = await play(site, observable, senders, { signal, onProgress })
       } catch (error) {
         if (signal.aborted) return null
         if (!(error instanceof StoppedError)) throw error
@@ -75,8 +82,7 @@ export async function prepareRealRun(
         onProgress('removing')
         await traces.remove(operator)
       }
-      const { prefix } = plan.layout
-      return collectResult({ ...described, simulated, observable, played, connection, prefix, remains: listRemains() })
+      return collectResult({ ...described, simulated, observable, played, connection, plan, remains: listRemains() })
     },
     describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), traces.error)),
   }

@@ -34,6 +34,8 @@ test.each([
   ['get: secret/data/x, query: { namespace: a }', 'query parameter "namespace"'],
   ['get: secret/data/x, remote_address: 10.0.0.1', 'remote_address'],
   ['get: secret/data/x, token: theirs', 'no token of this run'],
+  ['delete: cubbyhole/a, token: none', 'a proxy could add its own'],
+  ['post: auth/token/revoke-self, token: none', 'a proxy could add its own'],
   ['put: sys/seal', 'outside'],
   ['list: sys/policies/acl', 'outside'],
   ['post: sys/wrapping/unwrap', 'outside'],
@@ -91,6 +93,18 @@ test('the pauses of a job count for the limit of time', () => {
   expect(() =>
     check('duration: 20m\nclients: [{ name: a, arrival: once, flow: [{ get: secret/data/a, pause: 11m }] }]'),
   ).toThrow('limit of 30m')
+})
+
+test.each([
+  ['{ post: auth/approle/role/a }, { get: auth/approle/role/a }', ['auth/approle/role/a']],
+  ['{ delete: secret/data/a }, { get: secret/data/a }', ['secret/data/a']],
+  ['{ post: secret/data/a }, { get: secret/data/a, expect: { status: [200, 404] } }', ['secret/data/a']],
+  ['{ post: secret/data/a }, { get: secret/data/a }', undefined],
+  ['{ delete: cubbyhole/a }, { get: cubbyhole/a }', undefined],
+  ['{ get: auth/approle/role/a }, { post: auth/approle/role/a }', undefined],
+])('of %s, no response shows an old value of %j', (flow, paths) => {
+  const { unjudgedReads } = check(`${GIVEN}\nduration: 1s\nclients: [{ name: a, arrival: once, flow: [${flow}] }]`)
+  expect(unjudgedReads.get('a')).toEqual(paths)
 })
 
 test('a policy with wildcards reaches only the run, and gets no sudo on tokens', () => {

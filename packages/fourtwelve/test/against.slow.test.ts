@@ -16,6 +16,8 @@ import { against, takeStock, TOUR, writeJobs } from './against.ts'
 import { call, eventually, watchNode } from './probing.ts'
 import { BIN } from './start-process.ts'
 
+const READ = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]'
+const FAST = ['--rate', '1000', '--yes']
 const TIMEOUT = { timeout: 240_000 }
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 const POLICY = /```hcl\n([^`]+)```/.exec(read('docs/against.md'))?.[1]
@@ -34,13 +36,17 @@ async function logInOperator({ active }: RealCluster) {
   return (await call(active.address, '', 'auth/userpass/login/me', { password: 'pw' })).auth.client_token
 }
 
-function startRun({ onTestFinished }: TestContext, scenario: string, address: string, token: string) {
+function startRun({ onTestFinished }: TestContext, scenario: string, address: string, token: string, times = 1) {
   const folder = mkdtempSync(join(tmpdir(), 'against-'))
   writeFileSync(join(folder, 'a.yaml'), scenario)
-  const child = spawn(process.execPath, [BIN, 'run', 'a.yaml', '--against', address, '--yes'], {
-    cwd: folder,
-    env: { VAULT_TOKEN: token },
-  })
+  const child = spawn(
+    process.execPath,
+    [BIN, 'run', ...Array<string>(times).fill('a.yaml'), '--against', address, '--yes'],
+    {
+      cwd: folder,
+      env: { VAULT_TOKEN: token },
+    },
+  )
   onTestFinished(() => (child.kill('SIGKILL'), rmSync(folder, { recursive: true })))
   const output = { text: '' }
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (part: Buffer) => (output.text += String(part)))
@@ -51,7 +57,7 @@ function startRun({ onTestFinished }: TestContext, scenario: string, address: st
 async function loseLogins(context: TestContext, node: string, refusal: () => number | null) {
   const logins = { count: 0 }
   const watched = await watchNode(context, node, {
-    refuse: ({ method, path }) => (method === 'DELETE' || /revoke|lookup\/entity/.test(path) ? refusal() : null),
+    refuse: ({ method, path }) => (method === 'DELETE' || /revoke|unlock|lookup\/entity/.test(path) ? refusal() : null),
     create: (listener) =>
       createServer((request, response) => {
         if (request.url?.endsWith('/login') === true)
@@ -89,7 +95,7 @@ async function checkServer(context: TestContext, cluster: RealCluster, binary: s
   expect(await blocked.ended).toBe(1)
   expect(blocked.output.text).not.toContain(token)
   const script = blocked.output.text.split('same token and namespace:')[1] ?? ''
-  expect(script).toContain('identity/lookup/entity')
+  expect(script).toMatch(/sys\/locked-users[^]*identity\/lookup\/entity/)
   const env = { PATH: process.env['PATH'], HOME: tmpdir(), VAULT_ADDR: address, VAULT_TOKEN: token, PROGRAM: binary }
   const program = binary === BAO ? 'bao' : 'vault'
   await promisify(execFile)('sh', ['-ec', `${program}() { command "$PROGRAM" "$@"; }\n${script}`], { env })
@@ -157,6 +163,73 @@ describe.concurrent('run --against', () => {
       expect([code, text, await stock()]).toEqual([2, expect.stringContaining('500 requests wait at once'), before])
     },
   )
+
+  test.each([
+    ['{ get: secret/config }, { get: secret/data/a }', 'old_value_jobs: [count==0]', 2, 'every job of a failed'],
+    ['{ get: secret/data/a }', 'http_404: [count==1]', 0, 'pass on Vault'],
+    [
+      '{ post: secret/config, body: { max_versions: 2 } }, { get: secret/config }',
+      'old_value_jobs: [count==0]',
+      2,
+      'no response tells whether secret/config has an old value',
+    ],
+    [
+      '{ post: cubbyhole/a, body: { v: 1 } }, { get: cubbyhole/a, token: bad, expect: 403 }',
+      'old_value_jobs: [count==0]',
+      0,
+      'pass on Vault',
+    ],
+  ])('jobs of %s with %s exit with %i', TIMEOUT, async (flow, threshold, code, text) => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const env = { VAULT_TOKEN: cluster.token }
+    const file = `
+duration: 1ms
+values: { bad: bare }
+given: { requests: [{ put: auth/token/create, body: { id: bare, policies: [none], no_default_policy: true } }] }
+clients: [{ name: a, arrival: once, flow: [${flow}] }]
+expect: { thresholds: { ${threshold} } }`
+    expect(await against(file, [cluster.url, ...FAST], env)).toMatchObject({
+      code,
+      text: expect.stringContaining(text),
+    })
+  })
+
+  test(
+    'the token is checked again for each file, and JUnit names the file that was not played',
+    TIMEOUT,
+    async (context) => {
+      await using cluster = await startCluster({ standbys: 0 })
+      const env = { VAULT_TOKEN: cluster.token }
+      let checks = 0
+      const refuse = ({ path }: { path: string }) => (path === 'sys/capabilities-self' && ++checks === 3 ? 403 : null)
+      const { address } = await watchNode(context, cluster.url, { refuse })
+      const readText = () => ({ text: READ })
+      const { code, files } = await against(READ, [address, ...FAST, '--junit', 'j.xml', 'b.yaml'], env, { readText })
+      expect(code).toBe(4)
+      expect(files.get('j.xml')).toMatch(/name="a\.yaml"[^]*name="b on Vault/)
+    },
+  )
+
+  test('begins no other file once its output is closed', TIMEOUT, async (context) => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const { child, output, ended } = startRun(context, READ, cluster.url, cluster.token, 2)
+    child.stdout.destroy()
+    await ended
+    expect(output.text.match(/will be played/g)).toHaveLength(2)
+    expect(output.text).not.toContain('remain on the cluster')
+  })
+
+  test('is inconclusive if --rate delays the requests', TIMEOUT, async () => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const file = `
+duration: 1ms
+clients: [{ name: a, sessions: 60, arrival: once, flow: [{ get: secret/config }] }]
+expect: { thresholds: { failed_jobs: [count==0] } }`
+    const { json, text } = await against(file, [cluster.url, '--yes', '--json', '--rate', '40'], {
+      VAULT_TOKEN: cluster.token,
+    })
+    expect(json?.reason, text).toContain('--rate delayed 20 of 60')
+  })
 
   test('prints what remains when a third Ctrl-C ends the removal', TIMEOUT, async (context) => {
     await using cluster = await startCluster({ standbys: 0 })

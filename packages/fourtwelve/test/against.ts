@@ -81,6 +81,7 @@ ${[
   logIn('auth/kubernetes/login', 'role: ci, jwt: "${pod}"'),
   step('get: secret/data/app, token: tok', 200),
   step('post: auth/token/create, token: old, save: { child: auth.client_token, accessor: auth.accessor }', 200),
+  step('post: auth/token/renew-self, token: child, body: { increment: 700h }', 200),
   step('patch: secret/data/app, body: { data: { size: 1 } }', 200),
   step('get: sys/internal/ui/mounts/secret/data/app, token: child', 200),
   step('post: auth/token/revoke-accessor, body: { accessor: "${accessor}" }', 204),

@@ -109,6 +109,19 @@ test('a run that checks nothing which a server shows is inconclusive', async () 
   expect(out).toContain('Only the simulation checks served_by.')
 })
 
+test('a proxy that forces its own token gets no request of the scenario', async (context) => {
+  const { address, requests } = await watchNode(context, cluster.url, {
+    create: (listener) =>
+      createServer((request, response) => {
+        request.headers['x-vault-token'] = cluster.token
+        listener(request, response)
+      }),
+  })
+  const { code, text } = await against('steps: [{ node: n0, delete: cubbyhole/mine }]', [address, ...FAST], env)
+  expect([code, text, await stock()]).toEqual([4, expect.stringContaining('replaces the tokens'), before])
+  expect(requests.filter(({ path }) => path.startsWith('cubbyhole'))).toEqual([])
+})
+
 test('a redirect to another address is not followed', async (context) => {
   const other = await watchNode(context, cluster.url)
   const { address } = await watchNode(context, cluster.url, {

@@ -16,6 +16,7 @@ import { Layout } from '../sandbox/layout.ts'
 import { Refusal } from '../sandbox/refusal.ts'
 import { listIssued, moveRequest } from '../sandbox/sandbox.ts'
 import { createState, ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
+import { listUnjudgedReads } from './read-backs.ts'
 
 const RUN_SECONDS_MAX = 1_800
 /** A run is stopped so long after its planned end. */
@@ -32,6 +33,8 @@ export interface Plan {
   /** What the user's token sends for the scenario. */
   readonly ofUser: readonly (Moved & Pick<VaultRequest, 'method'>)[]
   readonly hasBatchTokens: boolean
+  /** By client, the paths that its jobs write and read back, although no response tells whether the value is old. */
+  readonly unjudgedReads: ReadonlyMap<string, readonly string[]>
   /** How long the run takes if every request is answered at once. */
   readonly time: Micros
 }
@@ -58,10 +61,11 @@ export function checkScenario(scenario: Scenario): Plan {
       return null
     }
   }
-  const checkTemplate = (place: string, template: RequestTemplate, saved: Map<string, JsonValue>): void => {
+  const checkTemplate = (place: string, template: RequestTemplate, saved: Map<string, JsonValue>): Moved | null => {
     if (template.remoteAddress !== null) refusals.push(`${place}: remote_address: a real server sees the real address`)
     const moved = check(place, template.path, requestOf(template, saved, ROOT), false)
     pretendToSave(template, moved, saved, state)
+    return moved
   }
 
   for (const request of givenRequests(scenario.given))
@@ -72,13 +76,19 @@ export function checkScenario(scenario: Scenario): Plan {
     if (step.kind === 'fault' && step.fault.kind !== 'lag')
       refusals.push(`step ${at + 1}: ${describeFault(step.fault, step.for)}: ${NO_FAULTS}`)
   }
+  const unjudgedReads = new Map<string, readonly string[]>()
   for (const { name, flow } of scenario.clients) {
     const ofFlow = initialValues(scenario, UNKNOWN)
-    for (const [at, template] of flow.entries()) checkTemplate(`client ${name}, request ${at + 1}`, template, ofFlow)
+    const checked = flow.flatMap((template, at) => {
+      const moved = checkTemplate(`client ${name}, request ${at + 1}`, template, ofFlow)
+      return moved === null ? [] : { template, moved }
+    })
+    const paths = listUnjudgedReads(checked)
+    if (paths.length > 0) unjudgedReads.set(name, paths)
   }
   if (refusals.length > 0) throw new UserError(describeRefusals(refusals))
   layout.close()
-  return { scenario, layout, ofUser, hasBatchTokens, time }
+  return { scenario, layout, ofUser, hasBatchTokens, unjudgedReads, time }
 }
 
 const NO_FAULTS = 'it cannot inject a fault into a real cluster'

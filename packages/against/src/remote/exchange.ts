@@ -28,6 +28,7 @@ export interface Player extends Site {
   readonly now: () => number
   readonly isOver: () => boolean
   readonly onForeignRedirect: () => void
+  readonly onDelay: () => void
 }
 
 /** Throws Refusal before anything is sent. */
@@ -44,6 +45,7 @@ async function send(player: Player, target: RemoteNode, request: VaultRequest, m
   const answer = await target.endpoint.send({
     ...writeRequest(player, request, moved),
     isNewConnection: target.isShared,
+    onDelay: player.onDelay,
   })
   settle(answer)
   const shown = findShown(answer, now())
@@ -60,7 +62,8 @@ async function send(player: Player, target: RemoteNode, request: VaultRequest, m
     ...(retryAfter === null ? {} : { headers: { 'Retry-After': retryAfter } }),
     ...(next === undefined || status !== 307 ? {} : { redirectTo: next.node }),
   }
-  // The runner needs these fields to judge a job. A server sends none of them, so no result shows them.
+  // The runner requires these fields, and a server sends none of them. Only `applied` and `lastWritten` count for a
+  // result, and they are the times of WriteOrder. `keepObservable` drops every check of the others.
   const served: ServeInfo = {
     node: target.node,
     servedBy: player.connection.nodes[0]?.node ?? target.node,

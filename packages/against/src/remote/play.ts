@@ -42,7 +42,7 @@ export async function play(
   senders: Senders,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (time: Micros) => void },
 ): Promise<Played> {
-  const { nodes, rate, look } = site.connection
+  const { nodes, look } = site.connection
   const began = performance.now()
   const now = (): Micros => micros(Math.round((performance.now() - began) * MICROS_PER_MS))
   const ending = new AbortController()
@@ -51,9 +51,9 @@ export async function play(
   const open = new Set<Promise<void>>()
   const timers = new Set<NodeJS.Timeout>()
   const counts = { sent: 0, behind: 0, delayed: 0, foreignRedirects: 0, hasFailedOver: false }
-  const begins = new Map(nodes.map((node): [RemoteNode, number[]] => [node, []]))
+  const onDelay = (): void => void (counts.delayed += 1)
   const onForeignRedirect = (): void => void (counts.foreignRedirects += 1)
-  const player: Player = { ...site, senders, order: new WriteOrder(), now, isOver, onForeignRedirect }
+  const player: Player = { ...site, senders, order: new WriteOrder(), now, isOver, onForeignRedirect, onDelay }
   const streams = createRandomStreams(scenario.seed)
 
   const guard = (act: () => void): void => {
@@ -72,15 +72,13 @@ export async function play(
     if (found === undefined) throw new Error(`${name} has no address`)
     return found
   }
-  const admit = (target: RemoteNode): void => {
+  const admit = (): void => {
     if (++counts.sent > REQUESTS_MAX)
       throw new StoppedError(`the run has reached its limit of ${REQUESTS_MAX} requests`)
     if (open.size >= OPEN_REQUESTS_MAX)
       throw new StoppedError(
         `${OPEN_REQUESTS_MAX} requests wait at once, because the cluster or --rate is too slow for these clients`,
       )
-    const times = begins.get(target) ?? []
-    if (times.push(performance.now()) > rate && performance.now() - (times.shift() ?? 0) < 1000) counts.delayed += 1
   }
 
   const cluster: Cluster = {
@@ -96,7 +94,7 @@ export async function play(
     },
     send(node, _, request, onResult) {
       const target = findNode(node)
-      admit(target)
+      admit()
       try {
         track(exchange(player, target, request), (result) => {
           if (result.kind === 'reply' && isBehind(result.value.reply)) counts.behind += 1

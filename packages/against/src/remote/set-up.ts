@@ -73,6 +73,7 @@ export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
   // A child of the user's token would inherit the policies of the user's entity.
   const first = { policies: [layout.prefix, ...layout.named], no_parent: true }
   const parent = await createToken(operator.user.token, first, () => traces.noteToken())
+  await requireOwnToken(operator, parent, layout.prefix, signal)
   const root = await createToken(parent, { policies: [layout.prefix] }, () => traces.note({}))
   const senders = { user: operator.user.token, parent, root }
   for (const [sender, token] of Object.entries(senders))
@@ -91,6 +92,20 @@ export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
   signal.throwIfAborted()
   if (problem !== null) throw new UserError(problem)
   return senders
+}
+
+/** A proxy that forces its own token on requests would give the scenario that token's rights and cubbyhole. */
+async function requireOwnToken(operator: Operator, token: string, policy: string, signal: AbortSignal): Promise<void> {
+  const self = await operator.send(
+    { method: 'GET', path: 'auth/token/lookup-self', token, isRepeatable: true },
+    allowMs(SETUP_REQUEST_MS_MAX, signal),
+  )
+  if (!isSuccess(self)) throw new UserError(`the run's token cannot look itself up: ${describeReply(self)}`)
+  const policies = readField(self, 'data', 'policies')
+  if (!Array.isArray(policies) || !policies.includes(policy))
+    throw new UserError(
+      'the address replaces the tokens of requests, as a proxy with use_auto_auth_token = "force" does: give the addresses of the nodes',
+    )
 }
 
 /** Writes a marker, and reads it on the nodes, which is the same in every product. Returns null, or what went wrong. */

@@ -16,8 +16,8 @@ const REMOVAL_MS_MAX = 30_000
 /** A request without a response may still be on its way when the removal begins. */
 const LATE_WRITE_MS = 2_000
 
-/** A token may have expired, a request may have been repeated, and a mount may have failed. */
-const IS_GONE = /invalid accessor|No auth engine at/
+/** A token may have expired, a request may have been repeated, a mount may have failed, and old servers lock nobody. */
+const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 
 export interface Remains {
   readonly what: string
@@ -59,12 +59,12 @@ export class Traces {
       const entity = readField(answer, 'auth', 'entity_id')
       const hasEntity = login !== undefined && typeof entity === 'string' && entity !== ''
       if (hasEntity) this.#entities.add(entity)
-      const status = 'status' in answer ? answer.status : 0
+      const mayHaveFailed = isDoubtful(answer) || ('status' in answer && [400, 403].includes(answer.status))
       for (const alias of aliases) {
-        // A login can be refused after its entity was created, so only a node that is behind has surely made none.
-        if (hasEntity || status === 412 || status === 429) alias.doubts -= 1
+        // A login can be refused after its entity was created.
+        if (hasEntity) alias.doubts -= 1
         alias.hasEntity ||= hasEntity && aliases.length === 1
-        alias.mayBeLocked ||= [400, 403].includes(status) && ['userpass', 'approle'].includes(alias.mount.type)
+        alias.mayBeLocked ||= mayHaveFailed && ['userpass', 'approle'].includes(alias.mount.type)
       }
     }
   }
@@ -102,11 +102,16 @@ export class Traces {
     )
   }
 
+  #listLocked(): readonly Alias[] {
+    return [...this.#aliases.values()].filter(({ mount, mayBeLocked }) => mayBeLocked && this.#mounts.has(mount))
+  }
+
   /** In the order in which the commands must run. */
   listRemains(program: string): readonly Remains[] {
     const run = (...words: readonly string[]): string => [program, ...words.map(shellQuote)].join(' ')
+    const readAccessor = (mount: Mount): string => `"$(${run('read', '-field=accessor', systemPathOf(mount))})"`
     const findEntity = ({ mount, name }: Alias): string =>
-      `${run('write', '-field=id', 'identity/lookup/entity', `alias_name=${name}`)} alias_mount_accessor="$(${run('read', '-field=accessor', systemPathOf(mount))})"`
+      `${run('write', '-field=id', 'identity/lookup/entity', `alias_name=${name}`)} alias_mount_accessor=${readAccessor(mount)}`
     const accessor = this.#token?.accessor
     return [
       ...(accessor === null
@@ -115,6 +120,10 @@ export class Traces {
       ...(typeof accessor === 'string'
         ? [{ what: "the run's token and its children", command: run('token', 'revoke', '-accessor', accessor) }]
         : []),
+      ...this.#listLocked().map(({ mount, name }) => ({
+        what: `perhaps a lockout at ${mount.path}/`,
+        command: `${program} write -f sys/locked-users/${readAccessor(mount)}/unlock/${shellQuote(name)}`,
+      })),
       ...this.#listDoubted().map((alias) => ({
         what: `perhaps an entity of a login at ${alias.mount.path}/`,
         command: `id=$(${findEntity(alias)}) && ${program} delete "identity/entity/id/$id"`,
@@ -163,8 +172,8 @@ export class Traces {
       this.#token = null
     for (const mount of this.#mounts) await this.#settleLogins(mount, ask)
     await drop(this.#entities, (id) => `identity/entity/id/${id}`)
-    // Only through its mount can the entity of an alias be found.
-    const needed = new Set(this.#listDoubted().map(({ mount }) => mount))
+    // Only through its mount can the entity or the lockout of an alias be found.
+    const needed = new Set([...this.#listDoubted(), ...this.#listLocked()].map(({ mount }) => mount))
     await drop(this.#mounts, (mount) => (needed.has(mount) ? null : systemPathOf(mount)))
     await drop(this.#policies, (name) => `sys/policies/acl/${name}`)
   }
@@ -177,10 +186,11 @@ export class Traces {
     )
     const read = aliases.length === 0 ? null : await ask({ method: 'GET', path: systemPathOf(mount) })
     const accessor = read === null ? null : readField(read, 'data', 'accessor')
-    if (read !== null && !isSuccess(read)) for (const alias of aliases) alias.doubts = 0
+    if (read !== null && !isSuccess(read)) for (const alias of aliases) [alias.doubts, alias.mayBeLocked] = [0, false]
     if (typeof accessor !== 'string') return
     for (const alias of aliases) {
-      if (alias.mayBeLocked) await ask({ method: 'POST', path: `sys/locked-users/${accessor}/unlock/${alias.name}` })
+      const unlock = `sys/locked-users/${accessor}/unlock/${alias.name}`
+      alias.mayBeLocked &&= (await ask({ method: 'POST', path: unlock })) === null
       if (!doubted.has(alias)) continue
       const body = { alias_name: alias.name, alias_mount_accessor: accessor }
       const found = await ask({ method: 'POST', path: 'identity/lookup/entity', body })

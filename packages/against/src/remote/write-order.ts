@@ -4,8 +4,9 @@
  */
 
 import { isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
+import { returnsWrites } from '../plan/read-backs.ts'
 import type { Moved } from '../sandbox/state.ts'
-import { bodyOf, isDoubtful, type Answer } from './operator.ts'
+import { bodyOf, isDoubtful, isSuccess, type Answer } from './operator.ts'
 
 const UNBOUNDED = Number.MAX_SAFE_INTEGER
 const ABSENT = 'absent'
@@ -14,10 +15,6 @@ const describeValue = (value: JsonValue | undefined): string =>
   JSON.stringify(value ?? null, (_, part: JsonValue) =>
     isJsonObject(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1))) : part,
   )
-
-/** KV version 2 has versions, which decide without this. Other paths do not return what was written. */
-const returnsWrites = ({ mount, path }: Moved): boolean =>
-  path.startsWith('cubbyhole/') || (mount?.type === 'kv1' && !path.startsWith('sys/'))
 
 export class WriteOrder {
   /** By path and value, the writes that are open, and when the last one was acknowledged. */
@@ -29,6 +26,8 @@ export class WriteOrder {
     if (method === 'GET')
       return (answer) => {
         const isAbsent = 'status' in answer && answer.status === 404
+        // A refusal shows no value, so it shows no old one.
+        if (!isAbsent && !isSuccess(answer)) return UNBOUNDED
         const write = this.#writes.get(`${moved.path} ${isAbsent ? ABSENT : describeValue(bodyOf(answer)['data'])}`)
         // What no request of the run has written is from `given`.
         return write === undefined ? 0 : write.open > 0 ? UNBOUNDED : write.acknowledged
@@ -39,7 +38,7 @@ export class WriteOrder {
     write.open += 1
     return (answer, now) => {
       if (!isDoubtful(answer)) write.open -= 1
-      write.acknowledged = now
+      if (isSuccess(answer)) write.acknowledged = now
       return UNBOUNDED
     }
   }

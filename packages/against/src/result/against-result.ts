@@ -15,10 +15,12 @@ import {
   evaluateRun,
   type ConditionResult,
   type CountName,
+  type MetricName,
   type Scenario,
   type StepResult,
   type Verdict,
 } from '@fourtwelve/scenario'
+import type { Plan } from '../plan/check-scenario.ts'
 import { isSeen, listUnchecked } from '../plan/observable.ts'
 import type { Connection } from '../remote/connect.ts'
 import type { Played } from '../remote/play.ts'
@@ -96,7 +98,7 @@ export interface Outcome {
   /** Or why the run was stopped. */
   readonly played: Played | string
   readonly connection: Connection
-  readonly prefix: string
+  readonly plan: Plan
   readonly mitigation: string | null
   readonly notes: readonly string[]
   readonly remains: readonly Remains[]
@@ -104,7 +106,7 @@ export interface Outcome {
 }
 
 export function collectResult(outcome: Outcome): AgainstResult {
-  const { simulated, played, connection, prefix, mitigation, remains } = outcome
+  const { simulated, played, connection, plan, mitigation, remains } = outcome
   const { server, nodes } = connection
   const real = typeof played === 'string' ? null : describeRun(outcome, played)
   return {
@@ -114,7 +116,7 @@ export function collectResult(outcome: Outcome): AgainstResult {
     reason: typeof played === 'string' ? played : (real?.reason ?? ''),
     server: { name: nameServer(server), product: server.product, version: server.version },
     nodes: nodes.map(({ node, endpoint }) => ({ node, address: endpoint.address })),
-    prefix,
+    prefix: plan.layout.prefix,
     mitigation,
     real,
     simulation: runJson(simulated, outcome.repro),
@@ -123,7 +125,7 @@ export function collectResult(outcome: Outcome): AgainstResult {
   }
 }
 
-function describeRun({ simulated, observable }: Outcome, played: Played): RealRun {
+function describeRun({ simulated, observable, plan }: Outcome, played: Played): RealRun {
   const { run } = played
   const { measurements } = run
   const { steps, expect } = simulated.scenario
@@ -137,7 +139,7 @@ function describeRun({ simulated, observable }: Outcome, played: Played): RealRu
     .filter(({ metric }) => !isSeen(metric.name))
     .map(({ text }) => text)
   const report = { ...simulated, scenario: observable, run, evaluation }
-  const doubt = findDoubt(report, played, unchecked.length > 0)
+  const doubt = findDoubt(report, played, unchecked.length > 0) ?? findEmptyPass(report, plan)
   return {
     verdict: doubt === null ? evaluation.verdict : 'inconclusive',
     reason: doubt ?? explainVerdict(report),
@@ -176,15 +178,33 @@ const hasChecks = ({ run, evaluation }: RunReport): boolean =>
 
 /** Why the run shows nothing, whatever its checks say. */
 function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean): string | null {
-  const { requests, lost, ok, jobs, failed_jobs: failed } = report.run.measurements.counts()
+  const { requests, lost, jobs, failed_jobs: failed } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return 'no request got a response'
   if (!hasChecks(report))
     return hasUnchecked || report.scenario.steps.length > 0
       ? 'nothing is expected that a response shows: expect a status, or add a threshold on failed_jobs'
       : `nothing is expected, and ${failed} of ${count(jobs, 'job')} failed: add expect: {thresholds: {failed_jobs: [count==0]}}`
-  if (report.evaluation.verdict === 'pass' && failed > 0 && ok === 0) return 'no request of a job succeeded'
   if (report.evaluation.verdict === 'pass' && delayed > DELAYED_SHARE_MAX * requests)
     return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less`
+  return null
+}
+
+const FAILURE_METRIC = /^(?:failed_|unexpected|lost|http_[45])/
+
+/** Why a run that passes has not tried what its checks are about. */
+function findEmptyPass({ scenario, run, evaluation }: RunReport, { unjudgedReads }: Plan): string | null {
+  if (evaluation.verdict !== 'pass') return null
+  const metrics = [...scenario.expect.thresholds, ...scenario.expect.mustHappen].map(({ metric }) => metric)
+  for (const { name: client } of scenario.clients) {
+    const read = (name: MetricName): number => run.measurements.value({ name, client }, { kind: 'count' })
+    const checked = metrics.filter((metric) => (metric.client ?? client) === client).map(({ name }) => name)
+    const expectsFailures = checked.some((name) => FAILURE_METRIC.test(name) && read(name) > 0)
+    if (read('jobs') > 0 && read('failed_jobs') === read('jobs') && !expectsFailures)
+      return `every job of ${client} failed, and no check counts that: add a threshold on failed_jobs`
+    const [path] = unjudgedReads.get(client) ?? []
+    if (path !== undefined && checked.includes('old_value_jobs'))
+      return `no response tells whether ${path} has an old value: expect its body, and check failed_jobs instead of old_value_jobs`
+  }
   return null
 }
 
@@ -196,7 +216,12 @@ export function explainVerdict(report: RunReport): string {
   return verdict === 'threshold-missed' && jobs > 0 ? ofJobs : verdictReason(report)
 }
 
-function listNotes({ simulated, connection, mitigation }: Outcome, played: Played, real: RealRun): readonly string[] {
+function listNotes(
+  { simulated, connection, mitigation, plan }: Outcome,
+  played: Played,
+  real: RealRun,
+): readonly string[] {
+  const unjudged = new Set([...plan.unjudgedReads.values()].flat())
   const { scenario, evaluation } = simulated
   const standbys = connection.nodes.length - 1
   const { old_value_jobs: old = 0, failed_jobs: failed = 0, jobs = 0 } = real.counters
@@ -206,11 +231,11 @@ function listNotes({ simulated, connection, mitigation }: Outcome, played: Playe
   ])
   const notes: readonly (readonly [boolean, string])[] = [
     [
-      jobs > 0 && played.behind + old + failed === 0,
+      jobs > 0 && played.behind + old + failed + unjudged.size === 0,
       `No job showed any lag. That proves a mitigation only if jobs go wrong on this cluster without it${mitigation === null ? '' : ': compare with a run before the change, and without --mitigation'}.`,
     ],
     [
-      real.verdict !== evaluation.verdict && standbys > 0,
+      real.verdict !== evaluation.verdict && real.verdict !== 'inconclusive' && standbys > 0,
       "The file's `lag` and `server` apply to the simulation alone. `fourtwelve probe` measures the real lag, and --set lag=TIME simulates it.",
     ],
     [
@@ -219,6 +244,7 @@ function listNotes({ simulated, connection, mitigation }: Outcome, played: Playe
         ? 'Every real request went to the one address. Only the simulation follows `routing`.'
         : `The simulation has ${count(scenario.topology[0].standbys, 'standby')}, and the real run has ${standbys}: --set topology.standbys=${standbys} makes them equal.`,
     ],
+    [unjudged.size > 0, `Only the simulation counts old values of ${[...unjudged].join(', ')}.`],
     [keys.size + real.unchecked.length > 0, `Only the simulation checks ${[...keys, ...real.unchecked].join(', ')}.`],
     [
       played.behind > 0,

@@ -29,8 +29,11 @@ export function moveRequest(request: VaultRequest, state: SandboxState, isGiven:
     layout.addNamespace(namespace, path.slice('sys/namespaces/'.length))
     return null
   }
-  if (path.startsWith('auth/token/')) return moveTokenRequest(asked, state)
-  if (/^cubbyhole(?:\/|$)/.test(path)) return { path, body }
+  const [isOfTokens, isOfCubbyhole] = [path.startsWith('auth/token/'), /^cubbyhole(?:\/|$)/.test(path)]
+  if (request.token === null && (isOfTokens || isOfCubbyhole))
+    throw new Refusal("it has no token, so a proxy could add its own and reach that token's data: name a token")
+  if (isOfTokens) return moveTokenRequest(asked, state)
+  if (isOfCubbyhole) return { path, body }
   if (/^(?:sys|identity)(?:\/|$)/.test(path)) return moveSystemRequest(asked, state)
   const moved = layout.move(asked)
   const mount = layout.findMount(moved)

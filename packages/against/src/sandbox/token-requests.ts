@@ -4,7 +4,7 @@
  * removal of a mount ends it, even if its response was lost. No token has a policy that the run did not name.
  */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { Refusal, requireKeys } from './refusal.ts'
 import { limitTtl, movePolicyNames, readFlag, ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
 
@@ -22,18 +22,24 @@ const CREATION_FIELDS = [
 ]
 
 export function moveTokenRequest(asked: Asked, state: SandboxState): Moved {
-  const { path, body, request } = asked
+  const { path, request } = asked
   const name = path.slice('auth/token/'.length)
   if (name === 'create' || name === 'create-orphan') return moveCreation(asked, state)
   const [, target] = /^(?:lookup|renew|revoke)(|-self|-accessor)$/.exec(name) ?? []
   if (target === undefined)
     throw new Refusal("below auth/token/, it may only create, look up, renew and revoke the run's own tokens")
   const key = target === '' ? 'token' : 'accessor'
-  requireKeys(body, target === '-self' ? ['increment'] : [key, 'increment'])
+  requireKeys(asked.body, target === '-self' ? ['increment'] : [key, 'increment'])
+  const { increment } = asked.body
+  const body = increment === undefined ? asked.body : { ...asked.body, increment: limitIncrement(increment, state) }
   if (target === '-self') return { path, body }
   const moved = { path, body: { ...body, [key]: state.credentials.find(key, body[key]) } }
   return key === 'accessor' && request.token === ROOT ? { ...moved, sender: 'user' } : moved
 }
+
+/** Zero asks for the TTL that the token has begun with. */
+const limitIncrement = (increment: JsonValue, { layout }: SandboxState): JsonValue =>
+  increment === 0 ? 0 : limitTtl(increment, layout)
 
 function moveCreation({ path, namespace, body: written, request, isGiven }: Asked, state: SandboxState): Moved {
   const { layout } = state

@@ -21,6 +21,7 @@ import { junitXml, reproCommand, shellQuote, type JunitSuite, type RunReport } f
 import { textWidth, wrapLines } from '@fourtwelve/report/text'
 import { GivenError } from '@fourtwelve/runner'
 import { closestMatch, type Setting } from '@fourtwelve/scenario'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { loadScenario } from '../inputs/load-scenario.ts'
 import type { RunOptions } from '../inputs/run-options.ts'
 import { EXIT, exitCodeOf, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
@@ -44,7 +45,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   }
   if (sources.length < files.length) return EXIT.badInput
   const junit = options.junit === undefined ? null : io.createFile(options.junit, 'replace')
-  const suites: JunitSuite[] = []
+  const suites = new Map<number, JunitSuite>()
   const interruption = new AbortController()
   let connection: Connection | undefined
   try {
@@ -58,20 +59,18 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     }
     for (const { run } of checked) io.stderr.write(run.describePlan(textWidth(io.stderr)))
     if (options.yes !== true) await requireConsent(io)
-    return await performAll(checked, interruption, io, (result, simulated) => {
+    return await performAll(checked, interruption, io, (result, simulated, at) => {
       const text =
         options.json === true
           ? `${JSON.stringify(result)}\n`
           : writeResultText(result, simulated, textStyle(io.stdout, io.env))
-      io.stdout.write(suites.length > 0 && options.json !== true ? `\n${text}` : text)
-      suites.push(createSuite(result))
+      io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
+      suites.set(at, createSuite(result))
     })
   } finally {
     connection?.close()
-    const skipped = files
-      .slice(suites.length)
-      .map((file): JunitSuite => ({ kind: 'not-run', file, why: 'it was not played to its end' }))
-    junit?.write(junitXml([...suites, ...skipped]))
+    const why = 'it was not played to its end'
+    junit?.write(junitXml(files.map((file, at) => suites.get(at) ?? { kind: 'not-run', file, why })))
     junit?.close()
   }
 }
@@ -137,7 +136,7 @@ async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
   io: Io,
-  deliver: (result: AgainstResult, simulated: RunReport) => void,
+  deliver: (result: AgainstResult, simulated: RunReport, at: number) => void,
 ): Promise<ExitCode> {
   let repeats = 0
   const mayExit = (): boolean => {
@@ -146,7 +145,9 @@ async function performAll(
   }
   void io.untilSignal(mayExit).then(() => interruption.abort())
   const codes: ExitCode[] = []
-  for (const { run, simulated } of files) {
+  for (const [at, { run, simulated }] of files.entries()) {
+    // If the last result has met a closed pipe, the process ends here, while nothing is on the cluster.
+    await nextTurn()
     const line = startProgressLine(io)
     const printRemains = (): void => io.stderr.write(run.describeRemains() ?? '')
     process.once('exit', printRemains)
@@ -156,7 +157,7 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      if (result !== null) deliver(result, simulated)
+      if (result !== null) deliver(result, simulated, at)
       codes.push(result === null ? EXIT.interrupted : exitCodeOf(result.verdict))
     } catch (error) {
       if (!(error instanceof UserError)) throw error

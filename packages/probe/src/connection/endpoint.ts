@@ -32,6 +32,8 @@ export interface Request {
   readonly timeoutMs?: number
   /** If it says so when the request's turn comes, the request is not sent. Unlike `signal`, it cuts none short. */
   readonly isObsolete?: () => boolean
+  /** Called if the rate has kept the request waiting. */
+  readonly onDelay?: () => void
 }
 
 /** The server has answered at some time between these two, which are from `performance.now`. */
@@ -97,13 +99,18 @@ export function createEndpoint(address: string, tls: TlsSettings, rate: number):
 function limitRate(rate: number): (request: Request) => Promise<void> {
   const begins: number[] = []
   let queue = Promise.resolve()
-  const takeTurn = async ({ isObsolete }: Request): Promise<void> => {
+  let waits = 0
+  const takeTurn = async ({ isObsolete, onDelay }: Request, waitsBefore: number): Promise<void> => {
     if (isObsolete?.() === true) return
     const due = begins.length < rate ? 0 : (begins.shift() ?? 0) + 1000
-    while (performance.now() < due) await sleep(due - performance.now())
+    for (; performance.now() < due; waits += 1) await sleep(due - performance.now())
+    if (waits > waitsBefore) onDelay?.()
     begins.push(performance.now())
   }
-  return (request) => (queue = queue.then(() => takeTurn(request)))
+  return (request) => {
+    const waitsBefore = waits
+    return (queue = queue.then(() => takeTurn(request, waitsBefore)))
+  }
 }
 
 async function exchange(address: string, agent: Agent, request: Request): Promise<Reply> {
