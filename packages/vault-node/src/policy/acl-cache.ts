@@ -28,6 +28,7 @@ const ACLS_KEPT = 1024
 
 export interface AclCache {
   readonly kept: Map<string, KeptAcl>
+  readonly parsed: WeakMap<StoredPolicy, Policy>
 }
 
 interface KeptAcl {
@@ -38,10 +39,7 @@ interface KeptAcl {
   readonly acl: Acl
 }
 
-export const createAclCache = (): AclCache => ({ kept: new Map() })
-
-/** Shared, because simulated nodes store the same objects, and every run has the same built-in policies. */
-const PARSED = new WeakMap<StoredPolicy, Policy>()
+export const createAclCache = (): AclCache => ({ kept: new Map(), parsed: new WeakMap() })
 
 /** A node, as far as its policies go. */
 interface AclSource {
@@ -64,7 +62,7 @@ export function aclOf(node: AclSource, entry: TokenEntry): Acl {
     return { namespace, ...itemOf(key, node.store.get<StoredPolicy>(key)) }
   })
   const acl = compileAcl(
-    stored.flatMap(({ value, namespace }) => parsedOf(value, namespace)),
+    stored.flatMap(({ value, namespace }) => parsedOf(node, value, namespace)),
     entity === undefined ? null : policyEntity(node, entity),
   )
   if (kept.size >= ACLS_KEPT) kept.clear()
@@ -109,15 +107,15 @@ function isCurrent({ store }: AclSource, { policies }: TokenEntry, { ownPolicies
  * Its paths get the namespace in front, because requests are authorized by their whole path. That is not kept: the
  * built-in policies are the same objects in every namespace.
  */
-function parsedOf(stored: StoredPolicy | undefined, namespace: string): readonly Policy[] {
+function parsedOf(node: AclSource, stored: StoredPolicy | undefined, namespace: string): readonly Policy[] {
   if (stored === undefined) return []
-  let policy = PARSED.get(stored)
+  let policy = node.aclCache.parsed.get(stored)
   if (policy === undefined) {
     const parsed = parsePolicy(stored.name, stored.text)
     // Only policies that parse are stored; one that no longer does allows nothing.
     if ('error' in parsed) return []
     policy = parsed
-    PARSED.set(stored, policy)
+    node.aclCache.parsed.set(stored, policy)
   }
   if (namespace === '') return [policy]
   const rules = policy.rules.map((rule) => ({ ...rule, path: namespace + rule.path.replace(/^\/+/, '') }))
