@@ -85,8 +85,14 @@ describe('over many seeds', () => {
   )
 
   // The fuzzer leaves this preset out, so that the seeds of earlier releases keep their scenarios.
-  it.each(MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes'))('some client behaves as %s', (mitigation) => {
-    expect(all).toMatch(new RegExp(`"(as|mitigation)":"${mitigation}"`))
+  const presets = MITIGATIONS.filter((name) => name !== 'hvac-read-your-writes')
+  const ofOpenBao = JSON.stringify(
+    Array.from({ length: 100 }, (_, seed) =>
+      generateScenario((name) => createRandomStreams(seed).stream(name), seed, null, 'openbao'),
+    ),
+  )
+  it.each(presets)('some client behaves as %s', (mitigation) => {
+    expect(mitigation.startsWith('bao-') ? ofOpenBao : all).toMatch(new RegExp(`"(as|mitigation)":"${mitigation}"`))
   })
 
   it.each(FAULT_NAMES.filter((name) => !['release', 'heal', 'resume'].includes(name)))('some script has %s', (name) => {

@@ -9,7 +9,7 @@ const DISTRIBUTION_NAMES = Object.keys(DISTRIBUTIONS).join(', ')
 const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   [
     'nodez: 1',
-    'f.yaml:6:1: unknown key "nodez": use version, name, question, answer, seed, duration, cooldown, topology, lag, network, disk, server, runtime, crypto, given, values, steps, clients, faults, expect, client, can_change, balancing, active_busy',
+    'f.yaml:6:1: unknown key "nodez": use version, name, question, answer, dialect, seed, duration, cooldown, topology, lag, network, disk, server, runtime, crypto, given, values, steps, clients, faults, expect, client, can_change, balancing, active_busy',
   ],
   ['sede: 1', 'f.yaml:6:1: unknown key "sede" (did you mean "seed"?)'],
   ['seed: 1.5', 'f.yaml:6:7: seed: must be an integer, not 1.5'],
@@ -240,7 +240,7 @@ steps:
       'f.yaml:9:12: steps.4.get: must not contain "?": use `query: {key: value}`',
       'f.yaml:9:25: steps.4.node: unknown node "node1": the nodes are n0 and n1 (`topology.standbys` is 1) (did you mean "n1"?)',
       'f.yaml:9:40: steps.4.expect: must be at least 100, not 20',
-      'f.yaml:10:46: steps.5.expect.forwarded: must be true, false, or a cause: header, inconsistent-header, new-token, limited-use, unknown-entity, always, plain-standby, write, rpc, primary',
+      'f.yaml:10:46: steps.5.expect.forwarded: must be true, false, or a cause: header, inconsistent-header, new-token, limited-use, unknown-entity, unknown-token, missing-header, always, plain-standby, write, rpc, primary',
       'f.yaml:10:62: steps.5.expect.served_by: unknown node "n3": the nodes are n0 and n1 (`topology.standbys` is 1)',
       'f.yaml:11:33: steps.6.expect: must not be empty: add a status, for example',
       'f.yaml:12:19: steps.7.wait_until: unknown value "apllied" (did you mean "applied"?)',

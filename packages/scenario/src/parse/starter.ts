@@ -17,6 +17,9 @@ name: fresh-token
 question: What happens when a client uses a new token on a lagging standby?
 answer: The standby returns 412 until it has applied the token, then 200.
 
+# Whose rules the cluster follows: vault or openbao.
+dialect: vault
+
 # The same seed gives exactly the same run.
 seed: 42
 
