@@ -19,7 +19,7 @@ interface MemoryOptions {
 export function memoryIo({ files = {}, input = '', env = {}, isTerminal = false }: MemoryOptions = {}): MemoryIo {
   const stored = new Map(Object.entries(files))
   let [out, err] = ['', '']
-  // Wider than a real pipe, so that tests find whole sentences. See terminal-width.test.ts for that.
+  // Wider than a real pipe, so that tests find whole sentences. See terminal-width.slow.test.ts.
   const columns = Number(env['COLUMNS'] ?? (isTerminal ? 80 : 100))
   return {
     files: stored,
