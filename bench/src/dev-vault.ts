@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ask, type Server } from './load.ts'
-import { newFolder, startProcess, stopProcess } from './processes.ts'
+import { cleanEnv, startProcess, stopProcess } from './processes.ts'
 import { freePort, VAULT, versionOf } from './real-cluster.ts'
 import { LOOKUP } from './requests.ts'
 
@@ -20,7 +20,7 @@ interface DevVault extends Server {
 
 export async function startDevVault(): Promise<DevVault> {
   const host = `127.0.0.1:${await freePort()}`
-  const env = { PATH: process.env['PATH'], HOME: newFolder() }
+  const env = cleanEnv()
   const flags = ['-dev', `-dev-listen-address=${host}`, '-dev-root-token-id=root', '-log-level=error']
   const began = performance.now()
   const child = startProcess(VAULT, ['server', ...flags], 'ignore', env)

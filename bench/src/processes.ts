@@ -25,6 +25,9 @@ export function newFolder(): string {
   return folder
 }
 
+/** Variables such as NODE_EXTRA_CA_CERTS and VAULT_ADDR would change how a server starts. */
+export const cleanEnv = (): NodeJS.ProcessEnv => ({ PATH: process.env['PATH'], HOME: newFolder() })
+
 export function startProcess(
   file: string,
   words: readonly string[],

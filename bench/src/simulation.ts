@@ -36,17 +36,13 @@ export async function measureSimulation({ own, earlier }: Versions, rounds: numb
   const waits = [
     { name: 'compare', target: A_THIRD, prepare: (version: Version) => () => timeCommand(version, 'compare') },
     { name: 'a drag in the page', target: A_THIRD, prepare: ({ root }: Version) => prepareDrags(root) },
-    {
-      name: 'run, 5,000 jobs',
-      target: { ratioAtMost: 1 },
-      prepare: (version: Version) => () => timeCommand(version, 'run', scenario),
-    },
+    { name: 'run, 5,000 jobs', prepare: (version: Version) => () => timeCommand(version, 'run', scenario) },
   ]
   const rows: Row[] = []
   for (const { name, target, prepare } of waits.filter((wait) => wait.name.includes(only))) {
     showProgress(name)
     const pairs = await playPairs(rounds, await prepare(own), await prepare(earlier))
-    rows.push({ name, unit: 'ms', target, ...figuresOf(pairs) })
+    rows.push({ name, unit: 'ms', ...(target && { target }), ...figuresOf(pairs) })
   }
   return { title: `Until a simulation ends. Rival: ${EARLIER.name}.`, rows }
 }

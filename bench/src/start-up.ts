@@ -3,7 +3,7 @@
 import { hasVault, NO_VAULT, startDevVault } from './dev-vault.ts'
 import { ask } from './load.ts'
 import { figuresOf, playPairs } from './pairs.ts'
-import { firstLine, startProcess, stopProcess } from './processes.ts'
+import { cleanEnv, firstLine, startProcess, stopProcess } from './processes.ts'
 import { VAULT, versionOf } from './real-cluster.ts'
 import { LOOKUP } from './requests.ts'
 import { showProgress } from './result.ts'
@@ -18,9 +18,10 @@ const CLUSTERS = [
 const STARTS_EACH_ROUND = 3
 
 async function timeServe({ bin }: Version, standbys: number): Promise<number> {
+  const env = cleanEnv()
   const began = performance.now()
   const flags = `--standbys ${standbys} --port 0 --root-token root --json`.split(' ')
-  const child = startProcess(process.execPath, [bin, 'serve', ...flags])
+  const child = startProcess(process.execPath, [bin, 'serve', ...flags], 'inherit', env)
   const { addresses } = JSON.parse(await firstLine(child)) as { addresses: Record<string, string> }
   await Promise.all(Object.values(addresses).map((address) => ask({ pid: null, address, token: 'root' }, LOOKUP)))
   const ms = performance.now() - began
