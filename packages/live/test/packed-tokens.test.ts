@@ -31,9 +31,10 @@ import { CATALOG } from '@fourtwelve/vault-plugins'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { createRecorder } from '../dist/node/recorder.js'
+import { LEGACY_FORMATS } from '../dist/storage/legacy-formats.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import { verifyState } from '../dist/storage/load-state.js'
-import { packRow, packSlice, toPairs, unpackRow, unpackSlice } from '../dist/storage/rows.js'
+import { packMeta, packRow, packSlice, toPairs, unpackRow, unpackSlice } from '../dist/storage/rows.js'
 import { DISK_FORMAT, openTables } from '../dist/storage/tables.js'
 import { replay } from './disk-state.ts'
 
@@ -206,6 +207,24 @@ test('the check of a disk finds a gap between rows with tokens', async () => {
   const missing = `entry ${ENTRIES.length - 4} of its log is missing`
   await expect(verifyRows(ENTRIES.slice(0, -5), ENTRIES.slice(-4))).rejects.toThrow(missing)
   await verifyRows(ENTRIES.slice(0, -4), ENTRIES.slice(-4))
+})
+
+test('the check of a disk without checksums finds a row with another index, or with unreadable changes', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-tokens-'))
+  const tables = openTables(join(folder, 'data.mdb'), 'nosync')
+  onTestFinished(() => tables.root.close().then(() => rmSync(folder, { recursive: true })))
+  tables.meta.putSync('checkpoint', packMeta({ index: 0, term: 0, chain: 0, place: 'state-a', slices: 0, pairs: 0 }))
+  const entry = (changes: unknown) => [1, NOW, '0', changes, 0]
+  const usual = entry([['local', '', 'key', {}]])
+  tables.log.putSync(1, packMeta([3, 'c1', 1, [usual, usual]]))
+  const verifyLastRow = (first: unknown, last: unknown) => () => {
+    tables.log.putSync(3, packMeta([3, 'c1', first, [last]]))
+    verifyState(tables, LEGACY_FORMATS.get(3))
+  }
+  expect(verifyLastRow(3, usual)).not.toThrow()
+  expect(verifyLastRow(2, usual)).toThrow('entry 3 of its log is missing')
+  expect(verifyLastRow(3, entry(7))).toThrow(TypeError)
+  expect(verifyLastRow(3, entry([7]))).toThrow(TypeError)
 })
 
 test('the MAC of a token is the HMAC of node:crypto, for data of any length', () => {

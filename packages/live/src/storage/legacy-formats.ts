@@ -1,9 +1,25 @@
 /** How the disks of earlier releases are read. They have today's tables, without checksums. */
 
-import { createUnpack, requireFormat, toSpan, type PackedRow, type StoredPair } from './rows.ts'
+import { walIndex } from '@fourtwelve/protocol'
+import {
+  createUnpack,
+  decodeRow,
+  requireFormat,
+  toEntries,
+  type PackedRow,
+  type RowSpan,
+  type StoredPair,
+} from './rows.ts'
 import { DISK_FORMAT, type DiskFormat } from './tables.ts'
 
-const FORMAT_3: DiskFormat = { ...DISK_FORMAT, verify: (_table, _key, stored) => stored }
+/** Creates the entries, because without a checksum nothing else shows that they can be read. */
+const toSpan = (row: PackedRow): RowSpan => ({ first: row[2], last: walIndex(row[2] + toEntries(row).length - 1) })
+
+const FORMAT_3: DiskFormat = {
+  ...DISK_FORMAT,
+  verify: (_table, _key, stored) => stored,
+  readSpan: (bytes) => toSpan(decodeRow(bytes)),
+}
 
 /** Format 2 has no records, so it has numbers in the bytes that name a structure today. */
 const unpackPlain = createUnpack(() => ({ useRecords: false, int64AsType: 'number' }))

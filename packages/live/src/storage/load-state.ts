@@ -57,8 +57,9 @@ export function verifyState(tables: Tables, format: DiskFormat): void {
     if (slice.some((part) => !isToken(part) && typeof part[0] !== 'string'))
       throw new DiskDamage('its checkpoint is invalid')
   let last: number = checkpoint.index
-  for (const { row, end } of readRows(tables, format, checkpoint.index, format.readSpan)) {
-    requireNoGap(last, row.first)
+  for (const { row, key, end } of readRows(tables, format, checkpoint.index, format.readSpan)) {
+    requireNoGap(last, key)
+    if (row.first !== key) throw new DiskDamage(`entry ${key} of its log is missing`)
     last = Math.max(last, Math.min(end, row.last))
   }
 }
@@ -103,6 +104,8 @@ function loadRow(
 
 interface StoredRow<Decoded> {
   readonly row: Decoded
+  /** The index under which it is stored. */
+  readonly key: number
   /** The last entry that counts: a row that starts inside an earlier one replaces the rest of that one. */
   readonly end: number
 }
@@ -115,13 +118,13 @@ function* readRows<Decoded>(
   decode: (bytes: Uint8Array) => Decoded,
 ): Generator<StoredRow<Decoded>> {
   const [start = 0] = log.getKeys({ start: after + 1, reverse: true, limit: 1 })
-  let row: Decoded | null = null
+  let last: Omit<StoredRow<Decoded>, 'end'> | null = null
   for (const { key, value } of log.getRange({ start })) {
-    const next = decode(format.verify('log', key, value))
-    if (row !== null) yield { row, end: Number(key) - 1 }
-    row = next
+    const next = { row: decode(format.verify('log', key, value)), key: Number(key) }
+    if (last !== null) yield { ...last, end: next.key - 1 }
+    last = next
   }
-  if (row !== null) yield { row, end: Number.POSITIVE_INFINITY }
+  if (last !== null) yield { ...last, end: Number.POSITIVE_INFINITY }
 }
 
 function* readEntries(tables: Tables, format: DiskFormat, after: WalIndex): Generator<WalEntry> {

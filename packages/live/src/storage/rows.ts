@@ -133,9 +133,8 @@ export function decodeRow(bytes: Uint8Array): PackedRow {
 /** The indexes of the first and the last entry. */
 export type RowSpan = Pick<Row, 'first' | 'last'>
 
-export const readSpan = (bytes: Uint8Array): RowSpan => toSpan(requireFormat(unpack(bytes), ROW_FORMAT))
-
-export function toSpan(row: PackedRow | CountedRow): RowSpan {
+export function readSpan(bytes: Uint8Array): RowSpan {
+  const row = requireFormat(unpack(bytes), ROW_FORMAT)
   const entries = row.length === 5 ? row[4] : row[3].reduce((sum, part) => sum + countEntries(part), 0)
   return { first: row[2], last: walIndex(row[2] + entries - 1) }
 }
