@@ -117,8 +117,13 @@ async function bundle(
 
 /** Returns the paths of all bundled modules. */
 export async function bundleAll(): Promise<string[]> {
-  // For `require`, also in jest, which cannot load ES modules.
-  const commonJs = { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' } as const
+  // For `require`, also in jest, which cannot load ES modules. Strict, as the modules that it is made of are.
+  const commonJs = {
+    format: 'cjs',
+    strict: true,
+    entryFileNames: '[name].cjs',
+    chunkFileNames: '[name]-[hash].cjs',
+  } as const
   await bundle([compiled('index.js'), CERTIFICATE], commonJs, [locateFiles])
   // Code from a cache cannot use `import()`.
   const oneFile = { ...commonJs, codeSplitting: false, dynamicImportInCjs: false }
