@@ -37,6 +37,11 @@ test('a burst of writes counts as one', () => {
   expect(measured(...burst, commit(51, 500), apply(N1, 0, 51, 600)).of(N1)?.lags.count).toBe(2)
 })
 
+test('a burst counts with its last write, which no later entry has brought along', () => {
+  const lags = measured(commit(1, 0), commit(2, 3), apply(N1, 0, 1, 4), apply(N1, 1, 2, 83)).of(N1)?.lags
+  expect([lags?.count, lags?.value({ kind: 'max' })]).toEqual([1, 80_000])
+})
+
 test('what a standby applies together after more than 100 ms of writes is a slow fall', () => {
   const writes = [0, 100, 250].map((ms, at) => commit(at + 1, ms))
   const slow = measured(...writes, apply(N1, 0, 1, 400), apply(N1, 1, 3, 450)).of(N1)

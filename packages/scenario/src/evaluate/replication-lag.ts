@@ -27,7 +27,7 @@ export interface MeasuredLag {
   readonly longestFall: { readonly by: Micros; readonly at: Micros } | null
 }
 
-/** The first commit in each such time is a sample. */
+/** The last commit in each such time is a sample. With `raft`, the others arrive early, along with the next entry. */
 const SAMPLED_EVERY = milliseconds(10)
 /** A shorter fall is no news. With `raft`, a standby applies the writes of up to 100 ms together. */
 const FALL_REPORTED_FROM = milliseconds(101)
@@ -72,7 +72,8 @@ export class ReplicationLag {
   #commit(cluster: ClusterName, { index, t }: Commit): void {
     const commits = this.#commits.get(cluster) ?? []
     const last = commits.at(-1)
-    if (last !== undefined && (index <= last.index || slotOf(t) === slotOf(last.t))) return
+    if (last !== undefined && index <= last.index) return
+    if (last !== undefined && slotOf(t) === slotOf(last.t)) commits.pop()
     commits.push({ index, t })
     this.#commits.set(cluster, commits.length > SAMPLES_MAX ? commits.slice(SAMPLES_MAX / 2) : commits)
   }
