@@ -43,14 +43,8 @@ export function createTwin(source: TwinSource, server: Server): Twin {
 
 function fitServer({ scenario, set, load }: TwinSource, { product, isEnterprise }: Server): Twin {
   const isCommunity = product === 'vault' && !isEnterprise
-  // The real run has folders for the namespaces, but the simulation has namespaces only in Vault Enterprise.
+  // The real run has folders for the namespaces, but the simulated Community edition would refuse them.
   const hasNamespaces = scenario.given.requests.some(({ path }) => path.startsWith('sys/namespaces/'))
-  if (hasNamespaces && product === 'openbao' && scenario.server.dialect !== 'openbao')
-    return {
-      scenario,
-      set,
-      notes: ['The simulated OpenBao has no namespaces, so the simulation is one of Vault Enterprise.'],
-    }
   const edition: Setting = hasNamespaces
     ? ['server.disable_performance_standby', 'true']
     : ['server.switches.edition', 'community']

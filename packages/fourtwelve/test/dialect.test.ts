@@ -112,3 +112,13 @@ test('a data directory and a history remember their dialect', async () => {
   await using cluster = await startCluster({ ...options, dialect: 'openbao' })
   expect((await cluster.history())[0]).toMatchObject({ kind: 'run', dialect: 'openbao' })
 })
+
+test('OpenBao has namespaces, and a recursive listing is marked as not simulated', async () => {
+  await using cluster = await startCluster({ dialect: 'openbao', standbys: 0, storage: 'memory' })
+  const send = (method: string, path: string) =>
+    fetch(`${cluster.url}/v1/${path}`, { method, headers: { 'X-Vault-Token': cluster.token } })
+  expect((await send('POST', 'sys/namespaces/team')).status).toBe(200)
+  expect((await send('GET', 'team/sys/mounts')).status).toBe(200)
+  const scan = await send('GET', 'secret/metadata?scan=true')
+  expect([scan.ok, await scan.json()]).toEqual([false, { errors: expect.arrayContaining(['not simulated: SCAN']) }])
+})

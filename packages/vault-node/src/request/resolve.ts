@@ -33,7 +33,9 @@ export function resolveRequest(
   http: VaultRequest,
   origin: RequestOrigin,
 ): RoutedRequest {
-  const asked = operationOf(http)
+  // OpenBao's recursive listing would otherwise succeed as a read, without any keys.
+  const isScan = node.config.dialect === 'openbao' && http.method === 'GET' && http.query['scan'] === 'true'
+  const asked = isScan ? 'unsupported' : operationOf(http)
   const found = route(node, http.path, asked === 'list')
   const states = readIndexHeaders(node, crypto, http.index)
   const given = givenIn(http)
@@ -51,7 +53,9 @@ export function resolveRequest(
     applied: node.localIndex,
     required: walIndex(required),
     isStateMissing: isStateMissing(node, states),
-    unsupported: unsupportedIn(node, http, found, given),
+    unsupported: isScan
+      ? { name: 'SCAN', error: explainUnsupported(node.catalog, 'SCAN') }
+      : unsupportedIn(node, http, found, given),
   }
 }
 

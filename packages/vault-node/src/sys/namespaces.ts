@@ -45,16 +45,16 @@ const FIELDS = {
 } as const
 
 export const NAMESPACES_PATHS: readonly PathSpec[] = [
-  { path: 'namespaces', operations: { list: { on: 'any', handle: onEnterprise(list) } } },
+  { path: 'namespaces', operations: { list: { on: 'any', handle: withNamespaces(list) } } },
   {
     path: 'namespaces/:name*',
     except: /^namespaces\/api-lock\//,
     fields: FIELDS,
     operations: {
-      read: { on: 'any', handle: onEnterprise(forNamespace(read)) },
-      write: { on: 'active', handle: onEnterprise(forNamespace(create)) },
-      patch: { on: 'active', handle: onEnterprise(forNamespace(patch)) },
-      delete: { on: 'active', handle: onEnterprise(forNamespace(remove)) },
+      read: { on: 'any', handle: withNamespaces(forNamespace(read)) },
+      write: { on: 'active', handle: withNamespaces(forNamespace(create)) },
+      patch: { on: 'active', handle: withNamespaces(forNamespace(patch)) },
+      delete: { on: 'active', handle: withNamespaces(forNamespace(remove)) },
     },
   },
 ]
@@ -168,3 +168,8 @@ function remove(context: RequestContext, path: string): Outcome {
 
 const DELETION_QUEUED =
   "Namespace deletion has been queued. Progress will be reported in debug-level logs in Vault's server log."
+
+/** OpenBao has namespaces, too, but Vault's Community edition has not. */
+function withNamespaces(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
+  return (context) => (context.turn.node.config.dialect === 'openbao' ? handle : onEnterprise(handle))(context)
+}
