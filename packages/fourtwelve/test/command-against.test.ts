@@ -25,6 +25,7 @@ test.each([
   [['--against', 'http://127.0.0.1:1', '--live'], 'cannot be used with --live'],
   [['--against', 'http://127.0.0.1:1', '--rate', '5000'], 'from 10 to 1000'],
   [['--against', 'http://127.0.0.1:1', '--mitigation', 'activ-only'], 'did you mean "active-only"'],
+  [['--against', 'http://127.0.0.1:1', 'http://127.0.0.1:2'], 'join them with commas'],
   [['--against', ''], '--against needs addresses'],
 ])('%j is refused', async (words, error) => {
   expect(await command(['run', 'a.yaml', ...words], { files: { 'a.yaml': READ } })).toMatchObject({

@@ -90,7 +90,7 @@ function describeLimit({ best: { limit, totals }, verdict }: Recommendation, { s
   if (limit === null)
     return Object.keys(totals.rejections).length === 0
       ? []
-      : [`Apart from ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(totals)}.`]
+      : [`Apart from any ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(totals)}.`]
   const subject = totals.oldValue > 0 ? 'Jobs succeed' : 'Jobs stay right'
   if (limit === 'any') return [`${subject} at any lag.`]
   const lag = formatDuration(limit)

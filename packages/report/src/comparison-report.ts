@@ -48,7 +48,7 @@ export function lagPercentilesMs(results: readonly MitigationResult[]): {
 }
 
 function describeUsualLag(lag: LagModel): string {
-  if (lag.kind === 'raft') return 'up to a heartbeat of Raft'
+  if (lag.kind === 'raft') return 'up to 100ms (raft)'
   const { distribution } = lag
   if (distribution.dist === 'uniform')
     return `${formatDuration(distribution.min)} to ${formatDuration(distribution.max)}`

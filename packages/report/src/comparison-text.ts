@@ -38,7 +38,7 @@ export function groupByReason(title: string, rows: ComparisonReport['notApplicab
 
 /** Says which mitigations could not be played, and which of the shown ones the user cannot follow. */
 export function listExclusions(
-  { notApplicable, scenario }: ComparisonReport,
+  { notApplicable, scenario, recommendation }: ComparisonReport,
   shown: readonly ComparedMitigation[],
 ): readonly string[] {
   // A combination goes without saying where one of its changes is listed.
@@ -47,7 +47,10 @@ export function listExclusions(
   )
   const blocked = shown.flatMap(({ mitigation }) => {
     const reason = findObstacle(mitigation, scenario)
-    return reason === null ? [] : [{ mitigation: mitigation.name, reason }]
+    // If `--only` leaves nothing else, the advice has this reason as a warning.
+    return reason === null || mitigation === recommendation?.best.mitigation
+      ? []
+      : [{ mitigation: mitigation.name, reason }]
   })
   return [...groupByReason('Not applicable', plain), ...groupByReason('Not recommended', blocked)]
 }

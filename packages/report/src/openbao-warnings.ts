@@ -18,7 +18,7 @@ export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload
 export function listOpenBaoWarnings(workload: Workload, best: Mitigation): readonly string[] {
   const { server, clients } = workload
   if (server.dialect !== 'openbao' || server.disable_performance_standby) return []
-  const wait = server.listener.consistency_max_index_wait
+  const wait = (applyMitigation(best, workload) ?? workload).server.listener.consistency_max_index_wait
   const isDefault = wait === DEFAULT_SERVER_CONFIGS.openbao.listener.consistency_max_index_wait
   const mayUse = (name: ProgramName): boolean => clients.some(({ program = name }) => program === name)
   return [

@@ -37,6 +37,8 @@ interface CheckedFile {
 
 /** No file is played unless all can be, and the user has agreed to all plans. */
 export async function runAgainst(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
+  if (files.some((file) => /^https?:\/\//.test(file)))
+    throw new UserError('--against takes its addresses as one word: join them with commas, without spaces')
   const mitigation = options.mitigation === undefined ? null : readMitigation(options.mitigation)
   const sources: (TwinSource & { readonly file: string })[] = []
   for (const file of files) {

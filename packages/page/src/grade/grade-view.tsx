@@ -99,7 +99,7 @@ const Fix = ({ fix: { advice, lines } }: { readonly fix: GradeFix }): JSX.Elemen
     <p>
       <b>Fix:</b> {advice}
     </p>
-    {lines === null ? null : <Code title={`${lines.where} (tested ${lines.tested})`} text={lines.text} />}
+    {lines === null ? null : <Code title={`In ${lines.where} (tested ${lines.tested})`} text={lines.text} />}
   </>
 )
 

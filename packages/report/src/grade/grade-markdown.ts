@@ -41,7 +41,9 @@ function explainFailure(report: GradeReport, trial: GradedTrial): readonly strin
     ...(fix === null
       ? []
       : [`**Fix:** ${escapeMarkdown(fix.advice)}${sameFix === null ? '' : ` See the lines of ${sameFix}.`}`]),
-    ...(lines == null ? [] : [escapeMarkdown(`${lines.where} (tested ${lines.tested}):`), writeCodeBlock(lines.text)]),
+    ...(lines == null
+      ? []
+      : [escapeMarkdown(`In ${lines.where} (tested ${lines.tested}):`), writeCodeBlock(lines.text)]),
     'To repeat it:',
     writeCodeBlock(repeat),
   ]

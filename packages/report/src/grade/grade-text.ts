@@ -86,7 +86,7 @@ function explainFailure(trial: GradedTrial, sameFix: TrialName | null, style: Te
       ...(fix === null
         ? []
         : wrapText(`Fix: ${fix.advice}${sameFix === null ? '' : ` See the lines of ${sameFix}.`}`, width)),
-      ...(lines == null ? [] : wrapText(`${lines.where} (tested ${lines.tested}):`, width)),
+      ...(lines == null ? [] : wrapText(`In ${lines.where} (tested ${lines.tested}):`, width)),
     ].map((line) => INDENT + line),
     // Python's lines must be pasted without an indentation.
     ...(lines == null ? [] : ['', ...lines.text.split('\n'), '']),
