@@ -41,7 +41,6 @@ export function createClusters(
       catalog: CATALOG,
       term: term(1),
       config,
-      tokenCache: new Map(),
       others: others.map((other) => ({ name: other.name, nodes: nodesOfCluster(other) })),
     }
     return { name, nodes: nodesOfCluster(size), first: nodeId(0, name), options, initial: bootstrap(options) }

@@ -86,7 +86,7 @@ export class NodeState {
   settings: Settings | null = null
   readonly rateLimits: RateLimits = new Map()
   readonly aclCache: AclCache = createAclCache()
-  readonly tokenCache: TokenCache
+  readonly tokenCache: TokenCache = new Map()
   keyOperations: KeyOperations = createKeyOperations()
   readonly echo: EchoState = createEchoState()
   readonly writeBudget: WriteBudget = new WriteBudget()
@@ -110,7 +110,6 @@ export class NodeState {
     this.others = options.others ?? []
     this.addresses = options.addresses ?? {}
     this.compactor = options.compactsTokens === true ? new TokenCompactor(this.store) : null
-    this.tokenCache = options.tokenCache ?? new Map()
     this.failover = createFailoverState(options.active)
     this.raft = createRaft({
       id,
@@ -190,8 +189,6 @@ export interface NodeOptions {
   readonly others?: readonly OtherCluster[]
   /** Whether it stores smaller copies of tokens. Default: no, because simulated nodes share the originals. */
   readonly compactsTokens?: boolean
-  /** Nodes of one cluster in one thread may share it. Default: its own. */
-  readonly tokenCache?: TokenCache
   /** A node without an address here has a default one, see `addressOf`. */
   readonly addresses?: Readonly<Record<NodeId, NodeAddress>>
 }
