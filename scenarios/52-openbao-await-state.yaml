@@ -4,6 +4,8 @@ answer:
   Only for about 25 ms by default, which is less than the lag of a healthy standby. Then it returns 429. Raise
   consistency_max_index_wait, or send forward-active-node as a second line of the header.
 dialect: openbao
+# It depends on times of 25 ms, which a busy machine does not keep.
+runtime: simulation
 topology: { standbys: 1 }
 lag: 75ms
 given:
