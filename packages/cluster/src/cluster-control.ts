@@ -6,6 +6,7 @@
 import type {
   ClusterId,
   ClusterName,
+  DialectName,
   HistoryRecord,
   LinkId,
   Micros,
@@ -56,6 +57,8 @@ export interface HistoryPart {
 
 export interface ClusterState {
   readonly cluster: ClusterId
+  /** Absent for Vault. */
+  readonly dialect?: DialectName
   /** With performance replication: all clusters, of which `cluster` is the first. */
   readonly clusters?: readonly ReplicatedClusterState[]
   /** Null if it is unknown: a cluster on disk keeps only a hash of it. */

@@ -2,7 +2,7 @@
 
 import type { FaultOf } from './fault.ts'
 import type { FaultName } from './fault-catalog.ts'
-import type { JsonValue, LinkId, NodeId } from '@fourtwelve/protocol'
+import type { DialectName, JsonValue, LinkId, NodeId } from '@fourtwelve/protocol'
 import type { NodeStatus } from './cluster.ts'
 import type { ReplicatedClusterState } from './cluster-control.ts'
 
@@ -10,6 +10,8 @@ import type { ReplicatedClusterState } from './cluster-control.ts'
 
 export type ClusterStatus = {
   readonly cluster_id: string
+  /** Absent for Vault. */
+  readonly dialect?: DialectName
   /** With performance replication: all clusters, of which `cluster_id` is the first. */
   readonly clusters?: readonly ReplicatedClusterJson[]
   readonly nodes: readonly NodeStatusJson[]

@@ -20,6 +20,7 @@ export type {
   ReplicatedClusterJson,
 } from './cluster-status.ts'
 export { ActiveFaults, isOwnRejection, releaseRecord } from './active-faults.ts'
+export { explainMissingFault } from './dialect-faults.ts'
 export {
   COUNT_MAX,
   DURATION_MAX,

@@ -1,12 +1,15 @@
 /** `--dialect` and the key `dialect`: settings, configuration files, data directories and texts. */
 
 import { DIALECTS } from '@fourtwelve/protocol'
+import { PLAIN } from '@fourtwelve/report'
 import { startCluster } from 'fourtwelve'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { statusText } from '../dist/ctl/text.js'
 import { summarizeRequests } from '../dist/exec/summary.js'
+import { generateDraft } from '../dist/fuzz/shrink-finding.js'
 import { readServeConfig } from '../dist/serve/options.js'
 import { command } from './memory-io.ts'
 
@@ -44,6 +47,42 @@ test.each([
   const { code, err } = await run('--dialect', dialect, '--set', setting)
   expect([code, err.replaceAll(/\s+/g, ' ')]).toEqual([4, expect.stringContaining(error)])
   expect(err).toContain(`--set ${setting}`)
+})
+
+test.each([
+  ['steps: [{ promote: true }]', 'steps.0: OpenBao has no DR secondary to promote'],
+  ['steps: [{ condition: { node: n1, condition: overloaded } }]', 'steps.0: OpenBao rejects no writes'],
+  [
+    'steps: [{ wait: 1s }]\nfaults: [{ every: 1s, for: 1s, do: [kill, condition], condition: dr-secondary }]',
+    'faults.0: OpenBao has no DR secondary',
+  ],
+])('a scenario of OpenBao cannot have %s', async (text, error) => {
+  const { code, err } = await command(['run', 'a.yaml', '--dialect', 'openbao'], { files: { 'a.yaml': text } })
+  expect([code, err.replaceAll(/\s+/g, ' ')]).toEqual([4, expect.stringContaining(error)])
+})
+
+test('a live cluster refuses the faults that OpenBao lacks, and its status names the dialect', async () => {
+  await using cluster = await startCluster({ dialect: 'openbao', standbys: 0 })
+  await expect(cluster.promote()).rejects.toThrow('OpenBao has no DR secondary to promote')
+  await expect(cluster.condition('n0', 'dr-secondary')).rejects.toThrow('OpenBao has no DR secondary')
+  expect(await (await fetch(`${cluster.controlAddress}/status`)).json()).toMatchObject({
+    dialect: 'openbao',
+    faults: [],
+  })
+})
+
+test.each([
+  ['vault', true],
+  ['openbao', false],
+] as const)('the fuzzer draws faults of DR in the dialect %s: %s', (dialect, isDrawn) => {
+  const text = JSON.stringify(Array.from({ length: 150 }, (_, seed) => generateDraft(seed, null, dialect).file))
+  expect([text.includes('"dr-secondary"'), text.includes('"promote"')]).toEqual([isDrawn, isDrawn])
+})
+
+test("ctl status has OpenBao's names for standbys", () => {
+  const nodes = ['performance-standby', 'standby'].map((role, at) => ({ node: `n${at}`, role, running: true }))
+  expect(statusText({ dialect: 'openbao', nodes }, PLAIN)).toMatch(/n0 +- +standby {2}.*\n *n1 +- +standby, no reads/)
+  expect(statusText({ nodes }, PLAIN)).toContain('performance-standby')
 })
 
 const BAO_HCL = `

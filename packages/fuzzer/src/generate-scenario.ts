@@ -3,7 +3,8 @@
  * Invariant: the same seed gives the same scenario on every machine, and every scenario is valid.
  */
 
-import { isJsonObject, type DialectName, type Switches } from '@fourtwelve/protocol'
+import { explainMissingFault } from '@fourtwelve/cluster'
+import { DIALECTS, isJsonObject, type DialectName, type Switches } from '@fourtwelve/protocol'
 import { MITIGATIONS } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from './dice.ts'
 import { generateCluster } from './generate-cluster.ts'
@@ -63,8 +64,9 @@ export function generateScenario(
     isOpenBao ? inOpenBao(diceOf(streams('openbao')), file) : areTwo ? inTwoClusters(clusters, file) : file
   const cluster = generateCluster(diceOf(streams('cluster')), areTwo ? STANDBYS_IN_EACH_MAX : Infinity)
   const { standbys } = cluster.topology
-  // OpenBao has no DR secondary that could be promoted.
-  const choices = generateFaultChoices(diceOf(streams('faults'))).filter((name) => !isOpenBao || name !== 'promote')
+  const choices = generateFaultChoices(diceOf(streams('faults'))).filter(
+    (name) => explainMissingFault({ kind: name }, DIALECTS[dialect]) === null,
+  )
   const mixes = diceOf(streams('behaviour'))
   const mitigations = MITIGATIONS.filter((name) => isDrawn(name, dialect) && mixes.happens(0.6))
   const known = mitigations.length === 0 ? ['none'] : mitigations

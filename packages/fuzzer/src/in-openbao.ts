@@ -6,18 +6,26 @@ import type { Dice } from './dice.ts'
 import type { FileRow, ScenarioFile } from './scenario-file.ts'
 
 export function inOpenBao(dice: Dice, file: ScenarioFile): ScenarioFile {
-  const { question, steps, clients, server = {}, ...rest } = file
+  const { question, steps, clients, faults, server = {}, ...rest } = file
   const withHeaders = (row: FileRow): FileRow => drawHeaders(dice, row)
   return {
     question,
     dialect: 'openbao',
     ...rest,
     server: drawServer(dice, server),
-    ...(steps === undefined ? {} : { steps: steps.map(withHeaders) }),
+    ...(steps === undefined ? {} : { steps: steps.map(withHeaders).map(withoutDr) }),
+    ...(faults === undefined ? {} : { faults: faults.map(withoutDr) }),
     ...(clients === undefined
       ? {}
       : { clients: clients.map((each) => ({ ...each, flow: each.flow.map(withHeaders) })) }),
   }
+}
+
+/** OpenBao has no DR secondary. A step has the condition in a mapping of the same name. */
+function withoutDr(row: FileRow): FileRow {
+  const { condition } = row
+  if (isJsonObject(condition)) return { ...row, condition: withoutDr(condition) }
+  return condition === 'dr-secondary' ? { ...row, condition: 'sealed' } : row
 }
 
 const SHARED_KEYS = ['election_timeout', 'max_request_duration', 'default_lease_ttl', 'max_lease_ttl', 'service_time']

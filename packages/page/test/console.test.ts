@@ -22,6 +22,7 @@ import { parseFaultParameters } from '@fourtwelve/scenario'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { commandFrom, controlsOf, endOf, OTHER_FAULTS, otherFaultsOf } from '../dist/console/controls.js'
+import { roleOf } from '../dist/console/node-role.js'
 import { createFeed } from '../dist/console/feed.js'
 import { figuresOf, tellState, type Sentence } from '../dist/console/figures.js'
 import { lagText, medianOf, withMedian } from '../dist/console/lag-handle.js'
@@ -259,4 +260,9 @@ describe('the lag as a knob', () => {
   })
 
   it('says the median', () => expect(lags.map(lagText).slice(0, 3)).toEqual(['400 ms', 'raft', '25 ms']))
+})
+
+it('calls a node that forwards all by its configuration a standby', () => {
+  const node = { running: true, paused: false, role: 'standby', condition: 'normal' } as never
+  expect([roleOf(node, false, true), roleOf(node, false, false)]).toEqual(['standby', 'follows no node'])
 })

@@ -50,6 +50,8 @@ export interface Dialect {
   readonly readsAlone: boolean
   /** Whether responses name the type of their mount. */
   readonly namesMountType: boolean
+  /** Whether the product has DR secondaries, and rejects writes when it is overloaded. */
+  readonly hasEnterpriseFaults: boolean
   /** The parameter of `sys/health` with which a standby that serves reads returns 200. */
   readonly standbyOk: 'perfstandbyok' | 'standbyok'
 }
@@ -76,6 +78,7 @@ const VAULT: Dialect = {
   waitsForWrites: true,
   readsAlone: false,
   namesMountType: true,
+  hasEnterpriseFaults: true,
   standbyOk: 'perfstandbyok',
 }
 
@@ -101,6 +104,7 @@ const OPENBAO: Dialect = {
   waitsForWrites: false,
   readsAlone: true,
   namesMountType: false,
+  hasEnterpriseFaults: false,
   standbyOk: 'standbyok',
 }
 

@@ -16,7 +16,7 @@ export function statusText(state: JsonObject, style: TextStyle): string {
   return [
     ...(typeof root === 'string' ? [`Root Token: ${root}`, ''] : []),
     ...clusterLines(state['clusters'], style),
-    ...table(NODE_COLUMNS, state['nodes'], style),
+    ...table(NODE_COLUMNS, state['dialect'] === 'openbao' ? withOpenBaoRoles(state['nodes']) : state['nodes'], style),
     '',
     ...table(LINK_COLUMNS, state['links'], style),
     '',
@@ -24,6 +24,15 @@ export function statusText(state: JsonObject, style: TextStyle): string {
     ...electionLines(state['nodes']).flatMap((line) => wrapText(line, textWidth(style))),
   ].join('\n')
 }
+
+/** The control API has Vault's names in both dialects. */
+const OPENBAO_ROLES: Readonly<Record<string, string>> = {
+  'performance-standby': 'standby',
+  standby: 'standby, no reads',
+}
+
+const withOpenBaoRoles = (nodes: JsonValue | undefined): JsonValue =>
+  objectsIn(nodes).map((node) => ({ ...node, role: OPENBAO_ROLES[cellText(node['role'])] ?? node['role'] ?? null }))
 
 type TableColumn = readonly [column: Column, format: (item: JsonObject) => string]
 

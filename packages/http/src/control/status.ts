@@ -20,9 +20,10 @@ import {
 import { addLegacyFields, clusterOf, formatDuration } from '@fourtwelve/protocol'
 import { LEGACY_STATUS } from '../wire/legacy-api.ts'
 
-export function statusJson({ cluster, clusters, nodes, links, faults }: ClusterState): ClusterStatus {
+export function statusJson({ cluster, dialect, clusters, nodes, links, faults }: ClusterState): ClusterStatus {
   const status: ClusterStatus = {
     cluster_id: cluster,
+    ...(dialect === undefined ? {} : { dialect }),
     ...(clusters === undefined ? {} : { clusters: clusters.map(clusterJson) }),
     nodes: nodes.map((node) => {
       const active = activeNode(nodes, clusterOf(node.node))

@@ -50,6 +50,7 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
             <LiveLoom
               recording={recording}
               status={status}
+              hasPlainStandbys={state.data.hasPlainStandbys}
               now={now}
               lost={state.lost.value}
               width={width}

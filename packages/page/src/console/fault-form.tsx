@@ -1,6 +1,14 @@
 /** The faults of the catalog that have no button, and those that last. */
 
-import { faultSpec, FAULT_NAMES, targetKey, type FaultName, type Parameter } from '@fourtwelve/cluster'
+import {
+  explainMissingFault,
+  faultSpec,
+  FAULT_NAMES,
+  targetKey,
+  type FaultName,
+  type Parameter,
+} from '@fourtwelve/cluster'
+import { dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { commandFrom, endOf, OTHER_FAULTS, otherFaultsOf } from './controls.ts'
@@ -10,6 +18,7 @@ export function FaultForm({ state }: { readonly state: Console }): JSX.Element {
   const [fault, setFault] = useState<FaultName>(OTHER_FAULTS[0] ?? 'lag')
   const { help, parameters, examples } = faultSpec(fault)
   const nodes = state.status.value.nodes.map(({ node }) => node)
+  const offered = OTHER_FAULTS.filter((kind) => explainMissingFault({ kind }, dialectOf(state.data)) === null)
   const inject = (form: HTMLFormElement): void => {
     const values = Object.fromEntries(
       Array.from(new FormData(form), ([name, value]) => [name, typeof value === 'string' ? value : '']),
@@ -30,7 +39,7 @@ export function FaultForm({ state }: { readonly state: Console }): JSX.Element {
           value={fault}
           onChange={({ currentTarget }) => setFault(FAULT_NAMES.find((name) => name === currentTarget.value) ?? fault)}
         >
-          {OTHER_FAULTS.map((name) => (
+          {offered.map((name) => (
             <option key={name}>{name}</option>
           ))}
         </select>

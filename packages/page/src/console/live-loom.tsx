@@ -19,6 +19,7 @@ const PHONE_WIDTH = 700
 export interface LiveLoomProps {
   readonly recording: Recording
   readonly status: ClusterStatus
+  readonly hasPlainStandbys: boolean
   readonly now: number
   /** Seconds since the connection was lost, or null. */
   readonly lost: number | null
@@ -26,7 +27,7 @@ export interface LiveLoomProps {
   readonly label: string
 }
 
-export function LiveLoom({ recording, status, now, lost, width, label }: LiveLoomProps): JSX.Element {
+export function LiveLoom({ recording, status, hasPlainStandbys, now, lost, width, label }: LiveLoomProps): JSX.Element {
   const isPhone = width <= PHONE_WIDTH
   const left = isPhone ? 0 : HEAD_WIDTH
   const size = { ...(isPhone ? LIVE_PHONE : LIVE), width: width - left }
@@ -53,7 +54,7 @@ export function LiveLoom({ recording, status, now, lost, width, label }: LiveLoo
         ? null
         : lanes.map((lane) => {
             const node = status.nodes.find((each) => each.node === lane.node)
-            const role = node === undefined ? {} : { role: roleOf(node, lane.isActive) }
+            const role = node === undefined ? {} : { role: roleOf(node, lane.isActive, hasPlainStandbys) }
             return <LaneHead key={lane.node} lane={lane} recording={recording} cursor={now} lag={null} {...role} />
           })}
       <g clip-path="url(#live-lanes)">

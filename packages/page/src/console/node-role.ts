@@ -2,10 +2,14 @@
 
 import type { NodeStatusJson } from '@fourtwelve/cluster'
 
-export function roleOf({ running, paused, role, condition }: NodeStatusJson, isActive: boolean): string {
+export function roleOf(
+  { running, paused, role, condition }: NodeStatusJson,
+  isActive: boolean,
+  hasPlainStandbys: boolean,
+): string {
   if (!running) return 'not running'
   if (paused) return 'paused'
   if (condition !== 'normal') return condition.replaceAll('-', ' ')
   if (isActive) return 'active'
-  return role === 'performance-standby' ? 'standby' : 'follows no node'
+  return role === 'performance-standby' || hasPlainStandbys ? 'standby' : 'follows no node'
 }

@@ -9,8 +9,10 @@ import { createFeed } from './feed.ts'
 
 export interface ConsoleData {
   readonly view: 'console'
-  /** When the page was sent. */
   readonly dialect: DialectName
+  /** By their configuration, standbys forward reads. */
+  readonly hasPlainStandbys: boolean
+  /** When the page was sent. */
   readonly status: ClusterStatus
   /** False with `--no-history`: then there are no requests to draw. */
   readonly keepsHistory: boolean

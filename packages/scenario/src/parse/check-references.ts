@@ -1,15 +1,16 @@
 /**
- * Checks between the parts of a scenario: saved names, names of clients, and times of faults.
+ * Checks between the parts of a scenario: saved names, names of clients, and faults.
  * Steps and clients run at the same time, so each flow has its own saved names. The `values` of the file belong to all.
  */
 
-import { formatDuration, micros, type Method } from '@fourtwelve/protocol'
+import { explainMissingFault } from '@fourtwelve/cluster'
+import { dialectOf, formatDuration, micros, type Method } from '@fourtwelve/protocol'
 import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
 import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
-import type { Scenario } from '../model/scenario.ts'
+import type { PlannedFault, Scenario } from '../model/scenario.ts'
 import { TOKEN_WORDS, VERBS } from '../schema/request.ts'
 
 export function checkReferences(scenario: Scenario): Finding[] {
@@ -19,6 +20,7 @@ export function checkReferences(scenario: Scenario): Finding[] {
     ...clientNames(scenario),
     ...metricClients(scenario),
     ...runLength(scenario),
+    ...missingFaults(scenario),
     ...hasSomethingToRun(scenario),
   ]
 }
@@ -146,6 +148,19 @@ function lateFaults({ faults }: Scenario, duration: number): Finding[] {
     if (time < duration) return []
     return [problem(['faults', row, key], `must be before \`duration\` (${formatDuration(micros(duration))})`)]
   })
+}
+
+function missingFaults({ server, steps, faults }: Scenario): Finding[] {
+  const check = (fault: PlannedFault, path: Path): Finding[] => {
+    const message = explainMissingFault(fault, dialectOf(server))
+    return message === null ? [] : [problem(path, message)]
+  }
+  return [
+    ...steps.flatMap((step, at) => (step.kind === 'fault' ? check(step.fault, ['steps', at]) : [])),
+    ...faults.flatMap((row, at) =>
+      (row.kind === 'once' ? [row.fault] : row.faults).flatMap((fault) => check(fault, ['faults', at])),
+    ),
+  ]
 }
 
 const hasSomethingToRun = ({ steps, clients }: Scenario): Finding[] =>

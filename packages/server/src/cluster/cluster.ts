@@ -141,6 +141,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   let running: RunningCluster | null = null
   const control = createLiveControl({
     cluster,
+    dialect: dialectOf(served.config),
     addressOf: (node) => addresses[node] ?? '',
     lagOf: (link) => lagOfLink(served.lag, link),
     history,
@@ -160,6 +161,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
         status,
         dialect: options.served.config.dialect,
         keepsHistory: options.keepsHistory,
+        hasPlainStandbys: served.config.disable_performance_standby || served.config.switches.edition === 'community',
         hasTls: tls !== null,
         balancerAddress,
       }),

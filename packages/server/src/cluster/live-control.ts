@@ -11,6 +11,7 @@ import {
   connectedNodes,
   describeParameters,
   endOfFault,
+  explainMissingFault,
   faultSpec,
   faultTarget,
   handleFault,
@@ -35,11 +36,21 @@ import {
   type NodeCommand,
   type NodeFault,
 } from '@fourtwelve/live'
-import { clusterLink, clusterOf, linkEnds, linkId, micros, type LinkId, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterLink,
+  clusterOf,
+  linkEnds,
+  linkId,
+  micros,
+  type Dialect,
+  type LinkId,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import type { LiveHistory } from './live-history.ts'
 
 export interface LiveControlOptions {
   readonly cluster: LiveCluster
+  readonly dialect: Dialect
   readonly addressOf: (node: NodeId) => string
   /** The lag of each link at the start. */
   readonly lagOf: (link: LinkId) => LagModel
@@ -57,7 +68,7 @@ const isClusterFault = (fault: Fault): fault is FaultOf<ClusterFaultName> =>
   CLUSTER_FAULTS.some((name) => name === fault.kind)
 
 export function createLiveControl(options: LiveControlOptions): ClusterControl {
-  const { cluster, history } = options
+  const { cluster, dialect, history } = options
   let active = new ActiveFaults(cluster.nodes)
   let backup: Uint8Array | null = null
 
@@ -216,6 +227,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     })
     return {
       cluster: cluster.id,
+      ...(dialect.name === 'vault' ? {} : { dialect: dialect.name }),
       ...(clusters.length === 1 ? {} : { clusters }),
       rootToken,
       nodes: states,
@@ -226,6 +238,8 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
 
   /** Never rejects, because the next command waits for it. */
   const execute = async (command: ControlCommand): Promise<ControlResult> => {
+    const missing = command.kind === 'reset' ? null : explainMissingFault(command, dialect)
+    if (missing !== null) return { kind: 'rejected', reason: missing }
     const t = cluster.clock()
     const recordFault = (): void => {
       if (command.kind === 'reset') return
