@@ -1,4 +1,4 @@
-import { createHistoryChecker, INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
+import { createHistoryChecker, INVARIANT_NAMES, INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
 import { walIndex, type HistoryRecord, type NodeId, type TokenRecord } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -13,40 +13,6 @@ const violated = (history: readonly HistoryRecord[]): readonly InvariantResult[]
   check(history).filter(({ verdict }) => verdict === 'violated')
 
 /** Users see these names, and expect the first violation to be the most fundamental. */
-const NAMES = [
-  'one-leader-per-term',
-  'committed-log-immutable',
-  'no-lost-writes',
-  'wal-prefix',
-  'applied-index-monotonic',
-  'token-index-applied',
-  'header-index-applied',
-  '412-justified',
-  'await-state-waits',
-  'valid-token-never-rejected',
-  'token-index-covers-write',
-  'response-index-covers-write',
-  'tampered-token-rejected',
-  'no-index-no-412',
-  'old-epoch-no-412',
-  'session-index-monotonic',
-  'read-your-writes',
-  'monotonic-reads',
-  'monotonic-writes',
-  'response-matches-log',
-  'forwarding-allowed',
-  'forwarding-safe',
-  'revocation-is-final',
-  'revocation-cascades',
-  'token-lifetime',
-  'batch-token-not-stored',
-  'no-orphan-leases',
-  'primary-prefix',
-  'replicated-index-applied',
-  'tokens-stay-in-cluster',
-  'promotion-keeps-writes',
-  'convergence',
-]
 
 /** A step of a small cluster: n0 writes, a standby applies entries, or a client reads with the last token or index. */
 interface Step {
@@ -119,7 +85,7 @@ const REVEALING: readonly Step[] = [
 
 describe('createHistoryChecker', () => {
   test('checks all invariants, in a fixed order', () => {
-    expect(INVARIANTS.map(({ name }) => name)).toEqual(NAMES)
+    expect(INVARIANTS.map(({ name }) => name)).toEqual(INVARIANT_NAMES)
     for (const { name, statement } of INVARIANTS) {
       expect(name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*$/)
       expect(statement).toMatch(/^[A-Z].*\.$/)
@@ -128,7 +94,7 @@ describe('createHistoryChecker', () => {
 
   test('exercises no invariant without records', () =>
     expect(check([])).toEqual(
-      NAMES.filter((name) => name !== 'await-state-waits').map((name) => ({
+      INVARIANT_NAMES.filter((name) => name !== 'await-state-waits').map((name) => ({
         name,
         verdict: 'not-exercised',
         checked: 0,

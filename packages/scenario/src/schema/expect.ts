@@ -1,6 +1,6 @@
 /** The `expect` of a scenario: invariants, thresholds, and what must happen. */
 
-import { INVARIANTS } from '@fourtwelve/checker'
+import { INVARIANT_NAMES } from '@fourtwelve/checker'
 import { z } from 'zod'
 import { parseThreshold, parseCountCondition, type Threshold, type CountCondition } from '../model/metric-expression.ts'
 import type { Expectation } from '../model/scenario.ts'
@@ -34,10 +34,7 @@ const countCondition: z.ZodType<CountCondition> = z.string().transform((text, zo
 
 export const expectation: z.ZodType<Expectation> = strictObject({
   invariants: strictObject({
-    except: z
-      .array(z.enum(INVARIANTS.map(({ name }) => name)))
-      .optional()
-      .describe('Invariants that this scenario may violate.'),
+    except: z.array(z.enum(INVARIANT_NAMES)).optional().describe('Invariants that this scenario may violate.'),
   })
     .optional()
     .describe('All invariants are checked, except those in `except`.'),
