@@ -264,7 +264,9 @@ const TABLES: Readonly<Record<string, Table>> = {
 }
 
 test('README.md has the right number of invariants', () => {
-  expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`checked against up to ${INVARIANTS.length} invariants`)
+  expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(
+    `checked against up to ${INVARIANTS.length} invariants`,
+  )
 })
 
 test('every scenario is listed under one of TOPICS', () => {

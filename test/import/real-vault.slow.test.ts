@@ -26,13 +26,16 @@ const RANDOM = /(?:^time|\.id|_id|_port|_version|creation_time)$/
 function normalize(text: string) {
   const tokens = new Map<string, number>()
   const flatten = (path: string, value: unknown): string[] => {
-    if (DIFFERING.test(path)) return []
+    // If a new second begins between a login and its renewal, the TTL is one less, with a warning.
+    if (DIFFERING.test(path) || String(value).includes('max_ttl of "767h59m5')) return []
     if (typeof value === 'object' && value !== null)
       return Object.entries(value)
         .toSorted(([a], [b]) => a.localeCompare(b))
         .flatMap(([key, inner]) => flatten(path === '' ? key : `${path}.${key}`, inner))
     if (RANDOM.test(path)) return [`${path}: a ${typeof value}`]
-    const shown = String(value).replace('invalid credentials', 'invalid username or password')
+    const shown = String(value)
+      .replace(/^276479\d$/, '2764800')
+      .replace('invalid credentials', 'invalid username or password')
     if (!shown.startsWith('hmac-sha256:')) return [`${path}: ${shown.replace(/^\d{4}-.*:\d\dZ$/, 'whole seconds')}`]
     if (!/token$|accessor$/.test(path)) return [`${path}: a hash`]
     tokens.set(shown, tokens.get(shown) ?? tokens.size)

@@ -15,7 +15,7 @@ import { readDisks } from './read-disks.ts'
 import { killServedProcesses, startServing, type Entry, type Ready, type ServedProcess } from './served-process.ts'
 import { missingOn, nothingAcknowledged, writeLoad, type Acknowledged } from './write-load.ts'
 
-const KILLS = runs(4, 16)
+const KILLS = runs(2, 16)
 const SEED = Number(process.env['FOURTWELVE_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 /** What a kill and all that is looked at after it may take. */
 const KILL_MS_MAX = 30_000

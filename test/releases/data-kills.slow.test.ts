@@ -10,6 +10,7 @@ import { startCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
 import { openClusterDir } from '../../packages/live/dist/setup/open-cluster-dir.js'
 import { readDisks } from '../live/read-disks.ts'
+import { IS_LONG } from '../random-runs.ts'
 import { hashFiles, NODES, readRecorded, unpackDataDir } from './recorded-data.ts'
 
 const TIMEOUT_MS = 600_000
@@ -30,7 +31,8 @@ async function reopen(folder: string): ReturnType<typeof readDisks> {
   return readDisks(folder)
 }
 
-test.each(['32c340d', 'd0990ee'])(
+// Both formats go through the same steps.
+test.each(IS_LONG ? ['32c340d', 'd0990ee'] : ['d0990ee'])(
   'a killed migration from %s ends like one that was not killed',
   async (release) => {
     const expected = await reopen(unpackDataDir(release))

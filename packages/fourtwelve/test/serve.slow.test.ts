@@ -211,7 +211,7 @@ describe('invalid options of serve', () => {
     [['--lag', 'rafd'], '--lag rafd: must be a duration'],
     [['--storage', 'disk'], 'Use one of durable, nosync, memory.'],
     [['--storage', 'memory', '--data-dir', 'd'], '--storage: memory stores nothing'],
-    [['--balancer', 'some'], 'Use one of plain, perfstandbyok, worst-case.'],
+    [['--balancer', 'some'], 'Use one of plain, perfstandbyok, standbyok, worst-case.'],
     [['--balancer-port', '1'], '--balancer-port is for --balancer'],
     [['--root-token', 'a b'], '--root-token: must have 1 to 128 characters'],
     [['--data-dir', BIN], 'is a file: name a directory'],
