@@ -144,17 +144,19 @@ function measuredOn(name: string): string {
 
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const rows = results('bench').sections.flatMap((section) => section.rows)
-  const quote = (name: string): string => {
-    const row = rows.find((each) => each.name === name)
-    if (row === undefined) throw new Error(`the benchmark has no row "${name}"`)
-    return Math.round(row.value).toLocaleString('en-US')
+  const quote = (title: string, name: string, figure: 'value' | 'rival' = 'value'): string => {
+    const section = results('bench').sections.find((each) => each.title.startsWith(title))
+    const value = section?.rows.find((each) => each.name === name)?.[figure]
+    if (value === undefined) throw new Error(`the benchmark has no row "${name}" below "${title}"`)
+    return Math.round(value).toLocaleString('en-US')
   }
+  const start = ['Until the first response', 'serve, one node'] as const
+  const tokens = ['Durable service tokens, one node', 'Vault in dev mode'] as const
   return `${measuredOn('bench')}
 
-- A live cluster with three standbys creates ${quote('service token, 3 standbys')} service tokens a second.
-- A standby serves ${quote('lookup on a standby')} token lookups a second.
-- A node needs ${quote('memory for each token')} bytes of memory for each token.
+- An installed \`serve\` with one node answers after ${quote(...start)} ms, and \`vault server -dev\` after ${quote(...start, 'rival')} ms.
+- That node stores ${quote(...tokens)} service tokens a second on disk, and \`vault server -dev\` ${quote(...tokens, 'rival')} in memory.
+- \`compare\` takes ${quote('Until a simulation ends', 'compare')} ms.
 `
 }
 

@@ -12,7 +12,7 @@ import { firstLine, startProcess } from './processes.ts'
 import { BAO, hasOpenBao, startRealCluster, VAULT } from './real-cluster.ts'
 import { BATCH, LOOKUP, SERVICE, withNewToken } from './requests.ts'
 import { showProgress } from './result.ts'
-import type { Section, Target } from './row.ts'
+import type { Row, Section } from './row.ts'
 import type { Version } from './versions.ts'
 
 const ROUND_MS = 800
@@ -36,7 +36,7 @@ interface Contest {
   /** Beside the bare server. */
   readonly rivals: Rivals
   /** By the name of the rival. */
-  readonly targets?: Readonly<Record<string, Target>>
+  readonly aims?: Readonly<Record<string, Pick<Row, 'target' | 'reason'>>>
 }
 
 export async function measureLive({ bin }: Version, options: LiveOptions): Promise<readonly Section[]> {
@@ -57,7 +57,16 @@ export async function measureLive({ bin }: Version, options: LiveOptions): Promi
       request: SERVICE,
       server: alone.active,
       rivals: { ...real, 'serve --no-history': unrecorded.active },
-      targets: { [BARE]: { ratioAtLeast: 0.45 }, [DEV]: { ratioAtLeast: 3 } },
+      aims: {
+        [BARE]: {
+          target: { ratioAtLeast: 0.45 },
+          reason: 'A token is four log entries, as in Vault. Each is digested and applied, and all are flushed.',
+        },
+        [DEV]: {
+          target: { ratioAtLeast: 3 },
+          reason: 'Vault flushes nothing in dev mode. The next row has it on disk.',
+        },
+      },
     },
     { title: 'Durable service tokens, three standbys', request: SERVICE, server: three.active, rivals: {} },
     { title: 'Batch tokens on a standby', request: BATCH, server: three.standby, rivals: real },
@@ -93,7 +102,7 @@ async function playContests(contests: readonly Contest[], { rounds, only }: Live
 }
 
 /** In each round, the servers follow each other, because the machine is slower at times. */
-async function playContest({ title, request, server, rivals, targets }: Contest, rounds: number): Promise<Section> {
+async function playContest({ title, request, server, rivals, aims }: Contest, rounds: number): Promise<Section> {
   const play = async (one: Server, ms: number): Promise<number> => (await playRound(one, request, forMs(ms))).perSecond
   const others = Object.entries(rivals).map(([name, rival]) => ({ name, rival, pairs: new Array<Pair>() }))
   for (const one of [server, ...Object.values(rivals)]) await play(one, WARM_UP_MS)
@@ -103,10 +112,7 @@ async function playContest({ title, request, server, rivals, targets }: Contest,
   }
   return {
     title: `${title}, ${CONNECTIONS} connections. Rival:`,
-    rows: others.map(({ name, pairs }) => {
-      const target = targets?.[name]
-      return { name, unit: 'requests/s', ...figuresOf(pairs), ...(target && { target }) }
-    }),
+    rows: others.map(({ name, pairs }) => ({ name, unit: 'requests/s', ...figuresOf(pairs), ...aims?.[name] })),
   }
 }
 

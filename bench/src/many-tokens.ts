@@ -12,6 +12,7 @@ import { EARLIER, type Version, type Versions } from './versions.ts'
 const POLL_MS = 100
 const EXPIRY_MS_MAX = 120_000
 const WARM_UP_MS = 2000
+const RESTART_REASON = 'The disk check reads every row in a process of its own, and then the node decodes them.'
 
 /** The data directory of a stopped node. */
 interface Filled {
@@ -42,7 +43,7 @@ export async function measureManyTokens(versions: Versions, tokens: number, roun
     ...figuresOf([[value, rival]]),
   })
   const rows: readonly Row[] = [
-    { name: 'restart', unit: 'ms', target: A_THIRD, ...figuresOf(restarts) },
+    { name: 'restart', unit: 'ms', target: A_THIRD, reason: RESTART_REASON, ...figuresOf(restarts) },
     once('memory for each token', 'bytes', own.bytesEach, earlier.bytesEach),
     once(`stall: ${rounded(own.ending)} revoked`, 'ms', stalls[0].revokeMs, stalls[1].revokeMs),
     once(`stall: ${rounded(own.ending)} expire`, 'ms', stalls[0].expireMs, stalls[1].expireMs),

@@ -27,6 +27,9 @@ clients:
       - { get: secret/data/build, token: tok }
 `
 
+const COMPARE_REASON = 'The printed rows alone need 21 of its 29 runs, and V8 is still compiling during most of them.'
+const DRAG_REASON = 'A request is about nine events, and no function takes more than 5% of their time.'
+
 const timeCommand = ({ project, bin }: Version, ...words: readonly string[]): Promise<number> =>
   timeOf(() => runIn(project, process.execPath, bin, ...words))
 
@@ -34,15 +37,23 @@ export async function measureSimulation({ own, earlier }: Versions, rounds: numb
   const scenario = join(own.project, 'jobs.yaml')
   writeFileSync(scenario, SCENARIO)
   const waits = [
-    { name: 'compare', target: A_THIRD, prepare: (version: Version) => () => timeCommand(version, 'compare') },
-    { name: 'a drag in the page', target: A_THIRD, prepare: ({ root }: Version) => prepareDrags(root) },
+    {
+      name: 'compare',
+      aim: { target: A_THIRD, reason: COMPARE_REASON },
+      prepare: (version: Version) => () => timeCommand(version, 'compare'),
+    },
+    {
+      name: 'a drag in the page',
+      aim: { target: A_THIRD, reason: DRAG_REASON },
+      prepare: ({ root }: Version) => prepareDrags(root),
+    },
     { name: 'run, 5,000 jobs', prepare: (version: Version) => () => timeCommand(version, 'run', scenario) },
   ]
   const rows: Row[] = []
-  for (const { name, target, prepare } of waits.filter((wait) => wait.name.includes(only))) {
+  for (const { name, aim, prepare } of waits.filter((wait) => wait.name.includes(only))) {
     showProgress(name)
     const pairs = await playPairs(rounds, await prepare(own), await prepare(earlier))
-    rows.push({ name, unit: 'ms', ...(target && { target }), ...figuresOf(pairs) })
+    rows.push({ name, unit: 'ms', ...aim, ...figuresOf(pairs) })
   }
   return { title: `Until a simulation ends. Rival: ${EARLIER.name}.`, rows }
 }

@@ -12,8 +12,6 @@ function check(history: readonly HistoryRecord[], invariants = INVARIANTS): read
 const violated = (history: readonly HistoryRecord[]): readonly InvariantResult[] =>
   check(history).filter(({ verdict }) => verdict === 'violated')
 
-/** Users see these names, and expect the first violation to be the most fundamental. */
-
 /** A step of a small cluster: n0 writes, a standby applies entries, or a client reads with the last token or index. */
 interface Step {
   readonly kind: 'write' | 'apply' | 'read'
