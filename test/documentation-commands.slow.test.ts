@@ -40,7 +40,7 @@ const stepsOf = (text: string): readonly Step[] =>
 const inlineStepsOf = (text: string): readonly Step[] =>
   [...text.matchAll(/`(npx\sfourtwelve\s[^`]+)`/g)]
     .map(([, command = '']) => ({ command: command.replaceAll('\n', ' '), printed: '' }))
-    .filter(({ command }) => !/COMMAND|pytest/.test(command))
+    .filter(({ command }) => !/COMMAND|\$NODE|pytest/.test(command))
 
 /** `save it as `ci.yaml`:` and the block after it. */
 const filesOf = (text: string): readonly (readonly [name: string, content: string])[] =>
