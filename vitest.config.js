@@ -39,7 +39,8 @@ const project = (name, include, exclude, { isolate = true, external = [], maxWor
   test: {
     name,
     include,
-    exclude: [...configDefaults.exclude, ...exclude],
+    // The benchmark builds an earlier release in `tmp/`, with tests of its own.
+    exclude: [...configDefaults.exclude, 'tmp/**', ...exclude],
     isolate,
     maxWorkers,
     sequence: { groupOrder },
