@@ -16,8 +16,8 @@ import { checkToken } from './remote/check-token.ts'
 import { requireNodes, type Connection } from './remote/connect.ts'
 import { Operator } from './remote/operator.ts'
 import { play, StoppedError, type Played } from './remote/play.ts'
-import { setUp, type Site } from './remote/set-up.ts'
-import { Traces, type Remains } from './remote/traces.ts'
+import { setUp, type RunContext } from './remote/set-up.ts'
+import { Inventory, type Remains } from './remote/inventory.ts'
 import { collectResult, type AgainstResult, type Outcome } from './result/against-result.ts'
 import { describePlan, describeRemains } from './result/plan-text.ts'
 import { createState } from './sandbox/state.ts'
@@ -55,11 +55,11 @@ export async function prepareRealRun(
     throw new UserError(
       `--against needs a token: set ${variablePrefix}_TOKEN, or log in. It needs this policy:\n\n${writeNeededPolicy(listNeeds(plan))}`,
     )
-  const [operator, traces] = [new Operator(connection, user), new Traces()]
-  const site: Site = { plan, connection, operator, traces, state: createState(plan.layout) }
+  const [operator, inventory] = [new Operator(connection, user), new Inventory()]
+  const context: RunContext = { plan, connection, operator, inventory, state: createState(plan.layout) }
   await checkToken(operator, plan, signal)
   const observable = keepObservable(scenario)
-  const listRemains = (): readonly Remains[] => traces.listRemains(program)
+  const listRemains = (): readonly Remains[] => inventory.listRemains(program)
 
   return {
     describePlan: (width) => describePlan(plan, { connection, namespace: user.namespace, requests, width }),
@@ -69,21 +69,21 @@ export async function prepareRealRun(
         onProgress('setting up')
         // The question, or the files before this one, may have used up the token's time.
         await checkToken(operator, plan, signal)
-        const senders = await setUp(site, signal)
+        const senders = await setUp(context, signal)
         // The requests of the setup count for the rate during one second, and must not delay those of the scenario.
         if (connection.nodes.some(({ endpoint }) => endpoint.countRequests() + requests > connection.rate))
           await sleep(1000, null, { signal })
-        played = await play(site, observable, senders, { signal, onProgress })
+        played = await play(context, observable, senders, { signal, onProgress })
       } catch (error) {
         if (signal.aborted) return null
         if (!(error instanceof StoppedError)) throw error
         played = `it was stopped, because ${error.message}`
       } finally {
         onProgress('removing')
-        await traces.remove(operator)
+        await inventory.remove(operator)
       }
       return collectResult({ ...described, simulated, observable, played, connection, plan, remains: listRemains() })
     },
-    describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), traces.error)),
+    describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), inventory.error)),
   }
 }

@@ -15,7 +15,7 @@ import {
 import { Layout } from '../sandbox/layout.ts'
 import { Refusal } from '../sandbox/refusal.ts'
 import { listIssued, moveRequest } from '../sandbox/sandbox.ts'
-import { createState, ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
+import { createState, ROOT, type SandboxedRequest, type SandboxState } from '../sandbox/state.ts'
 import { listUnjudgedReads } from './read-backs.ts'
 
 const RUN_SECONDS_MAX = 1_800
@@ -31,7 +31,7 @@ export interface Plan {
   readonly scenario: Scenario
   readonly layout: Layout
   /** What the user's token sends for the scenario. */
-  readonly ofUser: readonly (Moved & Pick<VaultRequest, 'method'>)[]
+  readonly ofUser: readonly (SandboxedRequest & Pick<VaultRequest, 'method'>)[]
   readonly hasBatchTokens: boolean
   /** By client, the paths that its jobs write and read back, although no response tells whether the value is old. */
   readonly unjudgedReads: ReadonlyMap<string, readonly string[]>
@@ -48,7 +48,7 @@ export function checkScenario(scenario: Scenario): Plan {
   const refusals = [...checkWhole(scenario, time)]
   const ofUser: Plan['ofUser'][number][] = []
   let hasBatchTokens = false
-  const check = (place: string, shown: string, request: VaultRequest, isGiven: boolean): Moved | null => {
+  const check = (place: string, shown: string, request: VaultRequest, isGiven: boolean): SandboxedRequest | null => {
     try {
       const moved = moveRequest(request, state, isGiven)
       if (moved?.sender === 'user') ofUser.push({ ...moved, method: request.method })
@@ -61,7 +61,11 @@ export function checkScenario(scenario: Scenario): Plan {
       return null
     }
   }
-  const checkTemplate = (place: string, template: RequestTemplate, saved: Map<string, JsonValue>): Moved | null => {
+  const checkTemplate = (
+    place: string,
+    template: RequestTemplate,
+    saved: Map<string, JsonValue>,
+  ): SandboxedRequest | null => {
     if (template.remoteAddress !== null) refusals.push(`${place}: remote_address: a real server sees the real address`)
     const moved = check(place, template.path, requestOf(template, saved, ROOT), false)
     pretendToSave(template, moved, saved, state)
@@ -106,7 +110,7 @@ function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
 /** After a refused request, its values count as tokens and the like, so that one mistake is reported once. */
 function pretendToSave(
   { save }: RequestTemplate,
-  moved: Moved | null,
+  moved: SandboxedRequest | null,
   saved: Map<string, JsonValue>,
   { credentials }: SandboxState,
 ): void {

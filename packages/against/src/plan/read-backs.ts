@@ -1,15 +1,15 @@
 /** Finds the reads of a job's own writes for which no response of a real server tells whether the value is old. */
 
 import type { RequestTemplate } from '@fourtwelve/scenario'
-import type { Moved } from '../sandbox/state.ts'
+import type { SandboxedRequest } from '../sandbox/state.ts'
 
 export interface MovedTemplate {
   readonly template: RequestTemplate
-  readonly moved: Moved
+  readonly moved: SandboxedRequest
 }
 
 /** Whether a read returns exactly what was written. */
-export const returnsWrites = ({ mount, path }: Moved): boolean =>
+export const returnsWrites = ({ mount, path }: SandboxedRequest): boolean =>
   path.startsWith('cubbyhole/') || (mount?.type === 'kv1' && !path.startsWith('sys/'))
 
 /** A deletion returns no version, and a 404 may have none. */

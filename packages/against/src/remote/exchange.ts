@@ -12,17 +12,17 @@ import {
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
-import { ROOT, type Moved } from '../sandbox/state.ts'
+import { ROOT, type SandboxedRequest } from '../sandbox/state.ts'
 import { STATUS_PATH } from '../sandbox/system-requests.ts'
 import type { RemoteNode } from './connect.ts'
 import { bodyOf, isSuccess } from './operator.ts'
-import type { Senders, Site } from './set-up.ts'
+import type { Senders, RunContext } from './set-up.ts'
 import type { WriteOrder } from './write-order.ts'
 
 /** Longer than the longest wait of a standby that `compare` recommends. */
 const SCENARIO_RESPONSE_MS_MAX = 15_000
 
-export interface Player extends Site {
+export interface Player extends RunContext {
   readonly senders: Senders
   readonly order: WriteOrder
   readonly now: () => number
@@ -38,10 +38,15 @@ export function exchange(player: Player, target: RemoteNode, request: VaultReque
   return send(player, target, request, moved)
 }
 
-async function send(player: Player, target: RemoteNode, request: VaultRequest, moved: Moved): Promise<SendResult> {
-  const { state, traces, operator, order, now } = player
+async function send(
+  player: Player,
+  target: RemoteNode,
+  request: VaultRequest,
+  moved: SandboxedRequest,
+): Promise<SendResult> {
+  const { state, inventory, operator, order, now } = player
   const sentAt = now()
-  const [settle, findShown] = [traces.note(moved), order.begin(request.method, moved)]
+  const [settle, findShown] = [inventory.note(moved), order.begin(request.method, moved)]
   const answer = await target.endpoint.send({
     ...writeRequest(player, request, moved),
     isNewConnection: target.isShared,
@@ -78,7 +83,11 @@ async function send(player: Player, target: RemoteNode, request: VaultRequest, m
   return { kind: 'reply', value: { reply, served } }
 }
 
-function writeRequest({ state, senders, operator, isOver }: Player, request: VaultRequest, moved: Moved): Request {
+function writeRequest(
+  { state, senders, operator, isOver }: Player,
+  request: VaultRequest,
+  moved: SandboxedRequest,
+): Request {
   const { method, token, index, forward } = request
   const namespace = STATUS_PATH.test(moved.path) ? null : operator.user.namespace
   const query = new URLSearchParams(

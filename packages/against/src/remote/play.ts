@@ -15,7 +15,7 @@ import { Refusal } from '../sandbox/refusal.ts'
 import { ROOT } from '../sandbox/state.ts'
 import type { RemoteNode } from './connect.ts'
 import { exchange, type Player } from './exchange.ts'
-import { awaitNodes, type Senders, type Site } from './set-up.ts'
+import { awaitNodes, type Senders, type RunContext } from './set-up.ts'
 import { WriteOrder } from './write-order.ts'
 
 const LOOK_MS = 1_000
@@ -37,12 +37,12 @@ export interface Played {
 
 /** Throws StoppedError, UserError for a request that is refused, or the reason of the signal. */
 export async function play(
-  site: Site,
+  context: RunContext,
   scenario: Scenario,
   senders: Senders,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (time: Micros) => void },
 ): Promise<Played> {
-  const { nodes, look } = site.connection
+  const { nodes, look } = context.connection
   const began = performance.now()
   const now = (): Micros => micros(Math.round((performance.now() - began) * MICROS_PER_MS))
   const ending = new AbortController()
@@ -53,7 +53,7 @@ export async function play(
   const counts = { sent: 0, behind: 0, delayed: 0, foreignRedirects: 0, hasFailedOver: false }
   const onDelay = (): void => void (counts.delayed += 1)
   const onForeignRedirect = (): void => void (counts.foreignRedirects += 1)
-  const player: Player = { ...site, senders, order: new WriteOrder(), now, isOver, onForeignRedirect, onDelay }
+  const player: Player = { ...context, senders, order: new WriteOrder(), now, isOver, onForeignRedirect, onDelay }
   const streams = createRandomStreams(scenario.seed)
 
   const guard = (act: () => void): void => {
@@ -82,7 +82,7 @@ export async function play(
   }
 
   const cluster: Cluster = {
-    id: site.plan.layout.prefix as Cluster['id'],
+    id: context.plan.layout.prefix as Cluster['id'],
     runtime: 'live',
     nodes: nodes.map(({ node }) => node),
     rootToken: ROOT,
@@ -106,7 +106,7 @@ export async function play(
       }
     },
     awaitApplied(node, done) {
-      track(awaitNodes(site, [findNode(node)], senders.root, ending.signal), done)
+      track(awaitNodes(context, [findNode(node)], senders.root, ending.signal), done)
     },
     inject() {
       throw new Error('a real cluster takes no fault')
@@ -116,7 +116,7 @@ export async function play(
   }
 
   const watch = async (): Promise<void> => {
-    const limit = site.plan.time / MICROS_PER_MS + OVERTIME_SECONDS_MAX * 1000
+    const limit = context.plan.time / MICROS_PER_MS + OVERTIME_SECONDS_MAX * 1000
     for (let silent = 0; !isOver();) {
       onProgress(now())
       await sleep(LOOK_MS, null, { signal: ending.signal })

@@ -8,11 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Plan } from '../plan/check-scenario.ts'
 import { DEFAULT_POLICY, writeRootPolicy } from '../sandbox/policy-text.ts'
 import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
-import { ROOT, type Moved, type SandboxState } from '../sandbox/state.ts'
+import { ROOT, type SandboxedRequest, type SandboxState } from '../sandbox/state.ts'
 import { enable } from '../sandbox/system-requests.ts'
 import type { Connection, RemoteNode } from './connect.ts'
 import { allowMs, bodyOf, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
-import type { Traces } from './traces.ts'
+import type { Inventory } from './inventory.ts'
 
 const SETUP_REQUEST_MS_MAX = 15_000
 /** For a node to show a write. */
@@ -20,20 +20,20 @@ const CATCH_UP_MS_MAX = 60_000
 const POLL_MS = 20
 const MARKER_PATH = 'cubbyhole/fourtwelve-marker'
 
-export interface Site {
+export interface RunContext {
   readonly plan: Plan
   readonly connection: Connection
   readonly operator: Operator
-  readonly traces: Traces
+  readonly inventory: Inventory
   readonly state: SandboxState
 }
 
 /** The real tokens that stand for the scenario's root token. */
-export type Senders = Readonly<Record<'root' | NonNullable<Moved['sender']>, string>>
+export type Senders = Readonly<Record<'root' | NonNullable<SandboxedRequest['sender']>, string>>
 
 /** Throws UserError, or the reason of the signal. No request is open then. */
-export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
-  const { plan, operator, traces, state, connection } = site
+export async function setUp(context: RunContext, signal: AbortSignal): Promise<Senders> {
+  const { plan, operator, inventory, state, connection } = context
   const { layout, scenario } = plan
   const write = async (
     what: string,
@@ -48,8 +48,8 @@ export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
     if (isSuccess(answer)) return answer
     throw new UserError(`${what}: the cluster answered ${state.credentials.hide(describeReply(answer))}`)
   }
-  const writeMoved = (what: string, moved: Moved, token: string = operator.user.token): Promise<Answer> =>
-    write(what, { path: encodePath(moved.path), body: moved.body, token }, () => traces.note(moved))
+  const writeMoved = (what: string, moved: SandboxedRequest, token: string = operator.user.token): Promise<Answer> =>
+    write(what, { path: encodePath(moved.path), body: moved.body, token }, () => inventory.note(moved))
   const writePolicy = (policy: string, text: string): Promise<Answer> =>
     writeMoved(`cannot write the policy ${policy}`, {
       path: `sys/policies/acl/${policy}`,
@@ -72,9 +72,9 @@ export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
   await writePolicy(layout.defaultPolicy, DEFAULT_POLICY)
   // A child of the user's token would inherit the policies of the user's entity.
   const first = { policies: [layout.prefix, ...layout.named], no_parent: true }
-  const parent = await createToken(operator.user.token, first, () => traces.noteToken())
+  const parent = await createToken(operator.user.token, first, () => inventory.noteToken())
   await requireOwnToken(operator, parent, layout.prefix, signal)
-  const root = await createToken(parent, { policies: [layout.prefix] }, () => traces.note({}))
+  const root = await createToken(parent, { policies: [layout.prefix] }, () => inventory.note({}))
   const senders = { user: operator.user.token, parent, root }
   for (const [sender, token] of Object.entries(senders))
     state.credentials.conceal(token, sender === 'root' ? ROOT : '(token)')
@@ -87,8 +87,8 @@ export async function setUp(site: Site, signal: AbortSignal): Promise<Senders> {
     restoreBody(moved, bodyOf(answer), state)
   }
   // A new mount of KV version 2 refuses requests for a moment, on each node.
-  const configs = traces.listMounts().flatMap(({ path, type }) => (type === 'kv2' ? `${path}/config` : []))
-  const problem = await awaitNodes(site, connection.nodes, root, signal, configs)
+  const configs = inventory.listMounts().flatMap(({ path, type }) => (type === 'kv2' ? `${path}/config` : []))
+  const problem = await awaitNodes(context, connection.nodes, root, signal, configs)
   signal.throwIfAborted()
   if (problem !== null) throw new UserError(problem)
   return senders
@@ -110,7 +110,7 @@ async function requireOwnToken(operator: Operator, token: string, policy: string
 
 /** Writes a marker, and reads it on the nodes, which is the same in every product. Returns null, or what went wrong. */
 export async function awaitNodes(
-  { operator, traces }: Site,
+  { operator, inventory }: RunContext,
   nodes: readonly RemoteNode[],
   token: string,
   signal: AbortSignal,
@@ -118,7 +118,7 @@ export async function awaitNodes(
 ): Promise<string | null> {
   const mayGoOn = allowMs(CATCH_UP_MS_MAX, signal)
   const marker = String(performance.now())
-  const settle = traces.note({})
+  const settle = inventory.note({})
   const written = await operator.send(
     { method: 'POST', path: MARKER_PATH, body: { marker }, token, isRepeatable: true },
     mayGoOn,

@@ -5,7 +5,7 @@
 
 import { isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
 import { returnsWrites } from '../plan/read-backs.ts'
-import type { Moved } from '../sandbox/state.ts'
+import type { SandboxedRequest } from '../sandbox/state.ts'
 import { bodyOf, isDoubtful, isSuccess, type Answer } from './operator.ts'
 
 const UNBOUNDED = Number.MAX_SAFE_INTEGER
@@ -21,7 +21,7 @@ export class WriteOrder {
   readonly #writes = new Map<string, { open: number; acknowledged: number }>()
 
   /** Call it before the request is sent. What it returns gives the time of the write that the answer shows. */
-  begin(method: Method, moved: Moved): (answer: Answer, now: number) => number {
+  begin(method: Method, moved: SandboxedRequest): (answer: Answer, now: number) => number {
     if (!returnsWrites(moved) || method === 'LIST') return () => UNBOUNDED
     if (method === 'GET')
       return (answer) => {

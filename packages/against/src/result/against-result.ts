@@ -24,7 +24,7 @@ import type { Plan } from '../plan/check-scenario.ts'
 import { isSeen, listUnchecked } from '../plan/observable.ts'
 import type { Connection } from '../remote/connect.ts'
 import type { Played } from '../remote/play.ts'
-import type { Remains } from '../remote/traces.ts'
+import type { Remains } from '../remote/inventory.ts'
 
 /** With more of its requests delayed by the rate limit, a run that passes shows nothing: a delay hides lag. */
 const DELAYED_SHARE_MAX = 0.05

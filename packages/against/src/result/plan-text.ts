@@ -6,7 +6,7 @@ import { count, wrapLines } from '@fourtwelve/report/text'
 import type { Plan } from '../plan/check-scenario.ts'
 import { REQUESTS_MAX } from '../plan/load.ts'
 import type { Connection } from '../remote/connect.ts'
-import type { Remains } from '../remote/traces.ts'
+import type { Remains } from '../remote/inventory.ts'
 import { isAuthMount, type Mount } from '../sandbox/layout.ts'
 
 const TYPE_NAMES: Partial<Record<Mount['type'], string>> = {

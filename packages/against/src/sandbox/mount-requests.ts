@@ -8,7 +8,7 @@ import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { parsePublicKey, parseToken } from '@fourtwelve/vault-formats'
 import { isAuthMount, type Mount } from './layout.ts'
 import { Refusal, requireKeys } from './refusal.ts'
-import { movePolicyNames, readFlag, type Asked, type Moved, type SandboxState } from './state.ts'
+import { movePolicyNames, readFlag, type ScenarioRequest, type SandboxedRequest, type SandboxState } from './state.ts'
 
 const TOKEN_FIELDS = [
   'policies',
@@ -93,7 +93,12 @@ const TRANSIT_PATH =
 /** Such a key is in a device or a service of the cluster, and not in the mount. */
 const OUTSIDE_KEY = /"(?:managed|external)[-_]?key\w*":\s*(?!""|null)|"type":\s*"(?:managed|external)/i
 
-export function moveMountRequest(asked: Asked, path: string, mount: Mount, state: SandboxState): Moved {
+export function moveMountRequest(
+  asked: ScenarioRequest,
+  path: string,
+  mount: Mount,
+  state: SandboxState,
+): SandboxedRequest {
   const rest = path.slice(mount.path.length + 1)
   if (isAuthMount(mount)) return { path, mount, ...moveAuthRequest(asked, rest, mount, state) }
   const { body } = asked
@@ -113,7 +118,12 @@ function readBackup(backup: JsonValue | undefined): unknown {
   }
 }
 
-function moveAuthRequest(asked: Asked, rest: string, mount: Mount, state: SandboxState): Pick<Moved, 'body' | 'login'> {
+function moveAuthRequest(
+  asked: ScenarioRequest,
+  rest: string,
+  mount: Mount,
+  state: SandboxState,
+): Pick<SandboxedRequest, 'body' | 'login'> {
   const route = [LIST, ...(AUTH_ROUTES[mount.type] ?? [])].find(({ path }) => path.test(rest))
   if (route === undefined)
     throw new Refusal(`of ${mount.type}, only roles, users, their credentials and logins are allowed`)
@@ -133,7 +143,12 @@ function moveAuthRequest(asked: Asked, rest: string, mount: Mount, state: Sandbo
 }
 
 /** The mount limits the TTLs of its tokens, so those of a role stay as they are. */
-function moveRole({ body, namespace }: Asked, rest: string, mount: Mount, { layout, roles }: SandboxState): JsonObject {
+function moveRole(
+  { body, namespace }: ScenarioRequest,
+  rest: string,
+  mount: Mount,
+  { layout, roles }: SandboxState,
+): JsonObject {
   const { policies, token_policies: named = policies, ...others } = body
   const role = `${mount.path}/${rest.split('/', 2).join('/')}`.toLowerCase()
   const keepsPolicies = named === undefined && roles.has(role)
@@ -171,9 +186,14 @@ function moveConfig(body: JsonObject, mount: Mount, { credentials, jwtKeys }: Sa
 /** Kubernetes auth asks its API server at each login, so JWT auth stands in for it, with these claims. */
 const POD = { aud: 'fourtwelve', sub: 'pod' } as const
 
-function moveLogin(body: JsonObject, rest: string, mount: Mount, state: SandboxState): Pick<Moved, 'body' | 'login'> {
+function moveLogin(
+  body: JsonObject,
+  rest: string,
+  mount: Mount,
+  state: SandboxState,
+): Pick<SandboxedRequest, 'body' | 'login'> {
   const { credentials, jwtKeys, layout } = state
-  const named = (...names: readonly (JsonValue | undefined)[]): Pick<Moved, 'login'> => ({
+  const named = (...names: readonly (JsonValue | undefined)[]): Pick<SandboxedRequest, 'login'> => ({
     login: { mount, names: names.filter((name): name is string => typeof name === 'string' && name !== '') },
   })
   if (mount.type === 'userpass') return { body, ...named(rest.slice('login/'.length).toLowerCase()) }

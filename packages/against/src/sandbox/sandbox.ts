@@ -9,21 +9,21 @@ import type { IssuedKind } from './credentials.ts'
 import { isAuthMount } from './layout.ts'
 import { moveMountRequest } from './mount-requests.ts'
 import { readBody, Refusal, requireKeys, requirePlainPath } from './refusal.ts'
-import { ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
+import { ROOT, type ScenarioRequest, type SandboxedRequest, type SandboxState } from './state.ts'
 import { moveSystemRequest } from './system-requests.ts'
 import { moveTokenRequest } from './token-requests.ts'
 
 const QUERY_KEYS = ['version', 'list', 'depth', 'standbyok', 'perfstandbyok', 'standbycode', 'performancestandbycode']
 
 /** Throws Refusal. Null for a row of `given` that needs no request. */
-export function moveRequest(request: VaultRequest, state: SandboxState, isGiven: boolean): Moved | null {
+export function moveRequest(request: VaultRequest, state: SandboxState, isGiven: boolean): SandboxedRequest | null {
   const { layout, credentials } = state
   requirePlainPath(request.path)
   requireKeys(request.query, QUERY_KEYS, 'query parameter')
   if (request.headerNamespace !== '' || request.wrapTtl !== '') throw new Refusal('it has a header that is not allowed')
   if (request.token !== null && request.token !== ROOT) credentials.find('token', request.token)
   const isWrite = ['POST', 'PUT', 'PATCH'].includes(request.method)
-  const asked: Asked = { ...layout.split(request.path), request, body: readBody(request), isWrite, isGiven }
+  const asked: ScenarioRequest = { ...layout.split(request.path), request, body: readBody(request), isWrite, isGiven }
   const { namespace, path, body } = asked
   if (isGiven && path.startsWith('sys/namespaces/')) {
     layout.addNamespace(namespace, path.slice('sys/namespaces/'.length))
@@ -42,7 +42,7 @@ export function moveRequest(request: VaultRequest, state: SandboxState, isGiven:
 }
 
 /** By their place in the response, the values that the server issues in reply to a request. */
-export function listIssued({ path, mount }: Moved): Readonly<Record<string, IssuedKind>> {
+export function listIssued({ path, mount }: SandboxedRequest): Readonly<Record<string, IssuedKind>> {
   const created = { 'auth.client_token': 'token', 'auth.accessor': 'accessor', 'auth.entity_id': 'entity' } as const
   if (path.startsWith('auth/token/'))
     return { ...created, 'data.id': 'token', 'data.accessor': 'accessor', 'data.entity_id': 'entity' }
@@ -51,7 +51,7 @@ export function listIssued({ path, mount }: Moved): Readonly<Record<string, Issu
   return { ...created, 'data.secret_id': 'secret-id', 'data.role_id': 'secret-id' }
 }
 
-export function restoreBody(moved: Moved, body: JsonObject, state: SandboxState): JsonObject {
+export function restoreBody(moved: SandboxedRequest, body: JsonObject, state: SandboxState): JsonObject {
   const { credentials, layout, policyTexts } = state
   for (const [place, kind] of Object.entries(listIssued(moved))) {
     const real = valueAt(body, place.split('.'))

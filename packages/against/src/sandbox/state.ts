@@ -38,7 +38,7 @@ export const createState = (layout: Layout): SandboxState => ({
   policyTexts: new Map(),
 })
 
-export interface Asked extends ScopedPath {
+export interface ScenarioRequest extends ScopedPath {
   readonly request: VaultRequest
   readonly body: JsonObject
   readonly isWrite: boolean
@@ -46,7 +46,7 @@ export interface Asked extends ScopedPath {
   readonly isGiven: boolean
 }
 
-export interface Moved {
+export interface SandboxedRequest {
   readonly path: string
   readonly body: JsonObject
   /**

@@ -6,7 +6,14 @@
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import { AUTH_TYPES, isAuthMount, systemPathOf, type Layout, type Mount } from './layout.ts'
 import { movePolicy } from './policy-text.ts'
-import { limitTtl, movePolicyNames, ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
+import {
+  limitTtl,
+  movePolicyNames,
+  ROOT,
+  type ScenarioRequest,
+  type SandboxedRequest,
+  type SandboxState,
+} from './state.ts'
 import { Refusal, requireKeys } from './refusal.ts'
 
 /** These exist only in the root namespace. */
@@ -14,7 +21,7 @@ export const STATUS_PATH: RegExp = /^sys\/(?:health|leader|seal-status)$/
 const TTL_FIELDS = ['default_lease_ttl', 'max_lease_ttl']
 const TUNING_FIELDS = [...TTL_FIELDS, 'token_type', 'description', 'user_lockout_config']
 
-export function moveSystemRequest(asked: Asked, state: SandboxState): Moved {
+export function moveSystemRequest(asked: ScenarioRequest, state: SandboxState): SandboxedRequest {
   const { path, namespace, body, request } = asked
   const { layout } = state
   const below = (start: RegExp): string | null => (start.test(path) ? path.replace(start, '') : null)
@@ -40,7 +47,11 @@ export function moveSystemRequest(asked: Asked, state: SandboxState): Moved {
   return { path: `sys/locked-users/${real}/unlock/${name}`, body, sender: 'user' }
 }
 
-function movePolicyRequest({ namespace, body, isWrite }: Asked, name: string, state: SandboxState): Moved {
+function movePolicyRequest(
+  { namespace, body, isWrite }: ScenarioRequest,
+  name: string,
+  state: SandboxState,
+): SandboxedRequest {
   const { layout } = state
   const policy = layout.addPolicy(namespace, name, layout.policies)
   const path = `sys/policies/acl/${policy}`
@@ -53,7 +64,11 @@ function movePolicyRequest({ namespace, body, isWrite }: Asked, name: string, st
   return { path, body: { policy: moved }, creates: { policy } }
 }
 
-function moveMounting({ namespace, body, isWrite, request }: Asked, path: string, layout: Layout): Moved {
+function moveMounting(
+  { namespace, body, isWrite, request }: ScenarioRequest,
+  path: string,
+  layout: Layout,
+): SandboxedRequest {
   if (isWrite && !path.endsWith('/tune'))
     return enable(layout.addMount({ namespace, path }, readType(path, body)), body, layout)
   const moved = layout.move({ namespace, path: path.replace(/\/tune$/, '') })
@@ -83,7 +98,7 @@ function readType(path: string, { type, options }: JsonObject): Mount['type'] {
   )
 }
 
-export function enable(mount: Mount, body: JsonObject, layout: Layout): Moved {
+export function enable(mount: Mount, body: JsonObject, layout: Layout): SandboxedRequest {
   requireKeys(body, ['type', 'description', 'options', 'config'])
   const { options = {}, config = {} } = body
   if (!isJsonObject(options) || !isJsonObject(config)) throw new Refusal('`options` and `config` must be mappings')
@@ -105,10 +120,10 @@ export function enable(mount: Mount, body: JsonObject, layout: Layout): Moved {
 }
 
 function moveEntityRequest(
-  { namespace, body, request }: Asked,
+  { namespace, body, request }: ScenarioRequest,
   alias: string,
   { credentials, layout }: SandboxState,
-): Moved {
+): SandboxedRequest {
   if (request.method === 'DELETE') throw new Refusal('an entity must stay until the end: disable it')
   requireKeys(body, ['policies', 'disabled', 'metadata'])
   const { policies } = body

@@ -6,7 +6,15 @@
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { Refusal, requireKeys } from './refusal.ts'
-import { limitTtl, movePolicyNames, readFlag, ROOT, type Asked, type Moved, type SandboxState } from './state.ts'
+import {
+  limitTtl,
+  movePolicyNames,
+  readFlag,
+  ROOT,
+  type ScenarioRequest,
+  type SandboxedRequest,
+  type SandboxState,
+} from './state.ts'
 
 const CREATION_FIELDS = [
   'policies',
@@ -21,7 +29,7 @@ const CREATION_FIELDS = [
   'no_parent',
 ]
 
-export function moveTokenRequest(asked: Asked, state: SandboxState): Moved {
+export function moveTokenRequest(asked: ScenarioRequest, state: SandboxState): SandboxedRequest {
   const { path, request } = asked
   const name = path.slice('auth/token/'.length)
   if (name === 'create' || name === 'create-orphan') return moveCreation(asked, state)
@@ -41,11 +49,14 @@ export function moveTokenRequest(asked: Asked, state: SandboxState): Moved {
 const limitIncrement = (increment: JsonValue, { layout }: SandboxState): JsonValue =>
   increment === 0 ? 0 : limitTtl(increment, layout)
 
-function moveCreation({ path, namespace, body: written, request, isGiven }: Asked, state: SandboxState): Moved {
+function moveCreation(
+  { path, namespace, body: written, request, isGiven }: ScenarioRequest,
+  state: SandboxState,
+): SandboxedRequest {
   const { layout } = state
   const { id, no_parent: _, ...body } = written
   if (id !== undefined && !(isGiven && typeof id === 'string'))
-    throw new Refusal('a token with an `id` is known to everybody who reads the file: remove the `id`')
+    throw new Refusal('a token with an `id` is known to every reader of the file: remove the `id`')
   if ('period' in body) throw new Refusal('a periodic token needs sudo, which no token of the run has: remove `period`')
   requireKeys(body, CREATION_FIELDS)
   const isOrphan = path.endsWith('orphan') || readFlag(written, 'no_parent')

@@ -8,7 +8,7 @@ import { describeReply, encodePath } from '@fourtwelve/probe'
 import { shellQuote } from '@fourtwelve/comparison'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isAuthMount, systemPathOf, type Mount } from '../sandbox/layout.ts'
-import type { Login, Moved } from '../sandbox/state.ts'
+import type { Login, SandboxedRequest } from '../sandbox/state.ts'
 import { allowMs, isDoubtful, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
 
 /** Without any success for so long, the removal gives up. It is enough for the election after a crash. */
@@ -16,7 +16,7 @@ const REMOVAL_MS_MAX = 30_000
 /** A request without a response may still be on its way when the removal begins. */
 const LATE_WRITE_MS = 2_000
 
-/** A token may have expired, a request may have been repeated, a mount may have failed, and old servers lock nobody. */
+/** A token may have expired, a request may be a repeat, a mount may have failed, and old servers have no lockout. */
 const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 
 export interface Remains {
@@ -37,7 +37,7 @@ interface Alias {
 
 type Ask = (order: Omit<Order, 'isRepeatable'>) => Promise<Answer | null>
 
-export class Traces {
+export class Inventory {
   readonly #mounts = new Set<Mount>()
   readonly #policies = new Set<string>()
   readonly #entities = new Set<string>()
@@ -49,7 +49,7 @@ export class Traces {
   error: string | null = null
 
   /** Call it before the request is sent. Call what it returns with the answer. */
-  note({ creates, login }: Pick<Moved, 'creates' | 'login'>): (answer: Answer) => void {
+  note({ creates, login }: Pick<SandboxedRequest, 'creates' | 'login'>): (answer: Answer) => void {
     if (creates !== undefined && 'mount' in creates) this.#mounts.add(creates.mount)
     if (creates !== undefined && 'policy' in creates) this.#policies.add(creates.policy)
     const aliases = login === undefined ? [] : this.#findAliases(login)
@@ -115,7 +115,7 @@ export class Traces {
     const accessor = this.#token?.accessor
     return [
       ...(accessor === null
-        ? [{ what: 'perhaps a token that nobody has received, until it expires', command: null }]
+        ? [{ what: 'perhaps a token whose response was lost, until it expires', command: null }]
         : []),
       ...(typeof accessor === 'string'
         ? [{ what: "the run's token and its children", command: run('token', 'revoke', '-accessor', accessor) }]
