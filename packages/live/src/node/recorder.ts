@@ -21,7 +21,7 @@ import { packMeta, unpackMeta } from '../storage/rows.ts'
 
 type Draft = Exclude<HistoryRecord, { kind: 'reply' }> | ReplyDraft
 
-/** The entries that create a token: the next one of its part. Their records are made when somebody asks. */
+/** The entries that create a token: the next one of its part. Their records are made on request. */
 type TokenDraft = readonly [t: Micros, node: NodeId, cluster: ClusterId, first: WalIndex]
 
 export interface Recorder {

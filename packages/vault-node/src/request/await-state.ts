@@ -21,7 +21,7 @@ export function awaitIndex(turn: Turn, request: ResolvedRequest, { index }: Miss
   waiting.states.add({ id: request.id, request: request.http, index, deadline, headers: request.headers })
 }
 
-/** The request does not wait, or has waited in vain. */
+/** The request does not wait, or its wait has timed out. */
 export function fallBack(turn: Turn, request: ResolvedRequest, { fallback }: MissingIndex): void {
   if (fallback === 'fail') respond(turn, request, dialectOf(turn.node.config).behind, 'nothing')
   else forward(turn, request, 'inconsistent-header')
