@@ -168,7 +168,7 @@ test('a node that loads its log up to any index has the state that the entries g
 
   // Each question is the first one to a store whose tokens are still in its backlog.
   const recover = () => recoverNode(NODE, (loader) => loaded.loadInto(loader, ENTRIES.length), NOW, crypto)
-  expect(recover().store.backlog?.size).toBeGreaterThan(20)
+  expect(recover().store.backlog?.size).toBeGreaterThan(15)
   expect(recover().store.size).toBe(whole.store.size)
   const keys = ENTRIES.flatMap(({ changes }) => changes.map(({ key }) => key)).filter((key) => key.startsWith('sys/'))
   for (const key of keys) {
@@ -187,6 +187,22 @@ test('a node that loads its log up to any index has the state that the entries g
   step(leader, { kind: 'timer' }, NOW, crypto)
   expect([leader.role, leader.revocations.length, continueLoading(leader)]).toEqual(['active', 0, false])
   expect([leader.expiries.size, leader.expiries.next()]).toEqual([whole.expiries.size, whole.expiries.next()])
+})
+
+test('a row of nothing but tokens waits as one group, and is decoded again when one of them is used', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-tokens-'))
+  const storage = openLmdbStorage(folder, 'nosync', () => undefined)
+  onTestFinished(() => storage.close().then(() => rmSync(folder, { recursive: true })))
+  const entries = entriesOf(Array.from({ length: 6 }, () => USUAL))
+  for (const row of [entries.slice(0, -24), entries.slice(-24, -16), entries.slice(-16)]) storage.append(packRow(row))
+  await storage.install({ index: walIndex(0), term: term(0), chain: 0 }, [])
+
+  const { store } = recoverNode(NODE, (loader) => storage.load().loadInto(loader, entries.length), NOW, crypto)
+  const waiting = store.backlog.size
+  const [{ key, value }] = entries.at(-2).changes
+  expect(store.get(key)).toEqual(value)
+  expect(waiting - store.backlog.size).toBe(16)
+  expect(new Map(store.entries())).toEqual(new Map(bootstrapNode(NODE, entries, NOW, crypto).store.entries()))
 })
 
 test('the check of a disk finds a gap between rows with tokens', async () => {

@@ -9,10 +9,12 @@ import {
   continueLoading,
   countTokenKeys,
   findCreatedToken,
+  listTokenChanges,
   recoverNode,
   step,
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 
 const NOW = 1_780_000_000_000_000
@@ -58,7 +60,7 @@ function load(loader) {
   for (let at = 0; at < ENTRIES.length;) {
     const token = findCreatedToken(ENTRIES, at, null)
     if (token === null) for (const change of ENTRIES[at].changes) loader.change(change)
-    else loader.addToken(token)
+    else loader.addTokens([token], () => [token])
     at += token === null ? 1 : countTokenKeys(token)
   }
   return { ...END, entries: [], committed: END.index, hardState: null }
@@ -108,4 +110,40 @@ test.each([
   expect(early.replies).toHaveLength(1)
   expect(early.replies[0].reply.status < 300).toBe(request !== DUPLICATE)
   expect({ ...early, waiting: 0 }).toEqual(play(request, true))
+})
+
+const MODEL = ENTRIES.map((_, at) => findCreatedToken(ENTRIES, at, null)).find((token) => token !== null)
+/** Ids with the same end have the same hash in the backlog. */
+const TOKENS = ['a', 'b', 'c'].flatMap((start) =>
+  ['0', '1', '2', '3'].map((end) => ({ ...MODEL, saltedId: start + end.repeat(40), accessor: start + end })),
+)
+
+test('groups of tokens that share a hash, repeat each other or are revoked give the store of their changes', () => {
+  const steps = fc.array(
+    fc.oneof(
+      fc.record({ added: fc.shuffledSubarray(TOKENS, { maxLength: 3 }) }),
+      fc.record({ revoked: fc.constantFrom(...TOKENS) }),
+    ),
+    { maxLength: 8 },
+  )
+  const recover = (played, isGrouped: boolean) => {
+    const loadSteps = (loader) => {
+      for (const { added = [], revoked } of played) {
+        if (isGrouped) loader.addTokens(added, () => structuredClone(added))
+        else for (const change of added.flatMap(listTokenChanges)) loader.change(change)
+        for (const { key } of revoked === undefined ? [] : listTokenChanges(revoked))
+          loader.change({ key, value: null })
+      }
+      return { ...END, entries: [], committed: END.index, hardState: null }
+    }
+    return recoverNode(NODE, loadSteps, micros(NOW), createCrypto(2)).store
+  }
+  fc.assert(
+    fc.property(steps, fc.constantFrom(...TOKENS.flatMap(listTokenChanges)), (played, { key }) => {
+      const [grouped, plain] = [recover(played, true), recover(played, false)]
+      expect([grouped.size, grouped.count('sys/token/id/')]).toEqual([plain.size, plain.count('sys/token/id/')])
+      expect(grouped.get(key)).toEqual(plain.get(key))
+      expect(new Map(grouped.entries())).toEqual(new Map(plain.entries()))
+    }),
+  )
 })

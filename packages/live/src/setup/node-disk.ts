@@ -41,8 +41,9 @@ export async function loadNode(
   }
   const loaded = storage.load()
   if (loaded !== null) {
-    // The node keeps the last entries for its followers.
-    const through = loaded.committed - config.replication.logshipper_buffer_length
+    // The node keeps the last entries for its followers and for other clusters.
+    const isAlone = nodes.length === 1 && others.length === 0
+    const through = loaded.committed - (isAlone ? 0 : config.replication.logshipper_buffer_length)
     const state = recoverNode(
       { ...options, isClusterStart },
       (loader) => loaded.loadInto(loader, through),

@@ -1,7 +1,7 @@
 /** Reads the state of a node from its tables. */
 
 import { mixNumber, NO_INDEX, walIndex, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
-import type { HardState, StateLoader } from '@fourtwelve/vault-node'
+import type { HardState, StateLoader, WholeToken } from '@fourtwelve/vault-node'
 import { DiskDamage } from './checksum.ts'
 import type { LoadedState, LogPosition } from './node-storage.ts'
 import { TokenPacker } from './packed-tokens.ts'
@@ -32,17 +32,13 @@ export function loadState(tables: Tables, format: DiskFormat): LoadedState | nul
     entries: readEntries(tables, format, index),
     hardState,
     committed,
-    pairs: readPairs(readSlices(tables, format, checkpoint)),
+    pairs: readPairs(readSlices(tables, format, checkpoint), format),
     loadInto(loader, through) {
-      for (const slice of readSlices(tables, format, checkpoint))
-        for (const part of slice) {
-          if (isToken(part)) loader.addToken(part)
-          else loader.change({ key: part[0], value: part[1] })
-        }
+      for (const bytes of readSlices(tables, format, checkpoint)) loadSlice(loader, () => format.unpackSlice(bytes))
       let position: LogPosition = { index, term, chain }
-      for (const { row, end } of readRows(tables, format, index, format.decodeRow)) {
+      for (const { bytes, end } of readRows(tables, format, index)) {
         if (position.index >= through) break
-        position = loadRow(loader, row, position, Math.min(end, through))
+        position = loadRow(loader, () => format.decodeRow(bytes), position, Math.min(end, through))
       }
       return { ...position, hardState, committed, entries: readEntries(tables, format, position.index) }
     },
@@ -53,11 +49,12 @@ export function loadState(tables: Tables, format: DiskFormat): LoadedState | nul
 export function verifyState(tables: Tables, format: DiskFormat): void {
   const checkpoint = readMeta<CheckpointRecord>(tables, format, 'checkpoint')
   if (checkpoint === null) throw new DiskDamage('its checkpoint is missing')
-  for (const slice of readSlices(tables, format, checkpoint))
-    if (slice.some((part) => !isToken(part) && typeof part[0] !== 'string'))
+  for (const bytes of readSlices(tables, format, checkpoint))
+    if (format.unpackSlice(bytes).some((part) => !isToken(part) && typeof part[0] !== 'string'))
       throw new DiskDamage('its checkpoint is invalid')
   let last: number = checkpoint.index
-  for (const { row, key, end } of readRows(tables, format, checkpoint.index, format.readSpan)) {
+  for (const { bytes, key, end } of readRows(tables, format, checkpoint.index)) {
+    const row = format.readSpan(bytes)
     requireNoGap(last, key)
     if (row.first !== key) throw new DiskDamage(`entry ${key} of its log is missing`)
     last = Math.max(last, Math.min(end, row.last))
@@ -68,27 +65,32 @@ function requireNoGap(last: number, next: number): void {
   if (next > last + 1) throw new DiskDamage(`entry ${last + 1} of its log is missing`)
 }
 
+function loadSlice(loader: StateLoader, read: () => Slice): void {
+  const slice = read()
+  loader.addTokens(slice.filter(isToken), () => read().filter(isToken))
+  for (const part of slice) if (!isToken(part)) loader.change({ key: part[0], value: part[1] })
+}
+
 /** Loads the entries of a row that are after `position`, up to `end`. Returns the position after them. */
-function loadRow(
-  loader: StateLoader,
-  [, cluster, first, parts]: PackedRow,
-  position: LogPosition,
-  end: number,
-): LogPosition {
+function loadRow(loader: StateLoader, read: () => PackedRow, position: LogPosition, end: number): LogPosition {
+  const [, cluster, first, parts] = read()
   let { index, term, chain } = position
   requireNoGap(index, first)
   const tokens = new TokenPacker()
+  let created: WholeToken[] = []
   let next = first
   for (const part of parts) {
     const start = next
     next = walIndex(start + countEntries(part))
     if (isCreation(part) && start > index && next - 1 <= end) {
-      loader.addToken(tokens.unpack(part[0]))
+      created.push(tokens.unpack(part[0]))
       index = walIndex(next - 1)
       term = part[1]
       for (const digest of part[3]) chain = mixNumber(chain, digest)
       continue
     }
+    addAsObjects(loader, created)
+    created = []
     for (const entry of isCreation(part)
       ? tokens.unpackCreation(part, cluster, start)
       : [toEntry(part, cluster, start)]) {
@@ -99,11 +101,22 @@ function loadRow(
       chain = mixNumber(chain, entry.digest)
     }
   }
+  if (created.length === parts.length) loader.addTokens(created, () => listCreated(read()))
+  else addAsObjects(loader, created)
   return { index, term, chain }
 }
 
-interface StoredRow<Decoded> {
-  readonly row: Decoded
+/** For the tokens between other entries: a row would be decoded again for each such group. */
+const addAsObjects = (loader: StateLoader, tokens: readonly WholeToken[]): void =>
+  loader.addTokens(tokens, () => tokens)
+
+function listCreated([, , , parts]: PackedRow): readonly WholeToken[] {
+  const tokens = new TokenPacker()
+  return parts.filter(isCreation).map(([token]) => tokens.unpack(token))
+}
+
+interface StoredRow {
+  readonly bytes: Uint8Array
   /** The index under which it is stored. */
   readonly key: number
   /** The last entry that counts: a row that starts inside an earlier one replaces the rest of that one. */
@@ -111,16 +124,11 @@ interface StoredRow<Decoded> {
 }
 
 /** The rows with entries after `after`. */
-function* readRows<Decoded>(
-  { log }: Tables,
-  format: DiskFormat,
-  after: WalIndex,
-  decode: (bytes: Uint8Array) => Decoded,
-): Generator<StoredRow<Decoded>> {
+function* readRows({ log }: Tables, format: DiskFormat, after: WalIndex): Generator<StoredRow> {
   const [start = 0] = log.getKeys({ start: after + 1, reverse: true, limit: 1 })
-  let last: Omit<StoredRow<Decoded>, 'end'> | null = null
+  let last: Omit<StoredRow, 'end'> | null = null
   for (const { key, value } of log.getRange({ start })) {
-    const next = { row: decode(format.verify('log', key, value)), key: Number(key) }
+    const next = { bytes: format.verify('log', key, value), key: Number(key) }
     if (last !== null) yield { ...last, end: next.key - 1 }
     last = next
   }
@@ -128,18 +136,18 @@ function* readRows<Decoded>(
 }
 
 function* readEntries(tables: Tables, format: DiskFormat, after: WalIndex): Generator<WalEntry> {
-  for (const { row, end } of readRows(tables, format, after, format.decodeRow))
-    for (const entry of toEntries(row)) if (entry.index > after && entry.index <= end) yield entry
+  for (const { bytes, end } of readRows(tables, format, after))
+    for (const entry of toEntries(format.decodeRow(bytes))) if (entry.index > after && entry.index <= end) yield entry
 }
 
-function* readSlices(tables: Tables, format: DiskFormat, { place, slices }: CheckpointRecord): Generator<Slice> {
+function* readSlices(tables: Tables, format: DiskFormat, { place, slices }: CheckpointRecord): Generator<Uint8Array> {
   for (let slice = 0; slice < slices; slice++) {
     const stored = tables[place].get(slice)
     if (stored === undefined) throw new DiskDamage(`slice ${slice} of ${slices} of its checkpoint is missing`)
-    yield format.unpackSlice(format.verify(place, slice, stored))
+    yield format.verify(place, slice, stored)
   }
 }
 
-function* readPairs(slices: Iterable<Slice>): Generator<StoredPair> {
-  for (const slice of slices) yield* slice.flatMap(toPairs)
+function* readPairs(slices: Iterable<Uint8Array>, format: DiskFormat): Generator<StoredPair> {
+  for (const bytes of slices) yield* format.unpackSlice(bytes).flatMap(toPairs)
 }

@@ -8,22 +8,25 @@ import { ACCESSOR_PREFIX, childPrefix, leasePrefix, TOKEN_PREFIX } from '../stor
 import type { Store } from '../storage/store.ts'
 import { applyChange } from './apply-change.ts'
 import type { NodeState } from './node-state.ts'
-import { TokenBacklog } from './token-backlog.ts'
+import { TokenBacklog, type ReadTokens } from './token-backlog.ts'
 
 export interface StateLoader {
   change(change: KeyChange): void
-  /** The same as its changes, but an expired token is only deleted after `continueLoading` has reached it. */
-  addToken(token: WholeToken): void
+  /** The same as their changes, but an expired token is only deleted after `continueLoading` has reached it. */
+  addTokens(tokens: readonly WholeToken[], readAgain: ReadTokens): void
 }
 
 /** For a node that does not run yet. */
 export function createStateLoader(node: NodeState): StateLoader {
   const backlog = new TokenBacklog(node)
   node.store.backlog = backlog
-  return { change: (change) => void applyChange(node, change), addToken: (token) => backlog.add(token) }
+  return {
+    change: (change) => void applyChange(node, change),
+    addTokens: (tokens, readAgain) => backlog.add(tokens, readAgain),
+  }
 }
 
-/** Tokens that are loaded between two requests. */
+/** Tokens that are loaded between two requests, with the rest of their last group. */
 const SLICE_TOKENS = 256
 
 /** Puts more of the tokens from the disk into the store. Returns whether some are left. */

@@ -1,11 +1,13 @@
 /**
  * The tokens that a restarted node has read from its disk, but not yet put into its store, which takes far longer.
- * Each goes there when one of its keys is used, and the runtime loads the others between requests.
+ * They wait in the groups in which they were read, as the runtime's bytes: a million objects keep the garbage collector
+ * busy for longer than decoding them twice takes. A group goes into the store when a key of one of its tokens is used,
+ * and the runtime loads the others between requests.
  *
  * Invariant: the store gives the same answers as with all of them in it.
  */
 
-import type { StoredValue } from '@fourtwelve/protocol'
+import { DIGEST_START, mixText, type StoredValue } from '@fourtwelve/protocol'
 import { CHILD_ENTRY, REVOCATION_PENDING, type AccessorEntry } from '../records/token-entry.ts'
 import { countTokenKeys, toTokenEntry, toTokenLease, type TokenModel, type WholeToken } from '../records/whole-token.ts'
 import { ACCESSOR_PREFIX, childPrefix, leasePrefix, TOKEN_PREFIX } from '../storage/keys.ts'
@@ -21,16 +23,26 @@ interface Shared {
   readonly leases: string
 }
 
+/** Returns the same tokens each time. */
+export type ReadTokens = () => readonly WholeToken[]
+
+/** A salted id ends with the digits of a hash, so these are enough. */
+const HASHED_CHARACTERS = 12
+
+/** A small integer, which a map holds without an object. Two names with one hash only make a group load early. */
+const hashName = (name: string): number => mixText(DIGEST_START, name.slice(-HASHED_CHARACTERS)) | 0
+
 export class TokenBacklog implements Backlog {
   readonly #node: NodeState
-  /** By salted id. */
-  readonly #tokens = new Map<string, WholeToken>()
+  /** By the hash of each salted id in them. */
+  readonly #groups = new Map<number, ReadTokens>()
+  #tokens = 0
   /** Those of their keys, and all above them. */
   readonly #prefixes = new Set<string>()
   #lastAdded: TokenModel | null = null
   #shared: Shared | null = null
   /** Continues where the last slice ended: a new one would first pass everything that was deleted. */
-  #left: Iterator<WholeToken> | null = null
+  #left: Iterator<ReadTokens> | null = null
   size = 0
 
   constructor(node: NodeState) {
@@ -38,23 +50,28 @@ export class TokenBacklog implements Backlog {
     for (const prefix of [TOKEN_PREFIX, ACCESSOR_PREFIX]) this.#addPrefix(prefix)
   }
 
-  add(token: WholeToken): void {
-    const [{ numUses, parent, path }] = token.model
-    // A checkpoint may have it already. A new leader must find a token that is being revoked.
-    const isKnown = this.#node.store.getIn(TOKEN_PREFIX, token.saltedId) !== undefined
-    if (isKnown || numUses === REVOCATION_PENDING) return this.#put(token)
-    this.#tokens.set(token.saltedId, token)
-    this.size += countTokenKeys(token)
-    if (token.model === this.#lastAdded) return
-    this.#lastAdded = token.model
-    this.#addPrefix(leasePrefix(path))
-    if (parent !== '') this.#addPrefix(childPrefix(parent))
+  add(tokens: readonly WholeToken[], readAgain: ReadTokens): void {
+    // The search loads any group that has one of these hashes, so no two groups share one.
+    const cannotWait = ({ saltedId, model: [{ numUses }] }: WholeToken): boolean =>
+      // A checkpoint may have it already. A new leader must find a token that is being revoked.
+      this.#node.store.getIn(TOKEN_PREFIX, saltedId) !== undefined || numUses === REVOCATION_PENDING
+    if (tokens.some(cannotWait)) return tokens.forEach((token) => this.#put(token))
+    this.#tokens += tokens.length
+    for (const token of tokens) {
+      this.#groups.set(hashName(token.saltedId), readAgain)
+      this.size += countTokenKeys(token)
+      if (token.model === this.#lastAdded) continue
+      this.#lastAdded = token.model
+      const [{ parent, path }] = token.model
+      this.#addPrefix(leasePrefix(path))
+      if (parent !== '') this.#addPrefix(childPrefix(parent))
+    }
   }
 
   beforeGet(prefix: string, name: string, stored: StoredValue | undefined): void {
-    if (prefix !== ACCESSOR_PREFIX) this.#load(name)
+    if (prefix !== ACCESSOR_PREFIX) this.#loadGroupOf(name)
     else if (stored === undefined) this.loadSome(Number.POSITIVE_INFINITY)
-    else this.#load((stored as AccessorEntry).saltedId)
+    else this.#loadGroupOf((stored as AccessorEntry).saltedId)
   }
 
   beforeList(prefix: string): void {
@@ -62,28 +79,35 @@ export class TokenBacklog implements Backlog {
   }
 
   beforeCount(prefix: string): number {
-    if (prefix === TOKEN_PREFIX) return this.#tokens.size
+    if (prefix === TOKEN_PREFIX) return this.#tokens
     this.beforeList(prefix)
     return 0
   }
 
   loadSome(limit: number): void {
-    for (let loaded = 0; loaded < limit; loaded++) {
-      const next = (this.#left ??= this.#tokens.values()).next()
+    for (const before = this.#tokens; before - this.#tokens < limit;) {
+      const next = (this.#left ??= this.#groups.values()).next()
       if (next.done === true) {
         this.#left = null
         return
       }
-      this.#load(next.value.saltedId)
+      this.#load(next.value)
     }
   }
 
-  #load(saltedId: string): void {
-    const token = this.#tokens.get(saltedId)
-    if (token === undefined) return
-    this.#tokens.delete(saltedId)
-    this.size -= countTokenKeys(token)
-    this.#put(token)
+  #loadGroupOf(saltedId: string): void {
+    const group = this.#groups.get(hashName(saltedId))
+    if (group !== undefined) this.#load(group)
+  }
+
+  #load(readGroup: ReadTokens): void {
+    const tokens = readGroup()
+    this.#tokens -= tokens.length
+    for (const token of tokens) {
+      this.#groups.delete(hashName(token.saltedId))
+      this.size -= countTokenKeys(token)
+    }
+    for (const token of tokens) this.#put(token)
   }
 
   #put(given: WholeToken): void {
