@@ -119,8 +119,10 @@ interface Damage {
 function readDisks(paths: readonly string[], format: number): Promise<Damage | null> {
   const reader = fileURLToPath(new URL('./read-disk.js', import.meta.url))
   const timeout = READ_TIMEOUT_MS * paths.length
+  // The reader connects to nothing, and Node.js would parse these certificates at its start.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, [reader, String(format), ...paths], { timeout }, (error, output) => {
+    execFile(process.execPath, [reader, String(format), ...paths], { timeout, env }, (error, output) => {
       if (error === null) return resolve(null)
       const lines = output.split('started\n')[1]?.split('\n') ?? []
       const [path, reason = ''] = [paths[lines.length - 1], lines.at(-1)]

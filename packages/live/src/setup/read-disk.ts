@@ -10,16 +10,30 @@ import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
 import { verifyState } from '../storage/load-state.ts'
 import { DISK_FORMAT, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
+/** A damaged page may look like the end of its table. */
+function listKeys(tables: Tables, name: (typeof TABLE_NAMES)[number]): readonly (string | number)[] {
+  const { entryCount } = tables[name].getStats() as { entryCount: number }
+  const keys = [...tables[name].getKeys({ limit: entryCount + 1 })]
+  if (keys.length !== entryCount) throw new DiskDamage(`its table "${name}" is incomplete`)
+  return keys
+}
+
+/** Reads each value once: first those that make up the state, then the obsolete ones. */
 function verifyValues(tables: Tables, format: DiskFormat): void {
-  for (const name of TABLE_NAMES) {
-    // A damaged page may look like the end of its table.
-    let { entryCount: unread } = tables[name].getStats() as { entryCount: number }
-    for (const { key, value } of tables[name].getRange({})) {
-      format.verify(name, key, value)
-      if (--unread < 0) break
-    }
-    if (unread !== 0) throw new DiskDamage(`its table "${name}" is incomplete`)
+  const unread = new Map<string, Set<string | number>>(
+    TABLE_NAMES.map((name) => [name, new Set(listKeys(tables, name))]),
+  )
+  const verify: DiskFormat['verify'] = (name, key, stored) => {
+    unread.get(name)?.delete(key)
+    return format.verify(name, key, stored)
   }
+  verifyState(tables, { ...format, verify })
+  for (const name of TABLE_NAMES)
+    for (const key of unread.get(name) ?? []) {
+      const stored = tables[name].get(key)
+      if (stored === undefined) throw new DiskDamage(`its table "${name}" is incomplete`)
+      format.verify(name, key, stored)
+    }
 }
 
 /** LMDB reads its list of free pages only for a write. An aborted one does not reach the file. */
@@ -37,7 +51,6 @@ async function readDisks([formatNumber, ...paths]: readonly string[]): Promise<v
   for (const path of paths) {
     const tables = openTables(path, 'existing')
     verifyValues(tables, format)
-    verifyState(tables, format)
     verifyFreePages(tables)
     await tables.root.close()
     writeSync(1, '\n')
