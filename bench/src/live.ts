@@ -13,7 +13,7 @@ import { BAO, hasOpenBao, startRealCluster, VAULT } from './real-cluster.ts'
 import { BATCH, LOOKUP, SERVICE, withNewToken } from './requests.ts'
 import { showProgress } from './result.ts'
 import type { Row, Section } from './row.ts'
-import type { Version } from './versions.ts'
+import { EARLIER, type Versions } from './versions.ts'
 
 const ROUND_MS = 800
 /** Until then, V8 still compiles. */
@@ -39,7 +39,11 @@ interface Contest {
   readonly aims?: Readonly<Record<string, Pick<Row, 'target' | 'reason'>>>
 }
 
-export async function measureLive({ bin }: Version, options: LiveOptions): Promise<readonly Section[]> {
+export async function measureLive(
+  { own: { bin }, earlier }: Versions,
+  options: LiveOptions,
+): Promise<readonly Section[]> {
+  const before = await startCluster({ bin: earlier.bin, standbys: 0 })
   const alone = await startCluster({ bin, standbys: 0 })
   const unrecorded = await startCluster({ bin, standbys: 0, flags: ['--no-history'] })
   const three = await startCluster({ bin, standbys: 3 })
@@ -56,7 +60,7 @@ export async function measureLive({ bin }: Version, options: LiveOptions): Promi
       title: 'Durable service tokens, one node',
       request: SERVICE,
       server: alone.active,
-      rivals: { ...real, 'serve --no-history': unrecorded.active },
+      rivals: { ...real, [EARLIER.name]: before.active, 'serve --no-history': unrecorded.active },
       aims: {
         [BARE]: {
           target: { ratioAtLeast: 0.45 },

@@ -29,7 +29,7 @@ const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Section | readonl
   start: ({ rounds }) => measureStartUp(getOwn(), rounds),
   simulation: ({ rounds, only }) => measureSimulation(getBoth(), rounds, only),
   tokens: ({ tokens, rounds }) => measureManyTokens(getBoth(), tokens, rounds),
-  live: (flags) => measureLive(getOwn(), flags),
+  live: (flags) => measureLive(getBoth(), flags),
 }
 
 await run(
