@@ -179,6 +179,8 @@ describe.skipIf(!hasBrowser())('the page', () => {
   it('shows the same in two browsers with the same link', async () => {
     const read = async (): Promise<readonly unknown[]> => {
       const { page } = await open('playground', '#lag=2.5s&with=retry&job=7&at=1.2s')
+      // Until the comparison at this lag ends, the page counts its runs.
+      await page.locator('.advice summary').waitFor({ timeout: 120_000 })
       return [await shownFigures(page), await page.locator('main').innerText(), await page.locator('.loom').innerHTML()]
     }
     const [first, second] = [await read(), await read()]
