@@ -4,8 +4,10 @@ import { configDefaults, defineConfig } from 'vitest/config'
 // CI reads the results from a file; a person reads them on the screen.
 const resultsFile = process.env.FOURTWELVE_TEST_RESULTS
 
-/** For a test that hangs. A machine of CI may be ten times slower than usual, and more random runs take longer. */
-const TIMEOUT_MS = (process.env.CI === undefined ? 60_000 : 600_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
+/** A machine of CI may be ten times slower than usual, and `npm run test:long` does far more work. */
+const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !== undefined
+/** For a test that hangs. More random runs take longer. */
+const TIMEOUT_MS = (isPatient ? 600_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 
 const TESTS = ['packages/*/test/**/*.test.ts', 'test/**/*.test.ts']
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */

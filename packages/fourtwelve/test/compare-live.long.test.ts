@@ -19,7 +19,7 @@ const FIGURES: readonly Figure[] = [
   ({ old_value_interval: interval }) => interval,
 ]
 
-test('compare --live ranks mitigations as the simulation does', { timeout: 300_000 }, async () => {
+test('compare --live ranks mitigations as the simulation does', async () => {
   const live = await rows('--live')
   const simulated = await rows('--only', live.map(({ mitigation }) => mitigation).join(','))
   const inSimulation = new Map(simulated.map((row) => [row.mitigation, row]))
