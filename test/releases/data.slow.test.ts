@@ -9,6 +9,7 @@ import { markUnfinished } from '../../packages/live/dist/setup/cluster-dir.js'
 import { openClusterDir } from '../../packages/live/dist/setup/open-cluster-dir.js'
 import { packRow, unpackRow } from '../../packages/live/dist/storage/rows.js'
 import { addChecksum } from '../../packages/live/dist/storage/checksum.js'
+import { openLmdbStorage } from '../../packages/live/dist/storage/lmdb-storage.js'
 import { openTables } from '../../packages/live/dist/storage/tables.js'
 import {
   expectRecordedReads,
@@ -82,6 +83,18 @@ test.each([
   const before = hashFiles(folder)
   await expect(open(folder)).rejects.toThrow(`${join(folder, file)} is damaged`)
   expect(hashFiles(folder)).toEqual(before)
+})
+
+test('a damaged key that repeats another one is refused, also in a checkpoint that was never finished', async () => {
+  const folder = unpackDataDir('format-4')
+  const storage = openLmdbStorage(join(folder, 'n0'), 'durable', () => undefined)
+  const unfinished = storage.beginCheckpoint({ index: 1, term: 1, chain: 0 })
+  for (const slice of [0, 1]) unfinished.slice([[`unused ${slice}`, {}]])
+  await storage.close()
+  expect(await open(folder)).toHaveLength(1)
+  // The key has four bytes, the lowest first. The checksum and three bytes of msgpack follow.
+  edit(join(folder, 'n0/data.mdb'), (text) => text.replaceAll(/.(?=.{10}unused 1)/gs, '\0'))
+  await expect(open(folder)).rejects.toThrow('data.mdb is damaged')
 })
 
 test('cluster.json may be saved with a byte order mark and the line ends of Windows', async () => {

@@ -29,11 +29,12 @@ import {
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import fc from 'fast-check'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { createRecorder } from '../dist/node/recorder.js'
+import { loadNode } from '../dist/setup/node-disk.js'
 import { LEGACY_FORMATS } from '../dist/storage/legacy-formats.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
-import { verifyState } from '../dist/storage/load-state.js'
+import { loadState, verifyState } from '../dist/storage/load-state.js'
 import { packMeta, packRow, packSlice, toPairs, unpackRow, unpackSlice } from '../dist/storage/rows.js'
 import { DISK_FORMAT, openTables } from '../dist/storage/tables.js'
 import { replay } from './disk-state.ts'
@@ -189,20 +190,42 @@ test('a node that loads its log up to any index has the state that the entries g
   expect([leader.expiries.size, leader.expiries.next()]).toEqual([whole.expiries.size, whole.expiries.next()])
 })
 
-test('a row of nothing but tokens waits as one group, and is decoded again when one of them is used', async () => {
+/** Six tokens are at the end of its log, in rows of two and four. */
+async function writeTokenRows() {
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-tokens-'))
   const storage = openLmdbStorage(folder, 'nosync', () => undefined)
   onTestFinished(() => storage.close().then(() => rmSync(folder, { recursive: true })))
   const entries = entriesOf(Array.from({ length: 6 }, () => USUAL))
   for (const row of [entries.slice(0, -24), entries.slice(-24, -16), entries.slice(-16)]) storage.append(packRow(row))
+  storage.saveCommitIndex(walIndex(entries.length))
   await storage.install({ index: walIndex(0), term: term(0), chain: 0 }, [])
+  return { folder, storage, entries }
+}
 
-  const { store } = recoverNode(NODE, (loader) => storage.load().loadInto(loader, entries.length), NOW, crypto)
+test('a row of nothing but tokens waits as one group, and is decoded again when one of them is used', async () => {
+  const { folder, entries } = await writeTokenRows()
+  const tables = openTables(join(folder, 'data.mdb'), 'existing')
+  onTestFinished(() => tables.root.close())
+  const decodeRow = vi.fn(DISK_FORMAT.decodeRow)
+  const loaded = loadState(tables, { ...DISK_FORMAT, decodeRow })
+  const { store } = recoverNode(NODE, (loader) => loaded.loadInto(loader, entries.length), NOW, crypto)
   const waiting = store.backlog.size
+  decodeRow.mockClear()
+
   const [{ key, value }] = entries.at(-2).changes
   expect(store.get(key)).toEqual(value)
-  expect(waiting - store.backlog.size).toBe(16)
+  expect([waiting - store.backlog.size, decodeRow.mock.calls.length]).toEqual([16, 1])
   expect(new Map(store.entries())).toEqual(new Map(bootstrapNode(NODE, entries, NOW, crypto).store.entries()))
+})
+
+test.each([
+  ['no entries if it is alone', { nodes: [N0], others: [] }, false],
+  ['its last entries for a follower', { nodes: [N0, nodeId(1)], others: [] }, true],
+  ['its last entries for another cluster', { nodes: [N0], others: [{ name: 'west', nodes: ['west/n0'] }] }, true],
+])('a restarted node keeps %s', async (_, peers, isKept) => {
+  const { storage, entries } = await writeTokenRows()
+  const { state } = await loadNode(storage, { ...NODE, ...peers, identity: CLUSTER }, () => NOW, crypto)
+  expect(state.raft.log).toMatchObject({ applied: entries.length, firstIndex: isKept ? 1 : entries.length + 1 })
 })
 
 test('the check of a disk finds a gap between rows with tokens', async () => {

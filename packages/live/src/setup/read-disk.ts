@@ -10,19 +10,17 @@ import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
 import { verifyState } from '../storage/load-state.ts'
 import { DISK_FORMAT, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
-/** A damaged page may look like the end of its table. */
-function listKeys(tables: Tables, name: (typeof TABLE_NAMES)[number]): readonly (string | number)[] {
+/** A damaged page may look like the end of its table, and a damaged key like another one. */
+function collectKeys(tables: Tables, name: (typeof TABLE_NAMES)[number]): Set<string | number> {
   const { entryCount } = tables[name].getStats() as { entryCount: number }
-  const keys = [...tables[name].getKeys({ limit: entryCount + 1 })]
-  if (keys.length !== entryCount) throw new DiskDamage(`its table "${name}" is incomplete`)
+  const keys = new Set(tables[name].getKeys({ limit: entryCount + 1 }))
+  if (keys.size !== entryCount) throw new DiskDamage(`its table "${name}" is incomplete`)
   return keys
 }
 
 /** Reads each value once: first those that make up the state, then the obsolete ones. */
 function verifyValues(tables: Tables, format: DiskFormat): void {
-  const unread = new Map<string, Set<string | number>>(
-    TABLE_NAMES.map((name) => [name, new Set(listKeys(tables, name))]),
-  )
+  const unread = new Map<string, Set<string | number>>(TABLE_NAMES.map((name) => [name, collectKeys(tables, name)]))
   const verify: DiskFormat['verify'] = (name, key, stored) => {
     unread.get(name)?.delete(key)
     return format.verify(name, key, stored)

@@ -106,7 +106,7 @@ function loadRow(loader: StateLoader, read: () => PackedRow, position: LogPositi
   return { index, term, chain }
 }
 
-/** For the tokens between other entries: a row would be decoded again for each such group. */
+/** For the tokens between other entries: their row would otherwise be decoded again for each such group. */
 const addAsObjects = (loader: StateLoader, tokens: readonly WholeToken[]): void =>
   loader.addTokens(tokens, () => tokens)
 

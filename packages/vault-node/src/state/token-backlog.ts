@@ -1,8 +1,8 @@
 /**
  * The tokens that a restarted node has read from its disk, but not yet put into its store, which takes far longer.
- * They wait in the groups in which they were read, as the runtime's bytes: a million objects keep the garbage collector
- * busy for longer than decoding them twice takes. A group goes into the store when a key of one of its tokens is used,
- * and the runtime loads the others between requests.
+ * They wait in the groups in which they were read, so that the runtime can keep bytes: a million objects keep the
+ * garbage collector busy for longer than decoding them twice takes. A group goes into the store when a key of one of
+ * its tokens is used, and the runtime loads the others between requests.
  *
  * Invariant: the store gives the same answers as with all of them in it.
  */
@@ -51,7 +51,7 @@ export class TokenBacklog implements Backlog {
   }
 
   add(tokens: readonly WholeToken[], readAgain: ReadTokens): void {
-    // The search loads any group that has one of these hashes, so no two groups share one.
+    // `getIn` loads any earlier group that has one of these hashes, so no two groups share one.
     const cannotWait = ({ saltedId, model: [{ numUses }] }: WholeToken): boolean =>
       // A checkpoint may have it already. A new leader must find a token that is being revoked.
       this.#node.store.getIn(TOKEN_PREFIX, saltedId) !== undefined || numUses === REVOCATION_PENDING
