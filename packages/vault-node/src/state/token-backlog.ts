@@ -107,7 +107,11 @@ export class TokenBacklog implements Backlog {
       this.#groups.delete(hashName(token.saltedId))
       this.size -= countTokenKeys(token)
     }
+    // No other group has their keys, so the store need not ask about each of them.
+    const { store } = this.#node
+    store.backlog = null
     for (const token of tokens) this.#put(token)
+    store.backlog = this
   }
 
   #put(given: WholeToken): void {
