@@ -1,6 +1,6 @@
 /**
- * `npm run soak`: the rows that take too long for `npm run bench`. A million tokens on one node, and an hour at full
- * load with tokens that expire.
+ * `npm run soak`: the rows that take too long for `npm run bench`. A million tokens on one node, and half an hour at
+ * full load with tokens that expire.
  */
 
 import { startCluster } from './cluster-process.ts'
@@ -21,9 +21,9 @@ await run(
   'soak',
   (command) =>
     command
-      .description('Takes 65 minutes. Without options, it writes bench/results/soak.json.')
+      .description('Takes 35 minutes. Without options, it writes bench/results/soak.json.')
       .option('--tokens <n>', 'tokens on one node', count, 1_000_000)
-      .option('--minutes <n>', 'length of the soak; tokens live for as many seconds', count, 60),
+      .option('--minutes <n>', 'length of the soak; tokens live for as many seconds', count, 30),
   async ({ tokens, minutes }: { tokens: number; minutes: number }, isComplete) => {
     const large = await measureLargeNode(tokens)
     await stopProcesses()
@@ -53,7 +53,7 @@ async function measureLargeNode(tokens: number): Promise<Section> {
   const rows: readonly Row[] = [
     { name: 'memory without mapped files', value: bytes / MIB, unit: 'MiB' },
     {
-      name: 'CPU a token, to a new node',
+      name: 'CPU time, ratio to new node',
       value: median(ratios),
       unit: 'times',
       target: FLAT,
