@@ -36,7 +36,7 @@ export class TokenBacklog implements Backlog {
   readonly #node: NodeState
   /** By the hash of each salted id in them. */
   readonly #groups = new Map<number, ReadTokens>()
-  #tokens = 0
+  #tokenCount = 0
   /** Those of their keys, and all above them. */
   readonly #prefixes = new Set<string>()
   #lastAdded: TokenModel | null = null
@@ -56,7 +56,7 @@ export class TokenBacklog implements Backlog {
       // A checkpoint may have it already. A new leader must find a token that is being revoked.
       this.#node.store.getIn(TOKEN_PREFIX, saltedId) !== undefined || numUses === REVOCATION_PENDING
     if (tokens.some(cannotWait)) return tokens.forEach((token) => this.#put(token))
-    this.#tokens += tokens.length
+    this.#tokenCount += tokens.length
     for (const token of tokens) {
       this.#groups.set(hashName(token.saltedId), readAgain)
       this.size += countTokenKeys(token)
@@ -79,13 +79,13 @@ export class TokenBacklog implements Backlog {
   }
 
   beforeCount(prefix: string): number {
-    if (prefix === TOKEN_PREFIX) return this.#tokens
+    if (prefix === TOKEN_PREFIX) return this.#tokenCount
     this.beforeList(prefix)
     return 0
   }
 
   loadSome(limit: number): void {
-    for (const before = this.#tokens; before - this.#tokens < limit;) {
+    for (const before = this.#tokenCount; before - this.#tokenCount < limit;) {
       const next = (this.#left ??= this.#groups.values()).next()
       if (next.done === true) {
         this.#left = null
@@ -102,7 +102,7 @@ export class TokenBacklog implements Backlog {
 
   #load(readGroup: ReadTokens): void {
     const tokens = readGroup()
-    this.#tokens -= tokens.length
+    this.#tokenCount -= tokens.length
     for (const token of tokens) {
       this.#groups.delete(hashName(token.saltedId))
       this.size -= countTokenKeys(token)
