@@ -22,7 +22,8 @@ export function readLooseLines(passage: Passage, matches: readonly Match[]): rea
   const sightings: Sighting[] = []
   const mentionsVault = isAboutVault(text)
   let readUpTo = 0
-  for (const { index: at } of text.matchAll(SIGNS)) {
+  // Only a text about Vault can have a subject, and the words of all subjects take long to compile.
+  for (const { index: at } of text.matchAll(mentionsVault ? SIGNS : new RegExp(ERROR_MARK, 'g'))) {
     if (at < readUpTo || at < (messages[countUpTo(messages, ({ head }) => head <= at) - 1]?.end ?? 0)) continue
     const { start, end } = findLine(passage, at)
     readUpTo = end
