@@ -153,7 +153,8 @@ function joinInMemory(client: Socket, port: number): Duplex {
   }
   Object.defineProperties(client, Object.getOwnPropertyDescriptors(members))
   Object.defineProperty(client, 'pending', { get: () => client.connecting })
-  client.once('close', () => server.destroy())
+  // `fetch` keeps a closed socket until a full garbage collection, and these listeners would keep the whole cluster.
+  client.once('close', () => server.destroy().once('close', () => server.removeAllListeners()))
   return Object.assign(server, { remoteAddress: LOOPBACK, remotePort: CLIENT_PORT })
 }
 
