@@ -22,7 +22,7 @@ const KILL_MS_MAX = 30_000
 const LOAD_MS_MAX = 600
 /** From the start of the process on; the cluster is ready after about a second. */
 const START_MS_MAX = 1500
-const FIRST_STARTS = 3
+const FIRST_STARTS = runs(2, 3)
 /** Tokens of earlier rounds that are tried again after a kill; all of them are after the last. */
 const OLD_TOKENS = 50
 

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { IS_LONG } from '../../../test/random-runs.ts'
+import { IS_LONG, sampleRows } from '../../../test/random-runs.ts'
 import { lacks } from '../../../test/skip.ts'
 import {
   COMMAND_MS_MAX,
@@ -195,7 +195,7 @@ test('loads mutants, although the bundle has renamed functions', async () => {
   const command = 'npx fourtwelve run scenarios/01*.yaml --mutant'
   expect((await run(`${command} no-token-index-check`)).out).toContain('1 invariant violated')
   // Its function has another name in the bundle. The others are from the packages of clients and formats.
-  for (const name of ['index-before-write', 'oldest-index-kept', 'mac-not-checked']) {
+  for (const name of sampleRows(3, ['index-before-write', 'oldest-index-kept', 'mac-not-checked'])) {
     const { code, out } = await run(`${command} ${name}`)
     // They may not change this scenario. A mutant that is not loaded is an internal error.
     expect(code, out).toBeLessThanOrEqual(EXIT.inconclusive)
@@ -226,7 +226,7 @@ test.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))(
     const { jobs } = parse(readExample('github-actions.yaml')) as {
       readonly jobs: { readonly test: { readonly steps: readonly { readonly run?: string }[] } }
     }
-    for (const line of [commandIn('test_vault.py'), jobs.test.steps.at(-1)?.run ?? ''])
+    for (const line of sampleRows(2, [jobs.test.steps.at(-1)?.run ?? '', commandIn('test_vault.py')]))
       expect((await run(line, [join(folder, 'venv/bin')])).out).toMatch(/^=+ 2 passed in /m)
   },
 )
