@@ -23,7 +23,10 @@ export function receiveEntries(turn: RaftTurn, prevIndex: WalIndex, entries: rea
   const missing = entries.filter((entry) => entry.index > log.lastIndex)
   for (const entry of missing) append(log, entry)
   if (missing.length > 0) effects.push({ kind: 'append', origin: 'received', entries: missing })
-  matchThrough(raft, entries.at(-1)?.index ?? prevIndex)
+  const last = entries.at(-1)?.index ?? prevIndex
+  matchThrough(raft, last)
+  // No flush follows if all of them are persisted already, so the leader would wait for its next write.
+  if (entries.length > 0 && last <= log.persisted) return acknowledge(turn)
   catchUp(turn)
   applyReleased(turn)
 }

@@ -526,6 +526,22 @@ describe('a follower that lacks compacted entries', () => {
     expect(dataIn(group.ask(1, 'GET', 'cubbyhole/a'))).toEqual({ n: 4 })
   })
 
+  test('acknowledges the entries after a snapshot that it has persisted already', () => {
+    const group = new NodeGroup({ config: withConfig({}, { logshipper_buffer_length: 2 }) })
+    const ids = Array.from({ length: 5 }, (_, n) =>
+      group.begin(0, group.request('POST', 'cubbyhole/a', { json: { n } })),
+    )
+    group.flush(0)
+    group.deliver(0, 1)
+    group.flush(1, walIndex(group.founded + 2))
+    group.deliver(1, 0)
+    group.flush(1)
+    group.restart(1)
+    group.heal(0, 1)
+    group.settle()
+    expect(ids.map((id) => group.responseTo(id)?.reply.status)).toEqual([204, 204, 204, 204, 204])
+  })
+
   test('gets the snapshot again if it was lost', () => {
     const group = away(BUFFER + 1)
     expect(back(group)).toBe('snapshot')
