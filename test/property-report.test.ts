@@ -74,3 +74,14 @@ test('the file in the command is found from the root', () => {
     "FOURTWELVE_PROPERTY=1/0 npx vitest run packages/checking/client/test/a.test.ts -t '^x$'",
   )
 })
+
+test.each([
+  [{}, 412],
+  [{ FOURTWELVE_RUNS: '10' }, undefined],
+  [{ FOURTWELVE_LONG: '1' }, undefined],
+  [{ FOURTWELVE_PROPERTY: '7/0:1' }, 7],
+])('the seed of all properties with %j is %s', (environment, seed) => {
+  const configureGlobal = vi.fn<typeof fc.configureGlobal>()
+  reportProperties({ ...fc, configureGlobal }, environment, () => ({ file: 'a.test.ts', name: 'a property' }))
+  expect(configureGlobal.mock.calls.map(([parameters]) => parameters.seed)).toEqual([seed])
+})

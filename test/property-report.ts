@@ -14,6 +14,9 @@ import { runs } from './random-runs.ts'
 /** What the command sets: `<seed>/<path>`. */
 const REPEAT = 'FOURTWELVE_PROPERTY'
 
+/** With one seed, the same commit passes or fails everywhere. A search for new failures draws its own. */
+const USUAL_SEED = 412
+
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 
 /** The file of a failed test, and its name in vitest (`suite > test`). */
@@ -54,7 +57,9 @@ export function reportProperties(fc: typeof FastCheck, environment: NodeJS.Proce
     if (text !== undefined && details.failed) throw new Error(text, { cause: details.errorInstance })
     if (details.interrupted && !details.failed) reportInterrupted(details, here())
   }
-  fc.configureGlobal({ numRuns: runs(100), ...repeatParameters(environment[REPEAT]), reporter })
+  const isSearching = (environment['FOURTWELVE_RUNS'] ?? environment['FOURTWELVE_LONG']) !== undefined
+  const seed = isSearching ? {} : { seed: USUAL_SEED }
+  fc.configureGlobal({ numRuns: runs(100), ...seed, ...repeatParameters(environment[REPEAT]), reporter })
 }
 
 /** A property that was interrupted holds for fewer runs than configured: report how many. */
