@@ -5,6 +5,7 @@
  */
 
 import { walIndex, type NodeId, type Term } from '@fourtwelve/protocol'
+import { acknowledge } from './append-entries.ts'
 import { assert } from './assert.ts'
 import { heardFromLeader, resetElectionTimer } from './election-timer.ts'
 import { stepDown } from './leader.ts'
@@ -67,8 +68,10 @@ function follow(turn: RaftTurn, leader: NodeId): void {
   if (log.committed > log.released)
     effects.push({ kind: 'commit-known', through: log.committed, commitTime: log.committedAt })
   // The leader's probe may have been sent before this end was connected.
-  if (raft.peers.get(leader)?.isConnected === true)
-    effects.push({ kind: 'send', to: leader, message: probeResponse(turn) })
+  if (raft.peers.get(leader)?.isConnected !== true) return
+  effects.push({ kind: 'send', to: leader, message: probeResponse(turn) })
+  // It may have persisted entries while it knew of no leader, and a compacted log cannot match them by their terms.
+  if (Math.min(log.persisted, log.matched) > log.committed) acknowledge(turn)
 }
 
 /** Describes this node's log, so that the leader finds where both logs match. */

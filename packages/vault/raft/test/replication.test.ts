@@ -542,6 +542,27 @@ describe('a follower that lacks compacted entries', () => {
     expect(ids.map((id) => group.responseTo(id)?.reply.status)).toEqual([204, 204, 204, 204, 204])
   })
 
+  test('acknowledges what it has persisted while it knew of no leader', () => {
+    const config = withConfig({}, { logshipper_buffer_length: 2 }, { election_timeout: seconds(1) })
+    const group = new NodeGroup({ standbys: 2, config })
+    for (let n = 0; n < 5; n++) group.begin(0, group.request('POST', 'cubbyhole/a', { json: { n } }))
+    group.flush(0)
+    group.deliver(0, 1)
+    group.flush(1, walIndex(group.founded + 2))
+    group.deliver(1, 0)
+    // n2 keeps the leader's lease alive, but its disk stalls.
+    for (let round = 0; round < 30; round++) {
+      group.pass(micros(100_000))
+      group.deliver(0, 2)
+      group.deliver(2, 0)
+    }
+    expect(group.node(1).raft.leader).toBeNull()
+    group.flush(1)
+    group.deliver(0, 1)
+    group.deliver(1, 0)
+    expect(group.active.raft.log.committed).toBe(group.founded + 5)
+  })
+
   test('gets the snapshot again if it was lost', () => {
     const group = away(BUFFER + 1)
     expect(back(group)).toBe('snapshot')
