@@ -154,7 +154,8 @@ function joinInMemory(client: Socket, port: number): Duplex {
   Object.defineProperties(client, Object.getOwnPropertyDescriptors(members))
   Object.defineProperty(client, 'pending', { get: () => client.connecting })
   // `fetch` keeps a closed socket until a full garbage collection, and these listeners would keep the whole cluster.
-  client.once('close', () => server.destroy().once('close', () => server.removeAllListeners()))
+  server.once('close', () => server.removeAllListeners())
+  client.once('close', () => server.destroy())
   return Object.assign(server, { remoteAddress: LOOPBACK, remotePort: CLIENT_PORT })
 }
 
