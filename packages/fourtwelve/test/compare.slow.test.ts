@@ -52,7 +52,7 @@ describe('compare', () => {
     const argv = ['--client', 'hvac', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s']
     const { out } = await compare(...argv)
     expect(out).toMatch(
-      /^Recommended: hvac-read-your-writes\n.*\nIn Python.*\nPrice: .*check their disks.*fourtwelve probe.*\nnone \(today\).*Assumed:/s,
+      /^Recommended: hvac-read-your-writes\n.*\nIn Python.*\nPrice: .*fourtwelve probe.*check their disks.*\nnone \(today\).*Assumed:/s,
     )
     expect(out).not.toContain('vault.hcl')
     const lines = out.trimEnd().split('\n')

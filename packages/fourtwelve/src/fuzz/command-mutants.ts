@@ -67,7 +67,7 @@ export function addMutantsCommand(program: Command, { io, finish }: CommandConte
     .addOption(jobsOption())
     .option('--only <names>', 'test only these mutants, separated by commas (repeatable)', readNames)
     .option('--no-shrink', 'do not shrink the scenarios')
-    .option('--out <dir>', 'write the scenario that catches each mutant to NAME.yaml there, replacing that file')
+    .option('--out <dir>', 'write the scenario that catches each mutant to <dir>/NAME.yaml, replacing existing files')
     .option('--list', 'list all mutants')
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)

@@ -65,7 +65,11 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
     .description("Starts a live cluster that speaks Vault's HTTP API: an active node and lagging performance standbys.")
   addClusterOptions(command)
     .option('--port <port>', 'port of n0; 0 picks free ports', readPort, DEFAULT_PORT)
-    .option('--host <address>', 'address to listen on; with 0.0.0.0, other machines also need --one-port', '127.0.0.1')
+    .option(
+      '--host <address>',
+      'address to listen on; for clients on other machines, use 0.0.0.0 with --one-port',
+      '127.0.0.1',
+    )
     .option('--control-port <port>', 'port of the control API (default: port + 100)', readPort)
     .option('--balancer-port <port>', 'port of the load balancer (default: port - 1)', readPort)
     .option('--one-port', 'for containers: the load balancer listens on --port, and node n1 is at its path /n1')

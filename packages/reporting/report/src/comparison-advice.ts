@@ -171,7 +171,7 @@ function listWarnings(
       : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
     ...listOpenBaoWarnings(scenario, best.mitigation),
     needsRepair(scenario)
-      ? `If your standbys really lag by seconds, check their disks, CPU and network.${scenario.isBuiltIn === true ? ' Measure the lag with fourtwelve probe, and pass it with --lag.' : ''}`
+      ? 'If this lag is a guess, measure it with fourtwelve probe. If your standbys really lag by seconds, check their disks, CPU and network.'
       : '',
   ].filter((warning) => warning !== '')
 }
