@@ -13,7 +13,11 @@ type ValueState = 'met' | 'unmet' | 'ignored' | 'met-or-ignored' | 'unmet-or-ign
 function stateOf(value: string, applied: number | undefined, facts: RunFacts): ValueState {
   if (facts.dialect.name === 'openbao') return stateOfUnsigned(value, applied, facts)
   const required = requiredOfPrimary(value, facts)
-  if (required === null) return stateInLog(value, applied, facts)
+  if (required === null) {
+    const inLog = stateInLog(value, applied, facts)
+    // After a promotion or a restore, a node may still compare the value with its copy of the primary's log.
+    return inLog === 'ignored' && facts.replication.indexOfOther(value) !== undefined ? 'unknown' : inLog
+  }
   if (required === 'foreign') return facts.ignoresBadIndexes ? 'ignored' : 'unmet'
   const state = facts.indexes.find(value) === undefined ? 'met' : stateInLog(value, applied, facts)
   const copied = copiedAt(applied, facts)
