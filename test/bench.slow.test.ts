@@ -59,6 +59,7 @@ test.each([
   ['--rounds 0', 'Give a whole number above 0'],
   ['--part nope', 'Allowed choices are forwarding, start, live, tokens'],
   ['--lags 10', '"10" is not a time from 0 to 60s: write it as in 10ms'],
+  ['--out package.json', 'is a file: name a directory'],
   ['--standbys 0', 'Give a whole number from 1 to'],
   ['--save --rate 5', 'cannot be used with'],
   ['--part forwarding --only nope', 'use first-read, one-request, token-types'],

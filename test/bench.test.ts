@@ -1,6 +1,7 @@
 /** The benchmark's arithmetic, and the causes that it names where the simulation differs. */
 
 import { expect, test } from 'vitest'
+import { drawChart } from '../bench/dist/forwarding/chart.js'
 import { explainGap } from '../bench/dist/forwarding/gaps.js'
 import { MITIGATIONS } from '../bench/dist/forwarding/mitigations.js'
 import type { JobFigures } from '../bench/dist/forwarding/result.js'
@@ -37,9 +38,9 @@ test.each([
   ['the race', job(3, 0.1), job(null, 1), job(1.4, 0), ['races']],
   ['the race on a busy machine', job(9, 0.25), job(1200, 1), job(1.4, 0), ['races', 'processor']],
   ['a busy machine', job(190, 1.8), job(151, 2), job(152, 2), ['processor']],
-  ['fewer 412s that the delay does not explain', job(20, 0.2), job(1200, 1), job(1200, 1), ['no cause']],
-  ['more 412s', job(150, 2), job(51, 1), job(52, 1), ['no cause']],
-  ['only live jobs fail', job(null, 1), job(1, 0), job(2, 0), ['no cause']],
+  ['fewer 412s that the delay does not explain', job(20, 0.2), job(1200, 1), job(1200, 1), ['do not show why']],
+  ['more 412s', job(150, 2), job(51, 1), job(52, 1), ['do not show why']],
+  ['only live jobs fail', job(null, 1), job(1, 0), job(2, 0), ['do not show why']],
 ])('names only causes that the figures support: %s', (_, live, simulated, distant, causes) => {
   const rest = {
     mitigation: '',
@@ -53,4 +54,12 @@ test.each([
   expect(explainGap({ ...rest, ...live, simulated, distant })).toEqual(
     causes.map((word) => expect.stringContaining(word)),
   )
+})
+
+test.each([false, true])('the chart says how it was measured, and warns if isOverloaded is %s', (isOverloaded) => {
+  const figures = { ...job(1, 0), p99Ms: 1, failed: 0, forwarded: 0, activeCpuMicros: 1, simulated: job(1, 0) }
+  const rows = [{ ...figures, mitigation: 'batch tokens', lagMs: 0, isOverloaded }]
+  const chart = drawChart({ standbys: 1, rate: 300, jobs: 2, rows })
+  expect(chart).toContain('2 jobs, at 300 a second, with 1 standby.')
+  expect(chart.includes('overloaded')).toBe(isOverloaded)
 })

@@ -3,7 +3,7 @@
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { between, count, duration, listOf, origin, run } from './command.ts'
 import { listMissingRivals } from './dev-vault.ts'
@@ -92,19 +92,27 @@ const defineFlags = (command: Command): Command =>
   command
     .description('Takes about six minutes, of which the part "forwarding" takes under three.')
     .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
-    .option('--only <text>', `only what has this in its name, such as ${TABLE_NAMES.join(', ')}`, '')
+    .option('--only <text>', `only the tables or rows with this in their name, such as ${TABLE_NAMES.join(', ')}`, '')
     .option('--rounds <n>', 'rounds of each row, except in the table first-read', count, 5)
     .addOption(
-      new Option('--out <dir>', 'directory for JSON and the chart').default(join(ROOT, 'tmp/bench'), 'tmp/bench'),
+      new Option('--out <dir>', 'directory for JSON and the chart; earlier ones there are replaced').default(
+        join(ROOT, 'tmp/bench'),
+        'tmp/bench',
+      ),
     )
     .addOption(new Option('--save', 'also write bench/results/, for the manual').conflicts(NOT_FOR_THE_MANUAL))
     .optionsGroup('The part "forwarding":')
     .addOption(
-      new Option('--lags <list>', 'lags of the first read')
+      new Option('--lags <list>', 'constant lags of the first read, separated by commas')
         .argParser(listOf(duration(LAG_MS_MAX)))
         .default([0, 10, 100, 1000], '0,10ms,100ms,1s'),
     )
-    .option('--rate <n>', 'jobs a second; a job creates a token and reads with it', between(1, RATE_MAX), 300)
+    .option(
+      '--rate <n>',
+      'jobs a second in the first read; a job creates a token and reads with it',
+      between(1, RATE_MAX),
+      300,
+    )
     .option('--jobs <n>', 'jobs in each row of the first read', between(1, JOBS_MAX), 600)
     .option('--standbys <n>', 'standbys of the first read', between(1, STANDBYS_MAX), 2)
     .addOption(
@@ -134,6 +142,8 @@ await run('bench', defineFlags, async (flags: Flags) => {
     if (token === undefined) throw new Error('--against needs a token that may create tokens: add --token')
     return printRows(await measureServer(against, token, flags))
   }
+  if (statSync(flags.out, { throwIfNoEntry: false })?.isFile() === true)
+    throw new Error(`--out ${flags.out} is a file: name a directory`)
   mkdirSync(flags.out, { recursive: true })
   if (earlier !== undefined) return report('earlier', showSections(await checkRelease(earlier, flags)), flags)
   for (const [name, measure] of Object.entries(PARTS)) {

@@ -1,5 +1,6 @@
 /** The first table as an SVG chart. It paints its own background, so it is readable on a page of either color. */
 
+import { count } from '@fourtwelve/text'
 import { rounded } from '../row.ts'
 import type { FirstRead, FirstReadRow } from './result.ts'
 import { formatJobTime, formatLag, formatShare } from './tables.ts'
@@ -11,6 +12,8 @@ const TOP = 122
 const STEP = 12
 const GROUP_GAP = 10
 const LEGEND_STEP = 76
+/** To the right of the title. */
+const WARNING_X = 340
 
 interface Panel {
   readonly title: string
@@ -66,13 +69,14 @@ const drawText = (x: number, y: number, kind: string, text: string): string =>
 const drawBar = (x: number, y: number, width: number, lag: number): string =>
   `<rect x="${x}" y="${y}" width="${width}" height="${STEP - 2}" class="lag${lag}"/>`
 
-export function drawChart({ rate, rows }: FirstRead): string {
+export function drawChart({ rate, jobs, standbys, rows }: FirstRead): string {
   const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
   const mitigations = [...new Set(rows.map(({ mitigation }) => mitigation))]
   const groupHeight = lags.length * STEP + GROUP_GAP
   const topOf = (mitigation: string): number => TOP + mitigations.indexOf(mitigation) * groupHeight
   const height = TOP + mitigations.length * groupHeight + MARGIN / 2
   const title = 'The first read with a new token'
+  const setup = `Each bar has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}.`
   const drawPanel = ({ title: heading, x, width, valueOf, labelOf }: Panel): readonly string[] => {
     const longest = Math.max(...rows.map((row) => valueOf(row) ?? 0))
     const bars = rows.map((row) => {
@@ -92,13 +96,16 @@ export function drawChart({ rate, rows }: FirstRead): string {
     `@media (prefers-color-scheme:dark){${writeColors(DARK, lags.length)}}</style>`,
     `<rect width="${WIDTH}" height="${height}" rx="6" class="page"/>`,
     drawText(MARGIN, 28, 'title', title),
-    drawText(MARGIN, 47, 'label', `A job creates a token and reads with it. ${rounded(rate)} jobs start each second.`),
+    drawText(MARGIN, 47, 'label', `A job creates a token and reads with it. ${setup}`),
     drawText(
       MARGIN,
       65,
       'label',
       'Measured on a live cluster of fourtwelve. These are not the figures of a real Vault.',
     ),
+    ...(rows.some(({ isOverloaded }) => isOverloaded)
+      ? [drawText(WARNING_X, 28, 'failed', 'The machine was overloaded, so these figures are not valid.')]
+      : []),
     drawText(MARGIN, 88, 'label', 'Lag'),
     ...lags.map((lagMs, at) => {
       const x = MARGIN + 36 + at * LEGEND_STEP

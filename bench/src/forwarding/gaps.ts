@@ -13,13 +13,13 @@ export function isGap({ p50Ms: live }: JobFigures, { p50Ms: simulated }: JobFigu
 }
 
 const RACE =
-  'The read races with the message that tells the standby of the commit. In the simulation the read wins, because ' +
-  `a client has no delay by default and that message takes ${DISTANT_CLIENT_MS} ms. Live, the message mostly wins. ` +
-  `It also wins in a simulation that gives the client the same delay (network.client: ${DISTANT_CLIENT_MS}ms).`
+  'The read races with the message that tells the standby of the commit, and gets a 412 if it arrives first. ' +
+  `In the simulation it does, because a client has no delay by default and that message takes ${DISTANT_CLIENT_MS} ms. ` +
+  `Live, the read is mostly later, as it is in a simulation with network.client: ${DISTANT_CLIENT_MS}ms.`
 const WORK =
-  'Live jobs take longer although most do not get more 412s. They also wait for timers and for a processor, which the simulation ' +
-  'does not model.'
-const UNKNOWN = 'The benchmark found no cause. Measure again on a quiet machine.'
+  'Live jobs also wait for timers and for a processor, which the simulation does not model. ' +
+  'This adds time, but mostly no 412s.'
+const UNKNOWN = 'The figures do not show why these two times differ. Measure again on a quiet machine.'
 
 /** Returns the causes, or none if the two agree. */
 export function explainGap(row: FirstReadRow): readonly string[] {

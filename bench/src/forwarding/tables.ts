@@ -66,7 +66,7 @@ export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width
       'The first read with a new token, on a live cluster of fourtwelve. A job creates a token and reads with it. ' +
       `Each row has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}. ` +
       'Times are in ms, and "never" means that too many jobs failed. "sim" is the p50 of the same jobs in a ' +
-      "simulation. The 412s and the active node's CPU time are averages for one job.",
+      "simulation, with the letter of a note if the two differ. The 412s and the active node's CPU time are averages for one job.",
     columns: {
       '': ({ mitigation }) => mitigation,
       p50: ({ p50Ms }) => formatJobTime(p50Ms),
