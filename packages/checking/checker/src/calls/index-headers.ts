@@ -39,6 +39,8 @@ export interface IssuedIndex {
   readonly replicated: number
   readonly call: CallRecord
   readonly reply: ReplyRecord
+  /** The first reply with this value since the log was renumbered. Null if it never was. */
+  readonly firstReply: ReplyRecord | null
   /** How often the log had been renumbered by then. */
   readonly renumberings: number
 }
@@ -86,7 +88,8 @@ export class IssuedIndexes {
   /** A reply has this value. */
   add(value: string, call: CallRecord, reply: ReplyRecord): void {
     const { local, replicated } = this.#read(value) ?? UNREADABLE
-    const issued = { value, local, replicated, call, reply, renumberings: this.#renumberings }
+    const firstReply = this.#renumberings === 0 ? null : (this.#findFirstReply(value) ?? reply)
+    const issued = { value, local, replicated, call, reply, firstReply, renumberings: this.#renumberings }
     if (local === null) this.#others.set(value, issued)
     else {
       const before = this.#ring[local & (RING - 1)]
@@ -96,6 +99,11 @@ export class IssuedIndexes {
     this.#lastQuery = value
     this.#lastFound = issued
     this.#ofSession.set({ issued, rounds: this.#others.rounds })
+  }
+
+  #findFirstReply(value: string): ReplyRecord | null {
+    const earlier = this.find(value)
+    return earlier !== undefined && this.isCurrent(earlier) ? earlier.firstReply : null
   }
 
   /** The log is renumbered. */

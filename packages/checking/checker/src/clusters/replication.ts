@@ -7,6 +7,7 @@
 
 import type { CallRecord, HistoryRecord } from '@fourtwelve/protocol'
 import type { IssuedIndex, IssuedIndexes } from '../calls/index-headers.ts'
+import { LruMap } from '../memory/lru-map.ts'
 import type { TokenOrigin, TokenOrigins } from '../tokens/origins.ts'
 import { PrimaryPositions } from './primary-positions.ts'
 
@@ -14,6 +15,8 @@ export const PROMOTE = 'sys/replication/performance/secondary/promote'
 export const DEMOTE = 'sys/replication/performance/primary/demote'
 export const CHANGES_ROLE: RegExp = /^sys\/replication\/performance\/(?:secondary\/|primary\/demote)/
 const FILTERS_PATHS = /^sys\/replication\/performance\/primary\/paths-filter\//
+/** Requests for another role that may be open at once. */
+const ROLE_CALLS_MAX = 1024
 
 /** What is known of another cluster: its `RunFacts`. */
 interface OtherCluster {
@@ -34,6 +37,10 @@ export class Replication<Facts extends OtherCluster> {
   #primary: Facts | null = null
   #mayHaveNewRole = false
   #mayBeFiltered = false
+  /** The paths of requests for another role, by their ids. */
+  readonly #roleCalls = new LruMap<number, string>(ROLE_CALLS_MAX)
+  /** The last entry of this cluster that such a request wrote. */
+  #roleEntry: { readonly index: number; readonly isPromotion: boolean } | null = null
 
   /** `primary`: of two clusters, always the other one: this is what it copies if it copies anything. */
   connect(others: readonly Facts[], primary: Facts | null): void {
@@ -45,12 +52,31 @@ export class Replication<Facts extends OtherCluster> {
     if (this.#others.length === 0) return
     if (record.kind === 'call') this.#observeCall(record)
     else this.positions.observe(record)
+    if (this.#mayHaveNewRole) this.#observeRole(record)
   }
 
   #observeCall(call: CallRecord): void {
     if (!call.path.startsWith('sys/replication/')) return
-    this.#mayHaveNewRole ||= CHANGES_ROLE.test(call.path)
     this.#mayBeFiltered ||= FILTERS_PATHS.test(call.path)
+    if (!CHANGES_ROLE.test(call.path)) return
+    this.#mayHaveNewRole = true
+    this.#roleCalls.set(call.id, call.path)
+  }
+
+  /** Only the reply proves a promotion, because a refused request may write, too: it uses up its token. */
+  #observeRole(record: HistoryRecord): void {
+    if (record.kind === 'renumber') this.#roleEntry = null
+    if (record.kind === 'entry' && this.#roleCalls.get(Number(record.request)) !== undefined)
+      this.#roleEntry = { index: record.index, isPromotion: false }
+    if (record.kind !== 'reply' || record.status < 200 || record.status >= 300 || this.#roleEntry === null) return
+    const { index } = this.#roleEntry
+    if (record.lastWritten === index && this.#roleCalls.get(record.id) === PROMOTE)
+      this.#roleEntry = { index, isPromotion: true }
+  }
+
+  /** Whether a node that had applied `applied` certainly belonged to a promoted cluster. */
+  isPromotedAt(applied: number | undefined): boolean {
+    return this.#roleEntry?.isPromotion === true && applied !== undefined && applied >= this.#roleEntry.index
   }
 
   /** Whether the history has other clusters. */

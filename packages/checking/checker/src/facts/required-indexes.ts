@@ -15,8 +15,9 @@ function stateOf(value: string, applied: number | undefined, facts: RunFacts): V
   const required = requiredOfPrimary(value, facts)
   if (required === null) {
     const inLog = stateInLog(value, applied, facts)
-    // After a promotion or a restore, a node may still compare the value with its copy of the primary's log.
-    return inLog === 'ignored' && facts.replication.indexOfOther(value) !== undefined ? 'unknown' : inLog
+    if (inLog !== 'ignored' || facts.replication.isPromotedAt(applied)) return inLog
+    // Until it applies a promotion, a node compares the value with its copy of the primary's log, even a restored one.
+    return facts.replication.indexOfOther(value) === undefined ? 'ignored' : 'unknown'
   }
   if (required === 'foreign') return facts.ignoresBadIndexes ? 'ignored' : 'unmet'
   const state = facts.indexes.find(value) === undefined ? 'met' : stateInLog(value, applied, facts)

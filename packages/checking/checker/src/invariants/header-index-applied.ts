@@ -30,8 +30,8 @@ function check(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResu
   for (const value of call.index) {
     const issued = facts.indexes.find(value)
     if (issued === undefined || issued.local === null || !facts.indexes.isCurrent(issued)) continue
-    // The client had it before this reply, so it may be the same value from before the log was renumbered.
-    if (issued.renumberings > 0 && (issued.call === call || issued.reply.t > call.t)) continue
+    // A client that had the value before the renumbered log issued it has it from the old log.
+    if (issued.firstReply !== null && (issued.firstReply === reply || issued.firstReply.t > call.t)) continue
     known++
     if (issued.local <= applied) met++
     else unmet ??= issued

@@ -63,6 +63,17 @@ describe('header-index-applied', () => {
     expectViolated([...history.slice(0, -2), ...issuedAgain, ...history.slice(-2)])
   })
 
+  test('after a restore, ignores only a value that the client had before it was issued again', () => {
+    const restored = [run(), ...indexReturned(1, 3100, I412), renumber(3110, 'restore', 1), ...bootstrap(3110, 16)]
+    const [before, meanwhile] = [indexReturned(8, 3112, I412), indexReturned(9, 3125, I412)]
+    const sent = call(2, 3120, N2, { index: [I412] })
+    const [stale, echoing] = [reply(2, 3140, 200, N2, 409), reply(2, 3140, 200, N2, 409, { index: I412 })]
+    expectNotExercised([...restored, sent, ...meanwhile, stale])
+    expectNotExercised([...restored, sent, echoing])
+    expectViolated([...restored, ...before, sent, ...meanwhile, stale])
+    expectViolated([...restored, ...before, sent, echoing])
+  })
+
   test('checks every one of several values', () => {
     const index = [indexValue(3), I412, indexValue(5)]
     const issued = [...indexReturned(10, 1, indexValue(3)), ...indexReturned(11, 2, indexValue(5))]
