@@ -10,12 +10,13 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test } from 'vitest'
+import { IS_LONG } from './random-runs.ts'
 
 const ROOT = new URL('..', import.meta.url).pathname
 const FILES = [
   'README.md',
   'docs/tutorial.md',
-  'docs/mitigations.md',
+  ...(IS_LONG ? ['docs/mitigations.md'] : []),
   'docs/412.md',
   'docs/live-cluster.md',
   'docs/scenarios.md',

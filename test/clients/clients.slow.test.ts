@@ -5,7 +5,7 @@
 
 import type { TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { IS_LONG } from '../random-runs.ts'
+import { sampleRows } from '../random-runs.ts'
 import { shouldSkip } from '../skip.ts'
 import { build, BUILD_MS_MAX, CLIENTS, runEveryday, whyNot } from './clients.ts'
 import { ACTIVE, clusterForClients, STANDBY } from './cluster-for-clients.ts'
@@ -36,16 +36,14 @@ describe.each(clients)('$name', (client) => {
   describe.skipIf(shouldSkip(client.skipped))(`in ${client.language}`, () => {
     beforeAll(() => build(client), BUILD_MS_MAX)
 
-    test.each([
-      [ACTIVE, '0ms'],
-      [STANDBY, '400ms'],
-      ...(IS_LONG
-        ? [
-            [STANDBY, '0ms'],
-            [ACTIVE, '400ms'],
-          ]
-        : []),
-    ])('logs in, creates tokens, writes, reads, lists, renews and revokes on %s at a lag of %s', async (node, lag) => {
+    test.each(
+      sampleRows(4, [
+        [STANDBY, '400ms'],
+        [STANDBY, '0ms'],
+        [ACTIVE, '400ms'],
+        [ACTIVE, '0ms'],
+      ]),
+    )('logs in, creates tokens, writes, reads, lists, renews and revokes on %s at a lag of %s', async (node, lag) => {
       const token = await cluster.reset()
       await cluster.waitUntilApplied(STANDBY)
       await cluster.lag('all', lag)

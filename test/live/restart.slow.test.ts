@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { activeNode, agree } from './agree.ts'
-import { runs, sampleRows } from '../random-runs.ts'
+import { IS_LONG, runs, sampleRows } from '../random-runs.ts'
 import { readDisks } from './read-disks.ts'
 import { killServedProcesses, startServing, type Entry, type Ready, type ServedProcess } from './served-process.ts'
 import { missingOn, nothingAcknowledged, writeLoad, type Acknowledged } from './write-load.ts'
@@ -114,23 +114,24 @@ test.each(sampleRows(3, rows))(
   (ROUNDS + 3) * KILL_MS_MAX,
 )
 
-test('a process that is killed in its first start leaves a folder that the next one can use', async () => {
-  const chance = createRandomStreams(SEED).stream('first starts')
-  for (let round = 0; round < FIRST_STARTS; round++) {
-    const data = join(folder, `first ${round}`)
-    const unready = startServing('fourtwelve serve', data, 'durable')
-    await sleep(START_MS_MAX * ((round + chance.unit()) / FIRST_STARTS))
-    await unready.end('SIGKILL')
-    const next = startServing('fourtwelve serve', data, 'durable')
-    const known = nothingAcknowledged()
-    const ready = await next.ready
-    const load = writeLoad(clientsOf(ready), known)
-    await sleep(100)
-    await load.stop()
-    await nothingIsLost(ready, known, known.tokens)
-    await next.end('SIGKILL')
-  }
-})
+if (IS_LONG)
+  test('a process that is killed in its first start leaves a folder that the next one can use', async () => {
+    const chance = createRandomStreams(SEED).stream('first starts')
+    for (let round = 0; round < FIRST_STARTS; round++) {
+      const data = join(folder, `first ${round}`)
+      const unready = startServing('fourtwelve serve', data, 'durable')
+      await sleep(START_MS_MAX * ((round + chance.unit()) / FIRST_STARTS))
+      await unready.end('SIGKILL')
+      const next = startServing('fourtwelve serve', data, 'durable')
+      const known = nothingAcknowledged()
+      const ready = await next.ready
+      const load = writeLoad(clientsOf(ready), known)
+      await sleep(100)
+      await load.stop()
+      await nothingIsLost(ready, known, known.tokens)
+      await next.end('SIGKILL')
+    }
+  })
 
 test.each(sampleRows(2, ['durable', 'nosync'] as const))(
   'a thread that is killed at any moment loses no acknowledged write: %s',

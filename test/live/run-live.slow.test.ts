@@ -10,8 +10,8 @@ const COMMAND = new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.me
 const FOLDER = new URL('../../scenarios/', import.meta.url).pathname
 const needsExactTimes = (name: string): boolean =>
   /^runtime: simulation\b/m.test(readFileSync(join(FOLDER, name), 'utf8'))
-/** One scenario for each mechanism, such as forwarding, snapshots, elections and a second cluster. */
-const IN_CI = ['01', '02', '03', '15', '24', '25', '43']
+/** One scenario for each mechanism, such as forwarding, elections and a second cluster. */
+const IN_CI = ['01', '02', '03', '15', '24', '43']
 const files = readdirSync(FOLDER).filter(
   (name) => name.endsWith('.yaml') && !needsExactTimes(name) && (IS_LONG || IN_CI.includes(name.slice(0, 2))),
 )

@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
-import { sampleRows } from '../random-runs.ts'
+import { IS_LONG, sampleRows } from '../random-runs.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const PAGE = 'page.html'
@@ -62,31 +62,32 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
     expect(problems).toEqual([])
   })
 
-  it('comes first in a report, which folds most rows and stays small', async () => {
-    const { page, out, problems } = await open('compare', '--runs', '1', '--json', '--report', PAGE)
-    const { rows, recommendation } = JSON.parse(out) as ComparisonJson
-    const text = await page.locator('main').innerText()
-    expect(text).toMatch(
-      /^Recommended: active-only.*\(tested .*Price:.*well-known clients.*today.*none of 100.*more mitigations.*Assumptions/s,
-    )
-    expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
-      recommendation?.code.map((lines) => lines.text),
-    )
-    expect(await page.locator('.group .title').count()).toBe(7)
-    expect(await badLabels(page)).toEqual([])
-    expect(await accessibilityProblems(page)).toEqual([])
-    await page.getByText('more mitigations').click()
-    await page.locator('.others .loom').first().waitFor()
-    expect(await page.locator('.group .title').count()).toBe(rows.length)
-    expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
-    expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
-    await page.getByRole('button', { name: 'How to apply it, and its price' }).nth(1).click()
-    await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
-    const html = readFileSync(path, 'utf8')
-    expect(gzipSync(html).length).toBeLessThan(450_000)
-    expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="loom')))).length).toBeLessThan(60_000)
-    expect(problems).toEqual([])
-  })
+  if (IS_LONG)
+    it('comes first in a report, which folds most rows and stays small', async () => {
+      const { page, out, problems } = await open('compare', '--runs', '1', '--json', '--report', PAGE)
+      const { rows, recommendation } = JSON.parse(out) as ComparisonJson
+      const text = await page.locator('main').innerText()
+      expect(text).toMatch(
+        /^Recommended: active-only.*\(tested .*Price:.*well-known clients.*today.*none of 100.*more mitigations.*Assumptions/s,
+      )
+      expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
+        recommendation?.code.map((lines) => lines.text),
+      )
+      expect(await page.locator('.group .title').count()).toBe(7)
+      expect(await badLabels(page)).toEqual([])
+      expect(await accessibilityProblems(page)).toEqual([])
+      await page.getByText('more mitigations').click()
+      await page.locator('.others .loom').first().waitFor()
+      expect(await page.locator('.group .title').count()).toBe(rows.length)
+      expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
+      expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
+      await page.getByRole('button', { name: 'How to apply it, and its price' }).nth(1).click()
+      await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
+      const html = readFileSync(path, 'utf8')
+      expect(gzipSync(html).length).toBeLessThan(450_000)
+      expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="loom')))).length).toBeLessThan(60_000)
+      expect(problems).toEqual([])
+    })
 
   it('begins with the objection of the log, and has the table of the clients', async () => {
     const { page, out, problems } = await open('compare', 'logged.yaml', '--only', 'none,active-only', '--report', PAGE)

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { IS_LONG } from '../random-runs.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const COMMAND = fileURLToPath(new URL('../../node_modules/.bin/fourtwelve', import.meta.url))
@@ -82,25 +83,26 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
     expect(button.x + button.width).toBeLessThanOrEqual(table.x + table.width + 1)
   })
 
-  test('saves a history that opens as a report', async () => {
-    // A report opens at its first problem, which on the shared cluster is that of another test.
-    const own = await startCluster({ standbys: 1 })
-    onTestFinished(() => own.stop())
-    await fetch(`${own.addresses[0]}/v1/secret/data/saved`, { headers: { 'X-Vault-Token': own.token } })
-    const { page } = await openPage(browser, own.controlAddress)
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByRole('link', { name: 'Save history' }).click(),
-    ])
-    // The browser removes this directory when it closes.
-    const history = await download.path()
-    await promisify(execFile)(COMMAND, ['check', history, '--report', `${history}.html`])
-    const report = await openPage(browser, pathToFileURL(`${history}.html`).href)
-    expect(await report.page.locator('.requests').innerText()).toContain('GET secret/data/saved')
-    expect(await badLabels(report.page)).toEqual([])
-    expect(await accessibilityProblems(report.page)).toEqual([])
-    expect(report.problems).toEqual([])
-  })
+  if (IS_LONG)
+    test('saves a history that opens as a report', async () => {
+      // A report opens at its first problem, which on the shared cluster is that of another test.
+      const own = await startCluster({ standbys: 1 })
+      onTestFinished(() => own.stop())
+      await fetch(`${own.addresses[0]}/v1/secret/data/saved`, { headers: { 'X-Vault-Token': own.token } })
+      const { page } = await openPage(browser, own.controlAddress)
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('link', { name: 'Save history' }).click(),
+      ])
+      // The browser removes this directory when it closes.
+      const history = await download.path()
+      await promisify(execFile)(COMMAND, ['check', history, '--report', `${history}.html`])
+      const report = await openPage(browser, pathToFileURL(`${history}.html`).href)
+      expect(await report.page.locator('.requests').innerText()).toContain('GET secret/data/saved')
+      expect(await badLabels(report.page)).toEqual([])
+      expect(await accessibilityProblems(report.page)).toEqual([])
+      expect(report.problems).toEqual([])
+    })
 
   test('says that the connection is lost', async () => {
     const other = await startCluster({ standbys: 1 })

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { IS_LONG } from '../../../test/random-runs.ts'
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { command } from './memory-io.ts'
 import { startIn } from './start-process.ts'
@@ -101,18 +102,19 @@ describe('fuzz', () => {
 })
 
 describe('fuzz --seeds', () => {
-  it('continues after the seeds that were saved', () => {
-    const seeds = ['fuzz', '--seeds', '1..3', '--save', 'saved.json', '--json']
-    const whole = JSON.parse(start(...seeds).out)
-    const saved = { ...whole, finished: false, scenarios: 2, events: 1_000_000 }
-    writeFileSync(join(folder, 'saved.json'), JSON.stringify(saved))
-    const continued = JSON.parse(start(...seeds).out)
-    expect(continued).toMatchObject({ finished: true, scenarios: 3 })
-    // Those of the third seed alone are added.
-    expect(continued.events).toBeGreaterThan(1_000_000)
-    expect(continued.events).toBeLessThan(1_000_000 + whole.events)
-    expect(start(...seeds, '--shard', '1/2').err).toContain('saved.json has another result')
-  })
+  if (IS_LONG)
+    it('continues after the seeds that were saved', () => {
+      const seeds = ['fuzz', '--seeds', '1..3', '--save', 'saved.json', '--json']
+      const whole = JSON.parse(start(...seeds).out)
+      const saved = { ...whole, finished: false, scenarios: 2, events: 1_000_000 }
+      writeFileSync(join(folder, 'saved.json'), JSON.stringify(saved))
+      const continued = JSON.parse(start(...seeds).out)
+      expect(continued).toMatchObject({ finished: true, scenarios: 3 })
+      // Those of the third seed alone are added.
+      expect(continued.events).toBeGreaterThan(1_000_000)
+      expect(continued.events).toBeLessThan(1_000_000 + whole.events)
+      expect(start(...seeds, '--shard', '1/2').err).toContain('saved.json has another result')
+    })
 
   it('has the lowest seed of all parts as its finding', async () => {
     const files = { 'a.json': part(1, [7, 9]), 'b.json': part(2, [4]) }

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { sampleRows } from '../../../test/random-runs.ts'
 import { command } from './memory-io.ts'
 import { startIn } from './start-process.ts'
 
@@ -34,7 +35,7 @@ test('the help and the manual have examples', () => {
   expect(examples.size).toBeGreaterThan(0)
 })
 
-test.each([...examples])('exec %s', (flags) => {
+test.each(sampleRows(2, [...examples]))('exec %s', (flags) => {
   const run = (attempts) =>
     startIn('.')(
       'exec',

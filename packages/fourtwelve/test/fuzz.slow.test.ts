@@ -104,24 +104,25 @@ describe('mutants', () => {
       expect(out).toContain('caught 1 of 1 mutants')
     })
 
-  it('catches mutants by their invariants, and finds no violations in the baseline', () => {
-    const only = ['apply-out-of-order', 'mac-not-checked', 'dirty-read']
-    const { code, out } = start(
-      'mutants',
-      '--seeds',
-      '40',
-      '--baseline-seeds',
-      '20',
-      '--only',
-      only.join(','),
-      '--json',
-    )
-    expect(code).toBe(0)
-    const result = JSON.parse(out)
-    expect(result).toMatchObject({ caught: 3, of: 3, baseline: { caught: false }, baseline_seeds: 20 })
-    expect(result.mutants.map(({ name }: { name: string }) => name)).toEqual(only)
-    for (const { violated, caught_by } of result.mutants) expect(violated).toContain(caught_by)
-  })
+  if (IS_LONG)
+    it('catches mutants by their invariants, and finds no violations in the baseline', () => {
+      const only = ['apply-out-of-order', 'mac-not-checked', 'dirty-read']
+      const { code, out } = start(
+        'mutants',
+        '--seeds',
+        '40',
+        '--baseline-seeds',
+        '20',
+        '--only',
+        only.join(','),
+        '--json',
+      )
+      expect(code).toBe(0)
+      const result = JSON.parse(out)
+      expect(result).toMatchObject({ caught: 3, of: 3, baseline: { caught: false }, baseline_seeds: 20 })
+      expect(result.mutants.map(({ name }: { name: string }) => name)).toEqual(only)
+      for (const { violated, caught_by } of result.mutants) expect(violated).toContain(caught_by)
+    })
 
   if (IS_LONG)
     it('prints the file of each scenario', () => {

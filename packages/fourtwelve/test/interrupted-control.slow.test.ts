@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, describe, expect, test } from 'vitest'
+import { IS_LONG } from '../../../test/random-runs.ts'
 import { createToken, tokenStatus } from './vault-calls.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-interrupted-'))
@@ -46,33 +47,34 @@ describe('a node that exits', () => {
   })
 })
 
-describe('a reset that cannot restart a node', () => {
-  test('reports the node, and keeps later writes', async () => {
-    const options = { standbys: 2, lag: '0s', dataDir: join(folder, 'data'), rootToken: 'root' }
-    let token = ''
-    const first: TestCluster = await startCluster(options)
-    try {
-      await first.hold('n1')
-      await first.kill('n2')
-      const other = await listen(first.address('n2'))
-      await expect(first.reset()).rejects.toThrow(/done, but these nodes did not start: n2 \(.*EADDRINUSE/)
-      expect(await first.status()).toMatchObject({
-        nodes: [{ running: true }, { running: true }, { running: false }],
-        links: [{ held: false }, { held: false }],
-      })
-      const history = await first.history()
-      expect(history[0]).toMatchObject({ kind: 'run', cluster: (await first.status())['cluster_id'] })
-      token = await createToken(first.address('n0'), 'root')
-      await new Promise((closed) => other.close(closed))
-    } finally {
-      await first.stop()
-    }
-    const second = await startCluster(options)
-    try {
-      await second.waitUntilApplied('n2')
-      for (const address of second.addresses) expect(await tokenStatus(address, token)).toBe(200)
-    } finally {
-      await second.stop()
-    }
+if (IS_LONG)
+  describe('a reset that cannot restart a node', () => {
+    test('reports the node, and keeps later writes', async () => {
+      const options = { standbys: 2, lag: '0s', dataDir: join(folder, 'data'), rootToken: 'root' }
+      let token = ''
+      const first: TestCluster = await startCluster(options)
+      try {
+        await first.hold('n1')
+        await first.kill('n2')
+        const other = await listen(first.address('n2'))
+        await expect(first.reset()).rejects.toThrow(/done, but these nodes did not start: n2 \(.*EADDRINUSE/)
+        expect(await first.status()).toMatchObject({
+          nodes: [{ running: true }, { running: true }, { running: false }],
+          links: [{ held: false }, { held: false }],
+        })
+        const history = await first.history()
+        expect(history[0]).toMatchObject({ kind: 'run', cluster: (await first.status())['cluster_id'] })
+        token = await createToken(first.address('n0'), 'root')
+        await new Promise((closed) => other.close(closed))
+      } finally {
+        await first.stop()
+      }
+      const second = await startCluster(options)
+      try {
+        await second.waitUntilApplied('n2')
+        for (const address of second.addresses) expect(await tokenStatus(address, token)).toBe(200)
+      } finally {
+        await second.stop()
+      }
+    })
   })
-})

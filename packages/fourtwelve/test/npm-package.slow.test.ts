@@ -68,11 +68,13 @@ describe.each(IS_LONG ? ['20.19', '22', '24'] : ['24'])('on Node.js %s', { timeo
     expect(code).toBe(0)
   })
 
-  test.each([
-    ['npx vitest run property.test.js', /Tests +1 failed \| 1 passed/],
-    ['npx jest --testMatch "**/property.test.cjs"', /Tests: +1 failed, 1 passed/],
-    ['node --test property.test.mjs', /pass 1\n.*fail 1$/m],
-  ])('the property test passes, and fails for a client without retries: %s', async (line, expected) => {
+  test.each(
+    sampleRows(3, [
+      ['npx vitest run property.test.js', /Tests +1 failed \| 1 passed/],
+      ['npx jest --testMatch "**/property.test.cjs"', /Tests: +1 failed, 1 passed/],
+      ['node --test property.test.mjs', /pass 1\n.*fail 1$/m],
+    ]),
+  )('the property test passes, and fails for a client without retries: %s', async (line, expected) => {
     const { out } = await run(line, path)
     expect(out).toMatch(expected)
     expect(out).toContain('{"lag":"1ms","route":[],"faults":[]}')
@@ -176,7 +178,11 @@ anyConditions({ faults: ['crush'] })
 anyConditions().map(({ lags }) => lags)
 `
   for (const name of ['property.mts', 'property.cts']) writeFileSync(join(folder, name), property)
-  for (const kind of ['--module nodenext', '--module node16', '--module esnext --moduleResolution bundler']) {
+  for (const kind of sampleRows(3, [
+    '--module nodenext',
+    '--module node16',
+    '--module esnext --moduleResolution bundler',
+  ])) {
     const line = `npx tsc --noEmit --strict --skipLibCheck false --target es2022 ${kind} *.mts *.cts`
     expect(await run(line)).toEqual({ code: 0, out: '' })
   }
@@ -217,19 +223,20 @@ const readExample = (name: string): string => readFileSync(new URL(`../examples/
 /** The command at the top of an example. */
 const commandIn = (name: string): string => /npx fourtwelve exec [^"\n]+/.exec(readExample(name))?.[0] ?? ''
 
-test.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))(
-  'pytest with hvac, with the command of the GitHub Actions workflow',
-  options,
-  async () => {
-    await run(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${CLIENTS}python/requirements.txt`)
-    copyExample('test_vault.py')
-    const { jobs } = parse(readExample('github-actions.yaml')) as {
-      readonly jobs: { readonly test: { readonly steps: readonly { readonly run?: string }[] } }
-    }
-    for (const line of sampleRows(2, [jobs.test.steps.at(-1)?.run ?? '', commandIn('test_vault.py')]))
-      expect((await run(line, [join(folder, 'venv/bin')])).out).toMatch(/^=+ 2 passed in /m)
-  },
-)
+if (IS_LONG)
+  test.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))(
+    'pytest with hvac, with the command of the GitHub Actions workflow',
+    options,
+    async () => {
+      await run(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${CLIENTS}python/requirements.txt`)
+      copyExample('test_vault.py')
+      const { jobs } = parse(readExample('github-actions.yaml')) as {
+        readonly jobs: { readonly test: { readonly steps: readonly { readonly run?: string }[] } }
+      }
+      for (const line of [jobs.test.steps.at(-1)?.run ?? '', commandIn('test_vault.py')])
+        expect((await run(line, [join(folder, 'venv/bin')])).out).toMatch(/^=+ 2 passed in /m)
+    },
+  )
 
 test.skipIf(lacks('go', 'version'))('go test with the client of HashiCorp', options, async () => {
   mkdirSync(join(folder, 'go'))
@@ -297,14 +304,15 @@ test('the entry point, the options and the health check of the Dockerfile', opti
   expect(code).toBe(0)
 })
 
-test('the workflows install the packed file', options, async () => {
-  const [line, other] = ['github-actions.yaml', 'several-machines.github.yaml'].map(
-    (name) => /npm install .+/.exec(readExample(name))?.[0],
-  )
-  expect(other).toBe(line)
-  // In the root directory, npx can find only the global one.
-  const { out } = await run(
-    `export npm_config_prefix=${folder}/global && ${line} && cd / && npx --offline fourtwelve --version`,
-  )
-  expect(out).toMatch(/^\d+\.\d+\.\d+$/m)
-})
+if (IS_LONG)
+  test('the workflows install the packed file', options, async () => {
+    const [line, other] = ['github-actions.yaml', 'several-machines.github.yaml'].map(
+      (name) => /npm install .+/.exec(readExample(name))?.[0],
+    )
+    expect(other).toBe(line)
+    // In the root directory, npx can find only the global one.
+    const { out } = await run(
+      `export npm_config_prefix=${folder}/global && ${line} && cd / && npx --offline fourtwelve --version`,
+    )
+    expect(out).toMatch(/^\d+\.\d+\.\d+$/m)
+  })

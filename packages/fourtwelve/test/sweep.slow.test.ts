@@ -39,19 +39,20 @@ describe('sweep', () => {
       expect(half?.lag_ms).toBeCloseTo(18_750, -3)
     })
 
-  it('has a curve for each combination of the other axes', async () => {
-    const sweep = json(await command(['sweep', ...SMALL, '--over', 'standbys=1,2', '--json']))
-    expect(sweep.points.map(({ lag_ms: lag, standbys }) => [standbys, lag])).toEqual([
-      [1, 100],
-      [1, 2000],
-      [1, 3000],
-      [2, 100],
-      [2, 2000],
-      [2, 3000],
-    ])
-    for (const { rows } of sweep.points)
-      expect(rows.map(({ mitigation }) => mitigation)).toEqual(['none', 'go', 'batch'])
-  })
+  if (IS_LONG)
+    it('has a curve for each combination of the other axes', async () => {
+      const sweep = json(await command(['sweep', ...SMALL, '--over', 'standbys=1,2', '--json']))
+      expect(sweep.points.map(({ lag_ms: lag, standbys }) => [standbys, lag])).toEqual([
+        [1, 100],
+        [1, 2000],
+        [1, 3000],
+        [2, 100],
+        [2, 2000],
+        [2, 3000],
+      ])
+      for (const { rows } of sweep.points)
+        expect(rows.map(({ mitigation }) => mitigation)).toEqual(['none', 'go', 'batch'])
+    })
 
   it.each([
     [['--over', 'speed=1'], 'Use one of lag=10ms..5s'],

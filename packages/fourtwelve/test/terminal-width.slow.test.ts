@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
+import { IS_LONG } from '../../../test/random-runs.ts'
 import { BIN } from './start-process.ts'
 
 const output = (argv: readonly string[], COLUMNS?: string): string =>
@@ -13,19 +14,20 @@ test('ctl status has 80 columns, or as many as COLUMNS says', () => {
   expect(output(argv, '50')).toMatch(/^node +role +behind +process$/m)
 })
 
-test('a sweep keeps its whole range in 80 columns', () => {
-  const lags = 'lag=100ms,200ms,300ms,400ms,500ms,600ms,700ms,800ms,900ms'
-  const out = output([
-    'sweep',
-    '--over',
-    lags,
-    '--only',
-    'batch+fast-read-your-writes',
-    '--set',
-    'duration=1s',
-    '--jobs',
-    '1',
-  ])
-  expect(out).not.toMatch(/^.{81}/m)
-  expect(out).toMatch(/^jobs that fail +100ms .* 900ms$/m)
-})
+if (IS_LONG)
+  test('a sweep keeps its whole range in 80 columns', () => {
+    const lags = 'lag=100ms,200ms,300ms,400ms,500ms,600ms,700ms,800ms,900ms'
+    const out = output([
+      'sweep',
+      '--over',
+      lags,
+      '--only',
+      'batch+fast-read-your-writes',
+      '--set',
+      'duration=1s',
+      '--jobs',
+      '1',
+    ])
+    expect(out).not.toMatch(/^.{81}/m)
+    expect(out).toMatch(/^jobs that fail +100ms .* 900ms$/m)
+  })

@@ -21,7 +21,7 @@ const stored: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
 const fuzz = (task: Pick<FuzzTask, 'mutant' | 'dialect' | 'first' | 'count' | 'endsAt'>, onRun = () => {}) =>
   runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, onRun)
 
-it.each(sampleRows(4, ALL_MUTANTS))(
+it.each(sampleRows(8, ALL_MUTANTS))(
   '$caughtBy catches $name',
   { timeout: SEEDS * SEED_MS_MAX },
   async ({ name, caughtBy, dialect }) => {

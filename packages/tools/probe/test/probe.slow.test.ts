@@ -8,6 +8,7 @@ import { createServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test, type TestContext } from 'vitest'
+import { IS_LONG } from '../../../../test/random-runs.ts'
 import { BAO, startRealCluster } from '../../../../bench/dist/real-cluster.js'
 import { prepareNodes } from '../../../../bench/dist/write-and-poll.js'
 import { lacks } from '../../../../test/skip.ts'
@@ -89,17 +90,18 @@ describe.concurrent('probe', TIMEOUT, () => {
     expect(await probe(nodes)).toMatchObject({ code: 4, err: expect.stringContaining('refused') })
   })
 
-  test('sees no writes on an idle cluster, unless a standby is stuck behind it', async (context) => {
-    const { cluster, nodes } = await start(context, { replication: { replication_canary_write_interval_seconds: 0 } })
-    await cluster.waitUntilApplied('all')
-    const look = () => startProbe(context, [...nodes, '--duration', '1s', '--json']).ended
-    expect(await look()).toMatchObject({ code: 2, json: { outcome: 'no-writes', lag: null } })
-    await cluster.hold('n2')
-    await call(nodes[0], cluster.token, 'secret/data/a', { data: { a: 'b' } })
-    const { code, json } = await look()
-    expect([code, json.outcome]).toEqual([0, 'never-catches-up'])
-    expect(json.standbys.map(({ state }) => state)).toEqual(['no-writes', 'never-catches-up'])
-  })
+  if (IS_LONG)
+    test('sees no writes on an idle cluster, unless a standby is stuck behind it', async (context) => {
+      const { cluster, nodes } = await start(context, { replication: { replication_canary_write_interval_seconds: 0 } })
+      await cluster.waitUntilApplied('all')
+      const look = () => startProbe(context, [...nodes, '--duration', '1s', '--json']).ended
+      expect(await look()).toMatchObject({ code: 2, json: { outcome: 'no-writes', lag: null } })
+      await cluster.hold('n2')
+      await call(nodes[0], cluster.token, 'secret/data/a', { data: { a: 'b' } })
+      const { code, json } = await look()
+      expect([code, json.outcome]).toEqual([0, 'never-catches-up'])
+      expect(json.standbys.map(({ state }) => state)).toEqual(['no-writes', 'never-catches-up'])
+    })
 
   test('reports a stall apart from the usual lag', async (context) => {
     const { cluster, nodes } = await start(context, {
@@ -168,22 +170,23 @@ describe.concurrent('probe', TIMEOUT, () => {
     expect([text, ...files].filter((output) => output.includes(env.VAULT_TOKEN))).toEqual([])
   })
 
-  test('removes a key of KV 1 in a namespace after its terminal is closed', async (context) => {
-    const { cluster, nodes, env } = await start(context)
-    const team = { 'X-Vault-Namespace': 'team' }
-    await call(nodes[0], cluster.token, 'sys/namespaces/team', {})
-    await call(nodes[0], cluster.token, 'sys/mounts/plain', { type: 'kv' }, team)
-    const list = async () => (await call(nodes[0], cluster.token, 'plain/data?list=true', undefined, team)).status
-    const { child, ended } = startProbe(context, [...nodes, '--write', 'plain/data', ...LONG], {
-      ...env,
-      VAULT_NAMESPACE: 'team',
+  if (IS_LONG)
+    test('removes a key of KV 1 in a namespace after its terminal is closed', async (context) => {
+      const { cluster, nodes, env } = await start(context)
+      const team = { 'X-Vault-Namespace': 'team' }
+      await call(nodes[0], cluster.token, 'sys/namespaces/team', {})
+      await call(nodes[0], cluster.token, 'sys/mounts/plain', { type: 'kv' }, team)
+      const list = async () => (await call(nodes[0], cluster.token, 'plain/data?list=true', undefined, team)).status
+      const { child, ended } = startProbe(context, [...nodes, '--write', 'plain/data', ...LONG], {
+        ...env,
+        VAULT_NAMESPACE: 'team',
+      })
+      child.stderr.destroy()
+      await eventually(async () => expect(await list()).toBe(200))
+      child.kill('SIGHUP')
+      expect((await ended).code).toBe(130)
+      expect(await list()).toBe(404)
     })
-    child.stderr.destroy()
-    await eventually(async () => expect(await list()).toBe(200))
-    child.kill('SIGHUP')
-    expect((await ended).code).toBe(130)
-    expect(await list()).toBe(404)
-  })
 
   test('writes nothing that it could not remove, and nothing outside KV', async (context) => {
     const { nodes, env, createToken } = await start(context)
@@ -204,21 +207,24 @@ describe.concurrent('probe', TIMEOUT, () => {
     expect(listWrites(requests)).toEqual([])
   })
 
-  test('works with --write where sys/leader is blocked, and names a key that it cannot remove', async (context) => {
-    const { nodes, env, listKeys } = await start(context)
-    let hasWritten = false
-    const refuse = ({ method, path }: Seen) => {
-      hasWritten ||= method === 'POST'
-      return path === 'sys/leader' || (hasWritten && method === 'DELETE') ? 403 : null
-    }
-    const addresses = await Promise.all(nodes.map(async (node) => (await watchNode(context, node, { refuse })).address))
-    const [status, written] = await Promise.all(
-      [['--json'], WRITE].map((words) => startProbe(context, [...addresses, ...words, ...SHORT], env).ended),
-    )
-    expect(status).toMatchObject({ code: 2, json: { outcome: 'no-index' } })
-    expect(written).toMatchObject({ code: 1, out: expect.stringMatching(/^The slowest standby lags by/) })
-    expect(written.out).toContain(`vault delete secret/metadata/canary/${(await listKeys())[0]}\n`)
-  })
+  if (IS_LONG)
+    test('works with --write where sys/leader is blocked, and names a key that it cannot remove', async (context) => {
+      const { nodes, env, listKeys } = await start(context)
+      let hasWritten = false
+      const refuse = ({ method, path }: Seen) => {
+        hasWritten ||= method === 'POST'
+        return path === 'sys/leader' || (hasWritten && method === 'DELETE') ? 403 : null
+      }
+      const addresses = await Promise.all(
+        nodes.map(async (node) => (await watchNode(context, node, { refuse })).address),
+      )
+      const [status, written] = await Promise.all(
+        [['--json'], WRITE].map((words) => startProbe(context, [...addresses, ...words, ...SHORT], env).ended),
+      )
+      expect(status).toMatchObject({ code: 2, json: { outcome: 'no-index' } })
+      expect(written).toMatchObject({ code: 1, out: expect.stringMatching(/^The slowest standby lags by/) })
+      expect(written.out).toContain(`vault delete secret/metadata/canary/${(await listKeys())[0]}\n`)
+    })
 
   test('names its key, and keeps the last result, if it fails after a write that may have happened', async (context) => {
     const { nodes, env } = await start(context)
