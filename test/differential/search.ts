@@ -52,7 +52,7 @@ export async function search(servers: Servers, { areas, seed, requests }: Search
   const found = { total: newCounts(), areas: new Map(), operations: new Map(), rows: new Map(), kinds: new Map() }
   for (const sequence of drawSequences(areas, seed)) {
     if (found.total.requests >= requests) break
-    const played = await playWithinSecond(servers, sequence)
+    const played = await playWithoutRaces(servers, sequence)
     for (const name of count(found, played)) await shrinkKind(servers, found.kinds, name)
   }
   return found
@@ -60,17 +60,23 @@ export async function search(servers: Servers, { areas, seed, requests }: Search
 
 const PLAYS_MAX = 4
 
+/** A new database mount of Vault fills its rotation queue in the background, and may queue a new static role twice. */
+const hasLostOwnRace = ({ real }: PlayedStep): boolean =>
+  real.status === 500 && JSON.stringify(real.body).includes('duplicate item')
+
 /**
  * Both servers round times to seconds, so one can say `59m59s` where the other says `1h`. A sequence that differs is
- * played again only if the clock reached a new second meanwhile. The last play counts in any case.
+ * played again only if the clock reached a new second meanwhile, or if Vault raced with itself. The last play counts in
+ * any case.
  */
-async function playWithinSecond(servers: Servers, sequence: Sequence): Promise<readonly PlayedStep[]> {
+async function playWithoutRaces(servers: Servers, sequence: Sequence): Promise<readonly PlayedStep[]> {
   const readSecond = (): number => Math.floor(Date.now() / 1_000)
   for (let plays = 1; ; plays++) {
     const began = readSecond()
     const played = await play(servers, sequence)
     const isSame = played.every(({ differences }) => differences.length === 0)
-    if (isSame || readSecond() === began || plays === PLAYS_MAX) return played
+    const mayHaveRaced = readSecond() !== began || played.some(hasLostOwnRace)
+    if (isSame || !mayHaveRaced || plays === PLAYS_MAX) return played
   }
 }
 
