@@ -4,6 +4,20 @@ export { showControlCharacters } from './control-characters.ts'
 export { systemError, UserError } from './errors.ts'
 export { exactJson } from './exact-json.ts'
 export { readJson, tryJson } from './input/read-json.ts'
+export {
+  choosePaint,
+  countOutOf,
+  formatHint,
+  formatLabeled,
+  formatMark,
+  formatScreen,
+  formatVerdict,
+  formatWarning,
+  joinSections,
+  type Screen,
+  type Section,
+  type Status,
+} from './layout.ts'
 export { shellQuote } from './shell-quote.ts'
 export {
   count,
