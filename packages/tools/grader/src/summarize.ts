@@ -56,6 +56,7 @@ export function summarize(
       name,
       result: verdict.result,
       reason: verdict.reason,
+      differences: [],
       exit_code: run?.ending.code ?? null,
       timed_out: (run?.ending.overrun ?? null) !== null,
       duration_ms: Math.round(one.durationMs),
@@ -78,5 +79,6 @@ export function summarize(
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,
     longest_lag: measureLag(played),
+    warnings: [],
   }
 }

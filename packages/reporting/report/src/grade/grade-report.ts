@@ -54,6 +54,8 @@ export interface GradeReport {
   readonly trials: readonly GradedTrial[]
   /** Null unless `stuck-standby` has shown it. */
   readonly longest_lag: LagSurvived | null
+  /** What the trials could not see of this program. Each warning is one short sentence. */
+  readonly warnings: readonly string[]
 }
 
 export interface LagSurvived {
@@ -66,6 +68,8 @@ export interface GradedTrial {
   readonly name: TrialName
   readonly result: TrialResult
   readonly reason: string
+  /** How the effects of the failed run differ from those of the runs without faults. */
+  readonly differences: readonly GradedDifference[]
   /** The exit code is null if the client was ended before it exited by itself. */
   readonly exit_code: number | null
   readonly timed_out: boolean
@@ -83,6 +87,13 @@ export interface GradedTrial {
   readonly fix: GradeFix | null
   /** The command that runs this trial again. */
   readonly repeat: string
+}
+
+export interface GradedDifference {
+  /** One short sentence that shows the difference. */
+  readonly text: string
+  /** The flag that makes `grade` ignore this difference, such as `--ignore-field attempts`. Null if no flag does. */
+  readonly ignore: string | null
 }
 
 export interface GradedPosition {
