@@ -6,6 +6,7 @@
  */
 
 import { spawnSync } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -19,6 +20,11 @@ export const VAULT: string = process.env['VAULT'] ?? 'vault'
 
 const START_MS_MAX = 60_000
 const POLL_MS = 100
+const PORT_MIN = 20_000
+const PORT_MAX = 32_768
+const PORT_ATTEMPTS_MAX = 100
+
+const givenPorts = new Set<number>()
 
 /** Such as `Vault v1.19.0`; null if the program does not run. */
 export function versionOf(binary: string): string | null {
@@ -219,10 +225,28 @@ ${lines}
   return { address: `http://127.0.0.1:${port}`, hcl }
 }
 
+/**
+ * Returns a free port below the range from which the system gives ports to outgoing connections. A server opens its
+ * cluster port only when it is unsealed, and a port of that range could be taken by then.
+ */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
-  server.close()
-  return typeof address === 'object' && address !== null ? address.port : 0
+  for (let attempt = 0; attempt < PORT_ATTEMPTS_MAX; attempt++) {
+    const port = randomInt(PORT_MIN, PORT_MAX)
+    if (!givenPorts.has(port) && (await canListen(port))) {
+      givenPorts.add(port)
+      return port
+    }
+  }
+  throw new Error(`none of ${PORT_ATTEMPTS_MAX} random ports from ${PORT_MIN} to ${PORT_MAX} is free`)
+}
+
+async function canListen(port: number): Promise<boolean> {
+  const server = createServer().listen(port, '127.0.0.1')
+  try {
+    await once(server, 'listening')
+  } catch {
+    return false
+  }
+  await once(server.close(), 'close')
+  return true
 }
