@@ -106,7 +106,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       load: async () => (await import('./history/command-export.ts')).addExportCommand,
     },
     fuzz: {
-      summary: 'find the smallest lag or fault that breaks a scenario',
+      summary: 'find a lag or fault that breaks a scenario',
       reads: 'scenarios',
       load: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
     },

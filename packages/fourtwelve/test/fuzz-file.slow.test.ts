@@ -182,6 +182,12 @@ it('warns of a pass with the root token', async () => {
   expect([code, err]).toEqual([0, expect.stringContaining('ci uses only the root token')])
 })
 
+it('warns of a pass if a step replaces the drawn lag', async () => {
+  const text = 'steps: [{ lag: 100ms, link: n0->n1 }, { get: sys/mounts, node: n1, expect: 200 }]'
+  const { code, out, err } = await fuzz(text, '--seeds', '1..8')
+  expect([code, out + err]).toEqual([0, expect.stringContaining('warning: The file sets its own lag')])
+})
+
 describe('parts', () => {
   const text = writeJobs('mitigation: go')
   const flags = ['--seeds', '1..3', '--lag', '0s..4s', '--json']

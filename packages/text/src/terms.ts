@@ -2,6 +2,6 @@
 
 export const JOB_TERM = "A job is one client's series of requests."
 
-export const JOB_TERMS: string = `${JOB_TERM} An old value lacks that job's write.`
+export const JOB_TERMS: string = `${JOB_TERM} A stale read misses an earlier write.`
 
 export const HOLD_TERM = 'A standby on hold applies no writes until it is released.'

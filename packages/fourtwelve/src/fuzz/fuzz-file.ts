@@ -3,7 +3,7 @@
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import { findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
+import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
 import { digestOf } from '../shards/part.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
@@ -106,7 +106,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     line.end()
   }
   saved.finish(result)
-  if (result.verdict === 'pass') for (const warning of listRootWarnings(scenario)) io.stderr.write(`${warning}\n`)
+  if (result.verdict === 'pass')
+    for (const warning of [...listLagWarnings(scenario), ...listRootWarnings(scenario)])
+      io.stderr.write(`warning: ${warning}\n`)
   return printFileResult(result, options, io)
 }
 
@@ -129,12 +131,25 @@ async function shrinkSeed(seed: number, task: Pick<FileTask, 'file' | 'bounds' |
   return finding
 }
 
+/** A `lag` step or fault of the file replaces the drawn lag, so a pass says nothing about the drawn one there. */
+function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
+  const planned = [
+    ...steps.flatMap((step) => (step.kind === 'fault' ? [step.fault] : [])),
+    ...faults.flatMap((row) => (row.kind === 'once' ? [row.fault] : row.faults)),
+  ]
+  const [first] = planned.filter(({ kind }) => kind === 'lag')
+  if (first === undefined) return []
+  return [
+    `The file sets its own lag (${describeFault(first, null)}), which replaces the random one. Remove it to test other lags there.`,
+  ]
+}
+
 /** A request without `token` has the root token, which is easy to miss. */
 const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
   clients.flatMap(({ name, flow }) => {
     const kinds = flow.map(({ token }) => token.kind)
     return kinds.includes('root') && !kinds.includes('saved')
-      ? `warning: ${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
+      ? `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
       : []
   })
 
