@@ -21,7 +21,7 @@ const FILES = [
   'docs/412.md',
   'docs/live-cluster.md',
   'docs/scenarios.md',
-  'docs/property-tests.md',
+  'docs/fuzzing.md',
 ]
 /** The commands of one file. */
 const TIMEOUT_MS = 1_800_000
