@@ -1,4 +1,4 @@
-/** Hides what looks like a secret in a command and in its output (docs/grade.md#secrets-in-reports). */
+/** Hides what looks like a secret in a command and in its output (docs/grade-reference.md#secrets-in-reports). */
 
 /** A shell and Markdown take it as it is. */
 const MASK = 'REDACTED'
