@@ -1,4 +1,4 @@
-/** Prepares a grade for the forms that go into tickets and CI (docs/grade.md#secrets-in-reports). */
+/** Prepares a grade for the forms that go into tickets and CI (docs/grade-reference.md#secrets-in-reports). */
 
 import type { GradeReport } from '@fourtwelve/report'
 import type { ServeConfig } from '@fourtwelve/scenario'
@@ -38,6 +38,7 @@ export function maskReport(
     trials: report.trials.map((trial) => ({
       ...trial,
       reason: maskText(trial.reason),
+      untested: trial.untested === null ? null : maskText(trial.untested),
       positions: trial.positions.map((one) => ({ ...one, path: maskText(one.path), reason: maskText(one.reason) })),
       requests: trial.requests.map((one) => ({ ...one, path: maskText(one.path), error: maskText(one.error) })),
       // The page embeds the whole report, so it must not get an output that it does not show.

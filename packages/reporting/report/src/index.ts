@@ -31,6 +31,8 @@ export { gradeMarkdown } from './grade/grade-markdown.ts'
 export {
   LONG_LAG_MS,
   TRIAL_NAMES,
+  type FailureCause,
+  type TrialCoverage,
   TRIALS,
   describeTrial,
   listTrials,

@@ -3,7 +3,53 @@
 import { CLIENT_LINES, PROGRAMS, type ProgramName, type Trouble } from '@fourtwelve/client'
 import { writeSidecarLines } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
-import type { GradeFix, TrialName } from '@fourtwelve/report'
+import type { FailureCause, GradeFix, TrialName } from '@fourtwelve/report'
+import type { Verdict } from './trials/trial.ts'
+import { isHammering } from './trials/verdicts.ts'
+
+type Headings = Readonly<Record<FailureCause, Pick<GradeFix, 'title' | 'note'>>>
+
+const HEADINGS: Headings = {
+  'no-retry': {
+    title: 'Retry 412, 429, 5xx and broken connections, with growing waits',
+    note: 'Retry for 20 s or more, with the same token. After a 5xx, a write may run twice.',
+  },
+  'no-wait': { title: 'Wait longer before each retry, and give up in the end', note: null },
+  'no-index': { title: 'Send the X-Vault-Index of a write with later requests', note: 'Retry them after a 412.' },
+  'new-token-per-retry': {
+    title: 'Keep the same token when you retry',
+    note: 'A lagging standby rejects each new token in turn.',
+  },
+  'repeated-login': { title: 'Do not repeat a login after a 400 or a 403', note: null },
+  'different-effect': {
+    title: 'Leave the same result after a retry as without one',
+    note: 'Use the response of the retry, and do not repeat a step that has succeeded.',
+  },
+  'repeated-write': {
+    title: 'Make a write safe to repeat after a broken connection',
+    note: 'The write may have been executed. Send the same data again, or check first whether it is there.',
+  },
+  'redirect-not-followed': {
+    title: 'Follow or retry a 307, also a second one',
+    note: 'A 307 is not a success: Vault has not executed the request.',
+  },
+}
+
+const OPENBAO_HEADINGS: Headings = {
+  ...HEADINGS,
+  'no-retry': { ...HEADINGS['no-retry'], title: 'Retry 429, 5xx and broken connections, with growing waits' },
+  'no-index': {
+    title: 'Send the highest X-Vault-Index so far with each request',
+    note: 'Add X-Vault-Inconsistent: forward-active-node.',
+  },
+}
+
+export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: DialectName): FailureCause {
+  if (trial === 'bad-login') return 'repeated-login'
+  if (met.some(isHammering)) return 'no-wait'
+  const lacksToken = dialect === 'openbao' && trial === 'new-token' && met.some(({ isWrong }) => isWrong)
+  return cause ?? (lacksToken ? 'no-index' : 'no-retry')
+}
 
 interface Remedy {
   readonly advice: string
@@ -71,19 +117,26 @@ const OPENBAO_REMEDIES: Remedies = {
 /** `failed`: all trials that the client has failed. Vault's lines for own writes retry, too, and replace others. */
 export function findFix(
   trial: TrialName,
+  cause: FailureCause,
   client: ProgramName,
   failed: readonly TrialName[],
   dialect: DialectName,
 ): GradeFix | null {
   if (trial === 'baseline') return null
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
+  const heading = { cause, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
   const { lines, best, fixes = [], baoFixes, proxyFix } = PROGRAMS[client]
   const retry = failed.includes('own-write') ? (best?.index ?? best?.retry) : best?.retry
   const preset = trouble === 'own-write' ? best?.index : trouble && fixes.includes(trouble) ? retry : undefined
   const name = dialect === 'openbao' ? trouble && baoFixes?.[trouble] : preset && lines[preset]?.[0]
-  if (name) return { advice, lines: CLIENT_LINES[name] }
-  if (!isDoneByProxy) return { advice, lines: null }
-  if (proxyFix !== undefined) return { advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines] }
+  if (name) return { ...heading, advice, lines: CLIENT_LINES[name] }
+  if (!isDoneByProxy) return { ...heading, advice, lines: null }
+  if (proxyFix !== undefined)
+    return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines] }
   const unknown = client === 'other' ? ' To see the code for a known client, name it with --client.' : ''
-  return { advice: `${advice} Or let a Vault Proxy do it.${unknown}`, lines: writeSidecarLines('proxy', 'retry') }
+  return {
+    ...heading,
+    advice: `${advice} Or let a Vault Proxy do it.${unknown}`,
+    lines: writeSidecarLines('proxy', 'retry'),
+  }
 }

@@ -3,7 +3,8 @@
 import type { ProgramName } from '@fourtwelve/client'
 import type { GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
 import type { Words } from './client-process.ts'
-import { findFix } from './fixes.ts'
+import { findCoverage } from './coverage.ts'
+import { findCause, findFix } from './fixes.ts'
 import type { Stage } from './gateway/stage.ts'
 import { listPositionResults, listRequests, listWaits, measureLag } from './measure.ts'
 import type { Played } from './play-trial.ts'
@@ -38,10 +39,11 @@ export function summarize(
       options.client ?? (request === undefined ? 'other' : recognizeClient(request, options.words, run?.output ?? ''))
     )
   }
-  const fixFailure = (name: TrialName): GradeFix | null => {
+  const fixFailure = (name: TrialName, { verdict }: Played): GradeFix | null => {
     const sender = findSender(name)
     return findFix(
       name,
+      findCause(name, verdict, stage.dialect.name),
       sender,
       failed.filter((other) => findSender(other) === sender),
       stage.dialect.name,
@@ -56,6 +58,7 @@ export function summarize(
       name,
       result: verdict.result,
       reason: verdict.reason,
+      ...findCoverage(name, one, stage),
       differences: [],
       exit_code: run?.ending.code ?? null,
       timed_out: (run?.ending.overrun ?? null) !== null,
@@ -66,7 +69,7 @@ export function summarize(
       request_count: run?.ending.exchanges.length ?? 0,
       requests: listRequests({ ...one, run }),
       output: run?.output ?? '',
-      fix: verdict.result === 'fail' && verdict.met.length > 0 ? fixFailure(name) : null,
+      fix: verdict.result === 'fail' && verdict.met.length > 0 ? fixFailure(name, one) : null,
       repeat: options.repeat(name),
     }
   })
@@ -74,6 +77,8 @@ export function summarize(
   return {
     dialect: stage.dialect.name,
     failover: stage.isRealFailover ? 'real' : 'quick',
+    strict: false,
+    incomplete: [],
     result: stoppedAt !== null ? 'inconclusive' : failed.length > 0 ? 'fail' : 'pass',
     client: findSender(failed[0] ?? 'baseline'),
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),

@@ -1,4 +1,4 @@
-/** The result of `grade`. It is its JSON, too, so programs depend on these keys (docs/grade.md#json). */
+/** The result of `grade`. It is its JSON, too, so programs depend on these keys (docs/grade-reference.md#json). */
 
 import type { ProgramName } from '@fourtwelve/client'
 import type { Snippet } from '@fourtwelve/comparison'
@@ -38,9 +38,29 @@ export const listTrials = (dialect: DialectName): readonly TrialName[] =>
 
 export type TrialResult = 'pass' | 'fail' | 'not-exercised'
 
+/**
+ * How much of the program a trial has tested. A trial is `not-applicable` if its fault cannot affect the program, and
+ * `partial` if it applies but was not fully tested. A failed trial is `full`, because no further test can change it.
+ */
+export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
+
+/** Why a trial failed. Failures with the same cause have the same title, and one change fixes them all. */
+export type FailureCause =
+  | 'no-retry'
+  | 'no-wait'
+  | 'no-index'
+  | 'new-token-per-retry'
+  | 'repeated-login'
+  | 'different-effect'
+  | 'repeated-write'
+  | 'redirect-not-followed'
+
 export interface GradeReport {
   readonly version: 1
-  /** `inconclusive`: the client could not be judged in the last of `trials`, so the others did not run. */
+  /**
+   * The result is `inconclusive` in two cases. If `incomplete` is empty, the client could not be judged in the last of
+   * `trials`, so the others did not run. Otherwise all trials ran and none failed, but `--strict` was not satisfied.
+   */
   readonly result: 'pass' | 'fail' | 'inconclusive'
   /** As a shell reads it. */
   readonly command: string
@@ -49,6 +69,9 @@ export interface GradeReport {
   /** The program of `--real-server`, if there is one. */
   readonly real_server?: string
   readonly failover: 'quick' | 'real'
+  readonly strict: boolean
+  /** The trials that make a `--strict` grade inconclusive, because they could not test a request. Usually empty. */
+  readonly incomplete: readonly TrialName[]
   /** In the baseline, no request had another token than the root token. */
   readonly only_root_token: boolean
   readonly trials: readonly GradedTrial[]
@@ -68,6 +91,9 @@ export interface GradedTrial {
   readonly name: TrialName
   readonly result: TrialResult
   readonly reason: string
+  readonly coverage: TrialCoverage
+  /** One sentence that says what a `partial` trial has left out. Null for any other coverage. */
+  readonly untested: string | null
   /** How the effects of the failed run differ from those of the runs without faults. */
   readonly differences: readonly GradedDifference[]
   /** The exit code is null if the client was ended before it exited by itself. */
@@ -124,6 +150,12 @@ export interface GradedRequest {
 }
 
 export interface GradeFix {
+  readonly cause: FailureCause
+  /** What to do, as one imperative line of fewer than 65 characters, without a period. */
+  readonly title: string
+  /** A short addition to the title, in whole sentences. It is the same for all failures with this cause. */
+  readonly note: string | null
+  /** The full advice for this trial and this client. */
   readonly advice: string
   /** Null if none are known for this client. */
   readonly lines: Snippet | null

@@ -11,6 +11,8 @@ import { ONLY_STATUS } from './verdicts.ts'
 const ELECTION_MS_MAX = 30_000
 const POLL_INTERVAL_MS = 5
 
+export const TOO_FEW_STANDBYS = 'No other node can become active'
+
 async function waitForSuccessor(stage: Stage): Promise<void> {
   for (const end = performance.now() + ELECTION_MS_MAX; performance.now() < end; await sleep(POLL_INTERVAL_MS))
     if (((await stage.findActive()) ?? stage.first) !== stage.first) return
@@ -22,8 +24,7 @@ const createTrial =
   (standbysNeeded: number, failOver: (stage: Stage, send: Send, isFirst: boolean) => Promise<Exchange>): Trial =>
   (context) => {
     const { stage, positions } = context
-    if (stage.standbys.length < standbysNeeded)
-      return `No other node can become active: use --standbys ${standbysNeeded} or more.`
+    if (stage.standbys.length < standbysNeeded) return `${TOO_FEW_STANDBYS}: use --standbys ${standbysNeeded} or more.`
     return {
       exposed: positions,
       share: stage.isRealFailover ? 'few' : 'all',

@@ -110,7 +110,7 @@ function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
   if (outcome.result !== 'pass' || tokens < 2 || hasOutlastedLag) return outcome
   const [{ key, status }] = attempts
   const reason = `It used ${tokens} new tokens for ${key}, and kept none until the lag was over. Under a steady lag, each gets a ${status}.`
-  return { ...outcome, result: 'fail', reason }
+  return { ...outcome, result: 'fail', reason, cause: 'new-token-per-retry' }
 }
 
 /** No request gets through here, so the client meets the standby with whatever it sends until it gives up. */

@@ -71,7 +71,11 @@ function startRun(context: TrialContext, run: RunContext, standby: NodeId): Tria
       if (write === undefined) return outcome
       if (outcome.result === 'pass') return { ...outcome, reason: 'It read again until it saw its write.' }
       const request = nameRequest(read.key, position.occurrence)
-      return { ...outcome, reason: `It wrote ${write.path}, and ${request} then returned what was there before.` }
+      return {
+        ...outcome,
+        cause: 'no-index',
+        reason: `It wrote ${write.path}, and ${request} then returned what was there before.`,
+      }
     },
   })
 }

@@ -1,7 +1,7 @@
 /** What a trial is: it decides what each request of the client meets, and judges the client afterwards. */
 
 import type { NodeId } from '@fourtwelve/protocol'
-import type { TrialResult } from '@fourtwelve/report'
+import type { FailureCause, TrialResult } from '@fourtwelve/report'
 import type { Arrival, Exchange, Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 
@@ -74,6 +74,8 @@ export interface Verdict {
   readonly reason: string
   /** The requests that met the fault. */
   readonly met: readonly Exchange[]
+  /** The cause of a failure, if it is not the usual one of the trial. */
+  readonly cause?: FailureCause
 }
 
 /** The verdict on one request. */

@@ -1,0 +1,31 @@
+/** Works out how much of a program a trial has tested (docs/grade-reference.md#coverage). */
+
+import { nameRequest, type GradedTrial, type TrialName } from '@fourtwelve/report'
+import type { Stage } from './gateway/stage.ts'
+import { BEYOND_LIMIT, type Played } from './play-trial.ts'
+import { TOO_FEW_STANDBYS } from './trials/failover.ts'
+import { NO_STANDBY } from './trials/verdicts.ts'
+
+export type Coverage = Pick<GradedTrial, 'coverage' | 'untested'>
+
+const FULL: Coverage = { coverage: 'full', untested: null }
+const partly = (untested: string): Coverage => ({ coverage: 'partial', untested })
+
+export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played, stage: Stage): Coverage {
+  if (name === 'baseline' || verdict.result === 'fail') return FULL
+  const untested = outcomes.filter(({ result }) => result === 'not-exercised')
+  const leftOut = untested.find(({ reason }) => reason !== BEYOND_LIMIT)
+  if (leftOut !== undefined)
+    return partly(`${nameRequest(leftOut.position.usual.key, leftOut.position.occurrence)} could not be tested.`)
+  // The trial stuck-standby needs only one request, because no request gets past that standby.
+  if (untested.length > 0 && name !== 'stuck-standby')
+    return partly(`${untested.length} of ${outcomes.length} requests were not tested: raise --positions.`)
+  if (verdict.result === 'not-exercised') {
+    const isPrevented =
+      verdict.reason === NO_STANDBY || verdict.reason.startsWith(TOO_FEW_STANDBYS) || (run?.breakdown ?? null) !== null
+    return isPrevented ? partly(verdict.reason) : { coverage: 'not-applicable', untested: null }
+  }
+  if ((name === 'step-down' || name === 'crash') && !stage.isRealFailover)
+    return partly('Only a quick failover was tested: see --failover real.')
+  return FULL
+}
