@@ -1,0 +1,10 @@
+/** All clients of the corpus (docs/bugs-found.md). Each bug was labelled before any tool ran on it. */
+
+import { CORRECT } from './correct.js'
+import { EFFECT_BUGS } from './effect-bugs.js'
+import { REDIRECT_BUGS } from './redirect-bugs.js'
+import { RETRY_BUGS } from './retry-bugs.js'
+
+export { CORRECT }
+export const BUGS = [...RETRY_BUGS, ...REDIRECT_BUGS, ...EFFECT_BUGS]
+export const CLIENTS = [...BUGS, ...CORRECT]

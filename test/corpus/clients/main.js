@@ -1,0 +1,15 @@
+/** Runs a client of the corpus as a program: `node main.js NAME`. Its file, if it has one, is `./password`. */
+
+import { renameSync, writeFileSync } from 'node:fs'
+import { CLIENTS } from './index.js'
+
+const variation = CLIENTS.find(({ name }) => name === process.argv[2])
+if (variation === undefined) throw new Error(`The corpus has no client "${process.argv[2]}"`)
+
+function replaceFile(password) {
+  writeFileSync('password.new', password)
+  renameSync('password.new', 'password')
+}
+
+const deliver = variation.output === undefined ? (password) => console.log(`DB_PASSWORD=${password}`) : replaceFile
+await new variation.Client({ url: process.env.VAULT_ADDR, deliver, polls: Infinity }).run()
