@@ -82,10 +82,10 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const setup = `${READ}; ${tofu} workspace select default; ${tofu} ${APPLY} value=x; ${tofu} workspace new ci; ${tofu} ${APPLY} value=setup`
     const program = `${tofu} output value >> ~/seen; ${tofu} ${APPLY} value=run; ${READ}`
     const { code, err } = await run(['grade', '--only', 'step-down', '--setup', setup, '--', 'sh', '-c', program])
-    context.expect([code, await digest(), read('../home/seen')]).toEqual([0, before, '"setup"\n"setup"\n'])
+    context.expect([code, await digest(), read('../home/seen')]).toEqual([0, before, '"setup"\n"setup"\n"setup"\n'])
     const kept = /state is in:\n +(.*)/.exec(err)?.[1]
     context
-      .expect(await shell(`tofu state list -state="$(find ${kept}/discarded-3 -name terraform.tfstate)"`))
+      .expect(await shell(`tofu state list -state="$(find ${kept}/discarded-4 -name terraform.tfstate)"`))
       .toBe('terraform_data.x\n')
   })
 

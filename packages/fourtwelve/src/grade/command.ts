@@ -30,7 +30,7 @@ ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
 With --dialect openbao, a standby that is behind returns 429, the standby in new-token forwards or refuses the token, and overload is left out.
 A trial is not-exercised if its fault never hits the client. For example, new-token cannot hit a client that only uses VAULT_TOKEN.
-To pass, each request that the fault can hit must be hit, and must succeed in the end. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
+To pass, the command must exit with 0, get a fresh answer to each read, and store and print the same as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
 Lines NAME=value that --setup appends to the file $FOURTWELVE_ENV become variables of the command.
 Create its users, roles and secrets with --setup, or under \`given\` in --config:
   given:
@@ -41,7 +41,7 @@ Create its users, roles and secrets with --setup, or under \`given\` in --config
 Your ~/.vault-token and local Terraform state are restored afterwards, and every run starts from the state that --setup left. See docs/your-files.md.
 --markdown, --junit and --report show REDACTED for what looks like a secret in the command and its output. The text and --json do not.
 
-Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, or a run sends no request, 4 invalid input, 5 internal error, 130 interrupted.
+Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, or a run sends no request, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
 const TIMEOUT_HOURS_MAX = 24
@@ -59,6 +59,8 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       'for a daemon: a run counts as successful once this shell command succeeds',
       readCommand,
     )
+    .option('--always <command>', 'for a daemon: once this shell command has succeeded, it must not fail', readCommand)
+    .option('--ignore-field <name>', 'do not compare this field or path; * is any text (repeatable)', readIgnoredField)
     .option('--no-token', 'set no VAULT_TOKEN, so that the program must log in')
     .option('--port <port>', 'port of VAULT_ADDR (default: a free one)', readPort)
     .option(
@@ -92,7 +94,11 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     .option('--root-token <token>', 'root token to use (default: root)')
     .addHelpText('after', HELP)
     .action(async (words: readonly [string, ...string[]], flags: GradeFlags) => {
-      const protection = planProtection([flags.setup, flags.until, words], flags.allowRemoteState === true, io.env)
+      const protection = planProtection(
+        [flags.setup, flags.until, flags.always, words],
+        flags.allowRemoteState === true,
+        io.env,
+      )
       const [plan, withServer] = await planServer(flags, io)
       const { runGrade } = await import('./run-grade.ts')
       finish(await runGrade(words, flags, plan, withServer, protection, io))
@@ -131,6 +137,11 @@ function readTimeout(text: string): number {
 function readPositions(text: string): number {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= POSITIONS_MAX) return Number(text)
   throw new InvalidArgumentError(`Use an integer from 1 to ${POSITIONS_MAX}.`)
+}
+
+function readIgnoredField(text: string, before: readonly string[] = []): readonly string[] {
+  if (text.trim() !== '') return [...before, text]
+  throw new InvalidArgumentError('Give the name of a field, such as attempts, or a path.')
 }
 
 /** An empty command, as from an unset variable, would always succeed. */

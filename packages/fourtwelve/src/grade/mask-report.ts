@@ -5,6 +5,22 @@ import type { ServeConfig } from '@fourtwelve/scenario'
 import { createMask, listSecrets } from './mask-secrets.ts'
 import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
+/** In a difference, only values stand in double quotes. */
+const QUOTED = /"(?:\\.|[^"\\])*"/g
+const VALUE = new RegExp(String.raw`${QUOTED.source}|(?<= is | instead of )-?\d+(?:\.\d+)?`, 'g')
+/** A shorter value is hidden only if the name of its field is that of a secret. */
+const SECRET_LENGTH_MIN = 6
+
+/** Any value that a program stores in Vault may be a secret. An empty one stays, because it explains the failure. */
+function maskValues(text: string): string {
+  const field = /, (.*?) is /.exec(text)?.[1] ?? ''
+  const isSecretField = listSecrets({ [field]: 'value' }).length > 0
+  return text.replaceAll(VALUE, (literal) => {
+    const { length } = literal.replaceAll(/^"|"$/g, '')
+    return length >= (isSecretField ? 1 : SECRET_LENGTH_MIN) ? 'REDACTED' : literal
+  })
+}
+
 interface SecretSources {
   readonly given: ServeConfig['given']
   /** The variables that the setup has written to `$FOURTWELVE_ENV`. */
@@ -31,14 +47,21 @@ export function maskReport(
   const unnamed = listSecrets([variables, given.secrets.map(({ fields }) => fields)], () => true).map((secret) => ({
     secret,
   }))
-  const outputMask = createMask(command, [named, unnamed])
+  const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
+  const stored = shown.map((literal) => ({ secret: String(JSON.parse(literal)) }))
+  const outputMask = createMask(command, [named, unnamed, stored])
   return {
     ...report,
     command: joinWords(maskWords(words)),
+    warnings: report.warnings.map(maskText),
     trials: report.trials.map((trial) => ({
       ...trial,
       reason: maskText(trial.reason),
       untested: trial.untested === null ? null : maskText(trial.untested),
+      differences: trial.differences.map(({ text, ignore }) => ({
+        text: maskText(maskValues(text)),
+        ignore: ignore === null ? null : maskText(ignore),
+      })),
       positions: trial.positions.map((one) => ({ ...one, path: maskText(one.path), reason: maskText(one.reason) })),
       requests: trial.requests.map((one) => ({ ...one, path: maskText(one.path), error: maskText(one.error) })),
       // The page embeds the whole report, so it must not get an output that it does not show.

@@ -19,6 +19,8 @@ export interface GradeFlags extends Pick<
   readonly timeout?: number
   readonly setup?: string
   readonly until?: string
+  readonly always?: string
+  readonly ignoreField?: readonly string[]
   readonly port?: number
   /** False with `--no-token`. */
   readonly token?: boolean
@@ -95,10 +97,12 @@ export function listRepeatWords(words: readonly string[], flags: GradeFlags, tri
     port: flags.port,
     setup: flags.setup,
     until: flags.until,
+    always: flags.always,
   })
   const options = [
     ...valued.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)])),
     ...set.flatMap(([path, value]) => ['--set', `${path}=${value}`]),
+    ...(flags.ignoreField ?? []).flatMap((name) => ['--ignore-field', name]),
     ...(flags.token === false ? ['--no-token'] : []),
     ...(tls === true ? ['--tls'] : []),
     ...(flags.allowRemoteKeys === true ? ['--allow-remote-keys'] : []),

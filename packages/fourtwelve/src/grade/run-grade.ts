@@ -85,6 +85,8 @@ async function gradeOnCluster(
       hasToken: flags.token !== false,
       setup: flags.setup ?? null,
       until: flags.until ?? null,
+      always: flags.always ?? null,
+      ignoredFields: flags.ignoreField ?? [],
       onSetup,
       warn: (warning) => say(io.stderr, warning),
       saveLocalState: () => files.saveState(),

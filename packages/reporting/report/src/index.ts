@@ -36,6 +36,7 @@ export {
   TRIALS,
   describeTrial,
   listTrials,
+  type GradedDifference,
   type GradedPosition,
   type GradedRequest,
   type GradedTrial,

@@ -24,10 +24,13 @@ export interface ClientProcess {
   listProcesses(): readonly (readonly string[])[]
   /** Returns the end of what it has printed. */
   stop(): Promise<string>
+  /** Returns much more of what it has printed than `stop`, to search it for secrets. */
+  readPrinted(): string
 }
 
 /** Characters of a client's output that are kept. */
 const OUTPUT_LENGTH_MAX = 2_000
+const PRINTED_LENGTH_MAX = 4_000_000
 /** Between SIGTERM and SIGKILL, so that a client can remove its lock files. */
 const GRACE_MS = 1_000
 const POLL_INTERVAL_MS = 20
@@ -48,8 +51,14 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   })
   let output = ''
   const streams = [child.stdout, child.stderr]
-  for (const stream of streams)
-    stream?.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-OUTPUT_LENGTH_MAX)))
+  // Each stream is kept apart, so that a line of one cannot split a secret in the other.
+  const printed = streams.map(() => ({ text: '' }))
+  for (const [at, kept] of printed.entries())
+    streams[at]?.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-OUTPUT_LENGTH_MAX)
+      kept.text += text
+      if (kept.text.length > 2 * PRINTED_LENGTH_MAX) kept.text = kept.text.slice(-PRINTED_LENGTH_MAX)
+    })
   const closed = new Promise((resolve) => child.once('close', resolve))
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
   const tree = trackProcessTree(child, marker, true)
@@ -64,6 +73,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
     }),
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
     listProcesses: () => tree.listCommandLines(),
+    readPrinted: () => printed.map(({ text }) => text).join('\n'),
     async stop() {
       for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
         tree.signal(signal)

@@ -25,6 +25,7 @@ const HEADINGS: Headings = {
     title: 'Leave the same result after a retry as without one',
     note: 'Use the response of the retry, and do not repeat a step that has succeeded.',
   },
+  'blanked-secret': { title: 'Keep the last good secret when a request fails', note: null },
   'repeated-write': {
     title: 'Make a write safe to repeat after a broken connection',
     note: 'The write may have been executed. Send the same data again, or check first whether it is there.',

@@ -7,6 +7,9 @@ import { createProxy, type ProxyOptions } from '@fourtwelve/http'
 import { TRIAL_NAMES, type TrialName } from '@fourtwelve/report'
 import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
+import { Baselines } from './effects/baselines.ts'
+import type { Recording } from './effects/recording.ts'
+import { listWarnings } from './effects/warnings.ts'
 import { listPositions } from './gateway/positions.ts'
 import { playTrial, type Played } from './play-trial.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
@@ -15,7 +18,7 @@ import { summarize, type Grades, type SummaryOptions } from './summarize.ts'
 import { ALL_TRIALS } from './trials/all-trials.ts'
 import type { TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
-import { explainUnusableRun } from './unusable-run.ts'
+import { explainUnrepeatable, explainUnusableRun } from './unusable-run.ts'
 
 export interface GradeOptions extends SummaryOptions {
   readonly tls: ProxyOptions['tls']
@@ -28,6 +31,10 @@ export interface GradeOptions extends SummaryOptions {
   /** The shell commands of `--setup` and `--until`. */
   readonly setup: string | null
   readonly until: string | null
+  /** The shell command of `--always`. */
+  readonly always: string | null
+  /** The fields and paths of `--ignore-field`. */
+  readonly ignoredFields: readonly string[]
   readonly onSetup: (variables: Setup['variables']) => void
   readonly warn: (warning: string) => void
   /** Remembers the program's local state after the setup. Returns the function that restores it before a run. */
@@ -46,7 +53,10 @@ const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
 /** A setup sets these for the client. `--until` keeps the root token, and its way around the trials. */
 const ACCESS = /^(?:VAULT|BAO)_(?:ADDR|TOKEN)$/
 
-type RunOnce = (start: TrialPlan['start'], aim: Pick<RunSetup, 'baseline' | 'positions' | 'targets'>) => Promise<Run>
+type RunOnce = (
+  start: TrialPlan['start'],
+  aim: Pick<RunSetup, 'baseline' | 'positions' | 'targets' | 'compare'>,
+) => Promise<Run>
 
 /** Null: it was interrupted. Throws UserError if the port is in use, the setup fails, or the client cannot start. */
 export async function gradeClient(options: GradeOptions): Promise<Grades | null> {
@@ -81,15 +91,14 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const restoreLocalState = options.saveLocalState()
     const { variables } = setup ?? {}
     const forUntil = Object.fromEntries(Object.entries(variables ?? {}).filter(([name]) => !ACCESS.test(name)))
-    const until =
-      options.until === null
-        ? null
-        : { command: options.until, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
+    const prepareCheck = (command: string | null): RunSetup['until'] =>
+      command === null ? null : { command, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
+    const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
     return await playTrials(options, (start, aim) => {
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
-      return runTrial(start, { stage, words, env, until, timeoutMs, ...aim, receive, interrupted })
+      return runTrial(start, { stage, words, env, until, always, timeoutMs, ...aim, receive, interrupted })
     })
   } finally {
     await Promise.all([gateway.close(), bypass.close(), setup?.stop()])
@@ -104,15 +113,28 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
   let isInterrupted = false
   void options.interrupted.then(() => (isInterrupted = true))
   options.onTrial('baseline', 0, names.length + 1)
-  const baseline = await runOnce(WITHOUT_FAULTS, { baseline: null, positions: [], targets: [] })
+  const runBaseline = (): Promise<Run> =>
+    runOnce(WITHOUT_FAULTS, { baseline: null, positions: [], targets: [], compare: null })
+  const repeatBaseline = (): Promise<Run> => stage.reset().then(runBaseline)
+  const first = await runBaseline()
+  if (isInterrupted) return null
+  const isWorking = judgeBaseline(first, words).result === 'pass'
+  // The trials aim at the requests of the second run, because they also find what an earlier run has left.
+  const baseline = isWorking ? await repeatBaseline() : first
   if (isInterrupted) return null
   const positions = listPositions(baseline.ending.exchanges)
-  const verdict = judgeBaseline(baseline, words)
+  const unrepeatable = isWorking ? explainUnrepeatable(baseline, words) : null
+  const verdict: Verdict =
+    unrepeatable === null ? judgeBaseline(baseline, words) : { result: 'fail', reason: unrepeatable, met: [] }
   const outcomes = verdict.result === 'pass' ? positions.map((position) => ({ ...verdict, position, reason: '' })) : []
   const played = new Map<TrialName, Played>([
     ['baseline', { verdict, run: baseline, outcomes, durationMs: baseline.durationMs }],
   ])
   if (verdict.result !== 'pass') return summarize(played, 'baseline', options)
+  const baselines = new Baselines([first.recording, baseline.recording], {
+    isDaemon: options.until !== null,
+    ignored: options.ignoredFields,
+  })
   for (const name of names) {
     options.onTrial(name, played.size, names.length + 1)
     const plan = ALL_TRIALS[name]({ stage, positions, baselineMs: baseline.durationMs })
@@ -122,16 +144,27 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
     }
     const one = await playTrial(plan, options.positionsMax, async (targets) => {
       await stage.reset()
-      const run = await runOnce((context) => plan.start(context), { baseline: baseline.ending, positions, targets })
+      const runAgain = async (): Promise<Recording | null> => {
+        if (isInterrupted) return null
+        const again = await repeatBaseline()
+        const reason = explainUnrepeatable(again, words)
+        if (reason !== null) played.set(name, leaveUnexercised(reason, again))
+        return reason === null ? again.recording : null
+      }
+      const compare: RunSetup['compare'] =
+        plan.isHopeless === true ? null : (recording) => baselines.findDifferences(recording, runAgain)
+      const aim = { baseline: baseline.ending, positions, targets, compare }
+      const run = await runOnce((context) => plan.start(context), aim)
       const problem = explainUnusableRun(run, words)
       if (problem !== null) played.set(name, leaveUnexercised(problem, run))
-      return isInterrupted || problem !== null ? null : run
+      return isInterrupted || played.has(name) ? null : run
     })
     if (isInterrupted) return null
     if (one === null) return summarize(played, name, options)
     played.set(name, one)
   }
-  return summarize(played, null, options)
+  const warnings = listWarnings(baseline, [...played.values()].slice(1), baselines.hasVisibleEffect())
+  return { ...summarize(played, null, options), warnings }
 }
 
 const leaveUnexercised = (reason: string, run: Run | null): Played => ({

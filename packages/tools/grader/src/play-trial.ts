@@ -9,7 +9,7 @@ import { count } from '@fourtwelve/text'
 import type { Position } from './gateway/exchanges.ts'
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
-import type { Outcome, TrialPlan, Verdict } from './trials/trial.ts'
+import type { Ending, Outcome, TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 
 export interface Played {
@@ -93,6 +93,10 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   const badEnd = isHopeless === true ? null : describeBadEnd(ending)
   const affected = outcomes.filter(({ isUnaffected }) => isUnaffected !== true)
   const failed = affected.filter(({ result }) => result === 'fail')
+  if (failed.length === 0 && ending.differences.length > 0) {
+    const settlement = blameDifference(affected, batch, ending)
+    if (settlement !== null) return settlement
+  }
   if (badEnd === null && failed.every(({ isDoubtful }) => isDoubtful !== true))
     return { settled: outcomes, next: without(outcomes).length < batch.length ? [without(outcomes)] : [] }
   const last = affected.at(-1)
@@ -106,6 +110,9 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
       ...last,
       result: 'fail',
       reason: `${badEnd} Its retry of ${request} had got through.`,
+      ...(ending.always === 'broken'
+        ? { reason: `--always failed after an error of ${request}.`, cause: 'blanked-secret' }
+        : {}),
       isDoubtful: true,
     }
   const place = outcomes.findIndex(({ position }) => position === culprit.position)
@@ -117,6 +124,22 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   if (culprit.isDoubtful === true && affected.length > 1)
     return { settled: [], next: [[culprit.position], without([culprit])] }
   return { settled: [...earlier, culprit], next: [without([...earlier, culprit])] }
+}
+
+const DIFFERENT = { data: 'it left other data', answer: 'it left out a request', output: 'it lost a secret' } as const
+
+/** Halves the batch until one fault alone causes the difference. Returns null if no fault has hit the client. */
+function blameDifference(affected: readonly Outcome[], batch: readonly Position[], ending: Ending): Settlement | null {
+  const [[first], [difference]] = [affected, ending.differences]
+  if (first === undefined || difference === undefined) return null
+  const half = affected.slice(0, Math.ceil(affected.length / 2)).map(({ position }) => position)
+  const rest = batch.filter((each) => !half.includes(each))
+  if (affected.length > 1) return { settled: [], next: [half, rest] }
+  const request = nameRequest(first.position.usual.key, first.position.occurrence)
+  const reason = `After an error of ${request}, ${DIFFERENT[difference.kind]}.`
+  const isLost = first.met.some(({ status, served }) => status === 0 && served.lastWritten > 0)
+  const cause = isLost && difference.kind === 'data' ? 'repeated-write' : 'different-effect'
+  return { settled: [{ ...first, result: 'fail', reason, cause }], next: [rest] }
 }
 
 function concludeTrial(outcomes: readonly Outcome[], { whyUnmet, share }: TrialPlan): Verdict {

@@ -7,11 +7,16 @@ import type { HttpResponse, ProxyOptions } from '@fourtwelve/http'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { AlwaysWatch } from './always-command.ts'
 import { startClient, type ClientProcess, type Words } from './client-process.ts'
+import type { Difference } from './effects/difference.ts'
+import { Recorder, type Recording } from './effects/recording.ts'
+import { hasPolled } from './effects/warnings.ts'
 import { ExchangeLog, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, Outcome, Send, TrialPlan } from './trials/trial.ts'
+import { describeBadEnd } from './trials/verdicts.ts'
 import { UntilWatch, type Until } from './until-command.ts'
 
 export interface RunSetup {
@@ -19,6 +24,9 @@ export interface RunSetup {
   readonly words: Words
   readonly env: NodeJS.ProcessEnv
   readonly until: Until | null
+  readonly always: Until | null
+  /** Compares the effects of a successful run with those of the baselines. Null if they do not matter. */
+  readonly compare: ((recording: Recording) => Promise<readonly Difference[]>) | null
   readonly timeoutMs: number
   /** How the run without faults has ended. Null in that run. */
   readonly baseline: Ending | null
@@ -35,6 +43,7 @@ export interface Run {
   /** Why the fault could not be injected. A client can cause it, for example by sealing the cluster. */
   readonly breakdown: string | null
   readonly ending: Ending
+  readonly recording: Recording
   readonly output: string
   readonly durationMs: number
 }
@@ -54,7 +63,14 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const ended = new Promise<string | null>((resolve) => (end = resolve)).finally(() => (isOver = true))
   void setup.interrupted.then(() => end(null))
   const run = await start({ targets, endAfter: (ms) => void timers.push(setTimeout(end, ms, null)) })
-  const until = setup.until === null ? null : new UntilWatch(setup.until, ended)
+  const always = setup.always === null ? null : new AlwaysWatch(setup.always, ended)
+  const awaited = new Set(targets)
+  const companion = always && {
+    interleave: always.interleave.bind(always),
+    isPollDue: (): boolean => (setup.baseline === null ? !hasPolled(log.all) : awaited.size > 0),
+  }
+  const until = setup.until === null ? null : new UntilWatch(setup.until, ended, companion)
+  const recorder = new Recorder()
   const limit = formatDuration(milliseconds(timeoutMs))
   const overdue =
     until === null ? `It was still running after ${limit}, and was ended.` : `--until had not succeeded after ${limit}.`
@@ -79,6 +95,9 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (until?.state === 'stale') return end(null)
         const described = log.describe(request, at)
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
+        if (described.position !== null) awaited.delete(described.position)
+        // A secret that was blanked after an error is still blank when the next request arrives.
+        if (log.all.length > 0) await always?.check()
         // The sender is waiting for its response, so it is among these processes.
         const isListed = isTarget || log.all.length === 0
         const arrival = isListed ? { ...described, processes: client?.listProcesses() ?? [] } : described
@@ -95,6 +114,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
           const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
           const exchange = log.add(arrival, response, answer)
+          recorder.add(exchange, request, response)
           respond(response)
           return exchange
         }
@@ -118,9 +138,16 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
     began = performance.now()
     client = startClient(setup.words, setup.env)
     watched = until?.follow(client, log) ?? null
+    void always
+      ?.follow(() => log.all.length > 0)
+      .catch((error: unknown) => {
+        errors.push(error)
+        end(null)
+      })
     // Awaiting both reports a daemon that cannot be started.
     const exited = watched === null ? client.exited : Promise.race([watched, client.exited.then(() => watched)])
     outcome = await Promise.race([exited, ended])
+    await always?.check()
   } finally {
     end(null)
     await ended
@@ -131,14 +158,21 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const [error] = errors
   if (error instanceof UserError) throw error
   const code = typeof outcome === 'number' ? outcome : null
-  const ending: Ending = {
+  const seen: Ending = {
     code,
     hasDied: until?.state === 'met' && setup.baseline !== null && ![null, 0, setup.baseline.code].includes(code),
     overrun: typeof outcome === 'string' && until?.state !== 'met' ? outcome : null,
     until: until?.state ?? null,
+    always: always && (always.isBroken ? 'broken' : always.hasSucceeded ? 'held' : 'unmet'),
     exchanges: log.all,
+    differences: [],
   }
   const why = error instanceof Error ? error.message : String(error)
   const breakdown = errors.length === 0 ? null : `The fault could not be injected: ${why}.`
-  return { outcomes: run.judge(ending), breakdown, ending, output, durationMs: now() }
+  const durationMs = now()
+  const recording = recorder.finish(client?.readPrinted() ?? '')
+  const isComparable = breakdown === null && log.all.length > 0 && describeBadEnd(seen) === null
+  const ending =
+    isComparable && setup.compare !== null ? { ...seen, differences: await setup.compare(recording) } : seen
+  return { outcomes: run.judge(ending), breakdown, ending, recording, output, durationMs }
 }

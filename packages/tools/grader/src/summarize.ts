@@ -59,7 +59,10 @@ export function summarize(
       result: verdict.result,
       reason: verdict.reason,
       ...findCoverage(name, one, stage),
-      differences: [],
+      differences: (verdict.result === 'fail' ? (run?.ending.differences ?? []) : []).map(({ text, ignore }) => ({
+        text,
+        ignore,
+      })),
       exit_code: run?.ending.code ?? null,
       timed_out: (run?.ending.overrun ?? null) !== null,
       duration_ms: Math.round(one.durationMs),

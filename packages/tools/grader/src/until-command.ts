@@ -20,6 +20,15 @@ const INTERVAL_MS = 100
 const LINGER_MS = 500
 /** How long it has to repeat a request that has failed, from then or from a later fault. */
 const LINGER_MS_MAX = 20_000
+/** With `--always`, a daemon is watched so long for its next poll. */
+const POLL_MS_MAX = 12_000
+
+/** What `--always` adds to the watch. */
+export interface UntilCompanion {
+  /** Runs a check of `--until` while no check of `--always` runs. */
+  readonly interleave: (check: () => Promise<boolean>) => Promise<boolean>
+  readonly isPollDue: () => boolean
+}
 
 /** For one run. Its methods throw UserError if a shell does not find the command. */
 export class UntilWatch {
@@ -29,8 +38,10 @@ export class UntilWatch {
   #latest = 0
   readonly #until: Until
   readonly #ended: Promise<null>
+  readonly #companion: UntilCompanion | null
 
-  constructor(until: Until, ended: Promise<unknown>) {
+  constructor(until: Until, ended: Promise<unknown>, companion: UntilCompanion | null = null) {
+    this.#companion = companion
     this.#until = until
     this.#ended = ended.then(() => null).finally(() => (this.#isOver = true))
   }
@@ -58,6 +69,8 @@ export class UntilWatch {
       isLast = !isRunning()
       if (!this.#isOver && log.all.length > 0 && (await this.#check())) this.state = 'met'
     }
+    const pollEnd = performance.now() + POLL_MS_MAX
+    while (isRunning() && performance.now() < pollEnd && this.#companion?.isPollDue() === true) await sleep(INTERVAL_MS)
     this.extend()
     for (let end = performance.now() + LINGER_MS; isRunning(); await sleep(INTERVAL_MS)) {
       // No wait may come between this look and the end, or a request could fail unnoticed.
@@ -67,11 +80,17 @@ export class UntilWatch {
     return this.#isOver || daemon.isAlive() ? null : daemon.exited
   }
 
-  async #check(): Promise<boolean> {
-    const shell = startShell(this.#until.command, this.#until.env)
-    const code = await Promise.race([shell.exited, this.#ended])
-    const output = await shell.stop()
-    if (code === NOT_FOUND_CODE) throw new UserError(`--until is a shell command, and it was not found: ${output}`)
-    return code === 0
+  #check(): Promise<boolean> {
+    const check = (): Promise<boolean> => runCheck('--until', this.#until, this.#ended)
+    return this.#companion?.interleave(check) ?? check()
   }
+}
+
+/** Returns whether the command succeeds before the run has ended. Throws UserError if a shell does not find it. */
+export async function runCheck(flag: string, { command, env }: Until, ended: Promise<null>): Promise<boolean> {
+  const shell = startShell(command, env)
+  const code = await Promise.race([shell.exited, ended])
+  const output = await shell.stop()
+  if (code === NOT_FOUND_CODE) throw new UserError(`${flag} is a shell command, and it was not found: ${output}`)
+  return code === 0
 }

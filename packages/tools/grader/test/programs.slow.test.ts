@@ -44,7 +44,7 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT,
     test('that overwrites a secret after an error, and then reads it, fails', async () => {
       const script = `${CURL} ${READ} || { ${CURL} -d '{"data":{}}' ${READ}; ${CURL} ${READ}; }`
       const { trials } = await grade(['--only', 'step-down'], ['sh', '-c', script])
-      expect(trials['step-down']?.reason).toContain('it sent POST secret/data/app, a write that it does not send')
+      expect(trials['step-down']?.differences[0]?.text).toContain('It wrote secret/data/app, which it does not')
     }),
   )
 
@@ -120,8 +120,8 @@ describe.concurrent('a daemon', TIMEOUT, () => {
     test('cannot be graded if the result of an earlier run satisfies --until', async () => {
       const file = join(folder, 'left')
       const { code, trials } = await grade(flagsFor(file), daemon(file))
-      expect([code, trials['crash']?.result]).toEqual([2, 'not-exercised'])
-      expect(trials['crash']?.reason).toContain('something from earlier satisfies it')
+      expect([code, trials['baseline']?.result]).toEqual([2, 'fail'])
+      expect(trials['baseline']?.reason).toContain('something from earlier satisfies it')
     }),
   )
 

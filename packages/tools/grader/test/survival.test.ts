@@ -4,6 +4,8 @@ import { dialectOf } from '@fourtwelve/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { startClient } from '../dist/client-process.js'
+import { Baselines } from '../dist/effects/baselines.js'
+import { Recorder, type Recording } from '../dist/effects/recording.js'
 import { ExchangeLog, type Arrival, type Exchange, type Position } from '../dist/gateway/exchanges.js'
 import { createLocator, listPositions } from '../dist/gateway/positions.js'
 import { createSurvivalRun } from '../dist/trials/survival.js'
@@ -36,8 +38,30 @@ function recordBaseline(lines: string): readonly Position[] {
   return listPositions(log.all)
 }
 
-/** Returns the reasons of the failures. */
-async function judge(baseline: string, trial: string, end: Partial<Ending> = {}): Promise<readonly string[]> {
+/** A fourth word of a line is the JSON that is sent. KV version 1 answers a write with 204. */
+function record(lines: string, exchanges: readonly Exchange[]): Recording {
+  const recorder = new Recorder()
+  for (const [at, exchange] of exchanges.entries()) {
+    const body = Buffer.from(lines.split(', ')[at]?.split(' ')[3] ?? '{}')
+    const request = { method: exchange.method, target: '', headers: [], body, version: '1.1', isLast: false } as const
+    const status = exchange.kind === 'write' && exchange.status === 200 ? 204 : exchange.status
+    recorder.add(exchange, request, { status, headers: [], body: null })
+  }
+  return recorder.finish('')
+}
+
+/** Returns the reasons of the failures, or else the differences. `RUN` in the baseline stands for a generated text. */
+async function judge(lines: string, trial: string, end: Partial<Ending> = {}): Promise<readonly string[]> {
+  let runs = 0
+  const runBaseline = (): Recording => {
+    const generated = lines.replaceAll('RUN', `run${++runs}`)
+    return record(
+      generated,
+      recordBaseline(generated).map(({ usual }) => usual),
+    )
+  }
+  const baselines = new Baselines([runBaseline(), runBaseline()], { isDaemon: end.until === 'met', ignored: ['tries'] })
+  const baseline = lines
   const positions = recordBaseline(baseline)
   const log = createLog(positions)
   const run = createSurvivalRun(
@@ -49,8 +73,10 @@ async function judge(baseline: string, trial: string, end: Partial<Ending> = {})
     const arrival = receive(log, line)
     await run.handle(arrival, () => Promise.resolve(answer(log, arrival, line)))
   }
-  const outcomes = run.judge({ code: 0, hasDied: false, overrun: null, until: null, exchanges: log.all, ...end })
-  return outcomes.flatMap(({ result, reason }) => (result === 'fail' ? [reason] : []))
+  const differences = await baselines.findDifferences(record(trial, log.all), () => Promise.resolve(runBaseline()))
+  const ending = { code: 0, hasDied: false, overrun: null, until: null, always: null, exchanges: log.all, differences }
+  const reasons = run.judge({ ...ending, ...end }).flatMap(({ result, reason }) => (result === 'fail' ? [reason] : []))
+  return reasons.length > 0 ? reasons : differences.map(({ text }) => text)
 }
 
 const DAEMON = { code: null, until: 'met' } as const
@@ -62,8 +88,11 @@ test.each([
   ['renews and revokes', 'GET kv/a', 'GET kv/a 503, PUT sys/leases/renew, PUT auth/token/revoke-self, GET kv/a'],
   ['writes in another thread', 'GET kv/a, PUT kv/b', 'GET kv/a 503, PUT kv/b, GET kv/a'],
   ['creates a secret only if it is missing', 'GET kv/a', 'GET kv/a 503, PUT kv/a 400, GET kv/a'],
-  ['repeats its job with a new name', 'PUT kv/x1, GET kv/a', 'PUT kv/x2, GET kv/a 503, PUT kv/x3, GET kv/a'],
-  ['undoes and repeats its job', 'PUT kv/b, GET kv/a', 'PUT kv/b, GET kv/a 503, DELETE kv/meta/b, PUT kv/b, GET kv/a'],
+  ['retries under a new name', 'PUT kv/RUN', 'PUT kv/x2 503, PUT kv/x3'],
+  ['generates a value', 'PUT kv/a 200 {"a":"RUN"}', 'PUT kv/a 503, PUT kv/a 200 {"a":"x"}'],
+  ['changes an ignored field', 'PUT kv/a 200 {"tries":1}', 'PUT kv/a 503, PUT kv/a 200 {"tries":2}'],
+  ['takes a lock for its retry', 'GET kv/a', 'GET kv/a 503, PUT kv/lock, GET kv/a, DELETE kv/lock'],
+  ['undoes and repeats its job', 'PUT kv/b, GET kv/a', 'PUT kv/b, GET kv/a 503, DELETE kv/b, PUT kv/b, GET kv/a'],
 ])('a client that %s passes', async (_, baseline, trial) => {
   expect(await judge(baseline, trial)).toEqual([])
 })
@@ -71,9 +100,13 @@ test.each([
 test.each([
   ['GET kv/a, GET kv/a', 'GET kv/a 503, GET kv/a 503, GET kv/a', 'GET kv/a got through 1 time, but 2 times'],
   ['GET kv/a, GET kv/b, GET kv/a', 'GET kv/a 503, GET kv/b, GET kv/a 503, GET kv/a', 'got through 1 time'],
-  ['GET kv/a', 'GET kv/a 503, PUT kv/a, GET kv/a', 'it sent PUT kv/a, a write'],
-  ['GET kv/a, PUT kv/b', 'GET kv/a 503, PUT kv/a, GET kv/a, PUT kv/b', 'it sent PUT kv/a, a write'],
-  ['GET kv/a', 'GET kv/a 503, DELETE kv/b, GET kv/a', 'it sent DELETE kv/b, a write'],
+  ['GET kv/a', 'GET kv/a 503, PUT kv/a, GET kv/a', 'It wrote kv/a, which'],
+  ['GET kv/a, PUT kv/b', 'GET kv/a 503, PUT kv/a, GET kv/a, PUT kv/b', 'It wrote kv/a, which'],
+  ['GET kv/a', 'GET kv/a 503, DELETE kv/b, GET kv/a', 'It deleted kv/b, which'],
+  ['PUT kv/RUN, GET kv/a', 'PUT kv/x2, GET kv/a 503, PUT kv/x3, GET kv/a', 'It left 2 paths like kv/*, but 1'],
+  ['PUT kv/a 200 {"n":1}', 'PUT kv/a 503, PUT kv/a 200 {"n":2}', 'In kv/a, n is 2 instead of 1.'],
+  ['PUT kv/a 200 {"a":"RUN"}', 'PUT kv/a 503, PUT kv/a 200 {"a":""}', 'but is never empty'],
+  ['GET kv/a', 'GET kv/a 503, GET kv/a 403', 'Its retry of GET kv/a got a 403.'],
 ])('a client that sends %s, but under a fault %s, fails', async (baseline, trial, reason) => {
   expect(await judge(baseline, trial)).toEqual([expect.stringContaining(reason)])
 })

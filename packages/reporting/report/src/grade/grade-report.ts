@@ -52,6 +52,7 @@ export type FailureCause =
   | 'new-token-per-retry'
   | 'repeated-login'
   | 'different-effect'
+  | 'blanked-secret'
   | 'repeated-write'
   | 'redirect-not-followed'
 

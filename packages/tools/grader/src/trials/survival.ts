@@ -1,14 +1,12 @@
 /**
- * A run in which each target meets a fault, and the client must repeat it until it gets through.
+ * A run in which each target meets a fault, and the client must do its work all the same.
  * Invariant: a request passes only if it has met the fault.
  */
 
 import { nameRequest } from '@fourtwelve/report'
-import { count } from '@fourtwelve/text'
-import { isAnswered, isFailure, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
-import { findStrayWrite } from './stray-write.ts'
+import { isFailure, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, Outcome, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
+import { describeBadEnd, describeHammering, describeRetries, isHammering, isRenewal, noteLogins } from './verdicts.ts'
 
 /** A target, and what has become of it. */
 export interface Hit {
@@ -33,7 +31,7 @@ export interface Fault {
   amend?(outcome: Outcome, hit: Hit): Outcome
 }
 
-export function createSurvivalRun(context: TrialContext, { targets, endAfter }: RunContext, fault: Fault): TrialRun {
+export function createSurvivalRun(_: TrialContext, { targets, endAfter }: RunContext, fault: Fault): TrialRun {
   const hits = new Map<Position, Hit>()
   return {
     async handle(arrival, send) {
@@ -57,17 +55,13 @@ export function createSurvivalRun(context: TrialContext, { targets, endAfter }: 
     },
     judge: (ending) =>
       Array.from(hits.values(), (hit) => {
-        const outcome = judgeHit(hit, [...hits.values()], ending, context.positions)
+        const outcome = judgeHit(hit, ending)
         return fault.amend?.(outcome, hit) ?? outcome
       }),
   }
 }
 
-/** A client renews in the background, and may be done before it would repeat that. */
-const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
-const isRenewal = ({ path }: Exchange): boolean => RENEWAL.test(path)
-
-function judgeHit(hit: Hit, hits: readonly Hit[], ending: Ending, positions: readonly Position[]): Outcome {
+function judgeHit(hit: Hit, ending: Ending): Outcome {
   const { position, attempts, met } = hit
   const [{ status, key, at }] = attempts
   const request = nameRequest(key, position.occurrence)
@@ -78,22 +72,15 @@ function judgeHit(hit: Hit, hits: readonly Hit[], ending: Ending, positions: rea
   const badEnd = describeBadEnd(ending)
   const hasSucceeded = badEnd === null
   const ignored = `${ending.until === null ? 'It exited with 0' : '--until succeeded'} anyway.`
-  const refused = hasSucceeded ? findRefusedRetry(hit, ending) : null
-  if (refused !== null) return conclude('fail', `Its retry of ${request} got a ${refused.status}. ${ignored}`)
+  const isDropped = ending.differences.some(({ unanswered }) => unanswered?.some((each) => met.includes(each)))
   // A request that fails without faults, too, has got through when it fails in that way.
   const retry = attempts.find(
     (each) => !met.includes(each) && (!isFailure(each) || each.status === position.usual.status),
   )
-  if (retry !== undefined) {
-    const passed = conclude('pass', `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`)
-    if (!hasSucceeded) return passed
-    const stray = findStrayWrite(attempts[0], retry, ending, positions)
-    const flaw =
-      stray === null
-        ? describeLoss(hit, hits, ending, positions)
-        : `After the ${status} of ${request}, it sent ${stray.key}, a write that it does not send without faults.`
-    return flaw === null ? passed : { ...conclude('fail', flaw), isDoubtful: true }
-  }
+  if (retry !== undefined && isDropped)
+    return conclude('fail', `Its retry of ${request} got a ${retry.status}. ${ignored}`)
+  if (retry !== undefined)
+    return conclude('pass', `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`)
   if (hasSucceeded && isRenewal(attempts[0]))
     return ending.exchanges.some((each) => each.at > at && each.kind === 'login' && each.createsToken)
       ? conclude('pass', `It logged in again after the ${status}.`)
@@ -101,33 +88,13 @@ function judgeHit(hit: Hit, hits: readonly Hit[], ending: Ending, positions: rea
           'not-exercised',
           `It was done before it repeated ${request}, which it may send in the background.${ending.until === null ? ' To grade a daemon, add --until.' : ''}`,
         )
+  if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
   const tried =
     attempts.length === 1
       ? `It did not retry the ${status} of ${request}.`
       : `It gave up after ${describeRetries(attempts)}, at ${request}.`
   if (hasSucceeded) return conclude('fail', `${tried} ${ignored}`)
-  const ended = ending.hasDied ? `${tried} ${badEnd}` : tried
+  const ended = ending.hasDied || ending.always === 'broken' ? `${tried} ${badEnd}` : tried
   const reason = ending.overrun === null ? ended : `${ending.overrun} ${request} had not got through.`
   return { ...conclude('fail', reason), isDoubtful: true }
-}
-
-/** A retry that has lost its body or its token is answered, but does not do the work. A 404 may be a true answer. */
-function findRefusedRetry({ position, attempts }: Hit, { exchanges }: Ending): Exchange | null {
-  const last = attempts.at(-1) ?? attempts[0]
-  if (isFailure(last) || last.status < 400 || [404, position.usual.status].includes(last.status)) return null
-  return exchanges.some(({ key, at, status }) => key === last.key && at > last.at && status < 400) ? null : last
-}
-
-/**
- * The next of several equal requests looks like a retry, and may have retries of its own. So only the answers count: a
- * client that has left none out gets as many as in the baseline. Null if that is so, and for a daemon, which polls for
- * as long as it runs. The last of the equal requests stands for them all.
- */
-function describeLoss(hit: Hit, hits: readonly Hit[], ending: Ending, positions: readonly Position[]): string | null {
-  const [{ key, status }] = hit.attempts
-  if (ending.until !== null || hits.findLast(({ met }) => met[0]?.key === key) !== hit) return null
-  const answers = ending.exchanges.filter((each) => each.key === key && isAnswered(each)).length
-  const usualAnswers = positions.filter(({ usual }) => usual.key === hit.position.usual.key && isAnswered(usual)).length
-  if (answers >= usualAnswers) return null
-  return `It went on after the ${status}, and exited with 0. ${key} got through ${count(answers, 'time')}, but ${count(usualAnswers, 'time')} without faults.`
 }

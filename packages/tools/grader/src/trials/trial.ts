@@ -2,6 +2,7 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { FailureCause, TrialResult } from '@fourtwelve/report'
+import type { Difference } from '../effects/difference.ts'
 import type { Arrival, Exchange, Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 
@@ -65,7 +66,11 @@ export interface Ending {
   readonly overrun: string | null
   /** Null without `--until`. `stale`: its command succeeded before the client had an answer. */
   readonly until: 'met' | 'unmet' | 'stale' | null
+  /** Null without `--always`. `broken`: its command failed after it had succeeded. */
+  readonly always: 'held' | 'broken' | 'unmet' | null
   readonly exchanges: readonly Exchange[]
+  /** How the effects differ from those of the baselines. They are compared only if the client has succeeded. */
+  readonly differences: readonly Difference[]
 }
 
 export interface Verdict {

@@ -1,0 +1,54 @@
+/** Runs the command of `--always`, which must succeed throughout a run once it has (docs/grade.md#daemons). */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { runCheck, type Until } from './until-command.ts'
+
+const INTERVAL_MS = 100
+
+/** For one run. Its methods throw UserError if a shell does not find the command. */
+export class AlwaysWatch {
+  hasSucceeded = false
+  isBroken = false
+  #isArmed = false
+  #isOver = false
+  #queue: Promise<unknown> = Promise.resolve()
+  readonly #always: Until
+  readonly #ended: Promise<null>
+
+  constructor(always: Until, ended: Promise<unknown>) {
+    this.#always = always
+    this.#ended = ended.then(() => null).finally(() => (this.#isOver = true))
+  }
+
+  /** Checks until the run ends. What an earlier run has left does not count before `hasBegun` returns true. */
+  async follow(hasBegun: () => boolean): Promise<void> {
+    for (; !this.#isOver; await sleep(INTERVAL_MS)) if (hasBegun()) await this.check()
+  }
+
+  check(): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.isBroken || this.#isOver) return
+      const run = (): Promise<boolean> => runCheck('--always', this.#always, this.#ended)
+      // A failure is checked again, because a file that is rewritten in place is empty for a moment.
+      const isSatisfied = (await run()) || (this.#isArmed && (await run()))
+      this.isBroken = this.#isArmed && !isSatisfied && !this.#isOver
+      this.#isArmed ||= isSatisfied
+      this.hasSucceeded ||= isSatisfied
+    })
+  }
+
+  /** The command of `--until` may remove the result when it succeeds, so `--always` must then succeed anew. */
+  interleave(checkUntil: () => Promise<boolean>): Promise<boolean> {
+    return this.#enqueue(async () => {
+      const isMet = await checkUntil()
+      if (isMet) this.#isArmed = false
+      return isMet
+    })
+  }
+
+  #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(task)
+    this.#queue = result.catch(() => undefined)
+    return result
+  }
+}

@@ -1,0 +1,58 @@
+/** Checks that each read of the baselines got a fresh answer in a trial, and that no failed request was dropped. */
+
+import { count } from '@fourtwelve/text'
+import { isAnswered, isFailure } from '../gateway/exchanges.ts'
+import { isRenewal } from '../trials/verdicts.ts'
+import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
+import { isExecuted, type Recording, type Transfer } from './recording.ts'
+
+const isRedirect = (status: number): boolean => status >= 300 && status < 400
+const isFailed = ({ exchange }: Transfer): boolean => isFailure(exchange) || isRedirect(exchange.status)
+
+/** Some requests only read although their method is POST, such as `transit/decrypt`. */
+const isReading = ({ exchange, status }: Transfer): boolean =>
+  exchange.kind === 'read' || (status === 200 && exchange.served.lastWritten === 0 && !exchange.createsToken)
+
+export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnored }: Comparison): Difference[] {
+  // A program may make up for a failed write with another method, such as a PUT after a PATCH.
+  const nameGroup = ({ exchange, path }: Transfer): string =>
+    `${exchange.kind === 'read' ? exchange.key.split(' ', 1)[0] : 'write'} ${generalize(path)}`
+  const group = ({ transfers }: Recording): Map<string, Transfer[]> =>
+    groupBy(
+      transfers.filter(({ exchange, path }) => exchange.kind !== 'login' && !isRenewal(exchange) && !isIgnored(path)),
+      nameGroup,
+    )
+  const usualGroups = baselines.map(group)
+  const groups = group(trial)
+  return [...new Set(usualGroups.flatMap((each) => [...each.keys()]))].flatMap((place): Difference[] => {
+    const usual = usualGroups.map((each) => (each.get(place) ?? []).filter(({ exchange }) => isAnswered(exchange)))
+    const [sample] = usual.flat()
+    if (sample === undefined) return []
+    // A retry that has lost its body or its token is refused, which is no answer. A 404 may be a true one.
+    const statuses = new Set([404, ...usual.flat().map(({ status }) => status)])
+    const isDone = (transfer: Transfer): boolean =>
+      (isExecuted(transfer) && !isReading(transfer)) ||
+      (!isFailed(transfer) && !transfer.exchange.isAbandoned && (isExecuted(transfer) || statuses.has(transfer.status)))
+    const sent = groups.get(place) ?? []
+    const dropped = sent.slice(sent.findLastIndex(isDone) + 1).filter(isFailed)
+    const request = showName(`${sample.exchange.key.split(' ', 1)[0]} ${generalize(sample.path)}`)
+    const describe = (text: string, ignore: string | null): Difference[] => {
+      const unanswered = dropped.map(({ exchange }) => exchange)
+      return [{ kind: 'answer', place, text, ignore, unanswered }]
+    }
+    if (dropped.length > 0) return describe(`${request} did not get through in the end.`, null)
+    const counts = usual.map((transfers) => transfers.filter(isReading).length)
+    const least = Math.min(...counts)
+    if (isDaemon || least === 0) return []
+    const answers = sent.filter(isDone).length
+    const ignore = writeIgnoreFlag(generalize(sample.path))
+    if (answers === 0) return describe(`${request} got no answer, but it gets one without faults.`, ignore)
+    // The next of several equal reads looks like a retry, so only the number of answers shows that one was dropped.
+    const isShort = answers < least && sent.some(isFailed) && counts.every((each) => each === least)
+    if (!isShort) return []
+    return describe(
+      `${request} got through ${count(answers, 'time')}, but ${count(least, 'time')} without faults.`,
+      ignore,
+    )
+  })
+}

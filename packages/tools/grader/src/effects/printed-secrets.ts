@@ -1,0 +1,67 @@
+/** Checks that a trial prints the secrets that all baselines print. */
+
+import { fieldOf } from '../gateway/exchanges.ts'
+import { showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
+import { isReceived, listLeaves, type Leaf, type Recording, type Transfer } from './recording.ts'
+import { readData } from './written-data.ts'
+
+/** A shorter value may be in the output by chance. */
+const SECRET_LENGTH_MIN = 4
+/** The output is searched for so many different values of one run. */
+const SEARCHED_SECRETS_MAX = 2_000
+/** The responses of these paths describe Vault, a token or the versions of a secret. */
+const WITHOUT_SECRETS =
+  /(?:^|\/)(?:sys\/(?!wrapping\/unwrap|tools\/|policies\/password\/)|auth\/token\/(?:lookup|renew))|\/metadata\//
+
+interface Secret {
+  readonly path: string
+  readonly field: string
+  readonly isPrinted: boolean
+}
+
+function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
+  const { exchange, path, returned } = transfer
+  if (!isReceived(transfer) || WITHOUT_SECRETS.test(path) || exchange.key.startsWith('LIST ')) return []
+  const isVersion = exchange.kind === 'write' && fieldOf(fieldOf(returned, 'data'), 'created_time') !== null
+  return [
+    ...(isVersion ? [] : listLeaves(readData(transfer))),
+    ...listLeaves(fieldOf(fieldOf(returned, 'auth'), 'client_token'), ['client_token']),
+    ...listLeaves(fieldOf(fieldOf(returned, 'wrap_info'), 'token'), ['token']),
+  ]
+}
+
+/** Returns the secrets that a run has received, by their path and field. A generated one has a new value in each run. */
+export function findSecrets(run: Recording, generalize: Comparison['generalize']): ReadonlyMap<string, Secret> {
+  const secrets = new Map<string, Secret>()
+  const searched = new Map<string, boolean>()
+  const isInOutput = (value: string): boolean => {
+    if (!searched.has(value) && searched.size < SEARCHED_SECRETS_MAX) {
+      const spellings = [value.trim(), JSON.stringify(value).slice(1, -1)]
+      searched.set(
+        value,
+        spellings.some((spelling) => run.printed.includes(spelling)),
+      )
+    }
+    return searched.get(value) ?? false
+  }
+  for (const transfer of run.transfers)
+    for (const { keys, value } of listSecretLeaves(transfer)) {
+      if (typeof value !== 'string' || value.trim().length < SECRET_LENGTH_MIN) continue
+      const [path, field] = [generalize(transfer.path), keys.join('.')]
+      const place = `output ${path} ${field}`
+      if (secrets.get(place)?.isPrinted !== true) secrets.set(place, { path, field, isPrinted: isInOutput(value) })
+    }
+  return secrets
+}
+
+export function comparePrinted({ baselines, trial, isDaemon, generalize, isIgnored }: Comparison): Difference[] {
+  const usual = baselines.map((run) => findSecrets(run, generalize))
+  const found = findSecrets(trial, generalize)
+  return [...(usual[0] ?? [])].flatMap(([place, { path, field }]): Difference[] => {
+    const isExpected = usual.every((secrets) => secrets.get(place)?.isPrinted === true)
+    if (!isExpected || isIgnored(field) || isIgnored(path)) return []
+    if (found.get(place)?.isPrinted ?? isDaemon) return []
+    const text = `It did not print the ${showName(field)} of ${showName(path)}, as it does without faults.`
+    return [{ kind: 'output', place, text, ignore: writeIgnoreFlag(field) }]
+  })
+}

@@ -1,0 +1,50 @@
+/** Says what the trials could not see of a program. */
+
+import { truncate } from '@fourtwelve/text'
+import type { Exchange } from '../gateway/exchanges.ts'
+import type { Played } from '../play-trial.ts'
+import type { Run } from '../run-trial.ts'
+import { isRenewal } from '../trials/verdicts.ts'
+import { RECORDED_MEGABYTES_MAX } from './recording.ts'
+
+const NO_EFFECT =
+  "It stored and printed no secret, so its result was not checked. To check it, grade: sh -c 'PROGRAM && grep -q VALUE FILE'"
+const NO_RENEWAL = 'No renewal was seen, so none was tested. Use a short TTL, and let --until wait for a renewal.'
+const NO_POLL = 'It did not poll while it was watched, so --always saw no failed poll. Let it poll every 5 s or faster.'
+const NEVER_SATISFIED = '--always never succeeded without faults, so it checked nothing.'
+const TOO_LARGE = `It sent and received more than ${RECORDED_MEGABYTES_MAX} MB, so its data was not compared.`
+/** A daemon that the baseline does not see polling may still poll at any longer interval than this. */
+const UNSEEN_POLL_MS = 500
+/** A retry that comes after this share of the interval of polls cannot be told from a poll. */
+const POLL_SHARE = 0.8
+const KEY_LENGTH_MAX = 40
+
+export function listWarnings(baseline: Run, trials: readonly Played[], hasVisibleEffect: boolean): readonly string[] {
+  const { exchanges, until, always } = baseline.ending
+  const passed = trials.filter(({ verdict }) => verdict.result === 'pass')
+  const isPass = passed.length > 0 && trials.every(({ verdict }) => verdict.result !== 'fail')
+  const warnings = baseline.recording.hasBodies ? [] : [TOO_LARGE]
+  if (always === 'unmet') warnings.push(NEVER_SATISFIED)
+  if (until === null) return isPass && !hasVisibleEffect && always === null ? [...warnings, NO_EFFECT] : warnings
+  const poll = passed
+    .flatMap(({ run }) => run?.ending.exchanges ?? [])
+    .find((each) => each.kind === 'read' && each.attempt > 1 && each.waitMs >= POLL_SHARE * findPollMs(each, exchanges))
+  if (always === null && poll !== undefined)
+    warnings.push(
+      `A later poll of ${truncate(poll.path, KEY_LENGTH_MAX)} may have been taken for a retry. To notice a blanked secret, add --always.`,
+    )
+  if (always === 'held' && !hasPolled(exchanges)) warnings.push(NO_POLL)
+  if (passed.length > 0 && !exchanges.some(isRenewal)) warnings.push(NO_RENEWAL)
+  return warnings
+}
+
+function findPollMs({ key }: Exchange, baseline: readonly Exchange[]): number {
+  const [before, last] = baseline.filter((each) => each.key === key).slice(-2)
+  return before === undefined || last === undefined ? UNSEEN_POLL_MS : last.at - before.answeredAt
+}
+
+/** Whether a secret was read twice. Clients also repeat reads below `sys/` and `auth/` while they start. */
+export function hasPolled(exchanges: readonly Exchange[]): boolean {
+  const reads = exchanges.filter(({ kind, path }) => kind === 'read' && !/^(?:sys|auth)\//.test(path))
+  return new Set(reads.map(({ key }) => key)).size < reads.length
+}
