@@ -15,7 +15,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   runtimes: ['contract', 'simulation', 'live', 'http'],
   checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants'],
   reporting: ['comparison', 'report', 'page'],
-  tools: ['files', 'explain', 'real-cluster', 'probe', 'importer', 'real-run', 'test-cluster', 'grader'],
+  tools: ['benchmark', 'files', 'explain', 'real-cluster', 'probe', 'importer', 'real-run', 'test-cluster', 'grader'],
   fourtwelve: [],
 }
 /** These stand on less than their place would allow, which is what makes them independent. */
@@ -180,6 +180,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
   ],
   'the responses of a server': [
     'runtimes/live/src/node/fetch-keys.ts',
+    'tools/benchmark/',
     'tools/real-cluster/src/endpoint.ts',
     'tools/real-run/src/sandbox/mount-requests.ts',
     'reporting/page/src/console/store.ts',

@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { startCluster } from 'fourtwelve'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Forwarding } from '../bench/dist/forwarding/result.js'
+import type { Forwarding } from '@fourtwelve/benchmark'
 
 const MAIN = fileURLToPath(new URL('../bench/dist/main.js', import.meta.url))
 

@@ -23,11 +23,16 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { drawChart } from '../bench/dist/forwarding/chart.js'
-import type { Forwarding } from '../bench/dist/forwarding/result.js'
-import { formatFirstRead, formatJobTime, formatOneRequest, formatTokenTypes } from '../bench/dist/forwarding/tables.js'
+import {
+  drawChart,
+  formatFirstRead,
+  formatJobTime,
+  formatOneRequest,
+  formatTokenTypes,
+  type Forwarding,
+} from '@fourtwelve/benchmark'
 import { readResult } from '../bench/dist/result.js'
-import { tableText, type Section } from '../bench/dist/row.js'
+import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../bench/dist/twin-table.js'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { listApiPaths } from '../packages/vault/node/dist/index.js'

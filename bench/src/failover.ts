@@ -3,13 +3,14 @@
  * in the simulation. A failover mostly waits for timers, so several clusters of both kinds run side by side.
  */
 
+import { count } from '@fourtwelve/benchmark/measuring/flag-values'
+import type { Server } from '@fourtwelve/benchmark/measuring/load'
+import { figuresOf, type Row, type Section, type Target } from '@fourtwelve/benchmark/measuring/row'
+import { ask, startRealCluster, until, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster } from './cluster-process.ts'
-import { count, run } from './command.ts'
-import type { Server } from './load.ts'
-import { ask, startRealCluster, until, VAULT, versionOf } from './real-cluster.ts'
-import { showProgress, writeResult } from './result.ts'
-import { figuresOf, printRows, type Row, type Section, type Target } from './row.ts'
+import { startCluster } from './clone-cluster.ts'
+import { run } from './command.ts'
+import { printRows, showProgress, writeResult } from './result.ts'
 import { simulateFailovers } from './simulated-failover.ts'
 import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
 

@@ -3,14 +3,14 @@
  * from this process, which competes with the servers for CPU: the ratio is more reliable than the absolute numbers.
  */
 
-import { startCluster } from './cluster-process.ts'
-import { hasVault, listMissingRivals, startDevVault } from './dev-vault.ts'
-import { CONNECTIONS, forMs, playRound, type Request, type Server } from './load.ts'
-import { BAO, hasOpenBao, startRealCluster, VAULT } from './real-cluster.ts'
-import { BATCH, LOOKUP, SERVICE, withNewToken } from './requests.ts'
+import { CONNECTIONS, forMs, playRound, type Request, type Server } from '@fourtwelve/benchmark/measuring/load'
+import { BATCH, LOOKUP, SERVICE, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
+import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
+import { hasVault, listMissingRivals, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
+import { BAO, hasOpenBao, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/real-cluster'
+import { startCluster } from './clone-cluster.ts'
 import { showProgress } from './result.ts'
-import { figuresOf, type Row, type Section } from './row.ts'
-import { takeTurns } from './turns.ts'
 
 const ROUND_MS = 600
 /** Until then, V8 still compiles. */

@@ -1,13 +1,14 @@
 /** One live node with many tokens: its memory, its restart, and whether it stalls when many of them end at once. */
 
+import { ask, forMs, forRequests, playRound, type Server } from '@fourtwelve/benchmark/measuring/load'
+import { countTokens, create, LOOKUP, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
+import { figuresOf, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
+import { type ClusterProcess } from '@fourtwelve/benchmark/servers/cluster-process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster, type ClusterProcess } from './cluster-process.ts'
-import { ask, forMs, forRequests, playRound, type Server } from './load.ts'
+import { startCluster } from './clone-cluster.ts'
 import { createMemoryProbe, type MemoryProbe } from './memory.ts'
-import { countTokens, create, LOOKUP, withNewToken } from './requests.ts'
 import { showProgress } from './result.ts'
-import { figuresOf, rounded, type Row, type Section } from './row.ts'
-import { takeTurns } from './turns.ts'
 import type { Version } from './versions.ts'
 
 const POLL_MS = 100

@@ -3,13 +3,13 @@
  * the allocator has not returned, so it differs widely between two runs of the same code.
  */
 
+import { forMs } from '@fourtwelve/benchmark/measuring/load'
+import type { ClusterProcess } from '@fourtwelve/benchmark/servers/cluster-process'
+import { newFolder } from '@fourtwelve/benchmark/servers/processes'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import type { ClusterProcess } from './cluster-process.ts'
-import { forMs } from './load.ts'
-import { newFolder } from './processes.ts'
 
 export interface MemoryProbe {
   /** The cluster must be started with these variables. */

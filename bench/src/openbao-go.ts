@@ -1,11 +1,11 @@
 /** Builds a program with OpenBao's Go client, for benchmarks and for tests. */
 
+import { newFolder } from '@fourtwelve/benchmark/servers/processes'
 import type { Snippet } from '@fourtwelve/comparison'
 import { execFile } from 'node:child_process'
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { newFolder } from './processes.ts'
 
 const MODULE = new URL('../../test/openbao/go/', import.meta.url)
 

@@ -1,14 +1,16 @@
 /** `npm run bench:probe`: how far the median of `fourtwelve probe` is from a lag that is known in another way. */
 
+import { count } from '@fourtwelve/benchmark/measuring/flag-values'
+import { median } from '@fourtwelve/benchmark/measuring/result'
+import { type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
+import { BAO, hasOpenBao, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { execFile } from 'node:child_process'
 import { loadavg } from 'node:os'
 import { promisify } from 'node:util'
-import { BIN, startCluster } from './cluster-process.ts'
-import { count, run } from './command.ts'
-import { BAO, hasOpenBao, startRealCluster } from './real-cluster.ts'
-import { stopProcesses } from './processes.ts'
-import { median, showProgress, writeResult } from './result.ts'
-import { printRows, type Row, type Section } from './row.ts'
+import { BIN, startCluster } from './clone-cluster.ts'
+import { run } from './command.ts'
+import { printRows, showProgress, writeResult } from './result.ts'
 import { measureDelays, prepareNodes } from './write-and-poll.ts'
 
 const LAGS_MS = [20, 100, 1000]

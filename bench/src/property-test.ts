@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { showProgress } from './result.ts'
-import { figuresOf, type Section } from './row.ts'
+import { figuresOf, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { ROOT, runIn, type Version } from './versions.ts'
 
 /** Standbys forward its new token, so that each run has exactly four requests. */

@@ -1,13 +1,13 @@
 /** The check before a release: what users wait for, in this clone and in an earlier release. */
 
+import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
+import { newFolder } from '@fourtwelve/benchmark/servers/processes'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { measureManyTokens } from './many-tokens.ts'
-import { newFolder } from './processes.ts'
 import { showProgress } from './result.ts'
-import { figuresOf, type Row, type Section } from './row.ts'
 import { TOKEN_DECODE } from './start-up.ts'
-import { takeTurns } from './turns.ts'
 import { installEarlier, installOwn, timeNode, type Version } from './versions.ts'
 
 /** Each job logs in, writes and reads. `run` checks every invariant on the history. */

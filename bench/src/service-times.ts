@@ -1,9 +1,9 @@
 /** Measures the CPU time that a real Vault spends on each kind of request. It needs Linux, and BAO=vault. */
 
+import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
+import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { BAO, startRealCluster } from './real-cluster.ts'
-import { stopProcesses } from './processes.ts'
 
 const ROUNDS = 5
 /** Linux counts CPU time in ticks of 10 ms, so a round of 50 ticks is exact to 2%. */

@@ -1,6 +1,5 @@
 /** The failovers of `failover.ts` in simulated time, with the same clients. */
 
-import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import {
   DEFAULT_SERVER_CONFIG,
   micros,
@@ -11,6 +10,7 @@ import {
   vaultRequest,
   type NodeId,
 } from '@fourtwelve/protocol'
+import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import { createFakeCrypto, createSimulation, type SimulationOptions } from '@fourtwelve/simulation'
 import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
 

@@ -3,13 +3,15 @@
  * full load with tokens that expire.
  */
 
-import { startCluster } from './cluster-process.ts'
-import { count, run } from './command.ts'
-import { forMs, forRequests, playRound } from './load.ts'
-import { stopProcesses } from './processes.ts'
-import { countTokens, create, SERVICE } from './requests.ts'
-import { median, showProgress, writeResult } from './result.ts'
-import { FLAT, printRows, rounded, type Row, type Section } from './row.ts'
+import { count } from '@fourtwelve/benchmark/measuring/flag-values'
+import { forMs, forRequests, playRound } from '@fourtwelve/benchmark/measuring/load'
+import { countTokens, create, SERVICE } from '@fourtwelve/benchmark/measuring/requests'
+import { median } from '@fourtwelve/benchmark/measuring/result'
+import { FLAT, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
+import { startCluster } from './clone-cluster.ts'
+import { run } from './command.ts'
+import { printRows, showProgress, writeResult } from './result.ts'
 
 const MIB = 2 ** 20
 const STANDBYS = 2

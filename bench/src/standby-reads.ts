@@ -3,12 +3,12 @@
  * three of fourtwelve with `--lag raft`. A ratio near 1 means that the simulated lag is realistic.
  */
 
+import { type Row } from '@fourtwelve/benchmark/measuring/row'
+import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
+import { BAO, hasOpenBao, startRealCluster, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster } from './cluster-process.ts'
-import { BAO, hasOpenBao, startRealCluster, versionOf } from './real-cluster.ts'
-import { stopProcesses } from './processes.ts'
-import { showProgress, writeResult } from './result.ts'
-import { printRows, type Row } from './row.ts'
+import { startCluster } from './clone-cluster.ts'
+import { printRows, showProgress, writeResult } from './result.ts'
 import { measureDelays, prepareNodes, ROUNDS, write, type Nodes } from './write-and-poll.ts'
 
 const WRITE_PAUSE_MS = 7

@@ -1,15 +1,15 @@
 /** The size of the installed package, and how long somebody waits for its commands, without a cache and with one. */
 
+import { ask } from '@fourtwelve/benchmark/measuring/load'
+import { LOOKUP } from '@fourtwelve/benchmark/measuring/requests'
+import { figuresOf, type Row, type Section, type Target } from '@fourtwelve/benchmark/measuring/row'
+import { hasVault, NO_VAULT, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
+import { firstLine, startProcess, stopProcess } from '@fourtwelve/benchmark/servers/processes'
+import { VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { hasVault, NO_VAULT, startDevVault } from './dev-vault.ts'
-import { ask } from './load.ts'
-import { firstLine, startProcess, stopProcess } from './processes.ts'
 import { measurePropertyTest } from './property-test.ts'
-import { VAULT, versionOf } from './real-cluster.ts'
-import { LOOKUP } from './requests.ts'
 import { showProgress } from './result.ts'
-import { figuresOf, type Row, type Section, type Target } from './row.ts'
 import { timeNode, type Version } from './versions.ts'
 
 const CLUSTERS = [

@@ -3,13 +3,13 @@
  * Invariant: the prediction knows only the audit log and the probe's file, and nothing that the jobs have counted.
  */
 
+import { cleanEnv, newFolder } from '@fourtwelve/benchmark/servers/processes'
+import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { BIN } from './cluster-process.ts'
-import { cleanEnv, newFolder } from './processes.ts'
-import { BAO, startRealCluster } from './real-cluster.ts'
+import { BIN } from './clone-cluster.ts'
 import { showProgress } from './result.ts'
 import type { ImportedRow } from './twin-table.ts'
 import { playTraffic, prepareRoles, TRAFFIC, type Counted, type Traffic } from './twin-traffic.ts'

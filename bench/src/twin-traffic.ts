@@ -3,9 +3,9 @@
  * Invariant: nothing here comes from the simulation, and a job judges only by the responses that it gets.
  */
 
+import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ask, until, type RealCluster } from './real-cluster.ts'
 
 /** Each request goes to a random node, as behind a load balancer. Returns null for a 404. */
 type Send = (token: string, path: string, body?: object) => Promise<Answer | null>

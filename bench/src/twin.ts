@@ -3,6 +3,16 @@
  * real cluster. Invariant: a prediction uses nothing that was measured in this run.
  */
 
+import { count } from '@fourtwelve/benchmark/measuring/flag-values'
+import {
+  ask,
+  BAO,
+  planListener,
+  startRealCluster,
+  until,
+  versionOf,
+  type RealCluster,
+} from '@fourtwelve/benchmark/servers/real-cluster'
 import {
   addTotals,
   applyMitigation,
@@ -20,8 +30,7 @@ import {
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { loadavg } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { count, run } from './command.ts'
-import { ask, BAO, planListener, startRealCluster, until, versionOf, type RealCluster } from './real-cluster.ts'
+import { run } from './command.ts'
 import { showProgress, writeResult } from './result.ts'
 import { measureImported } from './twin-import.ts'
 import { buildPlayer, type Counts } from './twin-jobs.ts'

@@ -1,10 +1,10 @@
 /** fourtwelve as its users get it, packed and installed: this clone, or an earlier release. */
 
+import { newFolder } from '@fourtwelve/benchmark/servers/processes'
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { newFolder } from './processes.ts'
 import { showProgress } from './result.ts'
 
 export interface Version {

@@ -1,7 +1,7 @@
 /** Measures the lag of a standby by writing a value and reading it without a pause. It shares no code with `probe`. */
 
+import type { Server } from '@fourtwelve/benchmark/measuring/load'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Server } from './load.ts'
 
 export interface Nodes {
   readonly active: Server

@@ -3,7 +3,7 @@
 import type { Snippet } from '@fourtwelve/comparison'
 import { get, type IncomingMessage } from 'node:http'
 import { get as getWithTls, type RequestOptions } from 'node:https'
-import { freePort } from '../../bench/dist/real-cluster.js'
+import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
 import { saveFile, startServer } from './tools.ts'
 
 export interface Setup {

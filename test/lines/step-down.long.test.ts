@@ -2,7 +2,7 @@
 
 import { LINES } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { ask, BAO, startRealCluster } from '../../bench/dist/real-cluster.js'
+import { ask, BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { lacks } from '../skip.ts'
 import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './step-down.ts'
 

@@ -5,7 +5,7 @@ import { request as sendHttp } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
-import type { RealCluster } from '../../bench/dist/real-cluster.js'
+import type { RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { eventually, RELEASE_MS, type Reply, type Request, type Twin } from './twin.ts'
 
 /** `fetch` would join the lines of a header. The nodes need `enable_response_header_raft_node_id`. */

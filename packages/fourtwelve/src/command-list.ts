@@ -36,6 +36,10 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       reads: 'scenarios',
       load: async () => (await import('./sweep/command.ts')).addSweepCommand,
     },
+    bench: {
+      summary: 'measure what retries and forwarding cost on a live cluster',
+      load: async () => (await import('./bench/command.ts')).addBenchCommand,
+    },
     playground: {
       summary: 'open a page in which you drag the lag and see the 412s',
       reads: 'scenarios',

@@ -58,6 +58,10 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
     ['npx fourtwelve playground --out playground.html && grep -c "<html" playground.html', /^1$/m],
     ['npx fourtwelve compare --lag 300ms --only go --runs 2 --jobs 2', /^go /m],
     ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^pass  all invariants held$/m],
+    [
+      'npx fourtwelve bench --only first --lags 50ms --jobs 2 --rate 50 --standbys 1 && grep -c "<svg" fourtwelve-bench/*.svg',
+      /^batch tokens +[\d.,]+ ms [^]*^1$/m,
+    ],
     ['npx fourtwelve exec --tls --standbys 0 -- npx fourtwelve ctl status', /^n0 .* active /m],
   ])('%s', async (line, expected) => {
     const { code, out } = await run(line, path)

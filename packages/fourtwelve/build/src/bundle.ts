@@ -22,6 +22,9 @@ const ENTRIES = [
 const NODE_WORKER = join(PACKAGES, 'tools/test-cluster/dist/cluster/node-worker.js')
 const READ_DISK = join(PACKAGES, 'runtimes/live/dist/setup/read-disk.js')
 
+/** `bench` starts its clusters with the command itself. */
+const COMMAND = '../../bin/fourtwelve.js'
+
 /** Data files have other paths in the package than in a clone. An entry that is not listed fails the build. */
 const locateFiles: Plugin = {
   name: 'locate-files',
@@ -29,11 +32,14 @@ const locateFiles: Plugin = {
     filter: { code: 'import.meta' },
     handler(code, id) {
       for (const [, path = ''] of code.matchAll(/new URL\('(\.[^']+\.js)', import\.meta\.url\)/g))
-        if (dirname(path) !== '.' || ![...ENTRIES, NODE_WORKER, READ_DISK].includes(join(dirname(id), path)))
+        if (
+          path !== COMMAND &&
+          (dirname(path) !== '.' || ![...ENTRIES, NODE_WORKER, READ_DISK].includes(join(dirname(id), path)))
+        )
           throw new Error(`${id} loads ${path}: keep both in one folder, and add it to ENTRIES`)
       return code
         .replaceAll(/(?<=new URL\('\.\/[\w-]+)\.js'/g, ".cjs'")
-        .replaceAll(/(?<=new URL\(')[./]+\/(scenarios\/|package\.json)'/g, "../$1'")
+        .replaceAll(/(?<=new URL\(')[./]+\/(scenarios\/|package\.json|bin\/fourtwelve\.js)'/g, "../$1'")
         .replaceAll(/import\.meta\.resolve\('(@fourtwelve\/page\/[\w-]+)'\)/g, (_, name: string) => {
           const file = fileURLToPath(import.meta.resolve(name))
           cpSync(file, join(TO, 'dist', basename(file)))

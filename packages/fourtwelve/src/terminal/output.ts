@@ -41,6 +41,8 @@ export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, 
 }
 
 export interface ProgressLine {
+  /** False without a terminal, and in CI. */
+  readonly isVisible: boolean
   /** Calls `text` only if the line is due for an update. */
   update(text: () => string): void
   /** Clears the line. */
@@ -62,6 +64,7 @@ export function startProgressLine(
   if (!isVisible && beginning !== undefined) stderr.write(`${beginning}\n`)
   let updated: number | null = null
   return {
+    isVisible,
     update(text) {
       if (!isVisible || (updated !== null && now() - updated < UPDATE_INTERVAL_MS)) return
       updated = now()

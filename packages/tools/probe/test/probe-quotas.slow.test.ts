@@ -2,7 +2,7 @@
 
 import { startCluster } from 'fourtwelve'
 import { describe, expect, test } from 'vitest'
-import { ask, BAO, startRealCluster, VAULT } from '../../../../bench/dist/real-cluster.js'
+import { ask, BAO, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/real-cluster'
 import { lacks } from '../../../../test/skip.ts'
 import { call, eventually, probe, watchNode, type Seen } from './probing.ts'
 

@@ -10,16 +10,27 @@ import type { Readable } from 'node:stream'
 
 type Child = ChildProcessByStdio<null, Readable, null>
 
+const REMOVAL_RETRIES_MAX = 5
+
 const running = new Set<Child>()
 const folders: string[] = []
 
-process.on('exit', () => {
-  for (const child of running) child.kill('SIGKILL')
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true })
-})
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130))
+let isWatchingExit = false
+
+/** Loading this module must not change how a program ends, so the listeners are added at the first use. */
+function cleanUpAtExit(): void {
+  if (isWatchingExit) return
+  isWatchingExit = true
+  process.on('exit', () => {
+    for (const child of running) child.kill('SIGKILL')
+    // A process that has just been killed may still create a file, or hold one open.
+    for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: REMOVAL_RETRIES_MAX })
+  })
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130))
+}
 
 export function newFolder(): string {
+  cleanUpAtExit()
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-bench-'))
   folders.push(folder)
   return folder
@@ -34,6 +45,7 @@ export function startProcess(
   stderr: 'inherit' | 'ignore' = 'inherit',
   env: NodeJS.ProcessEnv = process.env,
 ): Child {
+  cleanUpAtExit()
   const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr], env })
   running.add(child)
   child.stdout.resume()

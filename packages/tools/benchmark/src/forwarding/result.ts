@@ -1,4 +1,7 @@
-/** The result of the forwarding benchmark, as its JSON file has it. A time is null if too many jobs failed to have it. */
+/**
+ * The result of the forwarding benchmark, as its JSON file has it. A percentile is null if too many jobs failed to have
+ * it. A CPU time is null if the system cannot measure the CPU time of a thread.
+ */
 
 export interface JobFigures {
   readonly p50Ms: number | null
@@ -15,14 +18,17 @@ export interface LiveFigures extends JobFigures {
   /** A share of the jobs, from 0 to 1. */
   readonly forwarded: number
   /** For each job. */
-  readonly activeCpuMicros: number
+  readonly activeCpuMicros: number | null
 }
 
 export interface FirstReadRow extends LiveFigures {
   readonly mitigation: string
   readonly lagMs: number
   readonly simulated: JobFigures
-  /** Where the two differ: a second simulation, in which the client is as far from a node as the nodes from each other. */
+  /**
+   * Where the two differ: a second simulation, in which the client is as far from a node as the nodes from each
+   * other.
+   */
   readonly distant?: JobFigures
 }
 
@@ -44,7 +50,7 @@ export interface RequestRow {
   readonly p99Ms: number | null
   /** With many connections. */
   readonly perSecond: number
-  readonly activeCpuMicros: number
+  readonly activeCpuMicros: number | null
 }
 
 /** All figures but the rate are for each token. */
@@ -54,8 +60,8 @@ export interface TokenRow {
   readonly entries: number
   /** The growth of the active node's files. */
   readonly bytes: number
-  readonly activeCpuMicros: number
-  readonly busiestCpuMicros: number
+  readonly activeCpuMicros: number | null
+  readonly busiestCpuMicros: number | null
   readonly perSecond: number
 }
 

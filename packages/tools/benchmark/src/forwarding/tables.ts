@@ -2,11 +2,12 @@
 
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
-import { CONNECTIONS } from '../load.ts'
-import { rounded, roundFigure, tableText, WIDTH, type Row } from '../row.ts'
+import { CONNECTIONS } from '../measuring/load.ts'
+import { OVERLOAD_WARNING } from '../measuring/overload.ts'
+import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { explainGap } from './gaps.ts'
 import { OWN_NAME } from './one-request.ts'
-import type { FirstRead, FirstReadRow, RequestRow, TokenRow } from './result.ts'
+import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 
 export const formatLag = (ms: number): string => (ms === 0 ? '0' : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
 
@@ -20,8 +21,14 @@ export function formatShare(share: number): string {
 export const formatJobTime = (ms: number | null): string =>
   ms === null ? 'never' : ms < 9.95 ? ms.toFixed(1) : rounded(Math.round(ms))
 
-const formatMs = (ms: number | null): string => (ms === null ? 'never' : `${ms.toFixed(2)} ms`)
+export const formatMs = (ms: number | null): string => (ms === null ? 'never' : `${ms.toFixed(2)} ms`)
+
+/** An unknown CPU time gives an empty cell. A table leaves out a column that has only empty cells. */
+const formatCpu = (micros: number | null, format: (known: number) => string): string =>
+  micros === null ? '' : format(micros)
 const formatMicros = (micros: number): string => `${rounded(micros)} µs`
+export const formatWholeMicros = (micros: number | null): string =>
+  formatCpu(micros, (known) => formatMicros(Math.round(known)))
 
 interface Table<Item> {
   readonly intro: string
@@ -49,10 +56,6 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
   return `${[paragraph(intro), [titles, ...groups].join('\n'), ...notes.map(paragraph)].join('\n\n')}\n`
 }
 
-const OVERLOADED =
-  'This machine did not keep up with the jobs, so times are too long and CPU times are mixed up between rows. ' +
-  'Measure on a quiet machine, or lower --rate.'
-
 export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
   const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
   const markOf = (cause: string): string => 'abc'.charAt(causes.indexOf(cause))
@@ -75,11 +78,11 @@ export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width
       failed: ({ failed }) => formatShare(failed),
       '412s': ({ rejections }) => rejections.toFixed(2),
       forwarded: ({ forwarded }) => formatShare(forwarded),
-      'CPU µs': ({ activeCpuMicros }) => rounded(Math.round(activeCpuMicros)),
+      'CPU µs': ({ activeCpuMicros }) => formatCpu(activeCpuMicros, (known) => rounded(Math.round(known))),
     },
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
     notes: [
-      ...(rows.some(({ isOverloaded }) => isOverloaded) ? [OVERLOADED] : []),
+      ...(rows.some(({ isOverloaded }) => isOverloaded) ? [OVERLOAD_WARNING] : []),
       ...causes.map((cause) => `${markOf(cause)}: ${cause}`),
     ],
   }
@@ -96,7 +99,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
       p50: ({ p50Ms }) => formatMs(p50Ms),
       p99: ({ p99Ms }) => formatMs(p99Ms),
       rate: ({ perSecond }) => `${rounded(perSecond)}/s`,
-      'active CPU': ({ activeCpuMicros }) => formatMicros(Math.round(activeCpuMicros)),
+      'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
     },
     groupOf: ({ server }) => server,
   }
@@ -122,16 +125,27 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
       '': ({ standbys }) => count(standbys, 'standby'),
       entries: ({ entries }) => rounded(Number(entries.toFixed(2))),
       bytes: ({ bytes }) => rounded(Math.round(bytes)),
-      'active CPU': ({ activeCpuMicros }) => formatMicros(activeCpuMicros),
-      busiest: ({ busiestCpuMicros }) => formatMicros(busiestCpuMicros),
-      'full at*': ({ busiestCpuMicros }) => `${rounded(1e6 / roundFigure(busiestCpuMicros))}/s`,
+      'active CPU': ({ activeCpuMicros }) => formatCpu(activeCpuMicros, formatMicros),
+      busiest: ({ busiestCpuMicros }) => formatCpu(busiestCpuMicros, formatMicros),
+      'full at*': ({ busiestCpuMicros }) =>
+        formatCpu(busiestCpuMicros, (known) => `${rounded(1e6 / roundFigure(known))}/s`),
       measured: ({ perSecond }) => `${rounded(perSecond)}/s`,
     },
     groupOf: ({ type }) => (type === 'service' ? 'Service tokens' : 'Batch tokens'),
-    notes: [
-      '* At this rate, the busiest node would use a whole core. It is calculated from the CPU time. ' +
-        'The measured rate is limited by this machine, whose cores all nodes and the load generator share.',
-    ],
+    notes: rows.every(({ busiestCpuMicros }) => busiestCpuMicros === null)
+      ? []
+      : [
+          '* At this rate, the busiest node would use a whole core. It is calculated from the CPU time. ' +
+            'The measured rate is limited by this machine, whose cores all nodes and the load generator share.',
+        ],
   }
   return formatTable(rows, table, width)
 }
+
+/** Formats every table that was measured. */
+export const formatTables = ({ firstRead, oneRequest, tokenTypes }: Forwarding, width: number = WIDTH): string =>
+  [
+    ...(firstRead ? [formatFirstRead(firstRead, width)] : []),
+    ...(oneRequest ? [formatOneRequest(oneRequest, width)] : []),
+    ...(tokenTypes ? [formatTokenTypes(tokenTypes, width)] : []),
+  ].join('\n')

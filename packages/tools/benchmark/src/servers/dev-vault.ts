@@ -1,10 +1,10 @@
 /** `vault server -dev`, which keeps its data in memory: what people start today when a test needs a Vault. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ask, type Server } from './load.ts'
+import { ask, type Server } from '../measuring/load.ts'
 import { cleanEnv, startProcess, stopProcess } from './processes.ts'
 import { freePort, hasOpenBao, VAULT, versionOf } from './real-cluster.ts'
-import { LOOKUP } from './requests.ts'
+import { LOOKUP } from '../measuring/requests.ts'
 
 const START_MS_MAX = 60_000
 const POLL_MS = 5

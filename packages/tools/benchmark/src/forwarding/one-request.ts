@@ -1,14 +1,18 @@
-/** The second table: one lookup on the active node, on a standby, and forwarded, beside real clusters of three nodes. */
+/**
+ * The second table: one lookup on the active node, on a standby, and forwarded, beside real clusters of three
+ * nodes.
+ */
 
-import { startCluster } from '../cluster-process.ts'
-import { watchCpu } from '../cpu-time.ts'
-import { hasVault } from '../dev-vault.ts'
-import { Latencies } from '../latencies.ts'
-import { ask, forMs, playRound, type Server } from '../load.ts'
-import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../real-cluster.ts'
-import { LOOKUP, SERVICE, withNewToken } from '../requests.ts'
-import { median, showProgress } from '../result.ts'
-import { takeTurns } from '../turns.ts'
+import { startClusterProcess } from '../servers/cluster-process.ts'
+import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
+import { hasVault } from '../servers/dev-vault.ts'
+import { Latencies } from '../measuring/latencies.ts'
+import { ask, forMs, playRound, type Server } from '../measuring/load.ts'
+import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../servers/real-cluster.ts'
+import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
+import { median } from '../measuring/result.ts'
+import { takeTurns } from '../measuring/turns.ts'
+import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { RequestRow } from './result.ts'
 
@@ -31,9 +35,13 @@ async function enter(server: string, way: RequestRow['way'], active: Server, to:
   return { server, way, node, active }
 }
 
-async function startOwn(): Promise<readonly Contestant[]> {
-  const reading = await startCluster({ standbys: 2 })
-  const forwarding = await startCluster({ standbys: 2, flags: ['--set', 'disable_performance_standby=true'] })
+async function startOwn(bin: string): Promise<readonly Contestant[]> {
+  const reading = await startClusterProcess({ bin, standbys: 2 })
+  const forwarding = await startClusterProcess({
+    bin,
+    standbys: 2,
+    flags: ['--set', 'disable_performance_standby=true'],
+  })
   const active = await findThread(reading.active)
   return [
     await enter(OWN_NAME, 'active node', active, active),
@@ -60,21 +68,21 @@ async function startOpenBao(): Promise<readonly Contestant[]> {
   ]
 }
 
-export async function measureOneRequest(rounds: number): Promise<readonly RequestRow[]> {
-  showProgress('one request: starting the clusters')
+export async function measureOneRequest(rounds: number, { bin, onStage }: Host): Promise<readonly RequestRow[]> {
+  onStage('one request: starting the clusters')
   const contestants = (
     await Promise.all([
-      startOwn().then((own) => warmUp(own, WARM_UP_MS.own)),
+      startOwn(bin).then((own) => warmUp(own, WARM_UP_MS.own)),
       hasVault() ? startVault().then((rivals) => warmUp(rivals, WARM_UP_MS.rival)) : [],
       hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, WARM_UP_MS.rival)) : [],
     ])
   ).flat()
-  showProgress('one request')
+  onStage('one request: measuring')
   const results = await takeTurns(rounds, contestants, async ({ node, active }) => {
     const { latencies } = await playRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
     const readCpu = watchCpu(active)
     const many = await playRound(node, LOOKUP, forMs(MANY_CONNECTIONS_MS))
-    return { latencies, perSecond: many.perSecond, cpuMicros: readCpu() / many.latencies.count }
+    return { latencies, perSecond: many.perSecond, cpuMicros: divideCpu(readCpu(), many.latencies.count) }
   })
   return contestants.map(({ server, way }, at) => {
     const played = results[at] ?? []
@@ -86,7 +94,10 @@ export async function measureOneRequest(rounds: number): Promise<readonly Reques
       p50Ms: latencies.percentile(50),
       p99Ms: latencies.percentile(99),
       perSecond: median(played.map(({ perSecond }) => perSecond)),
-      activeCpuMicros: median(played.map(({ cpuMicros }) => cpuMicros)),
+      activeCpuMicros: combineCpu(
+        played.map(({ cpuMicros }) => cpuMicros),
+        median,
+      ),
     }
   })
 }

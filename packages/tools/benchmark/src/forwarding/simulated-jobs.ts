@@ -3,7 +3,7 @@
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import { Latencies } from '../latencies.ts'
+import { Latencies } from '../measuring/latencies.ts'
 import { CREATE_PATH, describeReplication, describeToken, GIVEN, SECRET_PATH, type Play } from './mitigations.ts'
 import type { JobFigures } from './result.ts'
 

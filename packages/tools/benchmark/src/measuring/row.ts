@@ -2,9 +2,12 @@
 
 import { PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
-import { median, showProgress } from './result.ts'
+import { median } from './result.ts'
 
-/** A ratio is the value divided by the rival's. `within`: how far it may be from 1. `atMost` limits the value itself. */
+/**
+ * A ratio is the value divided by the rival's. `within`: how far it may be from 1. `atMost` limits the value
+ * itself.
+ */
 export type Target =
   | { readonly ratioAtLeast: number }
   | { readonly ratioAtMost: number }
@@ -72,15 +75,6 @@ const COLUMNS: readonly Column[] = [
 ]
 /** With all columns. */
 export const WIDTH = 100
-/** With the essential ones. */
-const WIDTH_MIN = 80
-
-export const findWidth = (): number => Math.max(WIDTH_MIN, Math.min(WIDTH, process.stdout.columns || WIDTH))
-
-export function printRows(sections: readonly Section[]): void {
-  showProgress('')
-  process.stdout.write(tableText(sections, findWidth()))
-}
 
 /** One table, with the title of each section above its rows, and the reason below a row that misses its target. */
 export function tableText(sections: readonly Section[], columns: number = WIDTH): string {

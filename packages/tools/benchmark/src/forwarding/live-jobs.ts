@@ -12,15 +12,17 @@ import {
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
+import { UserError } from '@fourtwelve/text'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster, type ClusterProcess } from '../cluster-process.ts'
-import { watchCpu } from '../cpu-time.ts'
-import { Latencies } from '../latencies.ts'
-import { CONNECTIONS, forMs, type Server } from '../load.ts'
-import { newFolder } from '../processes.ts'
-import { takeTurns } from '../turns.ts'
+import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
+import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
+import { Latencies } from '../measuring/latencies.ts'
+import { CONNECTIONS, forMs, type Server } from '../measuring/load.ts'
+import { isOverloaded } from '../measuring/overload.ts'
+import { newFolder } from '../servers/processes.ts'
+import { takeTurns } from '../measuring/turns.ts'
 import {
   CREATE_PATH,
   describeReplication,
@@ -57,13 +59,20 @@ interface Job {
 
 /** Resolves when V8 has compiled the code of all mitigations, in the nodes and in this process. */
 export async function startJobCluster(
+  bin: string,
   standbys: number,
   forwardsNewTokens: boolean,
   warmUpMs: number,
 ): Promise<JobCluster> {
   const config = join(newFolder(), 'cluster.yaml')
   writeFileSync(config, JSON.stringify({ given: GIVEN, replication: describeReplication(forwardsNewTokens) }))
-  const process = await startCluster({ standbys, lag: WARM_UP_LAG, storage: 'nosync', flags: ['--config', config] })
+  const process = await startClusterProcess({
+    bin,
+    standbys,
+    lag: WARM_UP_LAG,
+    storage: 'nosync',
+    flags: ['--config', config],
+  })
   const transport = createTransport((node) => (node === ACTIVE ? process.active : process.standby).address, {
     connectionsMax: CONNECTIONS_MAX,
   })
@@ -85,7 +94,7 @@ const send = (transport: Transport, node: NodeId, request: VaultRequest): Promis
       if (result.kind === 'reply' && (result.value.reply.status === 200 || isBehind(result.value.reply)))
         return resolve(result.value)
       const what = result.kind === 'lost' ? result.reason : JSON.stringify(result.value.reply)
-      reject(new Error(`${request.path} failed on ${node}: ${what}. If the machine is busy, lower --rate.`))
+      reject(new UserError(`${request.path} failed on ${node}: ${what}. If the machine is busy, lower --rate.`))
     }),
   )
 
@@ -107,6 +116,8 @@ async function playJob({ transport, active }: JobCluster, mitigation: Mitigation
   }
 }
 
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
+
 /** The jobs of one mitigation. */
 class Tally {
   readonly latencies = new Latencies()
@@ -115,7 +126,7 @@ class Tally {
   failed = 0
   rejections = 0
   forwarded = 0
-  cpuMicros = 0
+  readonly cpuMicros: (number | null)[] = []
 
   add({ createdAt, isDone, rejections, isForwarded }: Job, due: number): void {
     this.creations.add(createdAt - due)
@@ -131,11 +142,11 @@ class Tally {
     return {
       p50Ms: this.latencies.percentile(50),
       p99Ms: this.latencies.percentile(99),
-      isOverloaded: (this.creations.percentile(50) ?? 0) > TURN_MS / 10,
+      isOverloaded: isOverloaded(this.creations),
       failed: this.failed / jobs,
       rejections: this.rejections / jobs,
       forwarded: this.forwarded / jobs,
-      activeCpuMicros: this.cpuMicros / jobs,
+      activeCpuMicros: divideCpu(combineCpu(this.cpuMicros, sum), jobs),
     }
   }
 }
@@ -173,7 +184,7 @@ export async function playJobs(
       next += 1000 / rate
       await sleepUntil(next)
     }
-    tally.cpuMicros += readCpu()
+    tally.cpuMicros.push(readCpu())
   })
   await Promise.all(running)
   if (errors.length > 0) throw errors[0]

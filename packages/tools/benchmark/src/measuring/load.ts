@@ -62,7 +62,7 @@ export async function playRound(
   const seconds = (performance.now() - began) / 1000
   return {
     perSecond: latencies.count / seconds,
-    cpuMicros: readCpu() / latencies.count,
+    cpuMicros: (readCpu() ?? 0) / latencies.count,
     maxMs: latencies.percentile(100) ?? 0,
     latencies,
   }

@@ -1,24 +1,35 @@
-/** The third table: what a service token and a batch token cost, when every node gets an equal share of the requests. */
+/**
+ * The third table: what a service token and a batch token cost, when every node gets an equal share of the
+ * requests.
+ */
 
-import { startCluster, type ClusterProcess } from '../cluster-process.ts'
-import { watchCpu } from '../cpu-time.ts'
-import { forRequests, playRound, type Server } from '../load.ts'
-import { BATCH, SERVICE } from '../requests.ts'
-import { showProgress } from '../result.ts'
+import { count } from '@fourtwelve/text'
+import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
+import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
+import { forRequests, playRound, type Server } from '../measuring/load.ts'
+import { BATCH, SERVICE } from '../measuring/requests.ts'
+import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { TokenRow } from './result.ts'
 
 /** Every node handles about so many tokens for each round. */
 const TOKENS_EACH_ROUND = 1200
-/** Multiples of the measurement. V8 compiles in the background, so it needs more of the quick batch tokens to finish. */
+/**
+ * Multiples of the measurement. V8 compiles in the background, so it needs more of the quick batch tokens to
+ * finish.
+ */
 const WARM_UP = { service: 1, batch: 2 } as const
 
-export async function measureTokenTypes(sizes: readonly number[], rounds: number): Promise<readonly TokenRow[]> {
+export async function measureTokenTypes(
+  sizes: readonly number[],
+  rounds: number,
+  { bin, onStage }: Host,
+): Promise<readonly TokenRow[]> {
   const rows: TokenRow[] = []
   for (const standbys of sizes) {
-    showProgress(`token types: standbys: ${standbys}`)
+    onStage(`token types: ${count(standbys, 'standby')}`)
     // With a lag, a standby would delay each response until it has applied the token.
-    const cluster = await startCluster({ standbys, lag: '0s' })
+    const cluster = await startClusterProcess({ bin, standbys, lag: '0s' })
     const nodes: Server[] = []
     for (const node of cluster.nodes) nodes.push(await findThread(node))
     for (const type of ['service', 'batch'] as const) {
@@ -44,14 +55,14 @@ async function createTokens(
   const began = performance.now()
   await Promise.all(nodes.map((node) => playRound(node, type === 'service' ? SERVICE : BATCH, forRequests(each))))
   const seconds = (performance.now() - began) / 1000
-  const cpuMicros = watches.map((readCpu) => readCpu() / tokens)
+  const cpuMicros = watches.map((readCpu) => divideCpu(readCpu(), tokens))
   return {
     type,
     standbys: nodes.length - 1,
     entries: ((await cluster.countEntries()) - entries) / tokens,
     bytes: (cluster.fileBytes('n0') - bytes) / tokens,
-    activeCpuMicros: cpuMicros[0] ?? Number.NaN,
-    busiestCpuMicros: Math.max(...cpuMicros),
+    activeCpuMicros: cpuMicros[0] ?? null,
+    busiestCpuMicros: combineCpu(cpuMicros, (known) => Math.max(...known)),
     perSecond: tokens / seconds,
   }
 }

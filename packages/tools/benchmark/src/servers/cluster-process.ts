@@ -1,10 +1,12 @@
-/** `fourtwelve serve` as a process of its own, for benchmarks: its CPU time and memory are those of the cluster alone. */
+/**
+ * `fourtwelve serve` as a process of its own, for benchmarks: its CPU time and memory are those of the cluster
+ * alone.
+ */
 
 import type { ClusterStatus } from '@fourtwelve/runtime-contract'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import type { Server } from './load.ts'
+import type { Server } from '../measuring/load.ts'
 import { firstLine, newFolder, startProcess, stopProcess } from './processes.ts'
 
 export interface ClusterProcess {
@@ -27,9 +29,9 @@ export interface ClusterProcess {
   stop(): Promise<void>
 }
 
-interface ClusterOptions {
-  /** The command of an installed version, in place of this clone's. */
-  readonly bin?: string
+export interface ClusterOptions {
+  /** The path of the script that starts the `fourtwelve` command. */
+  readonly bin: string
   readonly env?: NodeJS.ProcessEnv
   readonly standbys: number
   /** The data directory of an earlier cluster. */
@@ -46,13 +48,12 @@ interface Ready {
   readonly balancer: string | null
 }
 
-export const BIN: string = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 const ROOT = 'root'
 const FLAGS = `--port 0 --root-token ${ROOT} --json`.split(' ')
 
 /** Resolves when the cluster serves requests. */
-export async function startCluster(options: ClusterOptions): Promise<ClusterProcess> {
-  const { bin = BIN, standbys, data = newFolder(), lag = '20ms', storage = 'durable', flags = [] } = options
+export async function startClusterProcess(options: ClusterOptions): Promise<ClusterProcess> {
+  const { bin, standbys, data = newFolder(), lag = '20ms', storage = 'durable', flags = [] } = options
   const serve = ['serve', '--standbys', String(standbys), '--lag', lag, '--data-dir', data, '--storage', storage]
   const child = startProcess(process.execPath, [bin, ...serve, ...FLAGS, ...flags], 'inherit', options.env)
   const { addresses, control, balancer } = JSON.parse(await firstLine(child)) as Ready

@@ -1,10 +1,11 @@
 /**
- * A real Vault or OpenBao with raft storage on loopback, for benchmarks and for tests, which import it from `dist`.
+ * A real Vault or OpenBao with raft storage on loopback, for benchmarks and for tests.
  *
  *     await using cluster = await startRealCluster(BAO, { delayable: true })
  *     cluster.node(1).hold()
  */
 
+import { UserError } from '@fourtwelve/text'
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
@@ -12,7 +13,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { startDelayProxy, type DelayProxy } from './delay-proxy.ts'
-import type { Server } from './load.ts'
+import type { Server } from '../measuring/load.ts'
 import { newFolder, startProcess, stopProcess } from './processes.ts'
 
 export const BAO: string = process.env['BAO'] ?? 'bao'
@@ -206,7 +207,7 @@ export async function until(attempt: () => Promise<unknown>): Promise<void> {
       return
     } catch (error) {
       if (Date.now() > end)
-        throw new Error(`a server is not ready after ${START_MS_MAX / 1000} s: ${String(error)}`, { cause: error })
+        throw new UserError(`a server is not ready after ${START_MS_MAX / 1000} s: ${String(error)}`)
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }

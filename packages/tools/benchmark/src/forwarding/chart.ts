@@ -1,9 +1,9 @@
 /** The first table as an SVG chart. It paints its own background, so it is readable on a page of either color. */
 
 import { count } from '@fourtwelve/text'
-import { rounded } from '../row.ts'
+import { rounded } from '../measuring/row.ts'
 import type { FirstRead, FirstReadRow } from './result.ts'
-import { formatJobTime, formatLag, formatShare } from './tables.ts'
+import { formatJobTime, formatLag, formatShare, formatWholeMicros } from './tables.ts'
 
 const WIDTH = 820
 const MARGIN = 16
@@ -24,24 +24,23 @@ interface Panel {
   readonly labelOf: (row: FirstReadRow) => string
 }
 
-const PANELS: readonly Panel[] = [
-  {
-    title: 'Time for each job (median)',
-    x: 208,
-    width: 250,
-    valueOf: ({ p50Ms }) => p50Ms,
-    labelOf: ({ p50Ms, failed }) =>
-      (p50Ms === null ? '' : `${formatJobTime(p50Ms)} ms `) +
-      (failed > 0 ? `<tspan class="failed">${formatShare(failed)} fail</tspan>` : ''),
-  },
-  {
-    title: "Active node's CPU time for each job",
-    x: 540,
-    width: 200,
-    valueOf: ({ activeCpuMicros }) => activeCpuMicros,
-    labelOf: ({ activeCpuMicros }) => `${rounded(Math.round(activeCpuMicros))} µs`,
-  },
-]
+const TIME_PANEL: Panel = {
+  title: 'Time for each job (median)',
+  x: 208,
+  width: 250,
+  valueOf: ({ p50Ms }) => p50Ms,
+  labelOf: ({ p50Ms, failed }) =>
+    (p50Ms === null ? '' : `${formatJobTime(p50Ms)} ms `) +
+    (failed > 0 ? `<tspan class="failed">${formatShare(failed)} fail</tspan>` : ''),
+}
+
+const CPU_PANEL: Panel = {
+  title: "Active node's CPU time for each job",
+  x: 540,
+  width: 200,
+  valueOf: ({ activeCpuMicros }) => activeCpuMicros,
+  labelOf: ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
+}
 
 interface Theme {
   readonly background: string
@@ -75,6 +74,7 @@ export function drawChart({ rate, jobs, standbys, rows }: FirstRead): string {
   const groupHeight = lags.length * STEP + GROUP_GAP
   const topOf = (mitigation: string): number => TOP + mitigations.indexOf(mitigation) * groupHeight
   const height = TOP + mitigations.length * groupHeight + MARGIN / 2
+  const hasCpu = rows.some(({ activeCpuMicros }) => activeCpuMicros !== null)
   const title = 'The first read with a new token'
   const setup = `Each bar has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}.`
   const drawPanel = ({ title: heading, x, width, valueOf, labelOf }: Panel): readonly string[] => {
@@ -90,7 +90,7 @@ export function drawChart({ rate, jobs, standbys, rows }: FirstRead): string {
   }
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,
-    `<title>${title}: the time and the active node's CPU time for each job in fourtwelve, by mitigation and lag</title>`,
+    `<title>${title}: the time${hasCpu ? " and the active node's CPU time" : ''} for each job in fourtwelve, by mitigation and lag</title>`,
     '<style>text{font:13px system-ui,sans-serif}.value{font-size:11px}.title{font-size:16px}',
     `.title,.heading,.failed{font-weight:600}${writeColors(LIGHT, lags.length)}`,
     `@media (prefers-color-scheme:dark){${writeColors(DARK, lags.length)}}</style>`,
@@ -116,7 +116,7 @@ export function drawChart({ rate, jobs, standbys, rows }: FirstRead): string {
       const rule = `<line x1="${MARGIN}" x2="${WIDTH - MARGIN}" y1="${y}" y2="${y}"/>`
       return rule + drawText(MARGIN, y + groupHeight / 2 + 4, 'label', mitigation)
     }),
-    ...PANELS.flatMap(drawPanel),
+    ...(hasCpu ? [TIME_PANEL, CPU_PANEL] : [TIME_PANEL]).flatMap(drawPanel),
     '</svg>\n',
   ].join('\n')
 }

@@ -1,4 +1,7 @@
-/** The job of the first table, and the mitigations under which it runs. The live cluster and the simulation share them. */
+/**
+ * The job of the first table, and the mitigations under which it runs. The live cluster and the simulation share
+ * them.
+ */
 
 import type { ClientPreset } from '@fourtwelve/client'
 

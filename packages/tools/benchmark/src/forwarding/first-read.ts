@@ -1,7 +1,7 @@
 /** The first table: what each mitigation costs a job and the active node, at each lag, live and simulated. */
 
-import { showProgress } from '../result.ts'
 import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
+import type { Host } from './host.ts'
 import { playJobs, startJobCluster } from './live-jobs.ts'
 import type { Play } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
@@ -21,21 +21,24 @@ export interface FirstReadOptions {
   readonly jobs: number
 }
 
-export async function measureFirstRead({ lags, standbys, rate, jobs }: FirstReadOptions): Promise<FirstRead> {
-  showProgress('first read: warming up')
+export async function measureFirstRead(
+  { lags, standbys, rate, jobs }: FirstReadOptions,
+  { bin, onStage }: Host,
+): Promise<FirstRead> {
+  onStage('first read: warming up')
   const warmUpMs = Math.min(WARM_UP_MS_MAX, (WARM_UP_ROWS * 1000 * jobs) / rate)
-  const usual = await startJobCluster(standbys, false, warmUpMs)
-  const forwarding = await startJobCluster(standbys, true, warmUpMs)
+  const usual = await startJobCluster(bin, standbys, false, warmUpMs)
+  const forwarding = await startJobCluster(bin, standbys, true, warmUpMs)
   const played: (readonly [Play, LiveFigures])[] = []
   for (const lagMs of lags) {
-    showProgress(`first read: a lag of ${lagMs} ms`)
+    onStage(`first read: a lag of ${lagMs} ms`)
     for (const { process } of [usual, forwarding]) await process.inject('lag', { link: 'all', lag: `${lagMs}ms` })
     const rows = await playJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
     for (const [mitigation, live] of rows) played.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
   for (const { process, transport } of [usual, forwarding]) await transport.close().then(() => process.stop())
   // The simulations come last, because collecting their garbage would delay live jobs.
-  showProgress('first read: simulating')
+  onStage('first read: simulating')
   return { standbys, rate, jobs, rows: played.map(([play, live]) => addSimulation(play, live)) }
 }
 

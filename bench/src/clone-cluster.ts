@@ -1,0 +1,14 @@
+/** Starts clusters with the command of this clone, unless a benchmark names an installed version. */
+
+import {
+  startClusterProcess,
+  type ClusterOptions,
+  type ClusterProcess,
+} from '@fourtwelve/benchmark/servers/cluster-process'
+import { fileURLToPath } from 'node:url'
+
+export const BIN: string = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
+
+export const startCluster = (
+  options: Omit<ClusterOptions, 'bin'> & { readonly bin?: string },
+): Promise<ClusterProcess> => startClusterProcess({ bin: BIN, ...options })

@@ -1,0 +1,60 @@
+/** Measures what forwarding, retries and batch tokens cost the client and the active node. */
+
+import { shellQuote, UserError } from '@fourtwelve/text'
+import { stopProcesses } from '../servers/processes.ts'
+import { measureFirstRead, type FirstReadOptions } from './first-read.ts'
+import type { Host } from './host.ts'
+import { measureOneRequest } from './one-request.ts'
+import type { Forwarding } from './result.ts'
+import { measureTokenTypes } from './token-types.ts'
+
+export interface ForwardingOptions extends FirstReadOptions {
+  readonly tokenStandbys: readonly number[]
+  readonly rounds: number
+  /** A part of a table's name. */
+  readonly only: string
+}
+
+export const TABLE_NAMES = ['first-read', 'one-request', 'token-types'] as const
+
+const isChosen = (table: (typeof TABLE_NAMES)[number], { only }: ForwardingOptions): boolean =>
+  table.includes(only.toLowerCase())
+
+/** Returns how often `measureForwarding` will call `onStage`. Throws UserError if `--only` matches no table. */
+function countStages(options: ForwardingOptions): number {
+  const stages =
+    (isChosen('first-read', options) ? options.lags.length + 2 : 0) +
+    (isChosen('one-request', options) ? 2 : 0) +
+    (isChosen('token-types', options) ? options.tokenStandbys.length : 0)
+  if (stages === 0) throw new UserError(`--only "${options.only}" matches no table: use ${TABLE_NAMES.join(', ')}`)
+  return stages
+}
+
+/** Runs the chosen tables. No process that it starts outlives it. */
+export async function measureForwarding(options: ForwardingOptions, { bin, onStage }: Host): Promise<Forwarding> {
+  const { rounds, tokenStandbys } = options
+  const stages = countStages(options)
+  let begun = 0
+  const host: Host = { bin, onStage: (name) => onStage(`${++begun} of ${stages}, ${name}`) }
+  try {
+    const firstRead = isChosen('first-read', options) && (await measureFirstRead(options, host))
+    const oneRequest = isChosen('one-request', options) && (await measureOneRequest(rounds, host))
+    await stopProcesses('SIGKILL')
+    const tokenTypes = isChosen('token-types', options) && (await measureTokenTypes(tokenStandbys, rounds, host))
+    return { ...(firstRead && { firstRead }), ...(oneRequest && { oneRequest }), ...(tokenTypes && { tokenTypes }) }
+  } finally {
+    await stopProcesses('SIGKILL')
+  }
+}
+
+/** The flags that have decided a result, defaults included. */
+export function listUsedFlags(options: ForwardingOptions, result: Forwarding): readonly string[] {
+  const { lags, rate, jobs, standbys, tokenStandbys, rounds, only } = options
+  const lagList = lags.map((ms) => `${ms}ms`).join(',')
+  return [
+    ...(only === '' ? [] : [`--only ${shellQuote(only)}`]),
+    ...(result.firstRead ? [`--lags ${lagList}`, `--rate ${rate}`, `--jobs ${jobs}`, `--standbys ${standbys}`] : []),
+    ...(result.tokenTypes ? [`--token-standbys ${tokenStandbys.join(',')}`] : []),
+    ...(result.oneRequest || result.tokenTypes ? [`--rounds ${rounds}`] : []),
+  ]
+}

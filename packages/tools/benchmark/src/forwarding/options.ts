@@ -1,0 +1,32 @@
+/** The flags of the forwarding benchmark, which `fourtwelve bench` and `npm run bench` share. */
+
+import { STANDBYS_MAX } from '@fourtwelve/scenario'
+import { Option, type Command } from 'commander'
+import { between, duration, listOf } from '../measuring/flag-values.ts'
+
+const RATE_MAX = 10_000
+const JOBS_MAX = 100_000
+const LAG_MS_MAX = 60_000
+
+export const DEFAULT_ROUNDS = 5
+
+export const addForwardingOptions = (command: Command): Command =>
+  command
+    .addOption(
+      new Option('--lags <list>', 'constant lags of the first read, separated by commas')
+        .argParser(listOf(duration(LAG_MS_MAX)))
+        .default([0, 10, 100, 1000], '0,10ms,100ms,1s'),
+    )
+    .option(
+      '--rate <n>',
+      'jobs a second in the first read; a job creates a token and reads with it',
+      between(1, RATE_MAX),
+      300,
+    )
+    .option('--jobs <n>', 'jobs in each row of the first read', between(1, JOBS_MAX), 600)
+    .option('--standbys <n>', 'standbys of the first read', between(1, STANDBYS_MAX), 2)
+    .addOption(
+      new Option('--token-standbys <list>', 'standbys for service against batch tokens')
+        .argParser(listOf(between(0, STANDBYS_MAX)))
+        .default([0, 1, 3, 5], '0,1,3,5'),
+    )

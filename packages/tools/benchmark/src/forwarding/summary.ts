@@ -1,0 +1,108 @@
+/** The result of the forwarding benchmark on one screen. */
+
+import {
+  count,
+  formatLabeled,
+  formatVerdict,
+  textWidth,
+  wrapText,
+  type Screen,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
+import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
+import { OVERLOAD_WARNING } from '../measuring/overload.ts'
+import { rounded } from '../measuring/row.ts'
+import { OWN_NAME } from './one-request.ts'
+import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import { formatJobTime, formatLag, formatMs, formatShare, formatTables, formatWholeMicros } from './tables.ts'
+
+/** The verdict quotes one mitigation of each kind. */
+const QUOTED: Readonly<Record<string, string>> = {
+  "the Go client's retries": "the Go client's retries",
+  allow_forwarding_via_token: 'forwarding',
+  'active node only': 'the active node only',
+}
+
+/** With `isVerbose`, the screen has the three full tables instead of their main figures. */
+export function summarizeForwarding(result: Forwarding, isVerbose: boolean, style: TextStyle): Screen {
+  const { firstRead, oneRequest = [], tokenTypes = [] } = result
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
+  const rows = firstRead?.rows ?? []
+  const isOverloaded = rows.some((row) => row.isOverloaded)
+  const lacksCpu = [...rows, ...oneRequest, ...tokenTypes].some(({ activeCpuMicros }) => activeCpuMicros === null)
+  const others = [...summarizeRequests(oneRequest), ...summarizeTokens(tokenTypes)]
+  const subject =
+    firstRead === undefined || isVerbose
+      ? ["Live clusters of fourtwelve on this machine; these are not Vault's figures."]
+      : describeJobs(firstRead, lacksCpu)
+  const answer = firstRead === undefined ? formatLabeled(others, style) : wrap(quoteLongestLag(firstRead))
+  return {
+    subject: subject.flatMap(wrap),
+    results:
+      firstRead === undefined || isVerbose
+        ? [formatTables(result, textWidth(style)).trimEnd().split('\n')]
+        : [tabulateLags(firstRead, style), formatLabeled(others, style)],
+    warnings: lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : [],
+    verdict: isOverloaded ? formatVerdict('unknown', OVERLOAD_WARNING, style) : answer,
+  }
+}
+
+const describeJobs = ({ jobs, rate, standbys }: FirstRead, lacksCpu: boolean): Section => [
+  `Live fourtwelve (not Vault): ${count(standbys, 'standby')}, ${count(jobs, 'job')} a cell, ${rounded(rate)} a second`,
+  `Median time of a job (create a token, read with it)${lacksCpu ? '' : ", and the active node's CPU"}`,
+]
+
+/** Returns a table with a row for each mitigation, and a column for each lag. */
+function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
+  const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
+  const columns: readonly Column[] = [
+    { title: 'mitigation', align: 'left' },
+    // A narrow terminal drops the shortest lags first.
+    ...lags.map((lagMs, at): Column => ({
+      title: `lag ${formatLag(lagMs).replace(' ', '')}`,
+      align: 'right',
+      importance: at,
+    })),
+    { title: 'CPU/job', align: 'right' },
+  ]
+  const lines = [...new Set(rows.map(({ mitigation }) => mitigation))].map((name) => {
+    const own = rows.filter(({ mitigation }) => mitigation === name)
+    const cpu = formatWholeMicros(own.at(-1)?.activeCpuMicros ?? null)
+    return { cells: [{ text: name }, ...own.map((row) => showJob(row, style)), { text: cpu }] }
+  })
+  return textTable(columns, lines, { style })
+}
+
+/** A median would hide the jobs that failed, so their share takes its place. */
+const showJob = ({ p50Ms, failed }: FirstReadRow, style: TextStyle): Cell =>
+  failed > 0 ? { text: `${formatShare(failed)} fail`, paint: style.red } : { text: `${formatJobTime(p50Ms)} ms` }
+
+type Labeled = readonly (readonly [string, string])[]
+
+function summarizeRequests(rows: readonly RequestRow[]): Labeled {
+  const own = rows.filter(({ server }) => server === OWN_NAME)
+  const times = own.map(({ way, p50Ms }) => `${way} ${formatMs(p50Ms)}`)
+  return own.length === 0 ? [] : [['one read', times.join(', ')]]
+}
+
+function summarizeTokens(rows: readonly TokenRow[]): Labeled {
+  const standbys = rows.at(-1)?.standbys
+  if (standbys === undefined) return []
+  const rates = rows
+    .filter((row) => row.standbys === standbys)
+    .map(({ type, perSecond }) => `${type} ${rounded(perSecond)}/s`)
+  return [['new tokens', `${rates.join(', ')}, with ${count(standbys, 'standby')}`]]
+}
+
+function quoteLongestLag({ rows }: FirstRead): string {
+  const longest = Math.max(...rows.map(({ lagMs }) => lagMs))
+  const quotes = rows
+    .filter(({ lagMs, mitigation }) => lagMs === longest && mitigation in QUOTED)
+    .map(({ mitigation, p50Ms, failed }) => {
+      const figure = failed > 0 ? `${formatShare(failed)} of jobs fail` : `a job takes ${formatJobTime(p50Ms)} ms`
+      return `${figure} with ${QUOTED[mitigation]}`
+    })
+  const text = quotes.join(', ').replaceAll(/(?<=ms with [^,]+, )a job takes /g, '')
+  return `At a lag of ${formatLag(longest)}, ${text}.`
+}

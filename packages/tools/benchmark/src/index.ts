@@ -1,0 +1,15 @@
+/** The latency and forwarding benchmark. The other benchmarks import the files of `measuring/` and `servers/`. */
+
+export { drawChart } from './forwarding/chart.ts'
+export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions } from './forwarding/measure.ts'
+export { addForwardingOptions, DEFAULT_ROUNDS } from './forwarding/options.ts'
+export type { Forwarding } from './forwarding/result.ts'
+export { summarizeForwarding } from './forwarding/summary.ts'
+export {
+  formatFirstRead,
+  formatJobTime,
+  formatOneRequest,
+  formatTables,
+  formatTokenTypes,
+} from './forwarding/tables.ts'
+export { listMissingRivals } from './servers/dev-vault.ts'

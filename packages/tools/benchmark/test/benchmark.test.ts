@@ -1,0 +1,111 @@
+/** The benchmark's arithmetic, and the causes that it names where the simulation differs. */
+
+import { formatScreen, PLAIN } from '@fourtwelve/text'
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { drawChart } from '../dist/forwarding/chart.js'
+import { explainGap } from '../dist/forwarding/gaps.js'
+import { MITIGATIONS } from '../dist/forwarding/mitigations.js'
+import type { Forwarding, JobFigures } from '../dist/forwarding/result.js'
+import { simulateJobs } from '../dist/forwarding/simulated-jobs.js'
+import { summarizeForwarding } from '../dist/forwarding/summary.js'
+import { watchCpu } from '../dist/measuring/cpu-time.js'
+import { Latencies } from '../dist/measuring/latencies.js'
+import { isOverloaded as showsOverload, watchOverload } from '../dist/measuring/overload.js'
+import { figuresOf, tableText } from '../dist/measuring/row.js'
+
+test('a ratio is the quotient of the two figures as they are printed', () => {
+  const rows = [{ name: 'row', unit: 'ms', ...figuresOf([900, 1000.4, 2000], [100.4, 100.4, 10]) }] as const
+  expect(tableText([{ title: '', rows }])).toMatch(/1,000 ms +100 ms +10\.00\n/)
+})
+
+test('a failed job is slower than every other', () => {
+  const latencies = new Latencies()
+  for (const ms of [1, 2, 3]) latencies.add(ms)
+  latencies.addFailure()
+  expect(latencies.percentile(50)).toBeCloseTo(2, 2)
+  expect(latencies.percentile(99)).toBeNull()
+})
+
+test('without lag, a simulated read gets a 412 only if the client is nearer than the active node', () => {
+  for (const mitigation of MITIGATIONS.slice(0, 3)) {
+    const play = { mitigation, lagMs: 0, standbys: 2, rate: 300, jobs: 10 }
+    expect([simulateJobs(play).rejections, simulateJobs(play, 0.2).rejections]).toEqual([1, 0])
+  }
+})
+
+const job = (p50Ms: number | null, rejections: number): JobFigures => ({ p50Ms, rejections })
+
+test.each([
+  ['less than 5 ms', job(4, 0), job(0.6, 0), job(1.4, 0), []],
+  ['less than 20%', job(1400, 1), job(1200, 1), job(1200, 1), []],
+  ['both fail', job(null, 1), job(null, 1), job(null, 1), []],
+  ['the race', job(3, 0.1), job(null, 1), job(1.4, 0), ['races']],
+  ['the race on a busy machine', job(9, 0.25), job(1200, 1), job(1.4, 0), ['races', 'processor']],
+  ['a busy machine', job(190, 1.8), job(151, 2), job(152, 2), ['processor']],
+  ['fewer 412s that the delay does not explain', job(20, 0.2), job(1200, 1), job(1200, 1), ['do not show why']],
+  ['more 412s', job(150, 2), job(51, 1), job(52, 1), ['do not show why']],
+  ['only live jobs fail', job(null, 1), job(1, 0), job(2, 0), ['do not show why']],
+])('names only causes that the figures support: %s', (_, live, simulated, distant, causes) => {
+  const rest = {
+    mitigation: '',
+    lagMs: 0,
+    p99Ms: null,
+    isOverloaded: false,
+    failed: 0,
+    forwarded: 0,
+    activeCpuMicros: 0,
+  }
+  expect(explainGap({ ...rest, ...live, simulated, distant })).toEqual(
+    causes.map((word) => expect.stringContaining(word)),
+  )
+})
+
+test.each([false, true])('the chart says how it was measured, and warns if isOverloaded is %s', (isOverloaded) => {
+  const figures = { ...job(1, 0), p99Ms: 1, failed: 0, forwarded: 0, activeCpuMicros: 1, simulated: job(1, 0) }
+  const rows = [{ ...figures, mitigation: 'batch tokens', lagMs: 0, isOverloaded }]
+  const chart = drawChart({ standbys: 1, rate: 300, jobs: 2, rows })
+  expect(chart).toContain('2 jobs, at 300 a second, with 1 standby.')
+  expect(chart.includes('overloaded')).toBe(isOverloaded)
+})
+
+const STORED = readFileSync(new URL('../../../../bench/results/forwarding.json', import.meta.url), 'utf8')
+
+/** Returns the stored result, with every field whose name matches set to one value. */
+const changeStored = (field: RegExp, changed: unknown): Required<Forwarding> =>
+  JSON.parse(STORED, (key, value: unknown) => (field.test(key) ? changed : value))
+
+const show = (result: Forwarding, isVerbose = false): string => {
+  const style = { ...PLAIN, columns: 80 }
+  return formatScreen({ ...summarizeForwarding(result, isVerbose, style), hints: ['chart', 'compare'] }, style)
+}
+
+test('the summary has every lag on one screen, even if all jobs of a cell fail', () => {
+  const text = show(changeStored(/^failed$/, 1))
+  expect(text).toMatch(/^mitigation +lag 0 +lag 10ms +lag 100ms +lag 1s +CPU\/job$/m)
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(23)
+})
+
+test('the verdict quotes no figure of an overloaded machine', () => {
+  expect(show(changeStored(/^isOverloaded$/, false))).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
+  expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
+})
+
+test('without CPU times, the tables and the chart leave out their columns', () => {
+  expect(watchCpu({ pid: process.pid, thread: 'missing' })()).toBeNull()
+  const result = changeStored(/CpuMicros$/, null)
+  for (const text of [show(result), show(result, true), drawChart(result.firstRead)])
+    expect(text).not.toMatch(/µs|CPU\/job|active CPU|full at|NaN|null/)
+  expect(show(result)).toContain('warning: CPU times are left out')
+})
+
+test('a machine is overloaded if most work is late, or if its timers stall', () => {
+  const delays = new Latencies()
+  for (const ms of [3, 3, 500]) delays.add(ms)
+  expect(showsOverload(delays)).toBe(false)
+  for (const ms of [500, 500]) delays.add(ms)
+  expect(showsOverload(delays)).toBe(true)
+  const watch = watchOverload()
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)
+  expect(watch.stop()).toBe(true)
+})
