@@ -81,7 +81,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       expect(await page.locator('.group .title').count()).toBe(rows.length)
       expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
       expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
-      await page.getByRole('button', { name: 'How to apply it, and its price' }).nth(1).click()
+      await page.getByRole('button', { name: 'How to apply it, and its cost' }).nth(1).click()
       await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
       const html = readFileSync(path, 'utf8')
       expect(gzipSync(html).length).toBeLessThan(450_000)

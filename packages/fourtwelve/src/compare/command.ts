@@ -3,6 +3,7 @@
 import {
   compareAcrossClusters,
   compareMitigations,
+  findReadOnlyFix,
   listMitigations,
   MITIGATIONS,
   RUNS_MAX,
@@ -58,6 +59,7 @@ interface CompareOptions extends PlayedWorkload {
   readonly jobs: number
   readonly runs?: number
   readonly all?: true
+  readonly verbose?: true
   readonly live?: true
   readonly report?: string
   readonly json?: true
@@ -75,6 +77,7 @@ export function addCompareCommand(program: Command, { io, finish }: CommandConte
   addWorkloadOptions(command)
   command
     .option('--all', 'print every mitigation, not only a few alternatives')
+    .option('--verbose', 'also print the assumptions, all figures and what they mean')
     .option('--runs <n>', 'runs of each mitigation (default: as many as the ranking needs)', readRuns)
     .option('--live', 'run some mitigations on live clusters, over HTTP and in real time')
     .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))
@@ -111,7 +114,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const live = isLive === true ? createLiveRunner() : null
   const simulate = shareRuns(pool.run)
   try {
-    const [comparison, acrossClusters] = await unlessInterrupted(
+    const [comparison, acrossClusters, readOnlyFix] = await unlessInterrupted(
       signal,
       Promise.all([
         compareMitigations(scenario, {
@@ -126,6 +129,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
         isLive === true || isShort || scenario.server.dialect === 'openbao'
           ? null
           : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
+        (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,
       ]),
     )
     line.end()
@@ -139,6 +143,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       runtime: isLive === true ? 'live' : 'simulation',
       ...comparison,
       acrossClusters,
+      readOnlyFix,
       command: workloadWords('compare', file, options, [
         ...(isLive === true ? ['--live'] : []),
         ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
@@ -160,7 +165,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   }
 }
 
-function print(report: ComparisonReport, { json, csv, markdown, all, only }: CompareOptions, io: Io): void {
+function print(report: ComparisonReport, { json, csv, markdown, all, only, verbose }: CompareOptions, io: Io): void {
+  const rows = all === true ? 'all' : only === undefined ? 'main' : 'named'
   const text =
     json === true
       ? `${JSON.stringify(comparisonJson(report))}\n`
@@ -168,6 +174,6 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only }: Com
         ? comparisonCsv(report)
         : markdown === true
           ? comparisonMarkdown(report)
-          : comparisonText(report, textStyle(io.stdout, io.env), (all ?? only) !== undefined)
+          : comparisonText(report, textStyle(io.stdout, io.env), { rows, isVerbose: verbose === true })
   io.stdout.write(text)
 }

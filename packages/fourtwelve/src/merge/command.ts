@@ -29,6 +29,7 @@ Exit codes: those of sweep or fuzz, and 4 if a part is missing or not finished.
 interface MergeOptions {
   readonly out: string
   readonly json?: true
+  readonly verbose?: true
   readonly report?: string
 }
 
@@ -41,6 +42,7 @@ export function addMergeCommand(program: Command, { io, finish }: CommandContext
     .argument('<part...>', 'files from --save or --json')
     .addOption(outOption())
     .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
+    .option('--verbose', 'also print the figures of each point of a sweep, and its assumptions')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action((paths: readonly string[], options: MergeOptions) => finish(merge(paths, options, io)))

@@ -66,6 +66,7 @@ interface SweepOptions extends PlayedWorkload {
   readonly shard?: Shard
   readonly save?: string
   readonly json?: true
+  readonly verbose?: true
   readonly report?: string
 }
 
@@ -98,6 +99,7 @@ export function addSweepCommand(program: Command, { io, finish }: CommandContext
     .addOption(shardOption(io.env))
     .addOption(saveOption())
     .option('--report <file>', 'write a page that shows the curves and their runs, and works offline')
+    .option('--verbose', 'also print the figures of each point, and the assumptions')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (file: string | undefined, options: SweepOptions) => finish(await run(file, options, io)))
@@ -214,8 +216,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   return printSweep(part, options, io)
 }
 
-export function printSweep(result: SweepJson, { json }: Pick<SweepOptions, 'json'>, io: Io): ExitCode {
-  io.stdout.write(json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env)))
+export function printSweep(result: SweepJson, { json, verbose }: Pick<SweepOptions, 'json' | 'verbose'>, io: Io): ExitCode {
+  io.stdout.write(json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env), verbose === true))
   return EXIT.pass
 }
 

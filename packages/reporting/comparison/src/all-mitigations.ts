@@ -2,6 +2,7 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf, type DialectName } from '@fourtwelve/protocol'
+import { hasHandOver } from '@fourtwelve/scenario'
 import { CHANGES, type ChangeName } from './changes.ts'
 import { isFor, type Mitigation } from './mitigation.ts'
 import { OWN_CODE_PROGRAMS } from './own-code.ts'
@@ -61,6 +62,7 @@ export function listMitigations(workload: Workload): readonly Mitigation[] {
   const programs = listPrograms(workload)
   return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {
     if (name === 'vault-ruby-retry-20') return programs.includes('ruby')
+    if (name === 'writers-index') return hasHandOver(workload.clients)
     if (name === 'java-retry') return programs.includes('java')
     if (name === 'longer-wait')
       return workload.clients.some(({ mitigation }) => CLIENT_PRESETS[mitigation].inconsistent?.[0] === 'await-state')

@@ -17,6 +17,7 @@ import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { routeBySource, routeToActive, warnOfHealthCheck } from './platforms.ts'
 import { hasStep } from './rehearsal.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
+import { WRITERS_INDEX } from './writers-index.ts'
 
 /** People choose a round number above the lag that they know of. */
 const SLEEP: Micros = seconds(5)
@@ -35,10 +36,12 @@ export type ChangeName =
   | 'sleep'
   | 'batch'
   | 'child-batch'
+  | 'writers-index'
 
 export const CHANGES: Readonly<Record<ChangeName, Change>> = {
   ...CLIENT_CHANGES,
   ...PER_CLIENT_CHANGES,
+  'writers-index': WRITERS_INDEX,
 
   'new-token-forwarding': {
     phrase: 'let standbys forward requests with new tokens',

@@ -7,6 +7,7 @@ export {
   findLack,
   findObstacle,
   findRequirement,
+  isAlwaysShown,
   isBaseline,
   isContender,
   lineOf,
@@ -23,6 +24,7 @@ export { compareAcrossClusters, type AcrossClusters } from './across-clusters.ts
 export { clientResults, isHelped, type ClientResult } from './known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.ts'
 export {
+  addEffort,
   BUSY_MAX,
   estimateBusy,
   isLoading,
@@ -34,6 +36,8 @@ export {
 } from './recommend.ts'
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
 export { compareMitigations, RUNS_MAX, type Comparison } from './compare.ts'
+export { findReadOnlyFix } from './read-only-fix.ts'
+export { INDEX_FROM_EVENTS } from './writers-index.ts'
 export { shareRuns } from './share-runs.ts'
 export { measureShortlist } from './shortlist.ts'
 export { countRunsInRound, playRun, type RunWorkload } from './sample.ts'

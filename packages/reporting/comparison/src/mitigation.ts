@@ -48,7 +48,7 @@ export const EFFORT: Readonly<Record<Work, number>> = {
 }
 
 export const RESTART = 'Each node needs a restart.'
-export const ALL_ON_ACTIVE = 'The active node also gets the reads that standbys now serve to other clients.'
+export const ALL_ON_ACTIVE = 'The active node also gets the standby reads of all other clients.'
 
 export interface NotApplicable {
   readonly reason: string
@@ -104,6 +104,10 @@ export const listParts = ({ changes }: Mitigation): readonly Part[] =>
   PARTS.filter((part) => changes.some(({ parts }) => parts.includes(part)))
 
 export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
+
+/** Readers look for these mitigations, so the default table shows them even if they lose. */
+export const isAlwaysShown = ({ name }: Mitigation): boolean =>
+  ['new-token-forwarding', 'batch', 'writers-index'].includes(name)
 
 /** Returns the lines to paste. Programs that need the same lines get them once. */
 export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly Snippet[] => [

@@ -20,7 +20,7 @@ const refuse = (obstacle: string): Routing => ({ code: [], price: '', line: 'not
 
 /** An Auto Scaling group with such a check replaces the standbys again and again. */
 const STANDBYS_FAIL_CHECK =
-  'Standbys then fail the health check, so do not use that check to decide which machines are replaced.'
+  'Standbys fail the health check: do not replace machines by it.'
 
 /** The charts probe with `vault status`, and nginx does not check at all. */
 export const warnOfHealthCheck = (scenario: Scenario): string =>
@@ -62,11 +62,9 @@ export function routeToActive(scenario: Scenario): Routing {
           .join(' '),
       }
     default: {
-      const others =
-        'In any other load balancer, accept only a 200 from /v1/sys/health and close connections to standbys, or use --platform.'
       return {
         code: [pickHaproxyLines(isOpenBao ? 'baoActiveOnly' : 'activeOnly', scenario)],
-        price: platform === null ? `${STANDBYS_FAIL_CHECK} ${others}` : STANDBYS_FAIL_CHECK,
+        price: STANDBYS_FAIL_CHECK,
       }
     }
   }

@@ -9,6 +9,7 @@ import { findWorstLag, type LagLimit } from './lag-limit.ts'
 import {
   EFFORT,
   findObstacle,
+  isAlwaysShown,
   isBaseline,
   isContender,
   listFixedParts,
@@ -54,7 +55,7 @@ export interface Recommendation {
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
   /** All that the user can follow, in the order of this rule. */
   readonly order: readonly ComparedMitigation[]
-  /** The baseline, `best` and a few alternatives, the least important last. */
+  /** The baseline, `best` and a few alternatives in the order of importance, then those that are always shown. */
   readonly main: readonly ComparedMitigation[]
 }
 
@@ -154,7 +155,7 @@ export function recommend(results: Results, workload: Workload, onChoice?: OnCho
     outOfReach,
     alternatives,
     order: putInOrder(offered),
-    main: [...main].slice(0, rows),
+    main: [...new Set([...[...main].slice(0, rows), ...offered.filter(({ mitigation }) => isAlwaysShown(mitigation))])],
   }
 }
 

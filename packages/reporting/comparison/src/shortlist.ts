@@ -5,7 +5,7 @@
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import type { IsEnough, LagLimit } from './lag-limit.ts'
-import { isBaseline, type Mitigation } from './mitigation.ts'
+import { findObstacle, isAlwaysShown, isBaseline, type Mitigation } from './mitigation.ts'
 import { rank } from './rank.ts'
 import { isFlawless, judge, recommend, type ComparedMitigation } from './recommend.ts'
 import { NO_JOBS, type JobTotals } from './results.ts'
@@ -74,7 +74,9 @@ function findOpen(
   workload: Workload,
 ): Readonly<Record<'leading' | 'needed', ReadonlySet<ComparedMitigation>>> {
   const leading = new Set<ComparedMitigation>()
-  const needed = new Set(results.filter((result) => isBaseline(result.mitigation) && isAssumed(result)))
+  const isShown = ({ mitigation }: ComparedMitigation): boolean =>
+    isBaseline(mitigation) || (isAlwaysShown(mitigation) && findObstacle(mitigation, workload) === null)
+  const needed = new Set<ComparedMitigation>(results.filter((result) => isShown(result) && isAssumed(result)))
   if (needed.size > 0) return { leading, needed }
   recommend(rank(results), workload, (among, chosen, dependsOnEarlier) => {
     if (dependsOnEarlier && leading.size + needed.size > 0) return

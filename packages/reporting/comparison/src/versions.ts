@@ -8,12 +8,13 @@ import { getSituation } from './workload.ts'
 /**
  * `standby-reads`: standbys answer reads from their own state. `index`: X-Vault-Index, the headers that ask for
  * forwarding, and the settings that go with them. `token-index`: a service token carries an index.
+ * `event-index`: an event carries the index of its write.
  */
-export type Feature = 'standby-reads' | 'index' | 'token-index'
+export type Feature = 'standby-reads' | 'index' | 'token-index' | 'event-index'
 
 /** The first version that has each feature. In Vault, only the Enterprise edition has any of them. */
 const SINCE: Readonly<Record<DialectName, Readonly<Partial<Record<Feature, string>>>>> = {
-  vault: { index: '1.7', 'token-index': '1.10' },
+  vault: { index: '1.7', 'token-index': '1.10', 'event-index': '1.20' },
   openbao: { 'standby-reads': '2.5', index: '2.7' },
 }
 

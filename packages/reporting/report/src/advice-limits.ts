@@ -10,11 +10,15 @@ import {
 } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
-import { count, joinWords } from '@fourtwelve/text'
+import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
 
-/** Says what an all-clear is about. */
-export function describeScope({ scenario, lagErrorChecks }: ComparisonReport, { best }: Recommendation): string {
+/** Says what an all-clear is about. The brief form has only what the result does not cover. */
+export function describeScope(
+  { scenario, lagErrorChecks }: ComparisonReport,
+  { best }: Recommendation,
+  isBrief: boolean = false,
+): string {
   const missed = lagErrorChecks.filter(({ isReproduced }) => !isReproduced)
   const condition = missed.every(({ isCertain }) => isCertain) ? '' : ', if lag is the cause'
   if (missed.length > 0 && best.isUnconfirmed !== true)
@@ -27,24 +31,24 @@ export function describeScope({ scenario, lagErrorChecks }: ComparisonReport, { 
   ]
   const list = (wanted: boolean): readonly string[] =>
     kinds.flatMap(([words, isPlayed]) => (isPlayed === wanted ? [words] : []))
-  const hint = hasHandOver(scenario.clients) ? '' : ' (try --flow hand-over)'
+  const how = scenario.isBuiltIn === true ? '--flow hand-over' : 'add a hand_over'
+  const hint = hasHandOver(scenario.clients) ? '' : ` (${how})`
   const idle = scenario.clients.filter(
     ({ arrival }, at) => arrival.kind === 'per-hand-over' && dependencies[at]?.handed.length === 0,
   )
-  const { staleReads } = best.totals
+  const { staleReads, operations } = best.totals
+  const covered = list(true).length === 0 ? 'only jobs that depend on no recent write' : joinWords(list(true))
   return [
-    list(true).length === 0
-      ? 'This result covers only jobs that depend on no recent write.'
-      : `This result covers ${joinWords(list(true))}.`,
-    list(false).length === 0 ? '' : `It does not cover ${list(false).join(', or ')}${hint}.`,
+    isBrief ? '' : `This result covers ${covered}.`,
+    list(false).length === 0 ? '' : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
     idle.length === 0
       ? ''
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,
     staleReads === 0
       ? ''
-      : `Standbys still answer ${count(staleReads, 'read')} with stale data, but no job depends on those.`,
+      : `Standbys still answer ${countOutOf(staleReads, operations, 'request')} with stale data that no job depends on.`,
     leavesReadsToStandbys(best.mitigation, scenario)
-      ? 'A standby that lags also accepts revoked tokens and applies old policies.'
+      ? 'A lagging standby also accepts revoked tokens and uses old policies.'
       : '',
   ]
     .filter((sentence) => sentence !== '')
@@ -55,6 +59,13 @@ function describeOutage(outage: ReadOutage): string {
   if (outage === 'lasting') return 'stop until it is back'
   const time = outage / MICROS_PER_SECOND
   return time === 0 ? 'continue' : `stop for about ${time < 1 ? time.toFixed(1) : Math.round(time)} s`
+}
+
+/** Says in one line how long a crash of the active node stops reads. The text is empty if the change does not matter. */
+export function summarizeFailover({ failover }: ComparisonReport): string {
+  if (failover === null) return ''
+  const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
+  return today === then ? '' : `If it crashes, reads ${then} (today: ${today.replace('stop for about ', '')}).`
 }
 
 /** It is empty for a cluster without standbys. */

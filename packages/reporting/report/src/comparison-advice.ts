@@ -9,9 +9,11 @@ import {
   failedShare,
   findMainError,
   findObstacle,
+  findPlatform,
   findRequirement,
   getSituation,
   getStatedLag,
+  INDEX_FROM_EVENTS,
   isBaseline,
   jobTime,
   judge,
@@ -33,7 +35,8 @@ import {
 import { dialectOf, formatDuration, linkEnds, MICROS_PER_MS, seconds, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
-import { describeFailover, describeScope } from './advice-limits.ts'
+import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
+import { explainChoice, listAlternatives } from './advice-reasons.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
 import { listOpenBaoWarnings } from './openbao-warnings.ts'
@@ -43,6 +46,12 @@ import { listServerWarnings } from './server-warnings.ts'
 export interface Advice {
   /** The answer in a few words. */
   readonly headline: string
+  /** Says in a few words what to do. It is empty if nothing is to change. */
+  readonly action: string
+  /** Has the reason, the cost, the alternatives and the scope in short, each after its label. */
+  readonly reasons: readonly (readonly [label: string, ...texts: string[]])[]
+  /** Says what to do where there is no code to paste. The text may be empty. */
+  readonly instructions: string
   /** Where the audit log contradicts the prediction. It comes right after the headline, and is empty if they agree. */
   readonly doubt: string
   /** What to do, and what comes of it. */
@@ -59,8 +68,8 @@ const HEADLINES: Readonly<Record<Verdict, string>> = {
   safe: 'Recommended',
   'no-margin': 'Works without a safety margin',
   unconfirmed: 'Not confirmed by the log, but the best here',
-  'by-luck': 'Not enough, but the best here',
-  'not-enough': 'Not enough, but the best here',
+  'by-luck': 'Not safe, but the best here',
+  'not-enough': 'Not safe, but the best here',
 }
 
 export function writeAdvice(report: ComparisonReport): Advice {
@@ -68,7 +77,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const doubt = describeDoubt(report)
   if (recommendation === null) {
     const text = explainRefusal(report)
-    return { headline: 'No recommendation', doubt, text, scope: '', code: [], price: '', warnings: [] }
+    return { headline: 'No recommendation', action: '', reasons: [['Why', text]], instructions: '', doubt, text, scope: '', code: [], price: '', warnings: [] }
   }
   const { best, verdict } = recommendation
   const { mitigation } = best
@@ -76,17 +85,20 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const isStuck = isBaseline(mitigation) && verdict !== 'safe'
   const requirement = findRequirement(mitigation, scenario)
   const needs = requirement === null ? '' : ` (needs ${requirement})`
+  const action = mitigation.changes.map(({ phrase }) => phrase).join('; ')
+  const instructions = mitigation.changes.flatMap((change) => change.instructions?.(scenario) ?? []).join(' ').trim()
   return {
-    headline: isStuck
-      ? `Not safe as it is${report.results.length > 1 ? ', and nothing that you may change helps' : ''}`
-      : `${HEADLINES[verdict]}: ${isBaseline(mitigation) ? 'no change' : mitigation.name}`,
+    headline: writeHeadline(report, recommendation),
+    action: isBaseline(mitigation) ? '' : action,
+    reasons: listReasons(report, recommendation),
+    instructions,
     doubt,
     text: [
-      isStuck ? `${lag},` : `${lag}, ${mitigation.changes.map(({ phrase }) => phrase).join('; ')}${needs}. Then`,
+      isStuck ? `${lag},` : `${lag}, ${action}${needs}. Then`,
       `${describeOutcome(best, scenario)}.`,
       ...describeLimit(recommendation, scenario),
       explainChange(report, recommendation),
-      ...mitigation.changes.map(({ instructions }) => instructions?.(scenario) ?? ''),
+      instructions,
     ]
       .filter((sentence) => sentence !== '')
       .join(' '),
@@ -95,6 +107,36 @@ export function writeAdvice(report: ComparisonReport): Advice {
     price: describePrice(report, recommendation),
     warnings: listWarnings(report, recommendation),
   }
+}
+
+function writeHeadline({ results }: ComparisonReport, { best: { mitigation }, verdict }: Recommendation): string {
+  const isAlone = results.length === 1
+  if (isBaseline(mitigation) && verdict === 'safe') return 'Recommended: no change'
+  if (isBaseline(mitigation)) return `Not safe as it is${isAlone ? '' : ', and nothing that you may change helps'}`
+  if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
+  return `${isAlone ? HEADLINES[verdict].replace(', but the best here', '') : HEADLINES[verdict]}: ${mitigation.name}`
+}
+
+function listReasons(report: ComparisonReport, recommendation: Recommendation): Advice['reasons'] {
+  const { scenario } = report
+  const { best, verdict } = recommendation
+  const { mitigation } = best
+  const join = (...sentences: readonly string[]): string => sentences.filter((one) => one !== '').join(' ')
+  const caveats = describeLimit(recommendation, scenario).filter((sentence) => /^(But|Apart)/.test(sentence))
+  const requirement = findRequirement(mitigation, scenario)
+  const cost = join(
+    requirement === null ? '' : `It needs ${requirement}.`,
+    ...mitigation.changes.map(({ price }) => price(scenario)),
+    `The active node is ${percent(estimateBusy(best, scenario))} busy.`,
+    summarizeFailover(report),
+  )
+  const rows: Advice['reasons'] = [
+    ['Why', join(explainChoice(report, recommendation), ...caveats, explainChange(report, recommendation))],
+    ['Cost', isBaseline(mitigation) ? '' : cost],
+    ['Else', ...listAlternatives(report, recommendation)],
+    ['Scope', verdict === 'not-enough' ? '' : describeScope(report, recommendation, true)],
+  ]
+  return rows.filter(([, text = '']) => text !== '')
 }
 
 function explainRefusal({ failsWithoutLag: totals }: ComparisonReport): string {
@@ -111,13 +153,13 @@ function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload):
   const time = jobTime(totals, TIME_PERCENT)
   const done = time === null ? '' : `, and ${TIME_PERCENT}% finish within ${formatJobTime(time / MICROS_PER_MS)}`
   const outdated = [
-    ...(totals.oldValue === 0 ? [] : [`${percent(oldValueShare(totals))} read an old value`]),
+    ...(totals.oldValue === 0 ? [] : [`${percent(oldValueShare(totals))} read a stale value`]),
     ...(totals.missedHandOver === 0 ? [] : [`${percent(missedHandOverShare(totals))} miss another job's write`]),
   ]
   if (totals.failed > 0) return `${[`${percent(failedShare(totals))} of the jobs fail`, ...outdated].join(', ')}${done}`
   const none = `none of ${count(totals.jobs, 'job')} fails`
   if (outdated.length > 0) return `${none}, but ${joinWords(outdated)}${done}`
-  return `${none}${hasHandOver(clients) ? ", misses another job's write" : ''} or reads an old value${done}`
+  return `${none}${hasHandOver(clients) ? ", misses another job's write" : ''} or reads a stale value${done}`
 }
 
 function describeLimit({ best, verdict }: Recommendation, workload: Workload): readonly string[] {
@@ -133,10 +175,10 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
     return isStranding ? ['But after a step-down, a job that has kept its connection reads on a standby again.'] : []
   if (isStranding && limit !== 'any')
     return [
-      `But after a step-down, a job that has kept its connection can go wrong ${limit === 0 ? 'at any lag' : `above a lag of ${formatDuration(limit)}`}.`,
+      `But after a step-down, a job that has kept its connection can fail or read a stale value ${limit === 0 ? 'at any lag' : `above a lag of ${formatDuration(limit)}`}.`,
     ]
   if (verdict === 'by-luck' && limit !== 'any')
-    return [`But with unlucky timing, a job can go wrong above a lag of ${formatDuration(limit)}.`]
+    return [`But with unlucky timing, a job can fail or read a stale value above a lag of ${formatDuration(limit)}.`]
   const lag =
     limit === 'any'
       ? 'at any lag'
@@ -155,13 +197,18 @@ function explainChange({ results, scenario }: ComparisonReport, { best }: Recomm
   return verdict === 'no-margin' ? `Without a change, they work only up to a lag of ${limit}.` : ''
 }
 
+const OTHER_LOAD_BALANCERS =
+  'In any other load balancer, accept only a 200 from /v1/sys/health and close connections to standbys, or use --platform.'
+
 function describePrice(report: ComparisonReport, recommendation: Recommendation): string {
   const { scenario } = report
   const { best, whenBusy } = recommendation
   return [
     ...best.mitigation.changes.map(({ price }) => price(scenario)),
+    best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
     `The active node is ${percent(estimateBusy(best, scenario))} busy.${whenBusy === null ? '' : ` If yours is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`}`,
     describeFailover(report, recommendation),
+    needsRepair(scenario) ? 'If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.' : '',
   ]
     .filter((sentence) => sentence !== '')
     .join(' ')
@@ -194,8 +241,9 @@ function listWarnings(
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''
       : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
+    best.mitigation.name !== 'writers-index' &&
     results.some(({ mitigation, totals }) => isBaseline(mitigation) && missesHandOver(totals))
-      ? "X-Vault-Index in each client does not help a job that reads another job's write, because the reader lacks the writer's index."
+      ? `X-Vault-Index in each client does not help here: pass the writer's index to the reader (writers-index). ${scenario.server.dialect === 'vault' ? INDEX_FROM_EVENTS : ''}`.trimEnd()
       : '',
     isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
     losesSecretIds
@@ -212,7 +260,7 @@ function listWarnings(
       : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
     ...listOpenBaoWarnings(scenario, best.mitigation),
     needsRepair(scenario)
-      ? 'If this lag is a guess, measure it with fourtwelve probe. If your standbys really lag by seconds, check their disks, CPU and network.'
+      ? 'A lag of seconds is unhealthy: check the standbys' disks and network.'
       : '',
   ].filter((warning) => warning !== '')
 }

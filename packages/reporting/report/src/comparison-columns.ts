@@ -23,7 +23,7 @@ const MISSED: Figure = {
 }
 
 /** A limit beside jobs that go wrong would read as an all-clear. */
-function formatLimit({
+export function formatLimit({
   wrong_share: wrong,
   holds_at_any_lag: isAny,
   holds_up_to_ms: ms,
@@ -44,16 +44,16 @@ const MAIN_FIGURES: readonly Figure[] = [
     text: (row) => formatShare(row.jobs, row.failed_share, row.failed_interval),
   },
   {
-    title: 'old',
+    title: 'stale',
     align: 'right',
     help: 'jobs that read a value older than their own write',
     text: (row) => formatShare(row.jobs, row.old_value_share, row.old_value_interval),
   },
   MISSED,
   {
-    title: 'up to',
+    title: 'safe up to',
     align: 'right',
-    help: 'the highest lag at which no job goes wrong',
+    help: 'the highest lag at which no job fails or reads a stale value',
     text: formatLimit,
   },
   {

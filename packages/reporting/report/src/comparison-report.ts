@@ -16,6 +16,7 @@ import {
   WORKLOADS,
   type AcrossClusters,
   type Comparison,
+  type Mitigation,
   type MitigationResult,
   type Workload,
   type WorkloadName,
@@ -33,6 +34,10 @@ export interface ComparisonReport extends Comparison {
   readonly runtime: 'simulation' | 'live'
   /** Null if not measured. */
   readonly acrossClusters: AcrossClusters | null
+  /** The recommendation for jobs that only log in and read, if it was looked for and is safe. */
+  readonly readOnlyFix?: Mitigation | null
+  /** Says that the machine was too busy for the figures of live runs to count. */
+  readonly machineWarning?: string | null
   /** Repeats the comparison. */
   readonly command: string
 }
@@ -161,14 +166,34 @@ export function listAssumptions(scenario: Workload): readonly string[] {
 }
 
 /** Says where the sample is not simply what the user described. */
-export function describeSample({ scenario, runs, results }: ComparisonReport): readonly string[] {
-  const inRound = countRunsInRound(scenario)
+export function describeSample(report: ComparisonReport): readonly string[] {
+  const { results } = report
   return [
     ...(results.some(({ totals }) => totals.strata !== undefined)
       ? ['Stalls are rare, so the runs had extra ones; the percentages are corrected for that.']
       : []),
-    ...(runs < inRound ? [`These runs cover only part of the range of lags; --runs ${inRound} covers all of it.`] : []),
+    ...[describeShortSample(report)].filter((text) => text !== ''),
   ]
+}
+
+/** The text is empty if the runs cover the whole range of lags. */
+export function describeShortSample({ scenario, runs }: ComparisonReport): string {
+  const inRound = countRunsInRound(scenario)
+  return runs < inRound ? `These runs cover only part of the range of lags; --runs ${inRound} covers all of it.` : ''
+}
+
+/** Says in two lines how many jobs ran under each mitigation, what they do, and on which cluster. */
+export function summarizeJobs({ workload, scenario, runtime, results }: ComparisonReport): string {
+  const dialect = dialectOf(scenario.server)
+  const sizes = results.map(({ totals }) => totals.jobs)
+  const jobs = `${new Set(sizes).size > 1 ? 'At least ' : ''}${count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')}`
+  const facts = [
+    `Lag ${describeWholeLag(scenario)}`,
+    count(scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0), 'standby'),
+    ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),
+    describeClients(scenario.clients, dialect),
+  ]
+  return `${jobText(workload).replace('The jobs', jobs)} ${facts.join(', ')}.`
 }
 
 /** For people with performance replication. Names the mitigations of the table, in its order. */

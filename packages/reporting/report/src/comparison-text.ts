@@ -1,9 +1,8 @@
-/** A comparison of mitigations for people: the answer, the lines to paste, the price, and then the figures. */
+/** A comparison of mitigations as Markdown, and the sentences that it shares with the terminal and the page. */
 
 import { findObstacle, isBaseline, type ComparedMitigation, type Snippet } from '@fourtwelve/comparison'
-import { JOB_TERMS, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
-import { shownColumns, textTable } from '@fourtwelve/text/table'
-import { CLIENT_COLUMNS, clientCells, clientLines } from './client-lines.ts'
+import { JOB_TERMS } from '@fourtwelve/text'
+import { CLIENT_COLUMNS, clientCells } from './client-lines.ts'
 import { listMainResults, writeAdvice } from './comparison-advice.ts'
 import { listFigures, writeLegend, type Figure } from './comparison-columns.ts'
 import {
@@ -17,13 +16,8 @@ import { comparisonRow } from './comparison-rows.ts'
 import { escapeMarkdown, formatCodeSpan } from './escape.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 
-/** Alternatives give way until the output fits, and then the explanations. Lines to paste and clients are never cut. */
-const LINES_MAX = 45
-const ROWS_MIN = 2
-/** Without --all, a longer list of mitigations that do not apply is only counted. */
-const EXCLUDED_NAMES_MAX = 6
-
-const introduce = ({ where, tested }: Snippet): string => `In ${where} (tested ${tested}):`
+/** Says where a snippet goes and how it was tested, as the end of a sentence that begins with "In". */
+export const introduce = ({ where, tested }: Snippet): string => `${where} (tested ${tested}):`
 
 const describeAssumptions = (report: ComparisonReport): string =>
   [`Assumed: ${listAssumptions(report.scenario).join('; ')}.`, ...describeSample(report)].join(' ')
@@ -49,7 +43,6 @@ export function groupByReason(
 export function listExclusions(
   { notApplicable, scenario, recommendation }: ComparisonReport,
   shown: readonly ComparedMitigation[],
-  namesMax?: number,
 ): readonly string[] {
   // A combination goes without saying where one of its changes is listed.
   const plain = notApplicable.filter((row) =>
@@ -62,90 +55,21 @@ export function listExclusions(
       ? []
       : [{ mitigation: mitigation.name, reason }]
   })
-  return [...groupByReason('Not applicable', plain, namesMax), ...groupByReason('Not recommended', blocked)]
+  return [...groupByReason('Not applicable', plain), ...groupByReason('Not recommended', blocked)]
 }
 
-/** With `showsAll`, the text has every row and column, and what each known client would do. */
-export function comparisonText(report: ComparisonReport, style: TextStyle, showsAll: boolean): string {
-  const { headline, doubt, text, scope, code, price, warnings } = writeAdvice(report)
-  const wrap = (words: string): readonly string[] => (words === '' ? [] : wrapText(words, textWidth(style)))
-  const own = ownClientTable(report)
-  const ownRows = own.cells.map((cells) => ({ cells: cells.map((cell) => ({ text: cell })) }))
-  const ownLines =
-    ownRows.length === 0 ? [] : [...textTable(own.columns, ownRows, { style }), ...wrap(own.legend).map(style.dim)]
-  const layOut = (shown: readonly ComparedMitigation[], isTerse = false): string =>
-    [
-      [
-        style.bold(headline),
-        ...wrap(doubt).map(style.yellow),
-        ...wrap(`${text} ${scope}`),
-        ...(isTerse ? [] : wrap(JOB_TERMS).map(style.dim)),
-      ],
-      ownLines,
-      // The lines start in the first column, because Python would not take them indented.
-      ...code.map((snippet) => [...wrap(introduce(snippet)).map(style.dim), snippet.text]),
-      [...wrap(price === '' ? '' : `Price: ${price}`), ...wrap(warnings.join(' ')).map(style.yellow)],
-      [
-        ...writeTable(report, shown, showsAll, style, !isTerse),
-        ...listExclusions(report, shown, showsAll ? undefined : EXCLUDED_NAMES_MAX).flatMap(wrap),
-      ],
-      ...(showsAll && report.results.length > 1 && report.recommendation !== null
-        ? [clientCells(report).length > 1 ? clientLines(report, style) : [], wrap(acrossClustersText(report))]
-        : []),
-      [
-        ...wrap(
-          isTerse
-            ? `${describeAssumptions(report)} For more, add --all.`
-            : `${describeSetup(report)}${showsAll ? '' : ' Add --all to see every mitigation, or --only NAME to see how to apply one.'}`,
-        ),
-        `Repeat it: ${report.command}`,
-      ].map(style.dim),
-    ]
-      .flatMap((block) => (block.length === 0 ? [] : [block.join('\n')]))
-      .join('\n\n')
-  if (showsAll) return `${layOut(report.results)}\n`
-  let shown = listMainResults(report)
-  const isTooLong = (): boolean => layOut(shown).split('\n').length > LINES_MAX + ownLines.length
-  while (shown.length > ROWS_MIN && isTooLong()) shown = shown.slice(0, -1)
-  return `${layOut(shown, isTooLong())}\n`
+export function nameRow(report: ComparisonReport, { mitigation }: ComparedMitigation): string {
+  if (!isBaseline(mitigation)) return mitigation.name
+  return isRefutedByLog(report) ? 'none (simulated)' : 'none (today)'
 }
 
-function formatCells(
+export function formatCells(
   report: ComparisonReport,
   result: ComparedMitigation,
   figures: readonly Figure[],
 ): readonly string[] {
-  const row = comparisonRow(result, report)
-  const baseline = isRefutedByLog(report) ? 'none (simulated)' : 'none (today)'
-  return figures.map(({ text }) => text(isBaseline(result.mitigation) ? { ...row, mitigation: baseline } : row))
-}
-
-function writeTable(
-  report: ComparisonReport,
-  results: readonly ComparedMitigation[],
-  showsAll: boolean,
-  style: TextStyle,
-  hasLegend: boolean,
-): readonly string[] {
-  if (results.length === 0) return []
-  const figures = listFigures(report.scenario, showsAll)
-  const rows = results.map((result) => ({
-    cells: formatCells(report, result, figures).map((text) =>
-      result === report.recommendation?.best ? { text, paint: style.bold } : { text },
-    ),
-  }))
-  const shown = shownColumns(figures, rows, style)
-  const dropped = figures.filter(
-    (figure, at) => !shown.includes(figure) && rows.some(({ cells }) => cells[at]?.text !== ''),
-  )
-  const more =
-    showsAll && dropped.length > 0
-      ? ` More columns (${dropped.map(({ title }) => title).join(', ')}): COLUMNS=160, or --markdown.`
-      : ''
-  return [
-    ...textTable(figures, rows, { style }),
-    ...(hasLegend ? wrapText(writeLegend(shown) + more, textWidth(style)).map(style.dim) : []),
-  ]
+  const row = { ...comparisonRow(result, report), mitigation: nameRow(report, result) }
+  return figures.map(({ text }) => text(row))
 }
 
 /** For a ticket or a pull request: the decision first, the whole table folded. */
@@ -160,11 +84,11 @@ export function comparisonMarkdown(report: ComparisonReport): string {
   const own = ownClientTable(report)
   const blocks = [
     `**${escapeMarkdown(headline)}**`,
-    ...[doubt, `${text} ${scope}`].map(escapeMarkdown),
+    ...[report.machineWarning ?? '', doubt, `${text} ${scope}`].map(escapeMarkdown),
     formatMarkdownTable(own.columns, own.cells),
     escapeMarkdown(own.legend),
-    ...code.flatMap((snippet) => [escapeMarkdown(introduce(snippet)), formatCodeBlock(snippet.text)]),
-    ...[price === '' ? '' : `Price: ${price}`, ...warnings].map(escapeMarkdown),
+    ...code.flatMap((snippet) => [escapeMarkdown(`In ${introduce(snippet)}`), formatCodeBlock(snippet.text)]),
+    ...[price === '' ? '' : `Cost: ${price}`, ...warnings].map(escapeMarkdown),
     formatResults(listMainResults(report), mainFigures),
     escapeMarkdown(`${JOB_TERMS} ${describeSetup(report)}`),
     '<details><summary>All mitigations</summary>',

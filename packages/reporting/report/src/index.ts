@@ -2,7 +2,8 @@
 
 export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check-report.ts'
 export { comparisonCsv, comparisonJson, type ComparisonJson } from './comparison-json.ts'
-export { comparisonMarkdown, comparisonText, describeSetup, listExclusions } from './comparison-text.ts'
+export { comparisonMarkdown, describeSetup, listExclusions } from './comparison-text.ts'
+export { comparisonText } from './comparison-screen.ts'
 export { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
 export { jobText, listAssumptions, type ComparisonReport } from './comparison-report.ts'
 export type { ComparisonRow } from './comparison-rows.ts'

@@ -43,7 +43,7 @@ export function ownClientTable(report: ComparisonReport): OwnClientTable {
     ],
     cells: isNews ? rows.toSorted((a, b) => b.weight - a.weight).map(({ cells }) => cells) : [],
     legend: hasLog
-      ? 'observed: stale reads (an old value or a 404) in the audit log. predicted: stale reads in the same number of simulated jobs.'
+      ? 'observed: stale reads (a stale value or a 404) in the audit log. predicted: stale reads in the same number of simulated jobs.'
       : '',
   }
 }

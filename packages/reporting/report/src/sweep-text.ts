@@ -1,8 +1,9 @@
 /** The result of a sweep as text: a chart, a table, and the break points in words. */
 
 import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
-import { JOB_TERMS, count, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
+import { jobText } from './comparison-report.ts'
 import { groupByReason } from './comparison-text.ts'
 import { addOutdatedShares, formatLagMs, percent, type FigureRow } from './comparison-rows.ts'
 import { AXIS_KEYS, curvesOf, nameOutdated, type SweepCurve, type SweepJson, type SweepPoint } from './sweep-json.ts'
@@ -23,8 +24,8 @@ const AXIS_VALUES: Readonly<Record<AxisName, (value: number) => string>> = {
   rate: (rate) => `${rate}/s`,
 }
 
-/** One chart and one table for each combination of the other axes. */
-export function sweepText(sweep: SweepJson, style: TextStyle): string {
+/** Has one chart for each combination of the other axes. The verbose text adds a table to each. */
+export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean): string {
   const { axis, break_points: breakPoints, points, shard } = sweep
   const key = AXIS_KEYS[axis]
   const groups = new Map<string, SweepPoint[]>()
@@ -38,29 +39,31 @@ export function sweepText(sweep: SweepJson, style: TextStyle): string {
       breakPoints.every(({ mitigation }) => mitigation !== name),
   )
   const range = rangeOf(points, key)
-  return `${[
-    ...[...groups].flatMap(([place, group]) => [
-      place,
-      ...chart(curvesOf(sweep, group), axis, range, style),
-      '',
-      ...table(curvesOf(sweep, group), axis, style),
-      '',
-    ]),
-    style.dim(
-      `${RIGHT} all jobs work  ${OLD_VALUE} some ${nameOutdated(points.flatMap(({ rows }) => rows))}  ${BARS} some to all jobs fail`,
-    ),
-    ...wrapText(JOB_TERMS, textWidth(style)).map(style.dim),
-    '',
-    ...[...breakPointTexts(sweep)].flatMap(([curve, text]) => wrapText(`${curve}: ${text}`, textWidth(style))),
-    ...(right.length === 0
-      ? []
-      : wrapText(
-          `${right.join(', ')}: no job went wrong in this range ${describeNone(sweep, right)}`,
-          textWidth(style),
-        )),
-    ...listNotes(sweep).flatMap((note) => wrapText(note, textWidth(style)).map(style.dim)),
-    ...(shard === null ? [] : ['', style.yellow(`part ${shard.place} of ${shard.of}`)]),
-  ].join('\n')}\n`
+  const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
+  const outdated = nameOutdated(points.flatMap(({ rows }) => rows))
+  const assumed = sweep.assumptions === undefined ? '' : ` Assumed: ${sweep.assumptions.join('; ')}.`
+  const verdict =
+    right.length === 0
+      ? 'With each of these mitigations, jobs fail or read a stale value in this range.'
+      : `No job failed or read a stale value in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
+  return formatScreen(
+    {
+      subject: wrap(jobText(sweep.workload)),
+      results: [
+        ...[...groups].flatMap(([place, group]) => [
+          [place, ...chart(curvesOf(sweep, group), axis, range, style)],
+          isVerbose ? table(curvesOf(sweep, group), axis, style) : [],
+        ]),
+        [style.dim(`${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`)],
+        formatLabeled([...breakPointTexts(sweep)], style),
+        isVerbose ? wrap(JOB_TERMS + assumed) : [],
+      ],
+      warnings: [...listNotes(sweep), ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`])],
+      hints: isVerbose ? [] : ['--verbose adds the share of failed jobs at each point, and the assumptions'],
+      verdict: wrap(verdict).map(style.bold),
+    },
+    style,
+  )
 }
 
 /** Names the smallest sample, because a rarer failure can go unseen. */
@@ -71,7 +74,7 @@ function describeNone({ points }: SweepJson, mitigations: readonly string[]): st
   return `(at least ${samples.reduce((a, b) => Math.min(a, b))} jobs at each point)`
 }
 
-function listNotes({ points, left_out: leftOut = {}, assumptions }: SweepJson): readonly string[] {
+function listNotes({ points, left_out: leftOut = {} }: SweepJson): readonly string[] {
   const busy = new Set(
     points.flatMap(({ rows }) => rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : []))),
   )
@@ -81,7 +84,6 @@ function listNotes({ points, left_out: leftOut = {}, assumptions }: SweepJson): 
       ? []
       : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
     ...groupByReason('Left out', reasons),
-    ...(assumptions === undefined ? [] : [`Assumed: ${assumptions.join('; ')}.`]),
   ]
 }
 

@@ -15,7 +15,7 @@ async function advise(source, flags) {
     acrossClusters: null,
     command: 'npx fourtwelve compare',
   }
-  const text = comparisonText(report, PLAIN, false).replaceAll(/\s+/g, ' ')
+  const text = comparisonText(report, PLAIN, { rows: 'named', isVerbose: true }).replaceAll(/\s+/g, ' ')
   return { ...comparison, advice: writeAdvice(report), json: comparisonJson(report), text, report }
 }
 

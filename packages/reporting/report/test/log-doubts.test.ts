@@ -14,7 +14,7 @@ async function advise(client: object, rest: object = {}): Promise<string> {
   const file = { ...jobs([]), dialect: 'openbao', lag: '300ms', clients, ...rest }
   const { workload: scenario, ...comparison } = await compare(file, { only: 'none,active-only' })
   const setup = { scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' } as const
-  return comparisonText({ ...comparison, ...setup }, PLAIN, false).replaceAll(/\s+/g, ' ')
+  return comparisonText({ ...comparison, ...setup }, PLAIN, { rows: 'named', isVerbose: true }).replaceAll(/\s+/g, ' ')
 }
 
 test('a log without the predicted stale reads names routing and headers, and stating either settles it', async () => {

@@ -9,7 +9,7 @@ import { Strip, type StripProps } from './strip.tsx'
 export const FigureHeads = ({ hasHandOver }: { readonly hasHandOver: boolean }): JSX.Element => (
   <>
     <th scope="col">jobs fail</th>
-    <th scope="col">{hasHandOver ? 'miss a write' : 'read an old value'}</th>
+    <th scope="col">{hasHandOver ? 'miss a write' : 'read a stale value'}</th>
     <th scope="col">95 of 100 done in</th>
     <th scope="col">active node busy</th>
   </>
@@ -38,7 +38,7 @@ export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Ele
         text={props.failed === 0 ? `none of ${props.jobs}` : props.format(props.failed)}
         isEstimate={props.isEstimate}
       />
-      <span class="unit"> {props.failed === 0 || props.format(props.failed) === '1' ? 'fails' : 'fail'}</span>
+      <span class="unit"> {props.failed === 0 ? 'jobs failed' : 'failed'}</span>
     </td>
     <OutdatedCell {...props} />
     <td class={time === null ? 'bad never' : ''}>
@@ -71,7 +71,7 @@ function OutdatedCell(props: Omit<FigureCellsProps, 'time' | 'busy'>): JSX.Eleme
       <span class="unit">
         {hasHandOver
           ? ` ${isOne ? 'misses' : 'miss'} ${outdated === 0 ? 'a write' : ''}`
-          : ` ${isOne ? 'reads' : 'read'} an old value`}
+          : ` ${isOne ? 'reads' : 'read'} a stale value`}
       </span>
       {hasHandOver && outdated > 0 ? <span class="missed">{missed}</span> : null}
     </td>

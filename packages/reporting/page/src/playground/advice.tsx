@@ -28,7 +28,7 @@ export const LinesAndPrice = ({
     ))}
     {price === '' ? null : (
       <p class="price">
-        <b>Price:</b> {price}
+        <b>Cost:</b> {price}
       </p>
     )}
   </>
@@ -46,9 +46,23 @@ const OwnClients = ({ columns, cells, legend }: PageAdvice['ownClients']): JSX.E
     </section>
   )
 
+/** Shows why the mitigation won, and what to choose in other circumstances. */
+const Reasons = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
+  <>
+    {(advice.mitigation === null ? [] : advice.reasons)
+      .filter(([label]) => label === 'Why' || label === 'Else')
+      .map(([label, ...texts]) => (
+        <p key={label}>
+          <b>{label}:</b> {texts.join('. ')}
+        </p>
+      ))}
+  </>
+)
+
 export const AdviceBody = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
   <>
     <p>{`${advice.text} ${advice.scope} ${JOB_TERMS}`}</p>
+    <Reasons advice={advice} />
     <OwnClients {...advice.ownClients} />
     <LinesAndPrice {...advice} />
     {advice.warnings.map((warning) => (

@@ -8,7 +8,7 @@ import { FATES } from '../frame/fates.ts'
 const NONE = { failed: 0, oldValue: 0, missedHandOver: 0 }
 const ENTRIES = [
   { ...NONE, fate: FATES.failed, words: 'failed', failed: 1 },
-  { ...NONE, fate: FATES['old-value'], words: 'read an old value', oldValue: 1 },
+  { ...NONE, fate: FATES['old-value'], words: 'read a stale value', oldValue: 1 },
   { ...NONE, fate: FATES['missed-hand-over'], words: 'missed a hand-over', missedHandOver: 1 },
 ]
 const SIZE = 10

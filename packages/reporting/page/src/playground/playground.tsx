@@ -39,7 +39,7 @@ const EXPLANATIONS: Readonly<Record<DialectName, string>> = {
 
 const HAND_OVER = "A standby that lacks another job's write returns stale data."
 
-const UNNOTICED = 'A reader that misses a change gets a 200 with the old value, so nothing in its job reports an error.'
+const UNNOTICED = 'A reader that misses a change gets a 200 with a stale value, so nothing in its job reports an error.'
 
 export function PlaygroundView({ state }: { readonly state: Playground }): JSX.Element {
   return (
@@ -61,6 +61,7 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
                 ? ''
                 : ' This run stalls more often than the file says; the table corrects for that.'}
             </p>
+            <Headline state={state} />
           </div>
           <Jobs state={state} />
         </header>
@@ -214,6 +215,12 @@ function gripOf({ flag: { x: from }, to, way: { source, edge } }: Zone): {
   const gap = Math.abs(edge - source)
   const share = edge < source ? (gap + PENNANTS) / 2 / gap : 0.5
   return { x: from + ((to ?? from) - from) * share, y: source + (edge - source) * share, share }
+}
+
+/** Repeats the recommendation at the top. It keeps its line during a comparison, so that the picture does not move. */
+function Headline({ state }: { readonly state: Playground }): JSX.Element {
+  const advice = state.advice.value
+  return <p class="headline">{typeof advice === 'string' ? '\u00a0' : advice.headline}</p>
 }
 
 /** It has its own lines, because `compare` chooses among more mitigations than the table has. */

@@ -19,8 +19,8 @@ import { RunOpener } from './opened-run-view.tsx'
 import { openRun } from './opened-run.ts'
 
 const GROUPS: readonly { readonly group: Group; readonly title: string; readonly kind: string }[] = [
-  { group: 'right', title: 'No job went wrong', kind: 'ok' },
-  { group: 'old', title: 'Jobs read an old value', kind: 'old' },
+  { group: 'right', title: 'No job failed or read a stale value', kind: 'ok' },
+  { group: 'old', title: 'Jobs read a stale value', kind: 'old' },
   { group: 'failed', title: 'Jobs fail', kind: 'bad' },
 ]
 
@@ -159,7 +159,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
               aria-expanded={showsLines}
               onClick={() => setShowsLines(!showsLines)}
             >
-              How to apply it, and its price
+              How to apply it, and its cost
             </button>
           )}
           {again === null ? <span class="subtitle">{describeLimit(row.limit, claim)}</span> : null}

@@ -4,6 +4,7 @@ import {
   compareMitigations,
   findLagLimit,
   findObstacle,
+  findReadOnlyFix,
   listMitigations,
   parseMitigation,
   rehearse,
@@ -97,6 +98,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
     workload: '',
     runtime: 'simulation',
     acrossClusters: null,
+    readOnlyFix: await findReadOnlyFix(scenario, mitigations, run),
     command: '',
   })
 }

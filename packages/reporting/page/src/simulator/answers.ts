@@ -56,7 +56,7 @@ export const ANSWERS: readonly Answer[] = [
     subtitle: 'and retry: ReadYourWrites in Go',
     who: 'and clients send X-Vault-Index',
     mitigation: 'read-your-writes',
-    text: 'The client repeats the index of its last write. A standby that lacks that write answers 412 instead of an old value.',
+    text: 'The client repeats the index of its last write. A standby that lacks that write answers 412 instead of a stale value.',
     zones: { token: 'bad', write: 'bad' },
   },
   {

@@ -1,0 +1,56 @@
+/** Finds the mitigation for jobs that only log in and read, which is often a smaller change than the recommended one. */
+
+import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
+import { findLagLimit } from './lag-limit.ts'
+import { applyMitigation, findObstacle, isContender, type Mitigation } from './mitigation.ts'
+import { rank } from './rank.ts'
+import { addEffort, isFlawless, judge, recommend, type ComparedMitigation } from './recommend.ts'
+import { rehearse } from './rehearsal.ts'
+import { NO_JOBS } from './results.ts'
+import { playRun, type RunWorkload } from './sample.ts'
+import type { Workload } from './workload.ts'
+
+/** Cuts each job after its login and the reads that follow. Returns null if that changes nothing or leaves no job. */
+function keepLoginAndReads(workload: Workload): Workload | null {
+  const { jobs } = rehearse(workload)
+  const clients = workload.clients.flatMap((client, nth) => {
+    const kinds = (jobs[nth] ?? []).map(({ kind }) => kind)
+    const end = kinds.findIndex((kind, at) => kind !== (at === 0 ? 'login' : 'read'))
+    const flow = client.flow
+      .slice(0, end === -1 ? undefined : end)
+      .map((request) => ({ ...request, after: undefined, handOver: undefined }))
+    return flow.length < 2 ? [] : [{ ...client, flow, arrival: findFirstWriter(client, workload.clients).arrival }]
+  })
+  const countRequests = (all: Workload['clients']): number => all.reduce((sum, { flow }) => sum + flow.length, 0)
+  const isCut = hasHandOver(workload.clients) || countRequests(clients) < countRequests(workload.clients)
+  return clients.length > 0 && isCut ? { ...workload, clients } : null
+}
+
+/** Returns null if nothing is safe for such jobs, if the jobs are such already, or if an audit log describes them. */
+export async function findReadOnlyFix(
+  whole: Workload,
+  mitigations: readonly Mitigation[],
+  run: RunWorkload,
+): Promise<Mitigation | null> {
+  const hasLog = whole.lagErrors !== undefined || whole.clients.some(({ observed }) => observed !== undefined)
+  const workload = hasLog ? null : keepLoginAndReads(whole)
+  if (workload === null || rehearse(workload).error !== null) return null
+  const measureEffort = (mitigation: Mitigation): number => addEffort({ mitigation }, workload)
+  const candidates = mitigations
+    .filter((one) => isContender(one, workload) && findObstacle(one, workload) === null)
+    .toSorted((a, b) => measureEffort(a) - measureEffort(b))
+  const results: ComparedMitigation[] = []
+  for (const mitigation of candidates) {
+    const effort = measureEffort(mitigation)
+    if (results.some((one) => isFlawless(one, workload) && measureEffort(one.mitigation) < effort)) break
+    const changed = applyMitigation(mitigation, workload)
+    if (changed === null) continue
+    const isSafe = (limit: ComparedMitigation['limit']): boolean =>
+      judge({ mitigation, totals: NO_JOBS, limit }, workload) === 'safe'
+    const { time } = rehearse(workload)
+    const limit = await findLagLimit(changed, time, (totals) => totals.failed + totals.missedWrites === 0, run, isSafe)
+    if (isSafe(limit)) results.push({ mitigation, limit, totals: await playRun(changed, 0, run) })
+  }
+  const recommendation = recommend(rank(results), workload)
+  return recommendation?.verdict === 'safe' ? recommendation.best.mitigation : null
+}

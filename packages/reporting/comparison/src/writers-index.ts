@@ -1,0 +1,69 @@
+/** The mitigation for hand-overs in which the reader sends the index of the write that it waits for. */
+
+import { DIALECT_NAMES } from '@fourtwelve/protocol'
+import { hasHandOver, type ClientLoad, type FlowRequest } from '@fourtwelve/scenario'
+import { EFFORT, type Change } from './mitigation.ts'
+import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
+import { listPrograms } from './situation.ts'
+import { findVersion, predates } from './versions.ts'
+import { eachClient } from './workload-changes.ts'
+import type { Workload } from './workload.ts'
+
+const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
+
+/** docs/mitigations.md#writers-index has the sources. */
+export const INDEX_FROM_EVENTS =
+  "From Vault 1.20 on, Proxy 1.21+ and Secrets Operator 1.6+ (instantUpdates) send an event's vault_index."
+
+const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'
+const nameIndex = (handOver: string): string => `index of ${handOver}`
+
+function passIndex(client: ClientLoad, asksToForward: boolean): ClientLoad {
+  const waitsAt = client.flow.findIndex(({ after }) => after !== undefined)
+  const awaited = client.flow[waitsAt]?.after
+  const saveIndex = (request: FlowRequest): FlowRequest =>
+    request.handOver === undefined
+      ? request
+      : { ...request, save: [...request.save, { name: nameIndex(request.handOver), from: 'index' }] }
+  const sendIndex = (request: FlowRequest, at: number): FlowRequest =>
+    awaited === undefined || at < waitsAt
+      ? request
+      : {
+          ...request,
+          index: [...request.index, nameIndex(awaited)],
+          inconsistent: asksToForward ? ['forward-active-node'] : request.inconsistent,
+        }
+  return { ...client, flow: client.flow.map(saveIndex).map(sendIndex) }
+}
+
+function hasIndexInEvents(workload: Workload): boolean {
+  const version = findVersion(workload)
+  return !isOpenBao(workload) && (version === null || !predates('vault', version, 'event-index'))
+}
+
+export const WRITERS_INDEX: Change = {
+  dialects: DIALECT_NAMES,
+  phrase: "pass the writer's index to the reader",
+  needs: 'index',
+  parts: ['jobs'],
+  programs: ['hvac', 'curl', 'go', 'operator', 'spring', 'other'],
+  effort: EFFORT.indexCode + EFFORT.retryCode,
+  decides: 'retries',
+  line: "the writer's X-Vault-Index",
+  code: (workload) => (isOpenBao(workload) ? [] : RETRIES.code(workload)),
+  instructions(workload) {
+    const send = "Send the X-Vault-Index of the writer's response with the reader's requests"
+    if (isOpenBao(workload)) return `${send}, and X-Vault-Inconsistent: forward-active-node. We have no tested code.`
+    if (listPrograms(workload).join() === 'operator')
+      return `${INDEX_FROM_EVENTS} The CSI provider is not covered. This was not run with the operator.`
+    return `${send}, and retry a 412. ${INDEX_FROM_EVENTS} ${RETRIES.instructions?.(workload) ?? ''}`.trimEnd()
+  },
+  price: (workload) => (isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'),
+  apply(workload) {
+    if (!hasHandOver(workload.clients)) return { reason: "no job reads another job's write" }
+    if (listPrograms(workload).includes('operator') && !hasIndexInEvents(workload))
+      return { reason: 'the Secrets Operator needs the events of Vault Enterprise 1.20 or later' }
+    const changed = eachClient(workload, (client) => passIndex(client, isOpenBao(workload)))
+    return isOpenBao(workload) ? changed : RETRIES.apply(changed)
+  },
+}

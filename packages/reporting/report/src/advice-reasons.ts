@@ -1,0 +1,90 @@
+/** Says why the recommended mitigation won, and what would be chosen instead in other circumstances. */
+
+import {
+  addEffort,
+  BUSY_MAX,
+  estimateBusy,
+  failedShare,
+  findObstacle,
+  isBaseline,
+  jobTime,
+  judge,
+  outdatedShare,
+  SEARCHED_LAG_MAX,
+  TIME_PERCENT,
+  type ComparedMitigation,
+  type JobTotals,
+  type Recommendation,
+} from '@fourtwelve/comparison'
+import { formatDuration } from '@fourtwelve/protocol'
+import { joinWords } from '@fourtwelve/text'
+import type { ComparisonReport } from './comparison-report.ts'
+import { percent } from './comparison-rows.ts'
+import { isRefutedByLog } from './own-clients.ts'
+
+/** A safe mitigation that is this many times faster than the winner gets a sentence on why it lost. */
+const MUCH_FASTER = 2
+
+/** The text is empty if no job fails or reads a stale value. */
+function describeHarm(totals: JobTotals): string {
+  const shares = [
+    [failedShare(totals), 'fail'],
+    [outdatedShare(totals), 'read a stale value'],
+  ] as const
+  return joinWords(
+    shares
+      .filter(([share]) => share > 0)
+      .map(([share, verb], at) => `${percent(share)} ${at === 0 ? 'of the jobs ' : ''}${verb}`),
+  )
+}
+
+function describeReach({ limit }: ComparedMitigation): string {
+  if (typeof limit !== 'number') return 'at any lag'
+  return `up to a lag of ${formatDuration(limit)}${limit === SEARCHED_LAG_MAX ? ' or more' : ''}`
+}
+
+function explainWin({ results, scenario }: ComparisonReport, best: ComparedMitigation): string {
+  const safe = `It is safe ${describeReach(best)}`
+  if (results.length === 1) return `${safe}, but was compared with nothing.`
+  const others = results.filter(
+    (one) => one !== best && judge(one, scenario) === 'safe' && findObstacle(one.mitigation, scenario) === null,
+  )
+  if (others.length === 0) return `${safe}, and no other choice here is safe.`
+  const extraEffort = (one: ComparedMitigation): number => addEffort(one, scenario) - addEffort(best, scenario)
+  const isBatch = ({ mitigation }: ComparedMitigation): boolean => mitigation.changes.some((one) => one.losesRevocation)
+  const asSmall = others.filter((one) => extraEffort(one) <= 0)
+  const isLighter = (one: ComparedMitigation): boolean =>
+    estimateBusy(one, scenario) > Math.max(BUSY_MAX, estimateBusy(best, scenario))
+  const merits = [
+    ...(asSmall.some(isLighter) || isBatch(best) ? ['spares the active node'] : []),
+    ...(!isBatch(best) && asSmall.some(isBatch) ? ['keeps tokens revocable'] : []),
+  ]
+  const time = ({ totals }: ComparedMitigation): number => jobTime(totals, TIME_PERCENT) ?? Infinity
+  const faster = others.find((one) => extraEffort(one) > 0 && time(one) * MUCH_FASTER < time(best))
+  const that = merits.length === 0 ? 'here' : `that ${joinWords(merits)}`
+  const but = faster === undefined ? '' : ` ${faster.mitigation.name} is faster, but more work.`
+  return `${safe}, and the smallest safe change ${that}.${but}`
+}
+
+export function explainChoice(report: ComparisonReport, { best, verdict }: Recommendation): string {
+  const today = report.results.find(({ mitigation }) => isBaseline(mitigation))
+  const harm = today === undefined || today === best || isRefutedByLog(report) ? '' : describeHarm(today.totals)
+  const before = harm === '' ? '' : `Today, ${harm}. `
+  const subject = isBaseline(best.mitigation) ? 'Today' : 'With this change'
+  if (verdict === 'not-enough') return `${before}${subject}, ${describeHarm(best.totals)}.`
+  if (verdict === 'no-margin')
+    return `${before}${subject}, the jobs work only ${describeReach(best)}, which leaves no room for a stall.`
+  if (verdict !== 'safe') return `${before}${subject}, no simulated job fails or reads a stale value.`
+  return isBaseline(best.mitigation) ? `The jobs are safe ${describeReach(best)}.` : before + explainWin(report, best)
+}
+
+export function listAlternatives({ readOnlyFix }: ComparisonReport, recommendation: Recommendation): readonly string[] {
+  const { best, whenBusy, keepsReads } = recommendation
+  const lines: string[] = []
+  if (readOnlyFix && readOnlyFix.name !== best.mitigation.name)
+    lines.push(`If your jobs only log in and read: ${isBaseline(readOnlyFix) ? 'no change' : readOnlyFix.name}`)
+  if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${keepsReads.mitigation.name}`)
+  if (whenBusy !== null && whenBusy !== keepsReads)
+    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${whenBusy.mitigation.name}`)
+  return lines
+}

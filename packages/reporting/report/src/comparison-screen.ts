@@ -1,0 +1,186 @@
+/** A comparison in the terminal: the jobs, the table, the configuration to paste, and last the recommendation. */
+
+import {
+  failedShare,
+  findLack,
+  getSituation,
+  isAlwaysShown,
+  isBaseline,
+  judge,
+  outdatedShare,
+  parseMitigation,
+  type ComparedMitigation,
+} from '@fourtwelve/comparison'
+import type { Part } from '@fourtwelve/scenario'
+import {
+  formatLabeled,
+  formatMark,
+  formatScreen,
+  JOB_TERMS,
+  textWidth,
+  wrapText,
+  type Section,
+  type Status,
+  type TextStyle,
+} from '@fourtwelve/text'
+import { shownColumns, textTable, type Column } from '@fourtwelve/text/table'
+import { clientCells, clientLines } from './client-lines.ts'
+import { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
+import { formatLimit, listFigures, writeLegend } from './comparison-columns.ts'
+import { acrossClustersText, describeShortSample, summarizeJobs, type ComparisonReport } from './comparison-report.ts'
+import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
+import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
+import { ownClientTable } from './own-clients.ts'
+
+export interface ComparisonView {
+  /** `main` is the default selection, `named` those of `--only`, and `all` those of `--all`. */
+  readonly rows: 'main' | 'named' | 'all'
+  readonly isVerbose: boolean
+}
+
+/** Optional rows and hints are added while the text has at most this many lines, without the code to paste. */
+const LINES_MAX = 30
+
+const PART_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
+
+const SHORT_COLUMNS: readonly Column[] = [
+  { title: '  mitigation', align: 'left' },
+  { title: 'fail', align: 'right' },
+  { title: 'stale', align: 'right' },
+  { title: 'safe up to', align: 'right' },
+  { title: 'p95', align: 'right', importance: 1 },
+  { title: 'you change', align: 'left', importance: 2 },
+]
+
+const wrap = (text: string, style: TextStyle): Section => (text === '' ? [] : wrapText(text, textWidth(style)))
+
+function judgeStatus(result: ComparedMitigation, { scenario }: ComparisonReport): Status {
+  const verdict = judge(result, scenario)
+  if (verdict === 'safe') return 'pass'
+  return verdict === 'no-margin' || verdict === 'unconfirmed' ? 'unknown' : 'fail'
+}
+
+function writeShortTable(report: ComparisonReport, results: readonly ComparedMitigation[], style: TextStyle): Section {
+  const formatShare = (share: number): string => (share === 0 ? '0' : percent(share))
+  const statuses = results.map((result) => judgeStatus(result, report))
+  const rows = results.map((result) => {
+    const row = comparisonRow(result, report)
+    const { parts, job_time_ms: time } = row
+    const texts = [
+      `  ${nameRow(report, result)}`,
+      formatShare(failedShare(result.totals)),
+      formatShare(outdatedShare(result.totals)),
+      formatLimit(row).replace(' or more', '+') || '-',
+      time.p95 === null ? '-' : formatJobTime(time.p95),
+      parts.map((part) => (parts.length === 1 ? (PART_NAMES[part] ?? part) : part)).join(', '),
+    ]
+    return { cells: texts.map((text) => ({ text })) }
+  })
+  const lines = textTable(SHORT_COLUMNS, rows, { style })
+  // A narrow terminal adds lines for the cells that it cuts, and then a line is no longer a row.
+  if (lines.length !== rows.length + 1) return lines
+  return lines.map((line, at) => {
+    const status = statuses[at - 1]
+    return status === undefined ? line : formatMark(status, style) + line.slice(1)
+  })
+}
+
+function writeFullTable(report: ComparisonReport, results: readonly ComparedMitigation[], style: TextStyle): Section {
+  const figures = listFigures(report.scenario, true)
+  const rows = results.map((result) => ({ cells: formatCells(report, result, figures).map((text) => ({ text })) }))
+  const shown = shownColumns(figures, rows, style)
+  const dropped = figures
+    .filter((figure, at) => !shown.includes(figure) && rows.some(({ cells }) => cells[at]?.text !== ''))
+    .map(({ title }) => title)
+  const more = dropped.length === 0 ? '' : ` More columns (${dropped.join(', ')}): COLUMNS=160, or --markdown.`
+  return [...textTable(figures, rows, { style }), ...wrap(writeLegend(shown) + more, style).map(style.dim)]
+}
+
+function writeClientTable(report: ComparisonReport, style: TextStyle): Section {
+  const { columns, cells, legend } = ownClientTable(report)
+  const rows = cells.map((row) => ({ cells: row.map((text) => ({ text })) }))
+  return rows.length === 0 ? [] : [...textTable(columns, rows, { style }), ...wrap(legend, style).map(style.dim)]
+}
+
+/** Counts the mitigations that the version or the edition of the servers rules out. */
+function listLacks({ notApplicable, scenario }: ComparisonReport): readonly string[] {
+  const lacking = notApplicable.filter(({ mitigation }) => {
+    const parsed = parseMitigation(mitigation)
+    return !('error' in parsed) && findLack(parsed, scenario) !== null
+  })
+  return groupByReason('Not applicable', lacking, 1)
+}
+
+function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): Section {
+  const title = wrap(action === '' ? headline : `${headline} (${action})`, style).map(style.bold)
+  return [...title, ...formatLabeled(reasons, style)]
+}
+
+function listHints({ scenario, recommendation }: ComparisonReport, { rows, isVerbose }: ComparisonView): string[] {
+  const isForHaproxy =
+    getSituation(scenario).platform === undefined &&
+    recommendation?.best.mitigation.changes.some(({ code }) =>
+      code(scenario).some(({ where }) => /haproxy/.test(where)),
+    )
+  return [
+    isForHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
+    rows === 'named' && recommendation?.verdict !== 'safe' ? 'remove --only to search for a safe mitigation' : '',
+    isVerbose && rows !== 'main' ? '' : '--only NAME shows how to apply a row; --all and --verbose show more',
+  ].filter((hint) => hint !== '')
+}
+
+export function comparisonText(report: ComparisonReport, style: TextStyle, view: ComparisonView): string {
+  const advice = writeAdvice(report)
+  const { recommendation, results } = report
+  const isFull = view.isVerbose || view.rows === 'all'
+  const wrapAll = (texts: readonly string[]): Section => texts.flatMap((text) => wrap(text, style))
+  const name = recommendation?.best.mitigation.name
+  const howTo = [
+    ...wrap(advice.instructions === '' ? '' : `To apply ${name}: ${advice.instructions}`, style),
+    // The code starts in the first column, because Python would not take it indented.
+    ...advice.code.flatMap((snippet) => [...wrap(`For ${name}, in ${introduce(snippet)}`, style), snippet.text]),
+  ]
+  const details = [
+    ...(isFull && view.rows !== 'main' && results.length > 1 && recommendation !== null
+      ? [clientCells(report).length > 1 ? clientLines(report, style) : [], wrap(acrossClustersText(report), style)]
+      : []),
+    ...(view.isVerbose
+      ? [
+          [...wrapAll([describeSetup(report), JOB_TERMS]), `Repeat it: ${report.command}`],
+          wrapAll(recommendation === null ? [] : [`${advice.text} ${advice.scope}`, `Cost: ${advice.price}`]),
+        ]
+      : []),
+  ]
+  const order = (result: ComparedMitigation): number =>
+    isBaseline(result.mitigation) ? 0 : result === recommendation?.best ? 1 : judgeStatus(result, report) === 'pass' ? 2 : 3
+  const clients = writeClientTable(report, style)
+  const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): string => {
+    const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))
+    const table = shown.length === 0 ? [] : (isFull ? writeFullTable : writeShortTable)(report, shown, style)
+    const exclusions = isFull || view.rows === 'named' ? listExclusions(report, shown) : listLacks(report)
+    const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
+    return formatScreen(
+      {
+        subject: wrap(summarizeJobs(report), style),
+        results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details, howTo],
+        warnings: warnings.filter((warning) => warning !== ''),
+        hints: notes,
+        verdict: writeVerdict(advice, style),
+      },
+      style,
+    )
+  }
+  const hints = listHints(report, view)
+  if (view.rows !== 'main') return layOut(results, true, hints)
+  const main = listMainResults(report)
+  if (view.isVerbose) return layOut(main, true, hints)
+  const codeLines = advice.code.reduce((sum, { text }) => sum + text.split('\n').length, 0)
+  const fits = (text: string): boolean => text.trimEnd().split('\n').length - codeLines <= LINES_MAX
+  const needed = main.filter((result) => order(result) < 2 || isAlwaysShown(result.mitigation))
+  const notes = [hints, hints.slice(0, 1)].find((some) => fits(layOut(needed, false, some))) ?? []
+  const hasClients = report.scenario.isBuiltIn !== true && fits(layOut(needed, true, notes))
+  let shown = needed
+  for (const result of main.filter((one) => !needed.includes(one)))
+    if (fits(layOut([...shown, result], hasClients, notes))) shown = [...shown, result]
+  return layOut(shown, hasClients, notes)
+}
