@@ -48,19 +48,16 @@ describe('compare', () => {
     expect(result.recommendation.code.map(({ text }) => text).join('\n')).toContain('token_type=batch')
   })
 
-  it('prints the answer first, in 45 lines, with the figures of its JSON', async () => {
+  it('prints the answer last, with the figures of its JSON', async () => {
     const argv = ['--client', 'hvac', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s']
     const { out } = await compare(...argv)
-    expect(out).toMatch(
-      /^Recommended: hvac-read-your-writes\n.*\nIn Python.*\nPrice: .*fourtwelve probe.*check their disks.*\nnone \(today\).*Assumed:/s,
-    )
+    expect(out).toMatch(/none \(today\).* in Python.*\nRecommended: hvac-read-your-writes .*\n {2}Why .*\n {2}Cost /s)
     expect(out).not.toContain('vault.hcl')
     const lines = out.trimEnd().split('\n')
-    expect(lines.length).toBeLessThanOrEqual(45)
     expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([])
     const { rows, recommendation } = json(await compare(...argv, '--json'))
     expect(recommendation).toMatchObject({ mitigation: 'hvac-read-your-writes', verdict: 'safe' })
-    expect(out).toContain(`none of ${rows[0]?.jobs}`)
+    expect(out).toContain(`${rows[0]?.jobs} jobs log in`)
     expect(rows.find((row) => row.mitigation === 'conditional-forward')).toMatchObject({
       parts: ['servers', 'jobs'],
       obstacle: 'it needs a change of the servers',
@@ -68,15 +65,39 @@ describe('compare', () => {
     })
   })
 
-  it('fits the lines of two clients into 45 lines besides their table, and keeps the assumptions', async () => {
-    const { out } = await compare('--client', 'hvac,go', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s')
-    expect(out).toMatch(/\nIn Python.*\nIn Go.*Assumed:/s)
-    expect(
-      out
-        .replace(/^client .*\n.*\n.*\n\n/m, '')
-        .trimEnd()
-        .split('\n').length,
-    ).toBeLessThanOrEqual(45)
+  it.each([
+    '--lag 300ms..3s',
+    '--flow jwt --platform hcp',
+    '--flow login-and-read --platform nginx',
+    '--flow write-and-read --platform aws',
+    '--flow hand-over --platform kubernetes',
+    '--dialect openbao',
+    '--client hvac,go --can-change jobs',
+  ])('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
+    const { out } = await compare(...flags.split(' '), '--runs', '1', '--set', 'duration=2s')
+    const code = /(?<=\(tested\s[^)]*\):\n)(?:(?!For \S+, in ).+\n)+/g
+    expect(out.replaceAll(code, '').trimEnd().split('\n').length, out).toBeLessThanOrEqual(30)
+    expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
+  })
+
+  it('shows the fixes for new tokens, and names the one for jobs that only log in and read', async () => {
+    const { out } = await compare('--runs', '1', '--set', 'duration=3s')
+    expect(out).toMatch(/^✗ batch /m)
+    expect(out).toMatch(/^✗ new-token-forwarding /m)
+    expect(out).toContain('If your jobs only log in and read: new-token-forwarding')
+  })
+
+  it('does not recommend a mitigation that it has compared with nothing', async () => {
+    expect((await compare('--only', 'batch', '--runs', '1')).out).toMatch(/^Not safe: batch /m)
+    expect((await compare('--only', 'batch', '--flow', 'jwt', '--runs', '1')).out).not.toContain('Recommended')
+  })
+
+  it.each(['vault', 'openbao'])("cures a hand-over on %s with the writer's index", async (dialect) => {
+    const argv = `--dialect ${dialect} --flow hand-over --lag 300ms --runs 1 --only none,writers-index --json`
+    expect(json(await compare(...argv.split(' '))).rows).toMatchObject([
+      { mitigation: 'writers-index', verdict: 'safe' },
+      { mitigation: 'none', verdict: 'not-enough' },
+    ])
   })
 
   it('never says to change nothing while jobs fail, and states the whole lag', async () => {
@@ -88,7 +109,7 @@ describe('compare', () => {
       '--runs',
       '1',
     )
-    expect(out).toMatch(/^Not safe as it is.*\nAt a lag of 1ms \(500ms on standby n2\)/)
+    expect(out).toMatch(/Lag 1ms \(500ms on standby n2\).*\nNot safe as it is/s)
     expect(out).not.toContain('change nothing')
   })
 
@@ -96,7 +117,7 @@ describe('compare', () => {
     const files = { 'ci.yaml': WORKLOAD.replace('["read"]', '["list"]') }
     const { code, out } = await command(['compare', 'ci.yaml', '--jobs', '1', '--only', 'go'], { files })
     expect(code).toBe(2)
-    expect(out).toMatch(/^No recommendation\n100 of 100 jobs fail even without lag. Most get 403/)
+    expect(out).toMatch(/\nNo recommendation\n +Why +100 of 100 jobs fail even without lag. Most get 403/)
   })
 
   it('reads the situation from a file, and adds up repeated flags', async () => {
@@ -146,20 +167,20 @@ describe('compare', () => {
       { mitigation: 'batch', failed: 0 },
       { mitigation: 'none', failed_share: 1 },
     ])
-    const { out } = await command(argv, { files })
+    const { out } = await command([...argv, '--verbose'], { files })
     expect(out).toContain('Not applicable: sticky (the requests name their nodes')
     expect(out).toContain('fourtwelve compare ci.yaml --only none,batch,sticky --seed 1')
   })
 
   it('prints a table of at most 80 columns with the lines to change, CSV and Markdown', async () => {
     const argv = ['--only', 'none,batch+fast-read-your-writes', '--rate', '40/s', '--set', 'duration=1s', '--runs', '1']
-    const { out } = await compare(...argv)
+    const { out } = await compare(...argv, '--verbose')
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
       80,
     )
     expect(out).toContain('a performance secondary accepts tokens')
-    const wide = await command(['compare', '--jobs', '1', ...argv], { env: { COLUMNS: '160' } })
-    expect(wide.out).toMatch(/^mitigation +failed +old +up to +p95 +busy +needs +active +writes +change$/m)
+    const wide = await command(['compare', '--jobs', '1', '--verbose', ...argv], { env: { COLUMNS: '160' } })
+    expect(wide.out).toMatch(/^mitigation +failed +stale +safe up to +p95 +busy +needs +active +writes +change$/m)
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')
     expect(csv[0]).toBe(
       'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag,verdict,obstacle,recommended,missed_hand_over,missed_hand_over_share,wrong_share,stale_reads',

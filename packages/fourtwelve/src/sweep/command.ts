@@ -216,8 +216,14 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   return printSweep(part, options, io)
 }
 
-export function printSweep(result: SweepJson, { json, verbose }: Pick<SweepOptions, 'json' | 'verbose'>, io: Io): ExitCode {
-  io.stdout.write(json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env), verbose === true))
+export function printSweep(
+  result: SweepJson,
+  { json, verbose }: Pick<SweepOptions, 'json' | 'verbose'>,
+  io: Io,
+): ExitCode {
+  io.stdout.write(
+    json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env), verbose === true),
+  )
   return EXIT.pass
 }
 

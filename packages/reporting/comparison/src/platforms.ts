@@ -19,8 +19,7 @@ export interface Routing {
 const refuse = (obstacle: string): Routing => ({ code: [], price: '', line: 'not on this platform', obstacle })
 
 /** An Auto Scaling group with such a check replaces the standbys again and again. */
-const STANDBYS_FAIL_CHECK =
-  'Standbys fail the health check: do not replace machines by it.'
+const STANDBYS_FAIL_CHECK = 'Standbys fail the health check: do not replace machines by it.'
 
 /** The charts probe with `vault status`, and nginx does not check at all. */
 export const warnOfHealthCheck = (scenario: Scenario): string =>

@@ -13,7 +13,7 @@ const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
 
 /** docs/mitigations.md#writers-index has the sources. */
 export const INDEX_FROM_EVENTS =
-  "From Vault 1.20 on, Proxy 1.21+ and Secrets Operator 1.6+ (instantUpdates) send an event's vault_index."
+  "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index, and so does a Secrets Operator newer than 1.5.0."
 
 const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'
 const nameIndex = (handOver: string): string => `index of ${handOver}`
@@ -55,10 +55,14 @@ export const WRITERS_INDEX: Change = {
     const send = "Send the X-Vault-Index of the writer's response with the reader's requests"
     if (isOpenBao(workload)) return `${send}, and X-Vault-Inconsistent: forward-active-node. We have no tested code.`
     if (listPrograms(workload).join() === 'operator')
-      return `${INDEX_FROM_EVENTS} The CSI provider is not covered. This was not run with the operator.`
+      return `${INDEX_FROM_EVENTS} Set syncConfig.instantUpdates. We have not run that.`
     return `${send}, and retry a 412. ${INDEX_FROM_EVENTS} ${RETRIES.instructions?.(workload) ?? ''}`.trimEnd()
   },
-  price: (workload) => (isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'),
+  price(workload) {
+    if (listPrograms(workload).includes('operator'))
+      return 'Secrets Operator 1.5.0 lacks this: check the changelog of a later release. The CSI provider is not covered.'
+    return isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'
+  },
   apply(workload) {
     if (!hasHandOver(workload.clients)) return { reason: "no job reads another job's write" }
     if (listPrograms(workload).includes('operator') && !hasIndexInEvents(workload))

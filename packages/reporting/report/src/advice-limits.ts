@@ -40,7 +40,9 @@ export function describeScope(
   const covered = list(true).length === 0 ? 'only jobs that depend on no recent write' : joinWords(list(true))
   return [
     isBrief ? '' : `This result covers ${covered}.`,
-    list(false).length === 0 ? '' : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
+    list(false).length === 0
+      ? ''
+      : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
     idle.length === 0
       ? ''
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,

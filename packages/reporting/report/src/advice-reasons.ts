@@ -44,7 +44,7 @@ function describeReach({ limit }: ComparedMitigation): string {
 }
 
 function explainWin({ results, scenario }: ComparisonReport, best: ComparedMitigation): string {
-  const safe = `It is safe ${describeReach(best)}`
+  const safe = `This is safe ${describeReach(best)}`
   if (results.length === 1) return `${safe}, but was compared with nothing.`
   const others = results.filter(
     (one) => one !== best && judge(one, scenario) === 'safe' && findObstacle(one.mitigation, scenario) === null,

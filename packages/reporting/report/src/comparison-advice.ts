@@ -77,7 +77,18 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const doubt = describeDoubt(report)
   if (recommendation === null) {
     const text = explainRefusal(report)
-    return { headline: 'No recommendation', action: '', reasons: [['Why', text]], instructions: '', doubt, text, scope: '', code: [], price: '', warnings: [] }
+    return {
+      headline: 'No recommendation',
+      action: '',
+      reasons: [['Why', text]],
+      instructions: '',
+      doubt,
+      text,
+      scope: '',
+      code: [],
+      price: '',
+      warnings: [],
+    }
   }
   const { best, verdict } = recommendation
   const { mitigation } = best
@@ -86,7 +97,10 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const requirement = findRequirement(mitigation, scenario)
   const needs = requirement === null ? '' : ` (needs ${requirement})`
   const action = mitigation.changes.map(({ phrase }) => phrase).join('; ')
-  const instructions = mitigation.changes.flatMap((change) => change.instructions?.(scenario) ?? []).join(' ').trim()
+  const instructions = mitigation.changes
+    .flatMap((change) => change.instructions?.(scenario) ?? [])
+    .join(' ')
+    .trim()
   return {
     headline: writeHeadline(report, recommendation),
     action: isBaseline(mitigation) ? '' : action,
@@ -208,7 +222,9 @@ function describePrice(report: ComparisonReport, recommendation: Recommendation)
     best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
     `The active node is ${percent(estimateBusy(best, scenario))} busy.${whenBusy === null ? '' : ` If yours is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`}`,
     describeFailover(report, recommendation),
-    needsRepair(scenario) ? 'If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.' : '',
+    needsRepair(scenario)
+      ? 'If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.'
+      : '',
   ]
     .filter((sentence) => sentence !== '')
     .join(' ')
@@ -259,9 +275,7 @@ function listWarnings(
       ? ''
       : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
     ...listOpenBaoWarnings(scenario, best.mitigation),
-    needsRepair(scenario)
-      ? 'A lag of seconds is unhealthy: check the standbys' disks and network.'
-      : '',
+    needsRepair(scenario) ? "A lag of seconds is unhealthy: check the standbys' disks and network." : '',
   ].filter((warning) => warning !== '')
 }
 

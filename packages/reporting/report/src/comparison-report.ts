@@ -189,7 +189,10 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
   const jobs = `${new Set(sizes).size > 1 ? 'At least ' : ''}${count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')}`
   const facts = [
     `Lag ${describeWholeLag(scenario)}`,
-    count(scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0), 'standby'),
+    count(
+      scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0),
+      'standby',
+    ),
     ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),
     describeClients(scenario.clients, dialect),
   ]

@@ -152,7 +152,13 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
       : []),
   ]
   const order = (result: ComparedMitigation): number =>
-    isBaseline(result.mitigation) ? 0 : result === recommendation?.best ? 1 : judgeStatus(result, report) === 'pass' ? 2 : 3
+    isBaseline(result.mitigation)
+      ? 0
+      : result === recommendation?.best
+        ? 1
+        : judgeStatus(result, report) === 'pass'
+          ? 2
+          : 3
   const clients = writeClientTable(report, style)
   const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): string => {
     const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))

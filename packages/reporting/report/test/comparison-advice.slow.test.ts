@@ -76,7 +76,9 @@ test('an all-clear says what was not played, and reports stale reads that no job
   const file = withClients([createClient('writer', [OLD_WRITE]), createClient('poller', [OLD_READ])])
   const { advice } = await advise(file, { only: 'none,active-only' })
   expect(advice.headline).toBe('Recommended: no change')
-  expect(advice.scope).toMatch(/It does not cover new tokens, .* another job's write.* \d+ reads with stale data/)
+  expect(advice.scope).toMatch(
+    /It does not cover new tokens, .* another job's write.* \d+ of \d+ requests with stale data/,
+  )
 })
 
 test('a hand-over that the reader does not read counts as not played', async () => {
@@ -98,7 +100,7 @@ test.each([76, 1])(
     })
     expect(json.observed).toMatchObject([{ name: 'deploy', old_reads: old, predicted_reads: [0, 0], agrees: false }])
     expect(text).toMatch(
-      new RegExp(`^Recommended: active-only The audit log disagrees .* deploy had ${old} old or missing`),
+      new RegExp(`warning: The audit log disagrees .* deploy had ${old} old or missing.* Recommended: active-only`),
     )
   },
 )
@@ -141,7 +143,7 @@ describe('lag errors of the log', () => {
   ])('in %s leave only the active node safe', async (_, row) => {
     const { json, text, report } = await advise(logged(row), { only })
     expect(verdicts(json)).toEqual(['not-enough', 'unconfirmed', 'safe'])
-    expect(text).toMatch(/^Recommended: active-only .* this also covers the errors in the log/)
+    expect(text).toMatch(/Recommended: active-only .* this also covers the errors in the log/)
     expect(json.lag_errors).toMatchObject([{ ...row, predicted_errors: 0, reproduced: false }])
     for (const shown of [text, json.recommendation.text, comparisonMarkdown(report).replaceAll('\\', '')])
       expect(shown).toContain(`does not reproduce: ${row.request} failed for ${row.client ?? 'app'} in 30 of 60`)
@@ -170,7 +172,7 @@ test('the unluckiest job keeps the session name that its user is named after', a
 
 test('the log counts although --only leaves out today, or nothing safe may change', async () => {
   const file = observe([OLD_READ], 76)
-  expect((await advise(file, { only: 'go' })).advice.headline).toBe('Not confirmed by the log, but the best here: go')
+  expect((await advise(file, { only: 'go' })).advice.headline).toBe('Not confirmed by the log: go')
   const { advice } = await advise(file, { only: 'none,active-only', can_change: 'role' })
   expect([advice.headline, advice.warnings[0]]).toEqual([
     expect.stringMatching(/^Not safe as it is/),
@@ -199,7 +201,7 @@ test('the price of active-only includes a failover, and names a choice that keep
   const { json, advice } = await advise('job', { only: 'none,active-only,agent-retry' })
   const { today_ms: today, recommended_ms: then, keeps_reads: other } = json.recommendation.failover
   expect([then > 5000, then > 3 * today, other]).toEqual([true, true, { mitigation: 'agent-retry', ms: today }])
-  expect(advice.price).toMatch(/machines are replaced.* reads stop for about \d+ s; today .* use agent-retry/)
+  expect(advice.price).toMatch(/replace machines.* reads stop for about \d+ s; today .* use agent-retry/)
 })
 
 test('with one standby, a crash takes the majority, and with none there is no failover', async () => {

@@ -84,7 +84,9 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
           />
           <span class="title">{answer.title}</span>
           {isBest ? <Badge advice={advice} /> : null}
-          <span class="subtitle">{answer.mitigation}: {isFileAsWritten ? 'the file as it is written' : answer.subtitle}</span>
+          <span class="subtitle">
+            {answer.mitigation}: {isFileAsWritten ? 'the file as it is written' : answer.subtitle}
+          </span>
         </label>
       </th>
       <StripCell
