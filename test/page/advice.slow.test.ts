@@ -46,7 +46,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       { workload: ['hvac.yaml'], marked: [] },
     ]),
   )('of the playground is that of compare $workload', async ({ workload, marked }) => {
-    const { out } = await command(['compare', ...workload], { files: FILES })
+    const { out } = await command(['compare', ...workload, '--verbose'], { files: FILES })
     const { page, problems } = await open('playground', ...workload, '--out', PAGE)
     await page
       .locator('.answer > code')
@@ -68,12 +68,12 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       const { rows, recommendation } = JSON.parse(out) as ComparisonJson
       const text = await page.locator('main').innerText()
       expect(text).toMatch(
-        /^Recommended: active-only.*\(tested .*Price:.*well-known clients.*today.*none of 100.*more mitigations.*Assumptions/s,
+        /^Recommended: active-only.*\(tested .*Cost:.*well-known clients.*today.*none of 100.*more mitigations.*Assumptions/s,
       )
       expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
         recommendation?.code.map((lines) => lines.text),
       )
-      expect(await page.locator('.group .title').count()).toBe(7)
+      expect(await page.locator('.group .title').count()).toBe(8)
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       await page.getByText('more mitigations').click()
@@ -97,7 +97,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
     expect(shown).toMatch(
       /^Recommended active-only The audit log disagrees.* It does not cover .* reader .* node crashes/,
     )
-    expect(squeeze(out).slice(0, shown.length)).toBe(shown)
+    expect(squeeze(out)).toContain(squeeze(await page.locator('.recommendation .doubt').innerText()))
     expect(await page.locator('.small-picture .mark.old').count()).toBe(1)
     expect(await badLabels(page)).toEqual([])
     expect(await accessibilityProblems(page)).toEqual([])

@@ -51,7 +51,7 @@ describe.each(
 
   test.each([
     ['run scenarios/01*.yaml', /^pass /m],
-    [COMPARE, /^go /m],
+    [COMPARE, /^. go /m],
     ['playground --out page.html && grep -c "<html" page.html', /^1$/m],
     [
       `serve --port 0 --standbys 0 --tls --ready-file ready.json & server=$!
@@ -82,7 +82,7 @@ leaveToLong(() =>
     mkdirSync(empty)
     // npx keeps what it installs in its cache for good.
     const out = await must(`npx --yes --cache ${folder}/cache ${address} ${COMPARE}`, empty)
-    expect(out).toMatch(/^go /m)
+    expect(out).toMatch(/^. go /m)
     expect(out).toContain('fourtwelve is not installed here')
   }),
 )

@@ -19,6 +19,7 @@ leaveToLong(() =>
     const lags = 'lag=100ms,200ms,300ms,400ms,500ms,600ms,700ms,800ms,900ms'
     const out = output([
       'sweep',
+      '--verbose',
       '--over',
       lags,
       '--only',

@@ -11,7 +11,7 @@ function describeLines(name, flags) {
 }
 
 test.each([
-  ['active-only', {}, /^haproxy\.cfg.*In any other load balancer/s],
+  ['active-only', {}, /^haproxy\.cfg.*do not replace machines/s],
   ['active-only', { platform: 'haproxy' }, /^haproxy\.cfg(?!.*any other load balancer)/s],
   ['active-only', { platform: 'kubernetes' }, /^(?!.*haproxy).*not run in a cluster.*vault-active\.vault\.svc/s],
   ['active-only', { client: 'operator' }, /vault-active\.vault\.svc/],

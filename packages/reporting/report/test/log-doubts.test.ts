@@ -19,7 +19,7 @@ async function advise(client: object, rest: object = {}): Promise<string> {
 
 test('a log without the predicted stale reads names routing and headers, and stating either settles it', async () => {
   const text = await advise(ALL_FRESH)
-  expect(text).toMatch(/disagrees .*`routing: active-only`.*`mitigation: bao-forward`.* none \(simulated\)/)
+  expect(text).toMatch(/none \(simulated\).*disagrees .*`routing: active-only`.*`mitigation: bao-forward`/)
   for (const stated of [{ routing: 'active-only' }, { mitigation: 'bao-forward' }])
     expect(await advise({ ...ALL_FRESH, ...stated })).toMatch(/^(?!.*disagrees).* none \(today\) none of/)
 })
@@ -28,7 +28,7 @@ test('errors that are only likely are not called cured, and the advice says how 
   const row = { client: 'app', request: 'POST transit/decrypt/k', errors: 24, requests: 36 }
   const likely = await advise({}, { lag_errors: [{ ...row, certain: false }] })
   expect(likely).toContain('delete its row from `lag_errors`')
-  expect(likely).toMatch(/covers the errors in the log, if lag is the cause\..* none \(simulated\)/)
+  expect(likely).toMatch(/none \(simulated\).*covers the errors in the log, if lag is the cause\./)
   expect(await advise({}, { lag_errors: [row] })).not.toContain('delete its row')
 })
 

@@ -34,7 +34,7 @@ test('import writes a scenario for which compare names the mount and the role', 
   expect(imported.out).not.toMatch(/.{81}/)
   const argv = ['compare', 'mine.yaml', '--only', 'none,batch', '--jobs', '1', '--set', 'duration=3s']
   const { out } = await command(argv, { files: Object.fromEntries(imported.files) })
-  expect(out).toContain('At a lag of 100ms')
+  expect(out).toContain('Lag 100ms')
   expect(out).toContain('ns=admin\nrole=auth/approle/role/builder')
 })
 
