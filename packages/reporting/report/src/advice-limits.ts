@@ -67,7 +67,8 @@ function describeOutage(outage: ReadOutage): string {
 export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
-  return today === then ? '' : `If it crashes, reads ${then} (today: ${today.replace('stop for about ', '')}).`
+  const before = today.startsWith('stop for') ? `today: ${today.replace('stop for about ', '')}` : `today they ${today}`
+  return today === then ? '' : `If it crashes, reads ${then} (${before}).`
 }
 
 /** It is empty for a cluster without standbys. */
