@@ -6,7 +6,10 @@ import { command } from './memory-io.ts'
 
 const rows = async (...argv: readonly string[]): Promise<readonly ComparisonRow[]> => {
   const { code, out, err } = await command(['compare', '--lag', '1500ms', '--json', ...argv])
-  expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/^comparing .+\n$/) })
+  expect({ code, err }).toEqual({
+    code: 0,
+    err: expect.stringMatching(/^comparing .+\n(warning: This machine .+\n)?$/),
+  })
   return (JSON.parse(out) as ComparisonJson).rows
 }
 

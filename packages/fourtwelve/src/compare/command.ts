@@ -1,5 +1,6 @@
 /** `fourtwelve compare [FILE]` */
 
+import { OVERLOAD_WARNING, watchOverload } from '@fourtwelve/benchmark/overload'
 import {
   compareAcrossClusters,
   compareMitigations,
@@ -112,6 +113,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const signal = isLive === true || !isInThisThread ? io.watchSignals?.() : undefined
   const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
   const live = isLive === true ? createLiveRunner() : null
+  const overload = isLive === true ? watchOverload() : null
   const simulate = shareRuns(pool.run)
   try {
     const [comparison, acrossClusters, readOnlyFix] = await unlessInterrupted(
@@ -144,6 +146,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       ...comparison,
       acrossClusters,
       readOnlyFix,
+      machineWarning: overload?.stop() === true ? OVERLOAD_WARNING : null,
       command: workloadWords('compare', file, options, [
         ...(isLive === true ? ['--live'] : []),
         ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
@@ -152,6 +155,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       ]),
     }
     print(report, options, io)
+    if (report.machineWarning && (options.json ?? options.csv) === true)
+      io.stderr.write(`warning: ${report.machineWarning}\n`)
     if (pages !== null) {
       const { comparisonData } = await import('../page/comparison-data.ts')
       const { lag: _, ...withoutLag } = options
@@ -161,6 +166,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     return comparison.recommendation === null ? EXIT.inconclusive : EXIT.pass
   } finally {
     line.end()
+    overload?.stop()
     await Promise.all([pool.stop(), live?.stop()])
   }
 }

@@ -84,7 +84,7 @@ export function listAlternatives({ readOnlyFix }: ComparisonReport, recommendati
   if (readOnlyFix && readOnlyFix.name !== best.mitigation.name)
     lines.push(`If your jobs only log in and read: ${isBaseline(readOnlyFix) ? 'no change' : readOnlyFix.name}`)
   if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${keepsReads.mitigation.name}`)
-  if (whenBusy !== null && whenBusy !== keepsReads)
+  if (whenBusy !== null && keepsReads === null)
     lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${whenBusy.mitigation.name}`)
   return lines
 }

@@ -259,7 +259,7 @@ function listWarnings(
       : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
     best.mitigation.name !== 'writers-index' &&
     results.some(({ mitigation, totals }) => isBaseline(mitigation) && missesHandOver(totals))
-      ? `X-Vault-Index in each client does not help here: pass the writer's index to the reader (writers-index). ${scenario.server.dialect === 'vault' ? INDEX_FROM_EVENTS : ''}`.trimEnd()
+      ? `X-Vault-Index in each client does not help: pass the writer's index to the reader. ${scenario.server.dialect === 'vault' ? INDEX_FROM_EVENTS : ''}`.trimEnd()
       : '',
     isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
     losesSecretIds
