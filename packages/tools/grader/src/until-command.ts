@@ -20,7 +20,7 @@ const INTERVAL_MS = 100
 const LINGER_MS = 500
 /** How long it has to repeat a request that has failed, from then or from a later fault. */
 const LINGER_MS_MAX = 20_000
-/** With `--always`, a daemon is watched so long for its next poll. */
+/** With `--always`, a daemon is watched so long for its next polls. */
 const POLL_MS_MAX = 12_000
 
 /** What `--always` adds to the watch. */

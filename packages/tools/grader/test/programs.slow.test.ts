@@ -97,6 +97,41 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT,
   )
 })
 
+describe.concurrent.skipIf(lacks('curl', '--version'))('the effects', TIMEOUT, () => {
+  const flags = ['--standbys', '1', '--only', 'step-down']
+
+  test('of a script that drops the result of its retry differ, and reports hide the secret', async () => {
+    const junit = join(folder, 'effects.xml')
+    const script = `if ${CURL} ${READ}; then v=hunter2-stored; else ${CURL} ${READ} > /dev/null; fi
+      ${CURL} --retry 1 -d "{\\"data\\":{\\"copy\\":\\"$v\\"}}" "$VAULT_ADDR/v1/secret/data/copy"`
+    writeFileSync(join(folder, 'drop.sh'), script)
+    const { trials } = await grade([...flags, '--junit', junit], ['sh', join(folder, 'drop.sh')])
+    expect(trials['step-down']?.differences).toEqual([
+      { text: 'In secret/data/copy, copy is "" instead of "hunter2-stored".', ignore: '--ignore-field copy' },
+      {
+        text: 'It did not print the color of secret/data/app, as it does without faults.',
+        ignore: '--ignore-field color',
+      },
+    ])
+    expect(readFileSync(junit, 'utf8')).not.toContain('hunter2')
+  })
+
+  leaveToLong(() =>
+    test('of a daemon that blanks its secret are noticed only with --always', async () => {
+      const gradeDaemon = (name: string, always: boolean) => {
+        const file = join(folder, name)
+        const check = `grep -q blue ${file}`
+        const script = `while :; do ${CURL} ${READ} > ${file}.new; mv ${file}.new ${file}; sleep 1; done`
+        const watch = ['--until', `${check} && rm ${file}`, ...(always ? ['--always', check] : [])]
+        return grade([...flags, ...watch], ['sh', '-c', script])
+      }
+      const [watched, unwatched] = await Promise.all([gradeDaemon('watched', true), gradeDaemon('unwatched', false)])
+      expect([watched.code, watched.trials['step-down']?.fix?.cause]).toEqual([1, 'blanked-secret'])
+      expect(unwatched.report.warnings).toEqual([expect.stringContaining('poll'), expect.stringContaining('renewal')])
+    }),
+  )
+})
+
 describe.concurrent('a daemon', TIMEOUT, () => {
   const daemon = (file: string, before = '') => [
     'sh',

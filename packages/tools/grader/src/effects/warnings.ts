@@ -5,12 +5,13 @@ import type { Exchange } from '../gateway/exchanges.ts'
 import type { Played } from '../play-trial.ts'
 import type { Run } from '../run-trial.ts'
 import { isRenewal } from '../trials/verdicts.ts'
+import { groupBy } from './difference.ts'
 import { RECORDED_MEGABYTES_MAX } from './recording.ts'
 
 const NO_EFFECT =
   "It stored and printed no secret, so its result was not checked. To check it, grade: sh -c 'PROGRAM && grep -q VALUE FILE'"
 const NO_RENEWAL = 'No renewal was seen, so none was tested. Use a short TTL, and let --until wait for a renewal.'
-const NO_POLL = 'It did not poll while it was watched, so --always saw no failed poll. Let it poll every 5 s or faster.'
+const NO_POLL = 'It polled too rarely for --always to see a failed poll. Let it poll every 5 s or faster.'
 const NEVER_SATISFIED = '--always never succeeded without faults, so it checked nothing.'
 const TOO_LARGE = `It sent and received more than ${RECORDED_MEGABYTES_MAX} MB, so its data was not compared.`
 /** A daemon that the baseline does not see polling may still poll at any longer interval than this. */
@@ -43,8 +44,11 @@ function findPollMs({ key }: Exchange, baseline: readonly Exchange[]): number {
   return before === undefined || last === undefined ? UNSEEN_POLL_MS : last.at - before.answeredAt
 }
 
-/** Whether a secret was read twice. Clients also repeat reads below `sys/` and `auth/` while they start. */
+/** `--until` may remove the result of the first poll, so only the third finds a result that it can blank. */
+const POLLS_NEEDED = 3
+
+/** Whether a secret was polled. Clients also repeat reads below `sys/` and `auth/` while they start. */
 export function hasPolled(exchanges: readonly Exchange[]): boolean {
   const reads = exchanges.filter(({ kind, path }) => kind === 'read' && !/^(?:sys|auth)\//.test(path))
-  return new Set(reads.map(({ key }) => key)).size < reads.length
+  return [...groupBy(reads, ({ key }) => key).values()].some(({ length }) => length >= POLLS_NEEDED)
 }
