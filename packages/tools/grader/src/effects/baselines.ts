@@ -30,7 +30,7 @@ export class Baselines {
   }
 
   /**
-   * A timestamp can be equal in two baselines, so a new difference counts only if it outlasts a baseline that runs after
+   * A timestamp can be equal in two baselines, so a new difference counts only if it outlasts a baseline after
    * the trial. `runAgain` returns null if that run cannot be used.
    */
   async findDifferences(trial: Recording, runAgain: () => Promise<Recording | null>): Promise<readonly Difference[]> {

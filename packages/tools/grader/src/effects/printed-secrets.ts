@@ -30,7 +30,7 @@ function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
   ]
 }
 
-/** Returns the secrets that a run has received, by their path and field. A generated one has a new value in each run. */
+/** Returns the secrets that a run has received, by path and field, because a value may be new in each run. */
 export function findSecrets(run: Recording, generalize: Comparison['generalize']): ReadonlyMap<string, Secret> {
   const secrets = new Map<string, Secret>()
   const searched = new Map<string, boolean>()

@@ -64,7 +64,7 @@ export const isReceived = (transfer: Transfer): boolean => isExecuted(transfer) 
 export type Scalar = string | number | boolean | null
 
 export interface Leaf {
-  /** The keys that lead to the value. The items of a list share their keys, because their order can depend on timing. */
+  /** The keys that lead to the value. The items of a list share their keys, because their order can vary. */
   readonly keys: readonly string[]
   readonly value: Scalar
 }
