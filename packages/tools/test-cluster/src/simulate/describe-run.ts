@@ -5,7 +5,7 @@ import { formatDuration, type HistoryRecord, type Micros } from '@fourtwelve/pro
 import { describeLag, type LagModel } from '@fourtwelve/runtime-contract'
 import { showControlCharacters } from '@fourtwelve/text'
 import type { LoggedRequest } from './cluster/request-log.ts'
-import { WORST_CASE } from './conditions/conditions.ts'
+import { isNodeFault, WORST_CASE } from './conditions/conditions.ts'
 import type { SimulateOptions } from './options/options.ts'
 import type { FaultPlan, Settings } from './options/read-options.ts'
 
@@ -66,8 +66,18 @@ const explainLag = (lag: LagModel): string => (lag.kind === 'raft' ? 'up to 100m
 
 function listConditions({ options, settings }: FailedRun): readonly string[] {
   const { lag, route, faults, seed } = settings
-  const { dialect, standbys, clusters, replication, switches, config, latency } = options
-  const others = Object.entries({ dialect, standbys, clusters, replication, switches, config, latency, seed })
+  const { dialect, standbys, clusters, replication, switches, config, latency, healthCheck } = options
+  const others = Object.entries({
+    dialect,
+    standbys,
+    clusters,
+    replication,
+    switches,
+    config,
+    latency,
+    healthCheck,
+    seed,
+  })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name} ${inspect(value, { breakLength: Infinity, depth: null, compact: true })}`)
   const byLink = lag.links.map(({ link, lag: own }) => `${explainLag(own)} on ${link}`)
@@ -90,6 +100,12 @@ const nameNode = (node: string): string => ({ active: 'the active node', standby
 const VERBS = { 'step-down': 'steps down', crash: 'crashes', pause: 'freezes', partition: 'is cut off' } as const
 
 function describeFault({ fault, request, after, node, for: lasts }: FaultPlan): string {
+  if (fault === 'lost-response') return `The response to request ${request} is lost.`
+  if (fault === 'redirect') return `Requests ${request} and ${request + 1} get a 307.`
+  if (!isNodeFault(fault)) {
+    const effect = fault === 'overload' ? 'writes get a 503' : 'requests get a 429'
+    return `From request ${request}, ${effect}${lasts === null ? '' : ` for ${formatDuration(lasts)}`}.`
+  }
   const when =
     after === null ? `Before request ${request}` : `${formatDuration(after)} after request ${request} is sent`
   const end = lasts === null ? '' : `${fault === 'crash' ? ', and restarts after' : ' for'} ${formatDuration(lasts)}`

@@ -5,11 +5,13 @@
  * - Afterwards the process is as before, and no connection or timer of the program is left.
  */
 
+import type { HistoryRecord } from '@fourtwelve/protocol'
 import { findAddress } from '../fixture/read-cluster-options.ts'
 import { testControl } from '../fixture/test-control.ts'
 import { findAbandoned, publishRequests } from './cluster/request-log.ts'
 import { createServers, type Servers } from './cluster/servers.ts'
 import { createCluster, type ClusterOfRun } from './cluster/simulated-cluster.ts'
+import { warnBeyondReach } from './conditions/reach.ts'
 import {
   createRunError,
   describeError,
@@ -23,7 +25,14 @@ import type { Program, SimulatedCluster, SimulateOptions } from './options/optio
 import { replaceClocks } from './process/clocks.ts'
 import { watchEventLoop } from './process/event-loop.ts'
 import { watchRealIo } from './process/real-io.ts'
-import { catchUncaught, isInRunningProgram, keepOutputOutside, runInScope, type Undo } from './process/scope.ts'
+import {
+  catchUncaught,
+  isInRunningProgram,
+  keepOutputOutside,
+  runInScope,
+  runOutside,
+  type Undo,
+} from './process/scope.ts'
 import { interceptSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
 import { isObject, readOptions, type Settings } from './options/read-options.ts'
@@ -36,7 +45,18 @@ export async function queueProgram<Result>(options: SimulateOptions, program: Pr
   if (isInRunningProgram())
     throw new Error('simulate: it was called inside a simulated program: run several clients in one program instead')
   const settings = readOptions(options)
-  const result = queue.then(() => runInScope((undo) => runProgram(undo, options, settings, program)))
+  const result = queue.then(async () => {
+    const failed: { history?: readonly HistoryRecord[] } = {}
+    try {
+      return await runInScope((undo) =>
+        runProgram(undo, options, settings, program, (history) => (failed.history = history)),
+      )
+    } catch (error) {
+      if (options.report !== undefined && failed.history !== undefined && error instanceof Error)
+        error.message += (await import('./write-report.ts')).writeReport(options.report, failed.history, error.message)
+      throw error
+    }
+  })
   queue = result.catch(() => undefined)
   return result
 }
@@ -46,6 +66,7 @@ async function runProgram<Result>(
   options: SimulateOptions,
   settings: Settings,
   program: Program<Result>,
+  onFailure: (history: readonly HistoryRecord[]) => void,
 ): Promise<Result> {
   const status: RunStatus = { isAwake: false, hasReturned: false, hasFailed: false, hasEnded: false }
   const wake = (): void => void (status.isAwake = true)
@@ -64,7 +85,7 @@ async function runProgram<Result>(
     if (text !== null) events.push({ at: record.t, requests, text })
     servers.observe(record)
   })
-  servers = createServers(cluster, settings, wake)
+  servers = createServers(cluster, settings, wake, () => timers.fired())
 
   const { simulation } = cluster
   const { now, after } = simulation
@@ -90,8 +111,12 @@ async function runProgram<Result>(
   try {
     const endless = await drive(run)
     const failure = judge(cluster, run, settings, failures[0] ?? (endless === null ? null : { problem: endless }))
-    if (failure === null) return await result
+    if (failure === null) {
+      runOutside(() => warnBeyondReach(options.faults, publishRequests(run.servers.log)))
+      return await result
+    }
     if (isSkip(failure.cause)) throw failure.cause
+    cluster.control.history(onFailure)
     throw createRunError(failure, { options, settings, log: servers.log, events, endedAt: now() })
   } finally {
     status.hasEnded = true
@@ -145,6 +170,12 @@ function judge(cluster: ClusterOfRun, run: Run, settings: Settings, failure: Fai
   const [timer] = settings.allowsTimers ? [] : run.timers.listLeft()
   if (timer !== undefined)
     return { problem: `the program returned, but left ${timer}. Await it or clear it, or pass allow: ['timers'].` }
+  const checksSupport = !settings.allowsFailedRequests && !settings.allowsNotSimulated
+  const unsupported = checksSupport ? log.find(({ isUnsupported }) => isUnsupported) : undefined
+  if (unsupported !== undefined)
+    return {
+      problem: `the program returned, but ${describeRequest(unsupported)} is ${unsupported.note}. Avoid that request, or pass allow: ['not-simulated'].`,
+    }
   const abandoned = settings.allowsFailedRequests ? undefined : findAbandoned(log)
   if (abandoned === undefined) return null
   return {

@@ -3,14 +3,14 @@
 import { targetNodes } from '@fourtwelve/http'
 import { clusterOf, linkId, type NodeId } from '@fourtwelve/protocol'
 import type { Fault } from '@fourtwelve/runtime-contract'
-import type { PlannedFaultName } from '../conditions/conditions.ts'
+import { isNodeFault, type NodeFaultName } from '../conditions/conditions.ts'
 import type { FaultPlan } from '../options/read-options.ts'
 import type { ClusterOfRun } from './simulated-cluster.ts'
 
 /** The faults that begin a planned one, and those that end it. */
 type Stages = readonly [begin: readonly Fault[], end: readonly Fault[]]
 
-const STAGES: Readonly<Record<PlannedFaultName, (node: NodeId, peers: readonly NodeId[]) => Stages>> = {
+const STAGES: Readonly<Record<NodeFaultName, (node: NodeId, peers: readonly NodeId[]) => Stages>> = {
   'step-down': (node) => [[{ kind: 'step-down', node }], []],
   crash: (node) => [[{ kind: 'kill', node, loses: 'unflushed' }], [{ kind: 'restart', node }]],
   pause: (node) => [[{ kind: 'pause', node }], [{ kind: 'resume', node }]],
@@ -31,6 +31,7 @@ export function injectPlannedFaults(cluster: ClusterOfRun, plans: readonly Fault
 
 /** A fault of a node that is down, or of the active node during an election, has nothing to act on. */
 function inject({ simulation, state }: ClusterOfRun, plan: FaultPlan): void {
+  if (!isNodeFault(plan.fault)) return
   const { nodes, faults } = simulation
   const targets = targetNodes(plan.node, { nodes, state: state() })
   const [node] = 'found' in targets ? targets.found : []

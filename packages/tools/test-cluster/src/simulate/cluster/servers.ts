@@ -28,9 +28,11 @@ import {
   type NodeId,
 } from '@fourtwelve/protocol'
 import { activeNode } from '@fourtwelve/runtime-contract'
+import { WORST_CASE } from '../conditions/conditions.ts'
 import type { Settings } from '../options/read-options.ts'
 import { injectPlannedFaults } from './planned-faults.ts'
-import type { LoggedRequest } from './request-log.ts'
+import { isWrite, readFields, type LoggedRequest } from './request-log.ts'
+import { findRefusal, losesResponse } from './response-faults.ts'
 import type { ClusterOfRun } from './simulated-cluster.ts'
 
 export interface Servers {
@@ -46,7 +48,12 @@ const REDIRECT_TO_ACTIVE = 307
 const CLIENT = { address: '127.0.0.1', port: 50_000, peer: { closedAt: null } } as const
 
 /** `wake` is called whenever something is sent to the program. */
-export function createServers(cluster: ClusterOfRun, settings: Settings, wake: () => void): Servers {
+export function createServers(
+  cluster: ClusterOfRun,
+  settings: Settings,
+  wake: () => void,
+  countTimers: () => number,
+): Servers {
   const { simulation, addresses } = cluster
   const { config, route, limits } = settings
   const log: LoggedRequest[] = []
@@ -54,11 +61,30 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const sockets = new Map<Duplex, NodeId | null>()
   const staleReads = new StaleReads()
   const nodesByHost = new Map(simulation.nodes.map((node) => [new URL(addresses[node] ?? '').hostname, node]))
+  /** The crashed nodes that the load balancer still considers healthy, with the time of each crash. */
+  const unnoticed = new Map<string, number>()
+  let lastActive = activeNode(simulation.state())
   let routed = 0
 
   const begin = (method: string, path: string, node: NodeId | null): LoggedRequest => {
-    const outcome = { endedAt: null, status: null, note: '', isStale: false, hasFailed: false }
-    const logged = { number: log.length + 1, sentAt: simulation.now(), method, path, node, ...outcome }
+    const outcome = {
+      endedAt: null,
+      status: null,
+      note: '',
+      isStale: false,
+      hasFailed: false,
+      isUnsupported: false,
+      fields: null,
+    }
+    const logged = {
+      number: log.length + 1,
+      sentAt: simulation.now(),
+      method,
+      path,
+      node,
+      timersFired: countTimers(),
+      ...outcome,
+    }
     log.push(logged)
     open.add(logged)
     return logged
@@ -83,6 +109,8 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
           logged.hasFailed = isBehind(reply)
+          logged.isUnsupported = reply.unsupported !== undefined
+          if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
           logged.note =
             reply.unsupported === undefined ? reply.errors.join(', ') : `not simulated: ${reply.unsupported}`
         }
@@ -113,9 +141,15 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     handle(request, send, CLIENT.address, CLIENT.port, CLIENT.peer)
   }
 
-  /** Like one with health checks, it passes over a node that is down. */
+  /** Skips a node that is down, once the health check has noticed the crash. */
   const chooseNode = (method: string): NodeId | null => {
     const wanted = route[routed++ % route.length]
+    const crashed = simulation.nodes.find(
+      (node) =>
+        simulation.now() < (unnoticed.get(node) ?? -Infinity) + settings.healthCheck &&
+        (wanted === WORST_CASE || node === (wanted === 'active' ? lastActive : wanted)),
+    )
+    if (crashed !== undefined) return crashed
     const statuses = simulation.state()
     const name = wanted === 'active' ? activeNode(statuses) : wanted
     const named = statuses.find(({ node, running }) => running && node === name)
@@ -129,6 +163,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       return errorResponse(status, error)
     }
     if (node === null) return respond(fail(503, 'no healthy node: none is running'))
+    if (unnoticed.has(node)) {
+      logged.node = node
+      return respond(fail(502, `${node} refused the connection`))
+    }
     simulation.after(milliseconds(RESPONSE_TIMEOUT_MS), () => {
       if (open.has(logged)) respond(fail(504, `no response from ${node}: timeout`))
     })
@@ -151,14 +189,20 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       handle(request, send) {
         const logged = begin(request.method, request.target.replace(/^\/v1\//, '').replace(/\?.*/, ''), node)
         current = logged
+        if (isWrite(logged)) logged.fields = readFields(request.body)
         if (!sockets.has(socket)) end(logged, null, 'the connection was closed')
         if (logged.number > limits.requests) return
         const respond: Respond = (response) => {
-          end(logged, response?.status ?? null)
-          send(response)
+          const sent = losesResponse(settings.faults, logged) ? null : response
+          end(logged, sent?.status ?? null, sent === response ? '' : 'the response was lost')
+          send(sent)
         }
         injectPlannedFaults(cluster, settings.faults, logged.number)
-        if (node === null) balance(request, logged, respond)
+        const refusal = findRefusal(cluster, settings.faults, log, request)
+        if (refusal !== null) {
+          Object.assign(logged, { hasFailed: true, note: refusal.note })
+          respond(refusal.response)
+        } else if (node === null) balance(request, logged, respond)
         else sendToNode(node, request, logged, respond)
       },
     })
@@ -176,7 +220,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     },
     observe(record) {
       if (record.kind === 'renumber') staleReads.clear()
+      if (record.kind === 'lead') lastActive = record.node
       if (record.kind !== 'fault' || (record.fault !== 'kill' && record.fault !== 'restart')) return
+      if (record.fault === 'kill') unnoticed.set(record.target, record.t)
+      else unnoticed.delete(record.target)
       for (const [socket, node] of sockets) if (node === record.target && sockets.delete(socket)) socket.destroy()
       wake()
     },

@@ -5,18 +5,24 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { Bounds, Conditions } from './conditions.ts'
 import { draw, writeConditions } from './draw.ts'
+import { REACHES, type Reach } from './reach.ts'
 import { readBounds } from './read-bounds.ts'
 import { shrink, type Shrunk } from './shrink.ts'
 
 /**
- * A fast-check arbitrary of options for `simulate`: the lag of each standby, the node for each request, and faults.
+ * A fast-check arbitrary of options for `simulate`: the lag of each standby, the node for each request, faults,
+ * the delay of the health check, and the seed.
  * It shrinks toward no lag and no fault. Throws an Error with one line for each invalid bound.
  */
 export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditions> {
   const space = readBounds(bounds)
   const fc = loadFastCheck()
-  const toValue = (shrunk: Shrunk): FastCheck.Value<Conditions> =>
-    new fc.Value(writeConditions(space, shrunk.drawn), shrunk)
+  const reach: Reach = { requests: space.requests, hasWarned: false }
+  const toValue = (shrunk: Shrunk): FastCheck.Value<Conditions> => {
+    const conditions = writeConditions(space, shrunk.drawn)
+    if (space.faults.length > 0) REACHES.set(conditions.faults, reach)
+    return new fc.Value(conditions, shrunk)
+  }
 
   function* listSimpler(context: unknown): Generator<FastCheck.Value<Conditions>> {
     if (context !== undefined) for (const shrunk of shrink(space, context as Shrunk)) yield toValue(shrunk)

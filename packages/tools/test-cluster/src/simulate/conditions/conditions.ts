@@ -1,9 +1,27 @@
 /** The conditions of a run, as plain JSON: what `anyConditions` yields, and `simulate` takes. */
 
 // The types of the whole package need zod, which users do not get.
-import type { PlannedFaultName } from '@fourtwelve/scenario/condition-bounds'
+import {
+  PLANNED_FAULTS as NODE_FAULTS,
+  type PlannedFaultName as NodeFaultName,
+} from '@fourtwelve/scenario/condition-bounds'
 
-export { PLANNED_FAULTS, type PlannedFaultName } from '@fourtwelve/scenario/condition-bounds'
+export type { NodeFaultName }
+export type PlannedFaultName = NodeFaultName | 'overload' | 'rate-limit' | 'redirect' | 'lost-response'
+
+export const PLANNED_FAULTS: readonly PlannedFaultName[] = [
+  ...NODE_FAULTS,
+  'overload',
+  'rate-limit',
+  'redirect',
+  'lost-response',
+]
+
+export const isNodeFault = (fault: PlannedFaultName): fault is NodeFaultName =>
+  NODE_FAULTS.some((name) => name === fault)
+
+export const hasDuration = (fault: PlannedFaultName): boolean =>
+  !['step-down', 'redirect', 'lost-response'].includes(fault)
 
 export const WORST_CASE = 'worst-case'
 
@@ -17,7 +35,7 @@ export interface PlannedFault {
   readonly after?: string
   /** `active`, `standby`, or a node such as `n1`. Default: `active`. */
   readonly node?: string
-  /** How long the fault lasts, unless it is a step-down. Default: to the end. */
+  /** How long the fault lasts, unless it is a step-down, a redirect or a lost response. Default: to the end. */
   readonly for?: string
 }
 
@@ -28,6 +46,10 @@ export interface Conditions {
   readonly lag: string | { readonly default: string; readonly links: Readonly<Record<string, string>> }
   readonly route: readonly string[]
   readonly faults: readonly PlannedFault[]
+  /** Present only with a crash that the load balancer notices late. */
+  readonly healthCheck?: string
+  /** Absent if it is 1. */
+  readonly seed?: number
 }
 
 export interface Bounds {
@@ -35,8 +57,10 @@ export interface Bounds {
   readonly lag?: string
   /** The faults that may come, up to three in a run. Default: none. */
   readonly faults?: readonly PlannedFaultName[]
-  /** The range of the time that a crash, a pause or a partition lasts. Default: `0s..5s`. */
+  /** The range of the time that a fault lasts. Default: `0s..5s`. */
   readonly outage?: string
+  /** The range of the time until the load balancer notices a crash. Default: `0s..2s`. */
+  readonly healthCheck?: string
   /** Faults come with the first so many requests. Default: 10. */
   readonly requests?: number
   /** Default: 2. */

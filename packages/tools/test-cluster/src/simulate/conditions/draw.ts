@@ -1,6 +1,13 @@
 /** Draws conditions, with a bias toward the unlucky ones, and writes them as options. */
 
-import { WORST_CASE, type Conditions, type PlannedFault, type PlannedFaultName } from './conditions.ts'
+import {
+  hasDuration,
+  isNodeFault,
+  WORST_CASE,
+  type Conditions,
+  type PlannedFault,
+  type PlannedFaultName,
+} from './conditions.ts'
 import type { Range, Space } from './read-bounds.ts'
 
 export interface DrawnFault {
@@ -18,13 +25,16 @@ export interface Drawn {
   readonly lagsMs: readonly number[]
   readonly route: readonly string[]
   readonly faults: readonly DrawnFault[]
+  readonly healthCheckMs: number
+  readonly seed: number
 }
 
 /** Returns an integer from `min` through `max`. */
 type DrawInteger = (min: number, max: number) => number
 
 const ROUTE_LENGTH_MAX = 12
-const FAULT_COUNTS = [0, 1, 1, 1, 1, 2, 2, 3]
+const SEED_MAX = 1_000_000
+const FAULT_COUNTS = [0, 1, 1, 2, 2, 3, 3, 3]
 /** About the time that a write takes on the active node, and through a standby. */
 const WRITE_MICROS = [400, 1_300]
 
@@ -48,23 +58,30 @@ export function draw(space: Space, integer: DrawInteger): Drawn {
     return {
       fault,
       // Most programs are short.
-      request: integer(1, isOneIn(2) ? Math.min(4, space.requests) : space.requests),
-      afterMicros: isOneIn(3) ? integer(1, pick(WRITE_MICROS)) : null,
-      node: fault !== 'step-down' && isOneIn(4) ? pick(space.standbys) : 'active',
-      forMs: fault === 'step-down' ? space.outage.min : drawTime(space.outage),
+      request: integer(1, isOneIn(4) ? Math.min(4, space.requests) : space.requests),
+      afterMicros: isNodeFault(fault) && isOneIn(3) ? integer(1, pick(WRITE_MICROS)) : null,
+      node: isNodeFault(fault) && fault !== 'step-down' && isOneIn(4) ? pick(space.standbys) : 'active',
+      forMs: hasDuration(fault) ? drawTime(space.outage) : space.outage.min,
     }
   }
-  const common = isOneIn(3) ? drawTime(space.lag) : null
+  const faults = space.faults.length === 0 ? [] : repeat(pick(FAULT_COUNTS), drawFault)
+  // The retries that a lag causes use up the numbers of requests, so only a short lag lets a fault reach a late step.
+  const common = faults.length > 0 && isOneIn(3) ? space.lag.min : isOneIn(3) ? drawTime(space.lag) : null
   return {
     lagsMs: repeat(space.links.length + 1, () => common ?? drawTime(space.lag)),
     route: drawRoute(),
-    faults: space.faults.length === 0 ? [] : repeat(pick(FAULT_COUNTS), drawFault),
+    faults,
+    healthCheckMs: drawTime(space.healthCheck),
+    seed: integer(1, SEED_MAX),
   }
 }
 
 const writeMs = (value: number): string => `${value}ms`
 
-export function writeConditions({ size, links }: Space, { lagsMs, route, faults }: Drawn): Conditions {
+export function writeConditions(
+  { size, links }: Space,
+  { lagsMs, route, faults, healthCheckMs, seed }: Drawn,
+): Conditions {
   const usual = writeMs(lagsMs.at(-1) ?? 0)
   const byLink = Object.fromEntries(links.map((link, at) => [link, writeMs(lagsMs[at] ?? 0)]))
   // The lag between two clusters has no default.
@@ -74,6 +91,10 @@ export function writeConditions({ size, links }: Space, { lagsMs, route, faults 
     lag: isCommon ? usual : { default: usual, links: byLink },
     route: [...route],
     faults: faults.toSorted((a, b) => a.request - b.request).map(writeFault),
+    ...(healthCheckMs > 0 && faults.some(({ fault }) => fault === 'crash')
+      ? { healthCheck: writeMs(healthCheckMs) }
+      : {}),
+    ...(seed === 1 ? {} : { seed }),
   }
 }
 
@@ -81,5 +102,6 @@ const writeFault = ({ fault, request, afterMicros, node, forMs }: DrawnFault): P
   fault,
   request,
   ...(afterMicros === null ? {} : { after: `${afterMicros}us` }),
-  ...(fault === 'step-down' ? {} : { node, for: writeMs(forMs) }),
+  ...(isNodeFault(fault) && fault !== 'step-down' ? { node } : {}),
+  ...(hasDuration(fault) ? { for: writeMs(forMs) } : {}),
 })

@@ -15,6 +15,7 @@ export interface Range {
 export interface Space {
   readonly lag: Range
   readonly outage: Range
+  readonly healthCheck: Range
   readonly faults: readonly PlannedFaultName[]
   readonly requests: number
   /** The standbys of the first cluster, at the start. */
@@ -25,7 +26,8 @@ export interface Space {
   readonly size: Pick<Bounds, 'standbys' | 'clusters'>
 }
 
-const KEYS: readonly (keyof Bounds)[] = ['lag', 'faults', 'outage', 'requests', 'standbys', 'clusters']
+const KEYS: readonly (keyof Bounds)[] = ['lag', 'faults', 'outage', 'healthCheck', 'requests', 'standbys', 'clusters']
+const DEFAULT_HEALTH_CHECK = '0s..2s'
 const DEFAULT_REQUESTS = 10
 const REQUESTS_MAX = 1_000_000
 
@@ -40,13 +42,14 @@ export function readBounds(bounds: Bounds): Space {
       problems.push(`${key}: must be an integer from 1 to ${max}`)
     return count
   }
-  const readRange = (key: 'lag' | 'outage'): Range => {
-    const range = parseTimeRange(bounds[key] ?? DEFAULT_RANGE)
+  const readRange = (key: 'lag' | 'outage' | 'healthCheck', usual = DEFAULT_RANGE): Range => {
+    const range = parseTimeRange(bounds[key] ?? usual)
     if (typeof range !== 'string') return { min: range.min / MICROS_PER_MS, max: range.max / MICROS_PER_MS }
     problems.push(`${key}: ${range}`)
     return { min: 0, max: 0 }
   }
   const [lag, outage] = [readRange('lag'), readRange('outage')]
+  const healthCheck = readRange('healthCheck', DEFAULT_HEALTH_CHECK)
   const requests = readCount('requests', DEFAULT_REQUESTS, REQUESTS_MAX)
   const standbys = readCount('standbys', 2, STANDBYS_MAX)
   const clusters = readCount('clusters', 1, SERVE_CLUSTERS_MAX)
@@ -67,6 +70,7 @@ export function readBounds(bounds: Bounds): Space {
   return {
     lag,
     outage,
+    healthCheck,
     faults,
     requests,
     standbys: nodesOfCluster(primary).slice(1),

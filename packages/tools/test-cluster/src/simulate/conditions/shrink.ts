@@ -64,7 +64,44 @@ const simplifyFaults: Step = (drawn, { outage }) =>
     return changes.map((change) => ({ ...drawn, faults: drawn.faults.with(at, { ...fault, ...change }) }))
   })
 
-const STEPS: readonly Step[] = [dropFaults, simplifyRoute, lowerLags, simplifyFaults]
+const resetSeed: Step = (drawn) => (drawn.seed === 1 ? [] : [{ ...drawn, seed: 1 }])
+
+const hastenHealthCheck: Step = (drawn, { healthCheck }) =>
+  drawn.faults.some(({ fault }) => fault === 'crash')
+    ? listBelow(drawn.healthCheckMs, healthCheck.min).map((healthCheckMs) => ({ ...drawn, healthCheckMs }))
+    : []
+
+/** Limits the runs that `isolateFault` takes for a long program. */
+const POSITIONS_MAX = 50
+
+/**
+ * Tries each fault alone at every request, because other faults, a route or a lag may be needed only for the retries
+ * that shift the numbers of requests. Each result has fewer faults, a shorter route or less lag, so shrinking ends.
+ */
+const isolateFault: Step = (drawn, { lag, requests }) => {
+  const { faults, route, lagsMs } = drawn
+  const isReducible = faults.length > 1 || route.length > 1
+  const routes = isReducible ? [[], ['active']] : [route]
+  const lags = [
+    ...(lagsMs.some((ms) => ms > lag.min) ? [lagsMs.map(() => lag.min)] : []),
+    ...(isReducible ? [lagsMs] : []),
+  ]
+  const positions = Array.from({ length: Math.min(requests, POSITIONS_MAX) }, (_, at) => at + 1)
+  const moved = faults.flatMap((fault) => positions.map((request) => [{ ...fault, request }]))
+  return lags.flatMap((lower) =>
+    routes.flatMap((plain) => moved.map((alone) => ({ ...drawn, lagsMs: lower, route: plain, faults: alone }))),
+  )
+}
+
+const STEPS: readonly Step[] = [
+  resetSeed,
+  dropFaults,
+  simplifyRoute,
+  lowerLags,
+  simplifyFaults,
+  hastenHealthCheck,
+  isolateFault,
+]
 
 export function* shrink(space: Space, { drawn, step: first }: Shrunk): Generator<Shrunk> {
   for (let turn = 0; turn < STEPS.length; turn++) {

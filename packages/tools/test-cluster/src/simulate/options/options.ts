@@ -13,10 +13,14 @@ export interface SimulateOptions extends ClusterOptions {
    */
   readonly route?: readonly string[]
   readonly faults?: readonly PlannedFault[]
+  /** The time until the load balancer notices a crash. Until then, the node's requests get 502. Default: `0s`. */
+  readonly healthCheck?: string
+  /** Writes the HTML report of a failed run to this file. After a property, the file shows the counterexample. */
+  readonly report?: string
   /** The time for a request to reach its node, and for the response to return. Default: `0s`. */
   readonly latency?: string
-  /** What does not fail the run: timers that the program leaves behind, or requests that never succeed. */
-  readonly allow?: readonly ('timers' | 'failed-requests')[]
+  /** What does not fail the run: timers that are left, and requests that never succeed or are not simulated. */
+  readonly allow?: readonly ('timers' | 'failed-requests' | 'not-simulated')[]
   /** A program that passes one of these counts as endless. */
   readonly limits?: {
     /** Simulated time. Default: `30h`. */

@@ -24,6 +24,8 @@ export interface Settings extends ServeConfig {
   readonly route: readonly string[]
   readonly faults: readonly FaultPlan[]
   readonly latency: Micros
+  readonly healthCheck: Micros
+  readonly allowsNotSimulated: boolean
   readonly allowsTimers: boolean
   readonly allowsFailedRequests: boolean
   readonly limits: { readonly time: Micros; readonly requests: number; readonly timers: number }
@@ -37,6 +39,8 @@ const OPTIONS: Readonly<Record<Exclude<keyof SimulateOptions, keyof ClusterOptio
   seed: true,
   route: true,
   faults: true,
+  healthCheck: true,
+  report: true,
   latency: true,
   allow: true,
   limits: true,
@@ -93,12 +97,20 @@ export function readOptions(options: SimulateOptions): Settings {
   }
 
   const limits = readObject('limits', options.limits ?? {}, ['time', 'requests', 'timers']) ? options.limits : {}
-  const allowed = readList('allow', options.allow).map((word) => readWord('allow', word, ['timers', 'failed-requests']))
+  const allowed = readList('allow', options.allow).map((word) =>
+    readWord('allow', word, ['timers', 'failed-requests', 'not-simulated']),
+  )
   const route = readList('route', options.route).map((to) => readWord('route', to, [WORST_CASE, 'active', ...nodes]))
   check(
     options.balancer === undefined || options.route === undefined,
     'balancer',
     'would replace the route, such as the one that anyConditions generates: remove one of them',
+  )
+  const { report } = options
+  check(
+    report === undefined || (typeof report === 'string' && report !== ''),
+    'report',
+    `must be a file, such as 'failure.html'`,
   )
   const settings: Settings = {
     ...served,
@@ -108,6 +120,8 @@ export function readOptions(options: SimulateOptions): Settings {
     route: chooseRoute(options.balancer, route, nodes),
     faults: readList('faults', options.faults).flatMap(readFault),
     latency: readTime('latency', options.latency) ?? micros(0),
+    healthCheck: readTime('healthCheck', options.healthCheck) ?? micros(0),
+    allowsNotSimulated: allowed.includes('not-simulated'),
     allowsTimers: allowed.includes('timers'),
     // A test without a route chooses its own conditions, often to look at a 412.
     allowsFailedRequests: allowed.includes('failed-requests') || options.route === undefined,

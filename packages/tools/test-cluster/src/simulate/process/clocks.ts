@@ -1,5 +1,6 @@
 /** Gives a program the simulated time and seeded random numbers. */
 
+import { syncBuiltinESMExports } from 'node:module'
 import { performance } from 'node:perf_hooks'
 import { MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import { RUN_START } from '@fourtwelve/simulation'
@@ -18,6 +19,7 @@ const NANOS_PER_SECOND = 1_000_000_000n
 
 /** A module that is loaded during one run may keep `Date.now`, and call it during the next. */
 let sources: Sources | null = null
+let hasPatchedImports = false
 let last = { time: -1, reads: 0 }
 
 function readTime(): number {
@@ -52,5 +54,9 @@ export function replaceClocks(undo: Undo, simulated: Sources): void {
     const passed = readNanos() - BigInt(seconds) * NANOS_PER_SECOND - BigInt(nanos)
     return [Number(passed / NANOS_PER_SECOND), Number(passed % NANOS_PER_SECOND)]
   })
+  intercept(undo, process, 'uptime', () => (UPTIME + readTime()) / MICROS_PER_SECOND)
+  // Named imports from `node:process` keep these replacements, which return the real time outside a program.
+  if (!hasPatchedImports) syncBuiltinESMExports()
+  hasPatchedImports = true
   intercept(undo, Math, 'random', (_, __, proceed) => sources?.random() ?? proceed())
 }

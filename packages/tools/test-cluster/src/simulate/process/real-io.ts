@@ -3,6 +3,7 @@
 import { ChildProcess } from 'node:child_process'
 import { webcrypto } from 'node:crypto'
 import { Socket } from 'node:net'
+import { watchOwnServers } from './own-servers.ts'
 import { intercept, type Undo } from './scope.ts'
 
 export interface RealIo {
@@ -39,6 +40,8 @@ export function watchRealIo(undo: Undo): RealIo {
   /** Older connections, with the bytes that each had read when the program last wrote to it. */
   const used = new Map<Socket, number>()
   const addresses = new Set<string>()
+  const isIdleAndOwn = watchOwnServers(undo)
+  const isAwaited = (socket: Socket): boolean => isHeld(socket) && !isIdleAndOwn(socket)
   let promised = 0
 
   intercept(undo, Socket.prototype, 'write', (socket, _, proceed) => {
@@ -83,9 +86,9 @@ export function watchRealIo(undo: Undo): RealIo {
     },
     findPeer() {
       for (const { spawnfile } of children) return `the process ${spawnfile}`
-      for (const [socket, address] of opened) if (isHeld(socket)) return `its connection to ${address}`
+      for (const [socket, address] of opened) if (isAwaited(socket)) return `its connection to ${address}`
       for (const [socket, bytes] of used)
-        if (isHeld(socket) && socket.bytesRead === bytes)
+        if (isAwaited(socket) && socket.bytesRead === bytes)
           return `a response from ${socket.remoteAddress}:${socket.remotePort}`
       return null
     },

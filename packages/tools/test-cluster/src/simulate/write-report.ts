@@ -1,0 +1,43 @@
+/** The option `report`: writes the page of a failed run. */
+
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { createRecorder, renderPage, withOperations } from '@fourtwelve/page'
+import { readTemplate } from '@fourtwelve/page/templates'
+import type { HistoryRecord } from '@fourtwelve/protocol'
+import { describeError } from './describe-run.ts'
+
+/** Returns a line for the error of the run. A file that cannot be written must not hide that error. */
+export function writeReport(file: string, history: readonly HistoryRecord[], message: string): string {
+  const [run] = history
+  if (run?.kind !== 'run') return ''
+  const recorder = createRecorder({ listJobs: () => [] })
+  for (const record of history) recorder.observe(record)
+  const [problem = '', conditions = ''] = message.split('\n\n')
+  const forwardsTokens =
+    run.forwarding?.token === true || (run.dialect === 'openbao' && run.switches.consistent_tokens === 'off')
+  const page = renderPage(readTemplate('template'), {
+    view: 'run',
+    title: 'simulate',
+    question: conditions.replaceAll(/\s+/g, ' '),
+    answer: null,
+    seed: run.seed,
+    verdict: 'fail',
+    reason: problem.replace('simulate: ', ''),
+    scenario: null,
+    lag: null,
+    zones: { token: forwardsTokens ? 'fwd' : 'bad', write: 'old' },
+    hasClients: false,
+    unit: 'request',
+    violation: null,
+    recording: withOperations(recorder.recording()),
+    command: null,
+  })
+  try {
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, page)
+    return `\nReport: ${resolve(file)}\n`
+  } catch (error) {
+    return `\nThe report was not written: ${describeError(error)}\n`
+  }
+}
