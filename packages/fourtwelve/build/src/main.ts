@@ -67,6 +67,11 @@ writeFileSync(LICENSES, '')
 const modules = await bundleAll()
 copyTypes(compiled('index.d.ts'))
 writeFileSync(join(TO, 'types/index.d.cts'), await declareForRequire())
+// An ES module that imports the root package gets the CommonJS bundle, which also has a default export.
+writeFileSync(
+  join(TO, 'types/index.d.mts'),
+  `export * from './fourtwelve/index.js'\nexport * as default from './fourtwelve/index.js'\n`,
+)
 writeFileSync(LICENSES, collectLicenses([...modules, ...IN_PAGES]))
 writeFileSync(join(TO, 'package.json'), `${JSON.stringify(createManifest(), null, 2)}\n`)
 for (const file of ['README.md', 'LICENSE']) copyDocument(file)
