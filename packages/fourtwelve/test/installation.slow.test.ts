@@ -1,10 +1,11 @@
 /** The repository itself can be installed: from git, with npx, and as the file that `npm pack` writes at its root. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { leaveToLong, sampleRows } from '../../../test/long-tests.ts'
+import { writeExamples } from './manual-examples.ts'
 import { COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
 
 const clone = join(folder, 'clone')
@@ -68,6 +69,17 @@ describe.each(
     for (const file of ['use.mts', 'use.cts']) writeFileSync(join(project, file), USE)
     await must(`${ROOT}node_modules/.bin/tsc --strict --module nodenext use.mts use.cts`, project)
     expect(await must('node use.mjs && node use.cjs', project)).toBe('200\n200')
+  })
+
+  test('type-checks the examples of the manual, as ES modules and as CommonJS', async () => {
+    for (const name of ['vitest', 'fast-check'])
+      symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name))
+    const files = writeExamples(ROOT, project)
+    expect(files.length).toBeGreaterThanOrEqual(8)
+    await must(
+      `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext ${files.join(' ')}`,
+      project,
+    )
   })
 
   test('has every file that its README links to', () => {

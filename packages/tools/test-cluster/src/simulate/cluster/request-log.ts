@@ -46,7 +46,7 @@ export function readFields(body: unknown): LoggedRequest['fields'] {
   return readFields('data' in body ? body.data : null) ?? { ...body }
 }
 
-/** A retry sends the same fields. It may have new values, such as a timestamp, if the program has waited or read again. */
+/** A retry sends the same fields. It may have new values, such as a timestamp, after a wait or another read. */
 function isRetry(failed: LoggedRequest, later: LoggedRequest, log: readonly LoggedRequest[]): boolean {
   if (!isWrite(failed) || isDeepStrictEqual(failed.fields, later.fields)) return true
   if (!Object.keys(failed.fields ?? {}).every((key) => Object.hasOwn(later.fields ?? {}, key))) return false

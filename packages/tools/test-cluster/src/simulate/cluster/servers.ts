@@ -45,6 +45,12 @@ export interface Servers {
 }
 
 const REDIRECT_TO_ACTIVE = 307
+/** The error page of a load balancer is not JSON. */
+const BAD_GATEWAY: HttpResponse = {
+  status: 502,
+  headers: ['Content-Type', 'text/html'],
+  body: '<h1>502 Bad Gateway</h1>\n',
+}
 const CLIENT = { address: '127.0.0.1', port: 50_000, peer: { closedAt: null } } as const
 
 /** `wake` is called whenever something is sent to the program. */
@@ -165,7 +171,8 @@ export function createServers(
     if (node === null) return respond(fail(503, 'no healthy node: none is running'))
     if (unnoticed.has(node)) {
       logged.node = node
-      return respond(fail(502, `${node} refused the connection`))
+      logged.note = `${node} refused the connection`
+      return respond(BAD_GATEWAY)
     }
     simulation.after(milliseconds(RESPONSE_TIMEOUT_MS), () => {
       if (open.has(logged)) respond(fail(504, `no response from ${node}: timeout`))

@@ -1,0 +1,64 @@
+import { anyConditions, simulate, type SimulateOptions } from '@fourtwelve/test-cluster/fixture'
+import fc from 'fast-check'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { createClient, given, readAsNewUser } from './simulated-client.ts'
+
+const post = (url: string, token: string, path: string, data: object): Promise<Response> =>
+  fetch(`${url}/v1/${path}`, { method: 'POST', headers: { 'X-Vault-Token': token }, body: JSON.stringify({ data }) })
+
+test.each<[SimulateOptions, (number | null)[]]>([
+  [{ faults: [{ fault: 'overload', request: 1, for: '300ms' }] }, [503, 503, 200]],
+  [{ faults: [{ fault: 'rate-limit', request: 1, for: '1ms' }] }, [429, 200]],
+  [{ faults: [{ fault: 'redirect', request: 1 }] }, [307, 307, 200]],
+  [{ faults: [{ fault: 'lost-response', request: 1 }] }, [null, 200]],
+  [{ route: ['n1'], healthCheck: '300ms', faults: [{ fault: 'crash', node: 'n1', request: 1 }] }, [502, 502, 200]],
+])('%j gives a write the statuses %j', async (options, statuses) => {
+  await simulate({ lag: '0s', route: [], given, ...options }, async ({ url, token, requests }) => {
+    await createClient(url, 5).write(token, 1)
+    expect(requests().map(({ status }) => status)).toEqual(statuses)
+  })
+})
+
+test('another write to the same path does not make up for an ignored one', async () => {
+  const faults = [{ fault: 'overload', request: 1, for: '0s' }] as const
+  const run = simulate({ route: [], given, faults }, async ({ url, token }) => {
+    for (const count of [1, 2]) await post(url, token, 'secret/data/app', { count })
+  })
+  await expect(run).rejects.toThrow('request 1 (POST secret/data/app) got 503 and never succeeded')
+})
+
+test('an ignored request that is not simulated fails the run, unless that is allowed', async () => {
+  const run = (allow: SimulateOptions['allow'] = []) =>
+    simulate({ route: [], allow }, ({ url, token }) =>
+      fetch(`${url}/v1/sys/mounts/pki`, {
+        method: 'POST',
+        headers: { 'X-Vault-Token': token },
+        body: '{"type":"pki"}',
+      }),
+    )
+  await expect(run()).rejects.toThrow('is not simulated')
+  await run(['not-simulated'])
+})
+
+test('a service can be tested through its own port', async () => {
+  await simulate({ lag: '1s', route: [], given }, async ({ url }) => {
+    const uptime = process.uptime()
+    const app = createServer((_, reply) => void readAsNewUser(url, 5).then((count) => reply.end(String(count))))
+    await once(app.listen(0, '127.0.0.1'), 'listening')
+    expect(await (await fetch(`http://127.0.0.1:${(app.address() as AddressInfo).port}`)).text()).toBe('0')
+    app.close().closeAllConnections()
+    expect(process.uptime() - uptime).toBeCloseTo(1.75, 1)
+  })
+})
+
+test('a property warns once about requests that no fault reaches', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined)
+  onTestFinished(() => warn.mockRestore())
+  const drawn = fc.sample(anyConditions({ faults: ['crash'], requests: 1 }), { seed: 1, numRuns: 50 })
+  for (const conditions of drawn.filter(({ faults }) => faults.length === 0).slice(0, 2))
+    await simulate({ ...conditions, given }, ({ url }) => readAsNewUser(url, 9))
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('Pass requests: 2 to anyConditions')]])
+})
