@@ -1,8 +1,8 @@
 /** `fourtwelve explain [TEXT|FILE|-]...` */
 
-import { Explainer, formatExplanation, isEmpty } from '@fourtwelve/explain'
+import { conclude, explain, Explainer, formatExplanation, isEmpty } from '@fourtwelve/explain'
 import { explainMistake } from '@fourtwelve/files'
-import { exactJson, textWidth, wrapLines } from '@fourtwelve/text'
+import { exactJson, formatScreen, textWidth, wrapLines } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
@@ -36,6 +36,10 @@ function describeNothing(inputs: readonly StreamedInput[]): string {
   return mistake ?? NOTHING
 }
 
+/** Somebody who types only a status asks about Vault's, whereas a status in a pasted text may be any service's. */
+const isBareStatus = (inputs: readonly string[]): boolean =>
+  /^(?:(?:HTTP|status|error) )?[45]\d\d$/i.test(inputs.join(' '))
+
 export function addExplainCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('explain')
@@ -54,8 +58,13 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
       const explainer = new Explainer()
       const streamed = await streamInputs(inputs.length === 0 ? ['-'] : inputs, explainer, io)
       const explanation = explainer.explain()
-      const text = formatExplanation(explanation, textStyle(io.stdout, io.env).bold) || describeNothing(streamed)
-      io.stdout.write(`${json === true ? exactJson(explanation) : wrapLines(text, textWidth(io.stdout))}\n`)
+      const style = textStyle(io.stdout, io.env)
+      const isTyped = isBareStatus(inputs) && streamed.every(({ head }) => head === null)
+      const shown = isTyped ? explain(`Vault: status ${inputs.join(' ').slice(-3)}`) : explanation
+      const text = formatExplanation(shown, style.bold) || describeNothing(streamed)
+      const findings = wrapLines(text, textWidth(io.stdout)).split('\n')
+      const screen = formatScreen({ subject: [], results: [findings], ...conclude(shown) }, style)
+      io.stdout.write(json === true ? `${exactJson(explanation)}\n` : screen)
       finish(isEmpty(explanation) ? EXIT.inconclusive : EXIT.pass)
     })
 }

@@ -17,7 +17,7 @@ const CANARY_INTERVAL_MS = 1_000
 /** A smaller difference of the clocks does not matter beside the canary's interval. */
 const SKEW_MIN_MS = 100
 
-/** The lines are not wrapped. */
+/** Formats the findings. The lines are not wrapped. */
 export function formatExplanation(explanation: Explanation, bold: (text: string) => string): string {
   const { distances, errors, unrecognized, access_log, nodes, tokens, indexes, has_audit_hashes } = explanation
   const isLogged = ({ retry }: ExplainedError): boolean => retry === 'none'
@@ -50,7 +50,7 @@ export function formatExplanation(explanation: Explanation, bold: (text: string)
     ...(has_audit_hashes ? [AUDIT_LOG] : []),
   ]
   const blocks = paragraphs.map(([title = '', ...lines]) => [bold(title), ...lines].join('\n'))
-  return [...blocks, ...suggestNext(explanation)].join('\n\n')
+  return blocks.join('\n\n')
 }
 
 function listFirst<T>(all: readonly T[], describe: (one: T, at: number) => Paragraph, plural: string): Paragraph[] {
@@ -108,6 +108,9 @@ const describeFinding = (
   ...(scenario === null ? [] : [`  $ npx fourtwelve run ${scenario}`]),
 ]
 
+const FIX_412 =
+  '  Fix     Retry for longer than the lag, or send every request to the active node. ' +
+  'For new tokens alone, set allow_forwarding_via_token = "new_token" on the servers.'
 const ONLY_LOGGED = "  This is from the server's log, which does not show whether a client got the error."
 const STATUS_ONLY = '  This is inferred from the status alone. If the response has a message, go by that instead.'
 
@@ -123,6 +126,7 @@ function describeError(error: ExplainedError): Paragraph {
     ...(from_vault ? [] : ['  Nothing in the text shows that this is about Vault. The rest holds only if it is.']),
     ...(status_only && name !== PROXY_UNAVAILABLE.name ? [STATUS_ONLY] : []),
     ...describeFinding(error, causes),
+    ...(name === 'index-not-present' ? [FIX_412] : []),
     `  Manual: ${page}`,
   ]
 }
@@ -244,19 +248,3 @@ const AUDIT_LOG: Paragraph = [
     'and load balancers. To turn an audit log into a workload for compare:',
   '  $ npx fourtwelve import audit.log --output mine.yaml',
 ]
-
-function suggestNext({ distances, errors, nodes, tokens, indexes, has_foreign_index }: Explanation): readonly string[] {
-  const hasIndex =
-    !has_foreign_index && [...tokens, ...indexes].some((found) => !('error' in found) && Number(found.local_index) > 0)
-  const isAboutLag =
-    errors.some(({ lag, retry }) => lag === 'yes' && retry !== 'none') ||
-    nodes.some(({ role }) => role === 'performance-standby')
-  return [
-    ...(hasIndex && distances.length === 0
-      ? [
-          `To see how far a standby is behind it, add that standby's answer to this text:\n  $ curl -s "$STANDBY/v1/sys/leader"`,
-        ]
-      : []),
-    ...(isAboutLag ? ['To measure the lag of your cluster:\n  $ npx fourtwelve probe "$NODE1" "$NODE2" "$NODE3"'] : []),
-  ]
-}

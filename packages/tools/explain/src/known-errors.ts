@@ -10,10 +10,11 @@ import type { KnownError } from './known-error.ts'
 import { LEASE_ERRORS } from './lease-errors.ts'
 import { BACKGROUND_WRITE, LOG_EVENTS } from './log-events.ts'
 import { OUTAGE_ERRORS, SERVER_CALL_FAILED } from './outage-errors.ts'
-import { PROXY_UNAVAILABLE } from './proxy-errors.ts'
+import { EVENT_STREAM_FAILED, PROXY_UNAVAILABLE } from './proxy-errors.ts'
 import { REQUEST_ERRORS } from './request-errors.ts'
 
 export const KNOWN_ERRORS: readonly KnownError[] = [
+  EVENT_STREAM_FAILED,
   ...LOG_EVENTS,
   ...BACKGROUND_EVENTS,
   BACKGROUND_WRITE,

@@ -1,6 +1,6 @@
-/** What a proxy answers in place of Vault. */
+/** What a proxy answers in place of Vault, and what Vault Proxy logs about its event stream. */
 
-import { MAYBE_EXECUTED, type KnownError } from './known-error.ts'
+import { MAYBE_EXECUTED, NO_REQUEST, type KnownError } from './known-error.ts'
 
 /** A 503 whose body is markup. */
 export const PROXY_UNAVAILABLE: KnownError = {
@@ -16,4 +16,23 @@ export const PROXY_UNAVAILABLE: KnownError = {
   retry: ['reads-only', MAYBE_EXECUTED],
   scenario: null,
   page: 'docs/vault/system.md#health',
+}
+
+export const EVENT_STREAM_FAILED: KnownError = {
+  name: 'event-stream-failed',
+  title: 'error occurred during streaming static secret cache update events',
+  status: null,
+  pattern:
+    /error occurred during streaming static secret cache update events|error returned when opening event stream web socket/,
+  meaning:
+    'Vault Proxy has no event stream, so it does not learn that a secret has changed. Its cache can return stale secrets.',
+  causes: [
+    'Status 403: the auto-auth token needs read on sys/events/subscribe/kv*, and list, subscribe and subscribe_event_types on the secrets.',
+    'Status 400, 404 or 426: the server is not Vault Enterprise 1.16 or later, or a load balancer does not pass WebSockets.',
+    'No status: the server cannot be reached, or the connection was closed, as in a failover. The Proxy tries again.',
+  ],
+  lag: ['no', 'A stale secret stays in the cache even when every standby has caught up.'],
+  retry: NO_REQUEST,
+  scenario: null,
+  page: 'docs/412.md#stale-reads',
 }

@@ -1,0 +1,39 @@
+/** The end of an explanation: what to do next, and whether lag is the cause. */
+
+import { countOutOf, type Screen } from '@fourtwelve/text'
+import type { Explanation } from './explain.ts'
+
+export const conclude = (explanation: Explanation): Pick<Screen, 'hints' | 'verdict'> => ({
+  hints: listHints(explanation),
+  verdict: judgeLag(explanation),
+})
+
+function listHints({ distances, errors, nodes, tokens, indexes, has_foreign_index }: Explanation): readonly string[] {
+  const hasIndex =
+    !has_foreign_index && [...tokens, ...indexes].some((found) => !('error' in found) && Number(found.local_index) > 0)
+  const hasLagError = errors.some(({ lag, retry }) => lag === 'yes' && retry !== 'none')
+  const isAboutLag = hasLagError || nodes.some(({ role }) => role === 'performance-standby')
+  return [
+    ...(hasIndex && distances.length === 0
+      ? ['to see how far a standby is behind, add: curl -s "$STANDBY/v1/sys/leader"']
+      : []),
+    ...(isAboutLag ? ['measure your lag: npx fourtwelve probe "$NODE1" "$NODE2" "$NODE3"'] : []),
+    ...(hasLagError ? ['choose a fix for that lag: npx fourtwelve compare --lag 1s'] : []),
+  ]
+}
+
+/** A text without a known error gets no verdict, because a token or a status is not a failure. */
+function judgeLag({ errors, unrecognized }: Explanation): readonly string[] {
+  if (errors.length === 0) return []
+  const total = errors.length + unrecognized.length
+  for (const [role, words] of [
+    ['yes', 'is the usual cause of'],
+    ['possibly', 'can be the cause of'],
+  ] as const) {
+    const found = errors.filter(({ lag }) => lag === role).length
+    if (found > 0) return [`Lag ${words} ${total === 1 ? 'this message' : countOutOf(found, total, 'message')}.`]
+  }
+  const isCertain =
+    unrecognized.length === 0 && errors.every(({ from_vault, status_only }) => from_vault && !status_only)
+  return [isCertain ? 'Lag is not the cause.' : 'Nothing that explain knows in this text points to lag.']
+}
