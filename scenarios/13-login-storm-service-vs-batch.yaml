@@ -37,4 +37,4 @@ expect:
     thresholds:
       http_412{client:batch}: [count==0]
       unexpected{client:batch}: [count==0]
-  must_happen: ['http_412{client:service} >= 50', 'ok{client:batch} >= 1500']
+  must_happen: ['http_412{client:service} >= 50', 'failed_jobs{client:service} >= 1', 'ok{client:batch} >= 1500']

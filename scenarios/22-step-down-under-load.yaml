@@ -53,4 +53,4 @@ expect:
     thresholds:
       write_outage: [max>400ms, max<2s]
       unexpected{client:go}: [rate<0.05]
-  must_happen: [elections == 1, http_500 >= 1, 'retries{client:go} >= 1']
+  must_happen: [elections == 1, http_500 >= 1, 'retries{client:go} >= 1', failed_jobs >= 1]

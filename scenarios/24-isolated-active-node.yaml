@@ -73,6 +73,7 @@ expect:
   must_happen:
     - elections >= 1
     - 'http_500{client:left-behind} >= 50'
+    - 'failed_jobs{client:left-behind} >= 1'
     - 'http_307{client:others} >= 1'
     - 'unexpected{client:others} >= 1'
     - 'ok{client:others} >= 100'

@@ -47,4 +47,4 @@ expect:
     thresholds:
       http_412{client:active-only}: [count==0]
       unexpected{client:active-only}: [count==0]
-  must_happen: ['http_412{client:all} >= 100', 'forwarded{client:all} >= 100', 'forwarded{client:active-only} == 0']
+  must_happen: ['http_412{client:all} >= 100', 'failed_jobs{client:all} >= 1', 'forwarded{client:all} >= 100', 'forwarded{client:active-only} == 0']

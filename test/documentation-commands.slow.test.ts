@@ -121,11 +121,7 @@ test.each(FILES)(
     for (const { command, printed } of steps) {
       if (command.startsWith('export ')) exports = await run(`${exports}${command}\nexport -p`, false)
       else {
-        const out = await run(
-          exports + command,
-          command.includes('fourtwelve serve'),
-          printed.startsWith('fail ') ? 1 : 0,
-        )
+        const out = await run(exports + command, command.includes('fourtwelve serve'), /^FAIL /m.test(printed) ? 1 : 0)
         if (printed !== '') expect(out, command).toMatch(pattern(printed))
       }
     }

@@ -39,7 +39,7 @@ describe('the fourtwelve command', () => {
 
   it('finds the scenarios of the package in any directory, also by a pattern', () => {
     const { code, out } = start('run', 'scenarios/01*.yaml', 'scenarios/09-root-token-without-index.yaml')
-    expect([code, out]).toMatchObject([0, expect.stringMatching(/^2 passed in /m)])
+    expect([code, out]).toMatchObject([0, expect.stringMatching(/^PASS  2 files in /m)])
     expect(start('run', 'scenarios/nothing*.yaml').err).toBe('scenarios/nothing*.yaml: no such file or directory\n')
   })
 

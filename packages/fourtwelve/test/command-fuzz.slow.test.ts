@@ -130,7 +130,7 @@ describe('fuzz --seeds', () => {
     const { code, out, files: written } = await command(['merge', 'b.json', 'a.json', '--out', 'found'], { files })
     expect(code).toBe(1)
     expect(out).toContain('one-leader-per-term violated by 3 seeds: 4, 7, 9')
-    expect(out).toContain('fail  seed 4 violates one-leader-per-term')
+    expect(out).toContain('FAIL  seed 4 violates one-leader-per-term')
     expect(written.get('found/one-leader-per-term-4.yaml')).toBe('seed: 4')
   })
 })

@@ -140,7 +140,7 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
   it('prints the full report of each file with --verbose', async () => {
     const { out } = await run('a.yaml', 'a.yaml', '--verbose')
     expect(out.match(/wait until n1 has caught up/g)).toHaveLength(2)
-    expect(lastLine(out)).toMatch(/^2 passed in /)
+    expect(lastLine(out)).toMatch(/^PASS  2 files in /)
   })
 
   it('prints one JSON object for one file', async () => {

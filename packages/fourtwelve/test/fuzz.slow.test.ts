@@ -40,7 +40,7 @@ describe('fuzz', () => {
     ]
     const { code, out } = start(...argv)
     expect(code).toBe(1)
-    expect(out).toContain('fail  seed 1 violates token-index-covers-write')
+    expect(out).toContain('FAIL  seed 1 violates token-index-covers-write')
     expect(out).toContain(`${join('taken', name)} cannot be written: file exists`)
     const text = out.slice(out.indexOf('# Violates'), out.indexOf('\n\nthe scenario: '))
     writeFileSync(join(folder, name), `${text}\n`)
@@ -88,7 +88,7 @@ leaveToLong(() =>
       const merged = start('merge', 'part-1.json', 'part-2.json')
       expect(merged.code).toBe(1)
       expect(merged.out).toContain('response-matches-log violated by 1 seed: 6')
-      expect(merged.out).toContain('fail  seed 6 violates response-matches-log')
+      expect(merged.out).toContain('FAIL  seed 6 violates response-matches-log')
       expect(start('run', 'failures/dirty-read-response-matches-log-6.yaml', '--mutant', 'dirty-read').code).toBe(1)
     })
   }),

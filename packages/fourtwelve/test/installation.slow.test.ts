@@ -51,7 +51,7 @@ describe.each(
   }, COMMAND_MS_MAX)
 
   test.each([
-    ['run scenarios/01*.yaml', /^pass /m],
+    ['run scenarios/01*.yaml', /^PASS /m],
     [COMPARE, /^. go /m],
     ['playground --out page.html && grep -c "<html" page.html', /^1$/m],
     [

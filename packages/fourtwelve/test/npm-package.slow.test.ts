@@ -54,10 +54,10 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
 
   test.each([
     ['npx fourtwelve --version', /^\d+\.\d+\.\d+$/],
-    ['npx fourtwelve run scenarios/0*.yaml', /^9 passed in /m],
+    ['npx fourtwelve run scenarios/0*.yaml', /^PASS  9 files in /m],
     ['npx fourtwelve playground --out playground.html && grep -c "<html" playground.html', /^1$/m],
     ['npx fourtwelve compare --lag 300ms --only go --runs 2 --jobs 2', /^go /m],
-    ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^pass  all invariants held$/m],
+    ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^PASS  all invariants held$/m],
     [
       'npx fourtwelve bench --only first --lags 50ms --jobs 2 --rate 50 --standbys 1 && grep -c "<svg" fourtwelve-bench/*.svg',
       /^batch tokens +[\d.,]+ ms [^]*^1$/m,

@@ -49,6 +49,8 @@ interface FuzzOptions extends DialectFlag, BoundFlags {
   readonly liveness?: true
   readonly out: string
   readonly json?: true
+  readonly verbose?: true
+  readonly junit?: string
 }
 
 const DEFAULT_TIME = '30s'
@@ -86,6 +88,8 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
       ),
     )
     .addOption(outOption())
+    .option('--verbose', 'with a file: also explain the terms')
+    .option('--junit <file>', 'write JUnit XML')
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)
     .action(async (file: string | undefined, options: FuzzOptions) => finish(await fuzz(file, options, io)))
@@ -97,6 +101,8 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
   const [mutant, dialect] = [bug?.name ?? null, options.dialect ?? bug?.dialect ?? 'vault']
   if (save !== undefined && seeds === undefined) throw new UserError('--save needs a range of seeds: --seeds 1..2000')
   requireWritableDir('--out', options.out, io)
+  // Opening the file reports an invalid path before a long search.
+  if (options.junit !== undefined) io.createFile(options.junit, 'replace').discard()
   if (file !== undefined) {
     if (options.wide) throw new UserError('--wide is for random scenarios: remove it, or the file')
     if (options.liveness)

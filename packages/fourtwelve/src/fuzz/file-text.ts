@@ -1,39 +1,68 @@
 /** Prints the result of `fuzz FILE`, and writes the scenario of its finding. */
 
-import { JOB_TERM, JOB_TERMS, count, joinWords, textWidth, wrapText } from '@fourtwelve/text'
+import {
+  JOB_TERMS,
+  count,
+  countOutOf,
+  formatScreen,
+  formatVerdict,
+  joinWords,
+  textWidth,
+  wrapText,
+} from '@fourtwelve/text'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
+import { writeFuzzJunit } from './result-files.ts'
 import { writeFinding } from './finding-file.ts'
 import type { FileFinding, FileResult } from './file-result.ts'
 
 export interface PrintOptions {
   readonly out: string
   readonly json?: true
+  readonly verbose?: true
+  readonly junit?: string
 }
 
-export function printFileResult(result: FileResult, { json, out }: PrintOptions, io: Io): ExitCode {
+const STATUSES = { pass: 'pass', fail: 'fail', inconclusive: 'unknown' } as const
+
+/** `fileWarnings` say what in the file makes a pass mean less than it seems to. */
+export function printFileResult(
+  result: FileResult,
+  options: PrintOptions,
+  io: Io,
+  fileWarnings: readonly string[] = [],
+): ExitCode {
   const { finding, mutant, name, verdict } = result
-  const written = finding === null ? null : writeFinding({ ...finding, invariant: name }, mutant, out, io)
-  if (json === true) {
+  const written = finding === null ? null : writeFinding({ ...finding, invariant: name }, mutant, options.out, io)
+  const text = `${verdict === 'inconclusive' ? 'The search is inconclusive. ' : ''}${describeVerdict(result)}`
+  writeFuzzJunit(options.junit, name, verdict === 'pass' ? null : `${text}\n${written?.repro ?? result.command}`, io)
+  if (options.json === true) {
+    for (const warning of fileWarnings) io.stderr.write(`warning: ${warning}\n`)
     // The file is not a part of the result, which must be the same on every machine.
     if (written?.problem != null) io.stderr.write(`${written.problem}\n`)
     io.stdout.write(`${JSON.stringify(result)}\n`)
     return EXIT[verdict]
   }
-  const width = textWidth(textStyle(io.stdout, io.env))
-  // Wrapping would join the two spaces after the verdict.
-  const [first = '', ...rest] = wrapText(`${verdict}: ${describeVerdict(result)}`, width)
-  const lines = [first.replace(':', ' '), ...rest, '', ...describeRuns(result).flatMap((text) => wrapText(text, width))]
-  if (finding !== null && written !== null) {
-    const { file, problem, repro } = written
-    const place =
-      problem === null
-        ? wrapText(`${describeShrinking(finding)} ${file}`, width)
-        : [`${problem}. Save this scenario:`, '', finding.scenario]
-    lines.push('', ...place, repro)
+  const style = textStyle(io.stdout, io.env)
+  const wrap = (paragraph: string): readonly string[] => wrapText(paragraph, textWidth(style))
+  const place =
+    finding === null || written === null
+      ? []
+      : written.problem === null
+        ? wrap(`${describeShrinking(finding)} ${written.file}`)
+        : [`${written.problem}. Save this scenario:`, '', finding.scenario.trimEnd()]
+  const screen = {
+    subject: describeRuns(result).flatMap(wrap),
+    results: [place, options.verbose === true && result.jobs > 0 ? wrap(JOB_TERMS) : []],
+    warnings: [...fileWarnings, ...listWarnings(result)],
+    hints: [
+      ...(written === null ? [] : [`see its requests: ${written.repro}`]),
+      ...(verdict === 'pass' && result.faults.length === 0 ? ['--faults step-down,crash also tries failovers'] : []),
+    ],
+    verdict: formatVerdict(STATUSES[verdict], text, style),
   }
-  io.stdout.write(`${lines.join('\n').trimEnd()}\n`)
+  io.stdout.write(formatScreen(screen, style))
   return EXIT[verdict]
 }
 
@@ -53,7 +82,7 @@ const describeShrinking = ({ tries, cut_short }: FileFinding): string =>
     : `The smallest scenario, found in ${count(tries, 'run')}:`
 
 function describeRuns(result: FileResult): readonly string[] {
-  const { seeds_run, seeds_failed, jobs, operations, on_standbys, shard, lag, faults, finding, verdict } = result
+  const { seeds_run, seeds_failed, jobs, operations, shard, lag, faults, finding } = result
   if (seeds_run === 0) return []
   const played = jobs === 0 ? count(operations, 'operation') : count(jobs, 'job')
   const part = shard === null ? '' : ` of part ${shard.place}/${shard.of}`
@@ -61,14 +90,15 @@ function describeRuns(result: FileResult): readonly string[] {
   const failed =
     finding === null
       ? ''
-      : ` ${count(seeds_failed, 'seed')} failed. The first was seed ${finding.seed}, which broke ${finding.expectation}.`
-  const isPass = verdict === 'pass'
-  return [
-    `Simulated ${count(seeds_run, 'seed')}${part} with ${played}, under ${drawn}.${failed}`,
-    ...(finding !== null && finding.lag_ms > 0
-      ? ['A shorter lag is not proven safe: another job or route may fail much sooner.']
-      : []),
-    ...(isPass && on_standbys === 0 ? ['The active node handled every request, so no response could be stale.'] : []),
-    ...(jobs === 0 ? [] : [finding?.sentence.includes('old value') === true ? JOB_TERMS : JOB_TERM]),
-  ]
+      : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}, which broke ${finding.expectation}.`
+  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${played}, under ${drawn}.${failed}`]
 }
+
+const listWarnings = ({ finding, verdict, on_standbys }: FileResult): readonly string[] => [
+  ...(finding !== null && finding.lag_ms > 0
+    ? ['A shorter lag is not proven safe: another job or route may fail much sooner.']
+    : []),
+  ...(verdict === 'pass' && on_standbys === 0
+    ? ['The active node handled every request, so no response could be stale.']
+    : []),
+]

@@ -64,7 +64,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   }
   const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
   let result = saved.earlier ?? start
-  if (result.finished) return printFileResult(result, options, io)
+  const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario)]
+  const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
+  if (result.finished) return print()
   const task = { file, bounds, mutant }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
@@ -106,10 +108,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     line.end()
   }
   saved.finish(result)
-  if (result.verdict === 'pass')
-    for (const warning of [...listLagWarnings(scenario), ...listRootWarnings(scenario)])
-      io.stderr.write(`warning: ${warning}\n`)
-  return printFileResult(result, options, io)
+  return print()
 }
 
 function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {

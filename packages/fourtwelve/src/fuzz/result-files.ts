@@ -1,5 +1,6 @@
 /** Writes the files of a search, whose result must not be lost to a bad path. */
 
+import { junitXml } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/text'
 import type { Io } from '../terminal/io.ts'
 
@@ -20,4 +21,13 @@ export function writeFile(path: string, text: string, ifExists: 'replace' | 'ref
     if (error instanceof UserError) return error.message
     throw error
   }
+}
+
+/** Writes a search as one test case, if `--junit` has named a file. `failure` is null for a pass. */
+export function writeFuzzJunit(path: string | undefined, name: string, failure: string | null, io: Io): void {
+  if (path === undefined) return
+  const outcome = failure === null ? 'passed' : 'failed'
+  const cases = [{ name: 'no seed breaks anything', outcome, seconds: 0, message: failure ?? '' }] as const
+  const problem = writeFile(path, junitXml([{ kind: 'cases', name: `fuzz ${name}`, cases }]), 'replace', io)
+  if (problem !== null) io.stderr.write(`${problem}\n`)
 }

@@ -9,12 +9,13 @@ import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
 import { exitAtSignal } from '../terminal/signals.ts'
+import { writeFuzzJunit } from './result-files.ts'
 import { writeFinding } from './finding-file.ts'
 import { runInOrder } from './run-in-order.ts'
 import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from './seed-range-json.ts'
 import { generateDraft, type Failover } from './shrink-finding.ts'
 import { flagsOf } from './task-flags.ts'
-import { seedRangeText } from './text.ts'
+import { describeFinding, seedRangeText } from './text.ts'
 import { runFuzzThread, startFuzzThread } from './threads.ts'
 
 /** Both are included. */
@@ -36,6 +37,7 @@ interface PrintOptions {
   /** Directory for the scenario of a violation. */
   readonly out: string
   readonly json?: true
+  readonly junit?: string
 }
 
 /** Each seed has generated the same scenario since this release, so later releases can continue its saved parts. */
@@ -82,9 +84,10 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
 }
 
 /** Writes the scenario of the finding, too. */
-export function printSeedRange(range: SeedRangeJson, { json, out }: PrintOptions, io: Io): ExitCode {
+export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
   const { finding, mutant } = range
   const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }
+  writeFuzzJunit(junit, 'random scenarios', written === null ? null : describeFinding(written), io)
   io.stdout.write(
     json === true ? `${JSON.stringify(range)}\n` : seedRangeText(range, written, textStyle(io.stdout, io.env)),
   )

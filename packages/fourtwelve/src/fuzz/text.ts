@@ -3,7 +3,7 @@
 import type { FuzzFinding, FuzzTotals } from '@fourtwelve/fuzzer'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import { count, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { count, formatHint, formatVerdict, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import type { FindingFile } from './finding-file.ts'
 import type { SeedFinding, SeedRangeJson } from './seed-range-json.ts'
 
@@ -36,7 +36,11 @@ export function fuzzText(result: FuzzResult, style: TextStyle): string {
   return [
     describeTotals(totals, result.mutant),
     describeSeeds(result),
-    ...(finding !== null ? findingLines(finding, style) : isInterrupted ? [describeInterrupted(violated)] : [ALL_HELD]),
+    ...(finding !== null
+      ? findingLines(finding, style)
+      : isInterrupted
+        ? [describeInterrupted(violated)]
+        : formatPass(style)),
     '',
   ].join('\n')
 }
@@ -52,12 +56,15 @@ export function seedRangeText(
     describeTotals(range, mutant),
     `seeds ${seeds.from} to ${seeds.to}${shard === null ? '' : `, part ${shard.place} of ${shard.of}`}`,
     ...violations.flatMap((one) => wrapText(describeViolations(one), textWidth(style))),
-    ...(finding === null ? [ALL_HELD] : findingLines(finding, style)),
+    ...(finding === null ? formatPass(style) : findingLines(finding, style)),
     '',
   ].join('\n')
 }
 
-const ALL_HELD = 'pass  all invariants held'
+const formatPass = (style: TextStyle): readonly string[] => ['', ...formatVerdict('pass', 'all invariants held', style)]
+
+export const describeFinding = ({ seed, invariant, explanation, repro }: SeedFinding & FindingFile): string =>
+  `seed ${seed} violates ${invariant}: ${explanation}\n${repro}`
 
 /** The JSON has more. */
 const SEEDS_SHOWN = 5
@@ -111,15 +118,16 @@ function findingLines(finding: SeedFinding & FindingFile, style: TextStyle): rea
   const size = `${clients > 0 ? `${count(clients, 'client')}, ` : ''}${count(steps, 'step')}, shrunk in ${count(tries, 'run')}`
   return [
     '',
-    `fail  seed ${seed} violates ${invariant}`,
-    ...(others.length === 0 ? [] : wrapText(`It also violates ${others.join(', ')}.`, textWidth(style))),
+    ...(others.length === 0 ? [] : wrapText(`The seed also violates ${others.join(', ')}.`, textWidth(style))),
     ...wrapText(explanation, textWidth(style)),
     '',
     ...(problem === null ? [] : [`${problem}. The scenario:`, '', scenario.trimEnd(), '']),
     `${problem === null ? file : 'the scenario'}: ${size}`,
     ...(withoutMutant === null ? [] : [`without the mutant: ${withoutMutant}`]),
-    ...(problem === null ? [] : ['Save it, and run:']),
-    repro,
+    '',
+    formatHint(`${problem === null ? 'see its requests' : 'save it, and run'}: ${repro}`, style),
+    '',
+    ...formatVerdict('fail', `seed ${seed} violates ${invariant}`, style),
   ]
 }
 

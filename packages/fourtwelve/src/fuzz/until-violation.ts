@@ -6,9 +6,10 @@ import type { Shard } from '@fourtwelve/report'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
+import { writeFuzzJunit } from './result-files.ts'
 import { writeFinding } from './finding-file.ts'
 import type { Failover } from './shrink-finding.ts'
-import { formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from './text.ts'
+import { describeFinding, formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from './text.ts'
 import { startFuzzThread } from './threads.ts'
 import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
 
@@ -25,6 +26,7 @@ interface TimedFuzzOptions {
   readonly dialect: DialectName
   readonly out: string
   readonly json?: true
+  readonly junit?: string
 }
 
 /** Runs seed after seed until an invariant is violated, or the time ends. */
@@ -70,6 +72,8 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
   const isInterrupted = ended === 'interrupted'
   const finding = isInterrupted || ended === null ? null : { ...ended, ...writeFinding(ended, mutant, out, io) }
   const result = { totals, seeds: seedsOf(threads, step), shard, jobs, mutant, finding, isInterrupted }
+  if (!isInterrupted)
+    writeFuzzJunit(options.junit, 'random scenarios', finding === null ? null : describeFinding(finding), io)
   io.stdout.write(
     json === true
       ? `${JSON.stringify(addLegacyFields(fuzzJson(result), LEGACY_FUZZ_JSON))}\n`

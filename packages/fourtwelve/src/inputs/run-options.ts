@@ -9,6 +9,9 @@ export interface RunOptions {
   /** Instead of the seeds in the files. */
   readonly seed?: number
   readonly set: readonly Setting[]
+  /** The value of `--lag`. It is also the last lag in `set`. */
+  readonly lag?: string
+  readonly strict?: true
   readonly json?: true
   readonly verbose?: true
   readonly junit?: string
@@ -37,9 +40,9 @@ export function checkRunOptions(options: RunOptions): void {
   if (live === true && (twice === true || updateExpected === true)) {
     throw new UserError('--live cannot be used with --twice or --update-expected: live runs are not deterministic')
   }
-  if (updateExpected === true && (seed !== undefined || set.length > 0)) {
+  if (updateExpected === true && (seed !== undefined || set.length > 0 || options.mitigation !== undefined)) {
     throw new UserError(
-      '--update-expected cannot be used with --seed, --set or --dialect: golden files are for the files as they are',
+      '--update-expected cannot be used with --seed, --set, --lag, --mitigation or --dialect: golden files are for the files as they are',
     )
   }
 }
@@ -48,7 +51,7 @@ function checkAgainst(options: RunOptions): void {
   const find = (...keys: readonly (keyof RunOptions)[]): string | undefined =>
     keys.find((key) => options[key] !== undefined)?.replace('updateExpected', 'update-expected')
   if (options.against === undefined) {
-    const lone = find('yes', 'mitigation', 'rate')
+    const lone = find('yes', 'rate')
     if (lone !== undefined) throw new UserError(`--${lone} is for --against: add that, or remove it`)
     return
   }

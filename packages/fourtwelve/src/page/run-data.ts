@@ -3,26 +3,29 @@
 import { medianLag } from '@fourtwelve/runtime-contract'
 import { zoneKindsOf, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { verdictReason, type RunReport } from '@fourtwelve/report'
+import { judgeRun, type RunReport } from '@fourtwelve/report'
 
 export interface RunSource {
   readonly file: string
   readonly recording: RunData['recording']
   readonly command: string
+  /** Whether the command line has changed the scenario, so that the file's `answer` is about another run. */
+  readonly isChanged?: boolean
 }
 
-export function runData(report: RunReport, { file, recording, command }: RunSource): RunData {
+export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunSource): RunData {
   const { scenario, seed, runtime, evaluation } = report
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)
+  const { status, text } = judgeRun(report)
   return {
     view: 'run',
     title: file,
     question: scenario.question,
-    answer: scenario.answer,
+    answer: status === 'pass' && !isChanged ? scenario.answer : null,
     seed,
-    verdict: evaluation.verdict,
-    reason: verdictReason(report),
+    verdict: status === 'unchecked' ? status : evaluation.verdict,
+    reason: text,
     scenario: runtime === 'live' ? null : scenario,
     lag: lag === null ? null : lag / MICROS_PER_MS,
     zones: zoneKindsOf(scenario),

@@ -5,6 +5,7 @@ import {
   connect,
   createSuite,
   createTwin,
+  findUncheckedJobs,
   prepareRealRun,
   surveyCluster,
   writeResultText,
@@ -14,24 +15,19 @@ import {
   type Progress,
   type TwinSource,
 } from '@fourtwelve/real-run'
-import {
-  checkLagErrors,
-  MITIGATION_NAMES,
-  parseMitigation,
-  totalsOf,
-  type LagErrorCheck,
-  type Mitigation,
-} from '@fourtwelve/comparison'
+import { checkLagErrors, totalsOf, type LagErrorCheck, type Mitigation } from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
-import { junitXml, reproCommand, type JunitSuite, type RunReport } from '@fourtwelve/report'
+import { createUncheckedCase, junitXml, reproCommand, type JunitSuite, type RunReport } from '@fourtwelve/report'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
-import { closestMatch, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { type Scenario, type Setting } from '@fourtwelve/scenario'
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { loadScenario } from '../inputs/load-scenario.ts'
 import type { RunOptions } from '../inputs/run-options.ts'
-import { EXIT, exitCodeOf, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
+import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { startProgressLine, textStyle } from '../terminal/output.ts'
+import { formatFilesVerdict, type FileEnding } from './files-verdict.ts'
+import { readMitigation } from './mitigation-option.ts'
 import { realCryptoFor } from './scenario-crypto.ts'
 import { simulateScenario } from './simulate-scenario.ts'
 
@@ -77,9 +73,13 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
       const text =
         options.json === true
           ? `${JSON.stringify(result)}\n`
-          : writeResultText(result, simulated, textStyle(io.stdout, io.env))
+          : writeResultText(result, simulated, textStyle(io.stdout, io.env), options.verbose === true)
       io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
-      suites.set(at, createSuite(result))
+      const isStrict = options.strict === true
+      const unchecked = findUncheckedJobs(result, simulated.scenario)
+      suites.set(at, createSuite(result, unchecked === null ? [] : [createUncheckedCase(unchecked, isStrict)]))
+      const isUnchecked = unchecked !== null && result.verdict === 'pass'
+      return { code: isUnchecked && isStrict ? EXIT.thresholdMissed : exitCodeOf(result.verdict), isUnchecked }
     })
   } finally {
     connection?.close()
@@ -91,15 +91,6 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
       junit?.close()
     }
   }
-}
-
-function readMitigation(name: string): Mitigation {
-  const parsed = parseMitigation(name)
-  if (!('error' in parsed)) return parsed
-  const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
-  throw new UserError(
-    `--mitigation: ${parsed.error}${match === null ? ': see compare --list' : ` (did you mean "${match}"?)`}`,
-  )
 }
 
 /** Prints what is wrong with the file, and returns null then. */
@@ -165,7 +156,7 @@ async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
   io: Io,
-  deliver: (result: AgainstResult, simulated: RunReport, at: number) => void,
+  deliver: (result: AgainstResult, simulated: RunReport, at: number) => FileEnding,
 ): Promise<ExitCode> {
   let repeats = 0
   const mayExit = (): boolean => {
@@ -173,7 +164,7 @@ async function performAll(
     return repeats > 1
   }
   void io.untilSignal(mayExit).then(() => interruption.abort())
-  const codes: ExitCode[] = []
+  const endings: FileEnding[] = []
   for (const [at, { run, simulated }] of files.entries()) {
     const line = startProgressLine(io)
     const printRemains = (): void => io.stderr.write(run.describeRemains() ?? '')
@@ -184,14 +175,13 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      if (result !== null) deliver(result, simulated, at)
-      codes.push(result === null ? EXIT.interrupted : exitCodeOf(result.verdict))
+      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, simulated, at))
     } catch (error) {
       if (!(error instanceof UserError)) throw error
       line.end()
       const removed = run.describeRemains() === null ? '\nAll that the run created is removed.' : ''
       io.stderr.write(`${wrapLines(`fourtwelve: ${error.message}${removed}`, textWidth(io.stderr))}\n`)
-      codes.push(EXIT.badInput)
+      endings.push({ code: EXIT.badInput })
     } finally {
       line.end()
       process.off('exit', printRemains)
@@ -202,8 +192,8 @@ async function performAll(
     io.stderr.write('Interrupted. All that the run created is removed.\n')
     return EXIT.interrupted
   }
-  if (files.length > 1) io.stderr.write(`\n${summarize(codes)}\n`)
-  return worstExitCode(codes)
+  if (files.length > 1) io.stderr.write(`\n${formatFilesVerdict(endings, '', textStyle(io.stderr, io.env))}`)
+  return worstExitCode(endings.map(({ code }) => code))
 }
 
 const describeProgress = (progress: Progress): string =>

@@ -9,10 +9,13 @@ import type { Command } from 'commander'
 import { basename, extname } from 'node:path'
 import { dialectOption, withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
 import type { CommandContext } from '../terminal/command.ts'
-import { summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
+import { textStyle } from '../terminal/output.ts'
+import { refuseVaultFile } from '../inputs/mistaken-file.ts'
+import { formatFilesVerdict } from './files-verdict.ts'
+import { worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import type { Io, TextSink } from '../terminal/io.ts'
-import { runFile, type FileResult } from './run-file.ts'
+import { runFile, type FileResult, type RunDeps } from './run-file.ts'
 import {
   checkRunOptions,
   readAddresses,
@@ -28,18 +31,19 @@ const EXAMPLES = `
 Examples:
   $ fourtwelve run scenario.yaml
   $ fourtwelve run "scenarios/01*.yaml"          a bundled scenario, from any directory
-  $ fourtwelve run *.yaml --junit report.xml
-  $ fourtwelve run scenario.yaml --seed 7 --set lag=2s --set clients.ci.mitigation=go --json
+  $ fourtwelve run scenario.yaml --lag 5s --mitigation new-token-forwarding
+  $ fourtwelve run *.yaml --strict --junit report.xml
+  $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
 
 --against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if it could not remove everything. After kill -9, \`fourtwelve cleanup\` removes what it has left.
 
-Mitigations of a client:
+Values of a client's \`mitigation\` in a file (\`compare --list\` has all names for --mitigation):
 ${Object.entries(CURRENT_PRESETS)
   .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
   .join('\n')}
 
-Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed, 4 invalid input, \
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs), 4 invalid input, \
 5 internal error, 6 not deterministic, 130 interrupted. With several files the worst counts, in the order 5, 4, 6, 1, 2, 3, 0.
 `
 
@@ -50,6 +54,9 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       'Runs scenarios on a simulated cluster and checks the results. With several files, it prints a summary of each, and the details of those that did not pass.',
     )
     .argument('<file...>', 'scenario files, or patterns such as *.yaml')
+    .option('--lag <lag>', 'replication lag instead of the one in the file: 1.5s, or a range such as 300ms..3s')
+    .option('--mitigation <name>', 'apply a mitigation that compare prints: batch, sticky+longer-wal-wait')
+    .option('--strict', 'exit with 3 if jobs go wrong that the file does not check')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
@@ -60,13 +67,12 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       readAddresses,
     )
     .option('--yes', 'with --against: do not ask before writing')
-    .option('--mitigation <name>', 'with --against: apply this mitigation (see compare --help)')
     .option(
       '--rate <n>',
       `with --against: the most requests a second to each address (default: ${DEFAULT_RATE}, or less under a quota)`,
       readRate,
     )
-    .option('--verbose', 'print the whole report of each scenario')
+    .option('--verbose', 'print all steps, figures, lags and invariants of each scenario')
     .option('--json', 'print one line of JSON for each file')
     .option('--report <file>', 'write a page that shows the run, and works offline')
     .option('--junit <file>', 'write JUnit XML')
@@ -77,16 +83,26 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .option('--update-expected', 'rewrite the golden file of each scenario: expected/<name>.txt')
     .addHelpText('after', EXAMPLES)
     .action(async (files: readonly string[], { dialect, ...options }: Partial<RunOptions> & DialectFlag) =>
-      finish(await run(files, { ...options, set: withDialect(dialect, options.set ?? []) }, io)),
+      finish(
+        await run(
+          files,
+          { ...options, set: withDialect(dialect, [...(options.set ?? []), ...listLag(options.lag)]) },
+          io,
+        ),
+      ),
     )
 }
 
+const listLag = (lag: string | undefined): RunOptions['set'] => (lag === undefined ? [] : [['lag', lag]])
+
 async function run(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
   checkRunOptions(options)
+  refuseVaultFile(options.lag, io.readText)
   if (options.against !== undefined) return (await import('./against.ts')).runAgainst(files, options, io)
   if (options.mutant !== undefined) {
     ;(await import('../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
   }
+  const mitigate = await loadMitigation(options.mitigation)
   const began = io.now()
   // Opened first, so that an invalid path is reported before a long run.
   const history = options.history === undefined ? null : openHistory(options.history, io)
@@ -103,6 +119,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
       await runFile(file, {
         io,
         options,
+        mitigate,
         history,
         page: page === null ? null : (data) => writeReport(page, () => data),
         label: isList ? label(file) : null,
@@ -114,9 +131,18 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.close()
   const codes = results.map(({ code }) => code)
   if (files.length > 1 && options.json !== true) {
-    io.stdout.write(`\n${summarize(codes)} in ${((io.now() - began) / 1000).toFixed(1)}s\n`)
+    const time = ` in ${((io.now() - began) / 1000).toFixed(1)}s`
+    io.stdout.write(`\n${formatFilesVerdict(results, time, textStyle(io.stdout, io.env))}`)
   }
   return worstExitCode(codes)
+}
+
+/** Loads the code of mitigations only if one is named, because most runs do not need it. */
+async function loadMitigation(name: string | undefined): Promise<RunDeps['mitigate']> {
+  if (name === undefined) return (scenario) => scenario
+  const { addMitigation, readMitigation } = await import('./mitigation-option.ts')
+  const mitigation = readMitigation(name)
+  return (scenario) => addMitigation(mitigation, scenario)
 }
 
 const openFile = (path: string | undefined, io: Io): TextSink | null =>

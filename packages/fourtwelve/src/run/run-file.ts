@@ -4,18 +4,21 @@
  */
 
 import {
+  collectWrongJobs,
   compareCommand,
+  fuzzCommand,
+  isUnchecked,
   reproCommand,
   runJsonLine,
   runLine,
   runText,
   startTranscript,
   type JunitSuite,
-  type RunReport,
+  type WrongJob,
 } from '@fourtwelve/report'
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
+import type { FinishedJob, Scenario } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
@@ -31,16 +34,18 @@ import { UserError } from '@fourtwelve/text'
 import { simulateScenario, ViolationError } from './simulate-scenario.ts'
 import { textStyle } from '../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../terminal/signals.ts'
+import type { FileEnding } from './files-verdict.ts'
 import { expectedFile } from './expected-file.ts'
 
-export interface FileResult {
-  readonly code: ExitCode
+export interface FileResult extends FileEnding {
   readonly suite: JunitSuite
 }
 
 export interface RunDeps {
   readonly io: Io
   readonly options: RunOptions
+  /** Applies `--mitigation`, and throws UserError if it does not fit the scenario. */
+  readonly mitigate: (scenario: Scenario) => Scenario
   readonly history: HistoryWriter | null
   /** Writes the page of --report. */
   readonly page: ((data: PageData) => void) | null
@@ -56,18 +61,25 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
     readText: io.readText,
     warn: (warning) => io.stderr.write(`${warning}\n`),
   })
-  if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
-  const { scenario } = loaded
-  if (options.live === true && scenario.runtime === 'simulation') {
+  if ('problems' in loaded) {
+    const problems =
+      options.lag === undefined
+        ? loaded.problems
+        : loaded.problems.map((text) => text.replace(/^--set lag=(.*?): lag\S*: /, '--lag $1: '))
+    return notRun(file, EXIT.badInput, problems.join('\n'), io)
+  }
+  if (options.live === true && loaded.scenario.runtime === 'simulation') {
     return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
   }
-  const command = reproCommand({ file, seed: scenario.seed, set: options.set, live: options.live === true })
+  const { set, mitigation } = options
+  const command = reproCommand({ file, seed: loaded.scenario.seed, set, mitigation, live: options.live === true })
   const repro = options.mutant === undefined ? command : `${command} --mutant ${options.mutant}`
   try {
+    const scenario = deps.mitigate(loaded.scenario)
     const first = await runOnce(scenario, deps)
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
-    print(report, { repro, compare: compareCommand({ file, set: options.set }) }, difference === null, deps)
+    print(first, { file, repro }, difference === null, deps)
     if (difference !== null) {
       io.stderr.write(`${file} is not deterministic: ${difference}\n${repro} --twice\n`)
       return { code: EXIT.notDeterministic, suite: { kind: 'not-run', file, why: `not deterministic: ${difference}` } }
@@ -75,9 +87,18 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
     if (options.updateExpected === true) await updateExpected(file, first, io)
     if (first.recording !== null) {
       const { runData } = await import('../page/run-data.ts')
-      deps.page?.(runData(report, { file: basename(file), recording: first.recording, command: repro }))
+      deps.page?.(
+        runData(report, {
+          file: basename(file),
+          recording: first.recording,
+          command: repro,
+          isChanged: isChanged(options),
+        }),
+      )
     }
-    return { code: exitCodeOf(report.evaluation.verdict), suite: { kind: 'run', report, repro } }
+    const isStrict = options.strict === true
+    const code = isStrict && isUnchecked(report) ? EXIT.thresholdMissed : exitCodeOf(report.evaluation.verdict)
+    return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict } }
   } catch (error) {
     if (error instanceof InterruptedError) throw error
     if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)
@@ -97,6 +118,7 @@ interface OneRun extends RecordedRun {
   readonly transcript: string
   /** With --report. */
   readonly recording: Recording | null
+  readonly wrongJobs: readonly WrongJob[]
 }
 
 /** Runs the scenario, and writes its history and trace meanwhile. */
@@ -114,7 +136,12 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
   }
   const recorder = options.report === undefined ? null : createRecorder()
   if (recorder !== null) listeners.push({ observe: recorder.observe, end: () => undefined })
-  const onJob = recorder?.job ?? (() => undefined)
+  const collector = collectWrongJobs()
+  listeners.push({ observe: collector.observe, end: () => undefined })
+  const onJob = (job: FinishedJob): void => {
+    recorder?.job(job)
+    collector.onJob(job)
+  }
   const onExchange = recorder?.exchange
   const expected: string[] = []
   if (options.updateExpected === true) listeners.push(startTranscript((line) => expected.push(line)))
@@ -137,6 +164,7 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
     lines: digests.lines,
     transcript: `${expected.join('\n')}\n`,
     recording: recorder?.recording() ?? null,
+    wrongJobs: collector.list(),
   }
 }
 
@@ -165,17 +193,29 @@ async function updateExpected(file: string, { report, transcript }: OneRun, io: 
   await deliverSignals()
 }
 
+const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
+  set.length > 0 || mitigation !== undefined || mutant !== undefined
+
 function print(
-  report: RunReport,
-  { repro, compare }: { readonly repro: string; readonly compare: string },
+  { report, wrongJobs }: OneRun,
+  { file, repro }: { readonly file: string; readonly repro: string },
   isRepeated: boolean,
   { io, options, label }: RunDeps,
 ): void {
   const { stdout, env } = io
   if (options.json === true) return stdout.write(`${runJsonLine(report, repro)}\n`)
-  const style = textStyle(stdout, env)
-  const ranTwice = options.twice === true && isRepeated
-  stdout.write(
-    label === null ? runText(report, { style, repro, compare, ranTwice }) : runLine(report, { style, repro, label }),
-  )
+  const { set, mitigation } = options
+  const text = {
+    style: textStyle(stdout, env),
+    repro,
+    compare: compareCommand({ file, set }),
+    // `fuzz` has no --mitigation, so it would test another scenario.
+    fuzz: mitigation === undefined ? fuzzCommand({ file, set }) : undefined,
+    mitigation,
+    wrongJobs,
+    isChanged: isChanged(options),
+    ranTwice: options.twice === true && isRepeated,
+    isVerbose: options.verbose === true,
+  }
+  stdout.write(label === null ? runText(report, text) : runLine(report, { ...text, label }))
 }

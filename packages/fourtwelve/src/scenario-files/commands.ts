@@ -1,11 +1,12 @@
 /** `fourtwelve init [FILE]` and `fourtwelve schema` */
 
 import { scenarioJsonSchema, STARTER_SCENARIO } from '@fourtwelve/scenario'
-import { shellQuote, UserError } from '@fourtwelve/text'
+import { oneLine, shellQuote, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
+import { SHORT_STARTER } from './short-starter.ts'
 
 const INIT_EXAMPLES = `
 Examples:
@@ -23,22 +24,23 @@ Example:
 export function addInitCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('init')
-    .description('Creates a starter scenario, with a comment for every key.')
+    .description('Creates a short scenario for run, fuzz and compare.')
     .argument('[file]', 'file to create', 'scenario.yaml')
+    .option('--full', 'write a longer scenario, with a comment for every key')
     .option('--force', 'overwrite an existing file')
     .addHelpText('after', INIT_EXAMPLES)
-    .action((file: string, { force }: { readonly force?: true }) => {
-      writeStarter(file, force === true, io)
+    .action((file: string, { force, full }: { readonly force?: true; readonly full?: true }) => {
+      writeStarter(file, full === true ? STARTER_SCENARIO : SHORT_STARTER, force === true, io)
       finish(EXIT.pass)
     })
 }
 
-function writeStarter(file: string, isForced: boolean, io: Io): void {
+function writeStarter(file: string, starter: string, isForced: boolean, io: Io): void {
   if (!isForced && 'text' in io.readText(file)) {
     throw new UserError(`${file} exists: choose another file, or overwrite it with --force`)
   }
   const sink = io.createFile(file, isForced ? 'replace' : 'refuse')
-  sink.write(STARTER_SCENARIO.replace('fourtwelve run FILE', `fourtwelve run ${file}`))
+  sink.write(starter.replaceAll(/(?<=fourtwelve \w+ )FILE/g, () => oneLine(shellQuote(file))))
   sink.close()
   io.stdout.write(`Created ${file}. To run it:\n  npx fourtwelve run ${shellQuote(file)}\n`)
 }

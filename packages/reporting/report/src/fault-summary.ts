@@ -20,20 +20,24 @@ const COUNTED: readonly (readonly [count: CountName, one: string, several: strin
 const OUTAGE_REPORTED_FROM = 10 * MICROS_PER_MS
 
 /** No lines for a run without faults. */
-export function faultSummary({ scenario, run }: RunReport, style: TextStyle): string[] {
-  const planned = scenario.faults.toSorted((a, b) => startOf(a) - startOf(b)).map(describeFaultRow)
+export function faultSummary(report: RunReport, style: TextStyle): string[] {
+  const planned = report.scenario.faults.toSorted((a, b) => startOf(a) - startOf(b)).map(describeFaultRow)
+  return [...planned, ...describeFaultEffects(report)]
+    .flatMap((line) => wrapText(line, textWidth(style, LABEL_WIDTH)))
+    .map((line, at) => labelled(at === 0 ? 'faults' : '', line, style))
+}
+
+/** Says which faults and elections happened, and for how long writes were unavailable. */
+export function describeFaultEffects({ run }: RunReport): readonly string[] {
   const counts = run.measurements.counts()
   const happened = COUNTED.flatMap(([name, one, several]) =>
     counts[name] === 0 ? [] : [`${counts[name]} ${counts[name] === 1 ? one : several}`],
   )
   const outage = happened.length === 0 ? 0 : run.measurements.writeOutage()
   return [
-    ...planned,
     ...(happened.length === 0 ? [] : [happened.join(', ')]),
     ...(outage < OUTAGE_REPORTED_FROM ? [] : [`writes unavailable for ${formatLatency(outage)}`]),
   ]
-    .flatMap((line) => wrapText(line, textWidth(style, LABEL_WIDTH)))
-    .map((line, at) => labelled(at === 0 ? 'faults' : '', line, style))
 }
 
 const startOf = (row: FaultRow): number => (row.kind === 'once' ? row.at : row.from)

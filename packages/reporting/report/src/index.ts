@@ -18,11 +18,22 @@ export {
 } from './sweep-json.ts'
 export { breakPointTexts, nameCurves, sweepText } from './sweep-text.ts'
 export { figureRow, type FigureRow } from './comparison-rows.ts'
-export { junitXml, type JunitSuite } from './junit.ts'
-export { compareCommand, reproCommand } from './repro-command.ts'
+export { createUncheckedCase, junitXml, type Case, type JunitSuite } from './junit.ts'
+export { compareCommand, fuzzCommand, reproCommand } from './repro-command.ts'
 export { runJson, runJsonLine, type RunJson } from './run-json.ts'
 export type { RunReport } from './run-report.ts'
 export { runLine, runText } from './run-text.ts'
+export { cutLines, fitItems, fitScreen } from './fit-screen.ts'
+export { judgeRun } from './run-verdict.ts'
+export {
+  CHECK_ALL_JOBS,
+  describeUnchecked,
+  isCountedBy,
+  isUnchecked,
+  listWrongJobs,
+  type ReadCount,
+} from './unchecked-jobs.ts'
+export { collectWrongJobs, type WrongJob } from './wrong-job.ts'
 export { startTranscript, TRANSCRIPT_LINES_MAX } from './transcript.ts'
 export { conditionValue, formatCondition, verdictReason } from './verdict-text.ts'
 export { LEGACY_CHECK_JSON } from './legacy-json.ts'

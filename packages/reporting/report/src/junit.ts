@@ -5,10 +5,11 @@
 
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { formatCondition, verdictReason } from './verdict-text.ts'
+import { createCountReader, describeUnchecked, listUncheckedJobs } from './unchecked-jobs.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
-  | { readonly kind: 'run'; readonly report: RunReport; readonly repro: string }
+  | { readonly kind: 'run'; readonly report: RunReport; readonly repro: string; readonly isStrict?: boolean }
   | { readonly kind: 'not-run'; readonly file: string; readonly why: string }
   | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[] }
 
@@ -52,6 +53,14 @@ function suiteOf(suite: JunitSuite): Suite {
   if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
     cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })
   }
+  const unchecked = listUncheckedJobs(report)
+  if (unchecked.length > 0)
+    cases.push(
+      createUncheckedCase(
+        describeUnchecked(unchecked, report.scenario, createCountReader(report)),
+        suite.isStrict === true,
+      ),
+    )
   return {
     name: report.scenario.name,
     seconds: report.run.ended / MICROS_PER_SECOND,
@@ -59,6 +68,14 @@ function suiteOf(suite: JunitSuite): Suite {
     hint: `Repeat with: ${repro}`,
   }
 }
+
+/** Jobs that went wrong unchecked are a skipped case, so that CI agrees with the exit code, unless the run is strict. */
+export const createUncheckedCase = (text: string, isStrict: boolean): Case => ({
+  name: 'unchecked jobs',
+  outcome: isStrict ? 'failed' : 'skipped',
+  seconds: 0,
+  message: `unchecked: ${text}`,
+})
 
 function stepCases({ run }: RunReport): Case[] {
   return run.steps

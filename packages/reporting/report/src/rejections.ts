@@ -28,6 +28,11 @@ export function rejectionLines({ scenario, run }: RunReport, style: TextStyle): 
     .map((line, at) => labelled(at === 0 ? 'rejected' : '', line, style))
 }
 
+/** Returns what to change in the scenario so that its requests are no longer rejected. */
+export const listRejectionHints = ({ scenario, run }: RunReport): readonly string[] => [
+  ...new Set(scenario.clients.flatMap(({ name }) => run.measurements.rejections(name).flatMap(hintsFor))),
+]
+
 const describe = ({ status, reason, count: times }: Rejection): string =>
   `${`${status} ${truncate(oneLine(reason), REASON_MAX)}`.trim()} (${count(times, 'request')})`
 

@@ -9,15 +9,28 @@ export interface ReproOptions {
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
   readonly live?: boolean
+  readonly mitigation?: string | undefined
 }
 
-export function reproCommand({ file, seed, set, live = false }: ReproOptions): string {
-  return commandOf(['run', named(file), '--seed', String(seed), ...(live ? ['--live'] : []), ...flagsOf(set)])
+export function reproCommand({ file, seed, set, live = false, mitigation }: ReproOptions): string {
+  return commandOf([
+    'run',
+    named(file),
+    '--seed',
+    String(seed),
+    ...(live ? ['--live'] : []),
+    ...flagsOf(set),
+    ...(mitigation === undefined ? [] : ['--mitigation', mitigation]),
+  ])
 }
 
 /** Compares mitigations for the clients of the same file. */
 export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
-  commandOf(['compare', named(file), ...flagsOf(set)])
+  commandOf(['compare', named(file), ...set.flatMap((one) => (one[0] === 'lag' ? ['--lag', one[1]] : flagsOf([one])))])
+
+/** Runs the same file under random lags, which replace a lag from the command line. */
+export const fuzzCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
+  commandOf(['fuzz', named(file), ...flagsOf(set.filter(([path]) => !/^lag(\.|$)/.test(path)))])
 
 /** Otherwise it would be parsed as an option. */
 const named = (file: string): string => (file.startsWith('-') ? `./${file}` : file)

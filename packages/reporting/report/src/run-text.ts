@@ -1,17 +1,31 @@
-/**
- * The output of `fourtwelve run`.
- * If the run did not pass, the last line is the command that repeats it.
- */
+/** The output of `fourtwelve run`: one screen for one file, all tables with `--verbose`, or an entry in a list. */
 
-import type { ConditionResult } from '@fourtwelve/scenario'
-import { HOLD_TERM, JOB_TERMS, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import {
+  formatHint,
+  formatMark,
+  formatScreen,
+  formatVerdict,
+  formatWarning,
+  HOLD_TERM,
+  JOB_TERMS,
+  textWidth,
+  truncate,
+  wrapText,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
 import { clientsTable } from './clients-table.ts'
 import { faultSummary } from './fault-summary.ts'
+import { cutLines, fitScreen } from './fit-screen.ts'
 import { lagTable } from './lag-table.ts'
+import { listRejectionHints, rejectionLines } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
-import { rejectionLines } from './rejections.ts'
-import { stepsTable } from './steps-table.ts'
-import { conditionLines, invariantLines, runSummary, verdictLines, violationLines } from './verdict-text.ts'
+import { describeRun, summarizeClients } from './run-summary.ts'
+import { countExpectations, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
+import { fitSteps, stepsTable } from './steps-table.ts'
+import { CHECK_ALL_JOBS } from './unchecked-jobs.ts'
+import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
+import { formatWrongJob, type WrongJob } from './wrong-job.ts'
 
 export interface RunTextOptions {
   readonly style: TextStyle
@@ -19,15 +33,67 @@ export interface RunTextOptions {
   readonly repro: string
   /** The command that compares mitigations for the same clients. */
   readonly compare?: string
-  /** A second run was identical. */
+  /** The command that runs the same clients under other lags. */
+  readonly fuzz?: string | undefined
+  /** The name that was given to `--mitigation`. */
+  readonly mitigation?: string | undefined
+  /** Whether the command line has changed the scenario, so that the file's `answer` is about another run. */
+  readonly isChanged?: boolean
+  readonly wrongJobs?: readonly WrongJob[]
+  /** Whether a second run was identical. */
   readonly ranTwice?: boolean
+  readonly isVerbose?: boolean
 }
 
-/** The whole report, with its last newline. */
-export function runText(report: RunReport, { style, repro, compare, ranTwice = false }: RunTextOptions): string {
+const QUESTION_LINES_MAX = 2
+/** The requests of one job leave the rest of the screen to the other sections. */
+const JOB_LINES_MAX = 9
+const CLIENT_LINES_MAX = 7
+/** The steps keep this many lines, however long the file's answer is. */
+const STEP_LINES_MIN = 8
+
+/** Returns the report of one file, with its last newline. */
+export function runText(report: RunReport, options: RunTextOptions): string {
+  const { style, ranTwice = false } = options
+  const { scenario, run } = report
+  const verdict = judgeRun(report)
+  const common = {
+    warnings: listRunWarnings(report),
+    hints: listHints(report, verdict, options),
+    verdict: formatVerdict(verdict.status, `${verdict.text}${ranTwice ? ' A second run was identical.' : ''}`, style),
+  }
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
+  const setup = wrap(describeRun(report, options.mitigation)).map(style.dim)
+  if (options.isVerbose === true) {
+    const subject = [
+      style.bold(scenario.name),
+      ...(scenario.question === null ? [] : wrap(scenario.question)),
+      ...setup,
+    ]
+    return formatScreen({ ...common, subject, results: listAllResults(report, verdict, options) }, style)
+  }
+  const title = wrap(scenario.question ?? scenario.name)
+  const shown = title.slice(0, QUESTION_LINES_MAX)
+  if (title.length > shown.length) shown.push(truncate(`${shown.pop()} …`, textWidth(style)))
+  const answer = formatAnswer(report, verdict, options, style)
+  const hasFailedStep = run.steps.some((step) => step.verdict === 'fail' || step.verdict === 'inconclusive')
+  const reserved = Math.min(STEP_LINES_MIN, stepsTable(run.steps, style).length + 1)
+  const results = [
+    { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
+    { rank: hasFailedStep ? 1 : 5, format: (room: number) => fitSteps(run.steps, room, style) },
+    { rank: 2, format: (room: number) => formatJob(verdict, options, Math.min(room, JOB_LINES_MAX), style) },
+    { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
+    {
+      rank: 4,
+      format: (room: number) => cutLines(answer, scenario.clients.length > 0 ? room : room - reserved, style),
+    },
+  ]
+  return fitScreen({ ...common, subject: [...shown.map(style.bold), ...setup], results }, style)
+}
+
+function listAllResults(report: RunReport, verdict: RunVerdict, options: RunTextOptions): readonly Section[] {
   const { scenario, run, evaluation } = report
-  const isPassed = evaluation.verdict === 'pass'
-  const isMissed = evaluation.verdict === 'threshold-missed'
+  const { style } = options
   const tables = [
     stepsTable(run.steps, style),
     clientsTable(report, style),
@@ -35,35 +101,65 @@ export function runText(report: RunReport, { style, repro, compare, ranTwice = f
     lagTable(report, style),
     faultSummary(report, style),
   ]
-  return joinSections([
-    [
-      style.bold(scenario.name),
-      ...(scenario.question === null ? [] : wrapText(scenario.question, textWidth(style))),
-      // The answer comes from the author of the file: only a run that passed confirms it.
-      ...(scenario.answer === null || !isPassed
-        ? []
-        : wrapText(`-> ${scenario.answer}`, textWidth(style)).map(style.green)),
-    ],
+  const hasOtherAnswer = scenario.answer !== null && evaluation.verdict === 'pass'
+  const answer = formatAnswer(report, verdict, options, style)
+  return [
     ...tables,
     explainTerms(tables.flat().join('\n'), style),
-    [...invariantLines(evaluation.invariants, style), ...conditionLines(scenario, evaluation, style)],
     [
-      ...verdictLines(report, style),
-      style.dim(`${runSummary(report)}${ranTwice ? ', identical when repeated' : ''}`),
-      ...(isPassed || isMissed ? [] : [repro]),
+      ...invariantLines(
+        evaluation.invariants.map(({ notes: _, ...invariant }) => invariant),
+        style,
+      ),
+      ...conditionLines(scenario, evaluation, style),
+      style.dim(runSummary(report)),
     ],
-    isMissed
-      ? [
-          ...(compare === undefined || scenario.clients.length === 0 ? [] : [`To compare mitigations: ${compare}`]),
-          'To repeat the run (add --report run.html for a timeline of each job):',
-          repro,
-        ]
-      : [],
-  ])
+    formatJob(verdict, options, Infinity, style),
+    answer.length === 0 && hasOtherAnswer
+      ? wrapText(`The file says, but this run does not confirm: ${scenario.answer}`, textWidth(style))
+      : answer,
+  ]
+}
+
+/** The answer is the author's claim. Only a run of the unchanged file that meets its expectations supports it. */
+function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTextOptions, style: TextStyle): Section {
+  const { answer } = report.scenario
+  if (answer === null || status !== 'pass' || options.isChanged === true || countExpectations(report) === 0) return []
+  return wrapText(`The file says: ${answer}`, textWidth(style))
+}
+
+function formatJob({ jobs }: RunVerdict, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
+  const first = wrongJobs.find(({ job }) =>
+    jobs.some(({ client, outcome }) => client === job.client && outcome === job.outcome),
+  )
+  return first === undefined ? [] : formatWrongJob(first, room, style)
+}
+
+const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>
+  evaluation.invariants.flatMap((result) => (result.verdict === 'violated' ? violationLines(result, style) : []))
+
+function listHints(report: RunReport, { status, jobs }: RunVerdict, options: RunTextOptions): readonly string[] {
+  const { repro, compare, fuzz, isVerbose = false } = options
+  const { scenario, run, evaluation } = report
+  const counts = run.measurements.counts()
+  const hasClients = scenario.clients.length > 0
+  // No mitigation helps against a mistake in the file, such as a wrong password.
+  const hasCause = counts.http_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
+  const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
+  const hints: readonly (readonly [applies: boolean, text: string])[] = [
+    ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
+    [status === 'unchecked', `to fail on this: --strict, or ${CHECK_ALL_JOBS}`],
+    [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
+    [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
+    [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],
+    [status === 'fail' || status === 'unknown', `repeat it: ${repro}`],
+    [true, `--report run.html draws each request${isVerbose ? '' : '; --verbose shows all figures'}`],
+  ]
+  return hints.flatMap(([applies, text]) => (applies ? [text] : []))
 }
 
 const TERMS: readonly (readonly [use: RegExp, explanation: string])[] = [
-  [/failed jobs|old values|missed hand-overs/, JOB_TERMS],
+  [/failed jobs|stale values|missed hand-overs/, JOB_TERMS],
   [/missed hand-overs/, 'In a hand-over, one job reads what another has just written.'],
   [/hold (\S+->|all|standby|n\d)/, HOLD_TERM],
 ]
@@ -77,57 +173,30 @@ export interface RunLineOptions extends RunTextOptions {
   readonly label: string
 }
 
-/**
- * The question, and the first sentence of the answer if the run passed. Otherwise the evidence, and the command that
- * repeats it.
- */
-export function runLine(report: RunReport, { style, repro, label }: RunLineOptions): string {
-  const { scenario, evaluation } = report
-  const mark = {
-    pass: style.green('✓'),
-    fail: style.red('✗'),
-    inconclusive: style.yellow('?'),
-    'threshold-missed': style.red('✗'),
-  }[evaluation.verdict]
+/** Returns the entry of a file in a list: its question, and then its answer or what went wrong. */
+export function runLine(report: RunReport, options: RunLineOptions): string {
+  const { style, repro, label } = options
+  const { scenario, run } = report
+  const verdict = judgeRun(report)
   const indent = ' '.repeat(label.length + 4)
-  const indented: TextStyle = { ...style, columns: style.columns - 2 }
   const title = scenario.question ?? (label.trim() === scenario.name ? '' : scenario.name)
   const [first = '', ...rest] = wrapText(title, textWidth(style, indent.length))
-  const isPassed = evaluation.verdict === 'pass'
-  const answer = isPassed && scenario.answer !== null ? firstSentence(scenario.answer) : null
-  return [
-    `${mark} ${style.dim(label)}  ${first}`.trimEnd(),
-    ...rest.map((line) => indent + line),
-    ...(answer === null
+  const inner: TextStyle = { ...style, columns: style.columns - 2 }
+  const failed = run.steps.filter((step) => step.verdict === 'fail' || step.verdict === 'inconclusive')
+  const evidence = [
+    ...fitSteps(failed, JOB_LINES_MAX, inner),
+    ...formatViolations(report, inner),
+    ...formatJob(verdict, options, JOB_LINES_MAX, inner),
+    ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
+    ...(verdict.status === 'pass'
       ? []
-      : wrapText(`-> ${answer}`, textWidth(style, indent.length)).map((line) => indent + style.green(line))),
-    ...(isPassed ? [] : [...evidence(report, indented), repro].map((line) => `  ${line}`)),
+      : [formatHint(`repeat it: ${repro}`, inner), ...formatVerdict(verdict.status, verdict.text, inner)]),
+  ]
+  const answer = formatAnswer(report, verdict, options, { ...style, columns: textWidth(style, indent.length) })
+  return [
+    `${formatMark(verdict.status, style)} ${style.dim(label)}  ${style.bold(first)}`.trimEnd(),
+    ...[...rest.map(style.bold), ...answer].map((line) => indent + line),
+    ...evidence.map((line) => `  ${line}`),
     '',
   ].join('\n')
 }
-
-/** Vault 1.10.5 and sys/health are no ends of a sentence. */
-const firstSentence = (text: string): string => /^.+?[.!?](?=\s+[A-Z\d]|\s*$)/s.exec(text)?.[0] ?? text
-
-/** Only what failed. */
-function evidence({ scenario, run, evaluation, ...report }: RunReport, style: TextStyle): readonly string[] {
-  const isMissed = ({ holds }: ConditionResult): boolean => !holds
-  const missed = {
-    thresholds: evaluation.thresholds.filter(isMissed),
-    mustHappen: evaluation.mustHappen.filter(isMissed),
-  }
-  const failed = run.steps.filter(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive')
-  const violated = evaluation.invariants.filter(({ verdict }) => verdict === 'violated')
-  return [
-    ...stepsTable(failed, style),
-    ...violated.flatMap((result) => violationLines(result, style)),
-    ...conditionLines(scenario, missed, style),
-    ...verdictLines({ scenario, run, evaluation, ...report }, style),
-  ]
-}
-
-const joinSections = (sections: readonly (readonly string[])[]): string =>
-  `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`

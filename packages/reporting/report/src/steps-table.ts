@@ -4,6 +4,7 @@ import { formatDuration, isBehind, type Micros } from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
+import { fitItems } from './fit-screen.ts'
 
 /** Longest response in a row. */
 const RESPONSE_MAX = 60
@@ -36,6 +37,51 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle): stri
   const hasServedBy = shownColumns(COLUMNS, rows, style).includes(SERVED_BY)
   const shown = hasServedBy ? rows : rows.map((row, at) => withForwarding(row, steps[at]))
   return textTable(COLUMNS, shown, { style, indentAt: REQUEST_COLUMN })
+}
+
+/**
+ * Formats the steps in at most `room` lines. A table that is too long first loses its notes, and then the steps that
+ * are farthest from the first one that failed, had a warning or got an error.
+ */
+export function fitSteps(steps: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
+  const whole = stepsTable(steps, style)
+  if (whole.length <= room) return whole
+  const focus = [
+    steps.findIndex(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive'),
+    steps.findIndex(({ reply }) => reply !== null && reply.warnings.length > 0),
+    steps.findIndex(({ reply }) => reply !== null && reply.reason !== ''),
+  ].find((at) => at >= 0)
+  if (room < STEP_LINES_MIN) return []
+  return fitItems(steps, { focus: focus ?? 0, room, noun: 'step' }, (shown) => formatBriefSteps(shown, style), style)
+}
+
+/** The titles, one step and the count of the others take this many lines. */
+const STEP_LINES_MIN = 3
+const RESPONSE_COLUMN = 5
+/** A response keeps this many characters, even beside a long request. */
+const RESPONSE_MIN = 16
+
+/** Gives each step one line, with as much of its error as fits. Only warnings and failures are below the rows. */
+function formatBriefSteps(steps: readonly StepResult[], style: TextStyle): readonly string[] {
+  const columns = COLUMNS.slice(0, RESPONSE_COLUMN + 1)
+  const createRows = (width: number): readonly Row[] =>
+    steps.map((step) => {
+      const { reply } = step
+      const { cells, below = [] } = rowOf({ ...step, note: null }, { withClient: false, isNarrow: false }, style)
+      const isForwarded = reply !== null && reply.forwarded !== null && reply.servedBy !== reply.node
+      const response = responseOf(
+        step,
+        isForwarded ? `from ${reply.servedBy} ${reply.reason}` : (reply?.reason ?? ''),
+        style,
+      )
+      return {
+        cells: [...cells.slice(0, RESPONSE_COLUMN), { ...response, text: truncate(response.text, width) }],
+        below,
+      }
+    })
+  let width = RESPONSE_MAX
+  while (width > RESPONSE_MIN && !fits(columns, createRows(width), style)) width -= 1
+  return textTable(columns, createRows(width), { style, indentAt: REQUEST_COLUMN })
 }
 
 /** Many scenarios are about forwarding, so it stays visible without its column. */

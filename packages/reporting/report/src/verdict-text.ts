@@ -2,7 +2,7 @@
 
 import { INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
 import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
-import { killsForever, notSimulated, type ConditionResult, type Scenario } from '@fourtwelve/scenario'
+import { notSimulated, type ConditionResult, type Scenario } from '@fourtwelve/scenario'
 import { count, textWidth, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
@@ -22,7 +22,7 @@ export function invariantLines(invariants: readonly InvariantResult[], style: Te
   const parts = [
     ...(violated.length === 0 ? [] : [style.red(`${violated.length} violated`)]),
     `${style.green(`${held} held`)} (${count(checks, 'check')})`,
-    ...(notExercised === 0 ? [] : [style.dim(`${notExercised} not exercised`)]),
+    ...(notExercised === 0 ? [] : [style.dim(`${notExercised} of ${invariants.length} did not apply to this run`)]),
   ]
   return [
     labelled('invariants', parts.join(', '), style),
@@ -68,54 +68,14 @@ export function conditionLines(
   ]
 }
 
-/** `pass  all invariants held, all expectations met` */
-export function verdictLines(report: RunReport, style: TextStyle): readonly string[] {
-  const { verdict } = report.evaluation
-  const paint = verdict === 'pass' ? style.green : verdict === 'inconclusive' ? style.yellow : style.red
-  const indent = verdict.length + 2
-  return wrapText(verdictReason(report), textWidth(style, indent)).map((line, at) =>
-    at === 0 ? `${style.bold(paint(verdict))}  ${line}` : ' '.repeat(indent) + line,
-  )
-}
-
-/** A pass must not hide the jobs that failed or got stale data, in the run or in the user's audit log. */
-function describeUnchecked({ scenario, run, evaluation }: RunReport): string {
-  const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
-  const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
-  const counts = run.measurements.counts()
-  const { jobs, failed_jobs: failed, old_value_jobs: old, missed_hand_over_jobs: missed, wrong_jobs: wrong } = counts
-  const logged = scenario.clients.reduce(
-    (sum, { observed }) => sum + (observed === undefined ? 0 : observed.oldReads + observed.missingReads),
-    0,
-  )
-  return [
-    failed === 0 ? '' : `; but ${failed} of ${count(jobs, 'job')} failed`,
-    old === 0 ? '' : `; ${count(old, 'job')} read an old value`,
-    missed === 0 ? '' : `; ${count(missed, 'job')} missed a hand-over`,
-    logged === 0 || wrong > 0 ? '' : `; but the audit log has ${count(logged, 'old or missing read')}: run compare`,
-    isLivenessUnknown
-      ? '; but liveness was not checked, which needs a running majority and a write after the kill'
-      : '',
-  ].join('')
-}
-
+/** Gives the reason for a verdict in the words that the JSON of `run --against` has. */
 export function verdictReason(report: RunReport): string {
   const { run, evaluation } = report
   const { verdict, invariants, thresholds, mustHappen } = evaluation
   const counts = run.measurements.counts()
   switch (verdict) {
     case 'pass':
-      if (mustHappen.length + thresholds.length === 0 && !run.steps.some((step) => step.verdict === 'pass'))
-        return `all invariants held${describeUnchecked(report)}. To check more: expect: {thresholds: {wrong_jobs: [count==0]}}`
-      return (
-        [
-          ...(invariants.length === 0 ? [] : ['all invariants held']),
-          // A wrong response under load is counted. Only thresholds and conditions on the count can fail the run.
-          counts.unexpected === 0
-            ? 'all expectations met'
-            : `no step or threshold was missed; ${counts.unexpected} client operations had an unexpected result`,
-        ].join(', ') + describeUnchecked(report)
-      )
+      return 'all expectations were met'
     case 'fail': {
       const steps = run.steps.filter((step) => step.verdict === 'fail').length
       const violated = invariants.filter((invariant) => invariant.verdict === 'violated').length

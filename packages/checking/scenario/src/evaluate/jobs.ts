@@ -24,6 +24,8 @@ export interface FinishedJob {
   readonly operations: readonly number[]
   /** The first of them that has caused the outcome. A job that went right has none. */
   readonly wrongOperation?: number | undefined
+  /** Why that operation failed, if its response does not show it: an `expect` was missed, or a value to save. */
+  readonly failure?: string | undefined
 }
 
 /** What a running job has done so far. */
@@ -38,6 +40,7 @@ export class JobRecord {
   #handedOver: readonly Exchange[] = []
   #outcome: JobOutcome = 'right'
   #wrongOperation: number | undefined
+  #failure: string | undefined
   /** The reads that lacked a write which the job depends on, even where the value happened to be the same. */
   missedWrites = 0
   /** The wait for a hand-over is not part of the job's time. */
@@ -76,6 +79,11 @@ export class JobRecord {
     return [...this.#handedOver, ...this.#written]
   }
 
+  /** Keeps the explanation of the job's first failure. It must be called before that operation is recorded. */
+  explainFailure(text: string): void {
+    if (this.#outcome !== 'failed') this.#failure = text
+  }
+
   failed(): void {
     this.#worsen('failed')
   }
@@ -89,6 +97,7 @@ export class JobRecord {
       ended: now,
       operations: this.#operations,
       wrongOperation: this.#wrongOperation,
+      failure: this.#failure,
     }
   }
 

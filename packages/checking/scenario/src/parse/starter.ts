@@ -1,5 +1,5 @@
 /**
- * The scenario that `fourtwelve init` writes: a new token on a lagging standby, with a comment on every key.
+ * The scenario that `fourtwelve init --full` writes: a new token on a lagging standby, with a comment on every key.
  * The blocks that are commented out are valid too.
  */
 

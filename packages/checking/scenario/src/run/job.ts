@@ -82,7 +82,10 @@ export function runJob(
       (result) => {
         const missing = result.last?.kind === 'reply' ? saveFrom(template, result.last.value.reply, saved) : []
         const expected = expect === null ? null : expectationFor(cluster.runtime, expect)
-        const isSuccess = isExpected(expected, result) && missing.length === 0
+        const isAsExpected = isExpected(expected, result)
+        const isSuccess = isAsExpected && missing.length === 0
+        if (!isAsExpected && expected !== null) job.explainFailure(checkReply(expected, result).join('; '))
+        if (isAsExpected && !isSuccess) job.explainFailure(`the response has no ${missing.join(', ')} to save`)
         measurements.operation(load.name, result, isSuccess)
         job.operation(request, result, isSuccess, submitsHanded(template))
         handOver(template, isSuccess)

@@ -42,7 +42,8 @@ function describeIssue(issue: z.core.$ZodIssue): string {
     case 'invalid_value':
       if (issue.input === undefined) return 'missing'
       if (suggestionOf(issue) !== null) return `unknown value ${describeValue(issue.input)}`
-      return `must be ${issue.values.length === 1 ? '' : 'one of '}${issue.values.map(String).join(', ')}, not ${describeValue(issue.input)}${issue.path.at(-1) === 'mitigation' ? OTHER_MITIGATIONS : ''}`
+      if (issue.path.at(-1) === 'mitigation') return `${describeValue(issue.input)} ${OTHER_MITIGATIONS}`
+      return `must be ${issue.values.length === 1 ? '' : 'one of '}${issue.values.map(String).join(', ')}, not ${describeValue(issue.input)}`
     case 'too_big':
       return `must be at most ${describeLimit(issue.origin, issue.maximum)}, not ${measure(issue.input)}`
     case 'too_small':
@@ -70,7 +71,7 @@ function suggestionOf(issue: z.core.$ZodIssue): string | null {
 
 /** `compare` also recommends changes that are not a client's. */
 const OTHER_MITIGATIONS =
-  '. A load balancer goes into `routing`, such as active-only, and settings of Vault into `server`'
+  "is no client's mitigation, such as none or go: see run --help. Try any other with run --mitigation NAME, or write a load balancer into `routing` and settings of Vault into `server`"
 
 /** `version: 1.18` is a number in YAML. */
 const quotes = (issue: z.core.$ZodIssueInvalidType): string =>

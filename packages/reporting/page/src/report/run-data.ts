@@ -12,7 +12,7 @@ export interface RunData {
   readonly answer: string | null
   readonly seed: number
   /** Null for a run of a comparison, which checks nothing. */
-  readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed' | null
+  readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   /** Why, in words. */
   readonly reason: string
   /** To run it again. Null for a live run, which cannot be repeated. */

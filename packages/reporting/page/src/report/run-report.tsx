@@ -30,7 +30,7 @@ const PHONE_WIDTH = 620
 /** More would not fit the page. */
 const JOBS_MAX = 200
 
-const VERDICTS = { pass: 'ok', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
+const VERDICTS = { pass: 'ok', unchecked: 'old', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
 
 interface RunReportProps {
   readonly state: RunState
@@ -66,7 +66,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
           <RunSentence state={state} />
           {question === null ? null : (
             <p class="explanation">
-              {question} {answer}
+              {question} {answer !== null && state.isAsItRan.value ? `The file says: ${answer}` : null}
             </p>
           )}
           {isJob && !jobs.some(isWrong) && recording.staleReads !== undefined ? (

@@ -1,8 +1,31 @@
 /** Prints the result of a real cluster beside that of the simulation, as text and as JUnit cases. */
 
-import { formatCondition, type JunitSuite, type RunReport } from '@fourtwelve/report'
-import { count, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
-import { joinErrors, type CountName, type StepResult, type Verdict } from '@fourtwelve/scenario'
+import {
+  CHECK_ALL_JOBS,
+  cutLines,
+  describeUnchecked,
+  fitItems,
+  fitScreen,
+  formatCondition,
+  isCountedBy,
+  judgeRun,
+  listWrongJobs,
+  type Case,
+  type JunitSuite,
+  type ReadCount,
+  type RunReport,
+} from '@fourtwelve/report'
+import {
+  count,
+  formatScreen,
+  formatVerdict,
+  textWidth,
+  wrapText,
+  type Section,
+  type Status,
+  type TextStyle,
+} from '@fourtwelve/text'
+import { joinErrors, type CountName, type Scenario, type StepResult, type Verdict } from '@fourtwelve/scenario'
 import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { explainVerdict, type AgainstResult, type RealRun, type RealStep } from './against-result.ts'
 
@@ -12,32 +35,71 @@ const BESIDE = [left('real'), left('simulated')]
 
 type Cell = Row['cells'][number]
 
-export function writeResultText(result: AgainstResult, simulated: RunReport, style: TextStyle): string {
-  const { real, scenario, mitigation, remains } = result
-  const { question } = simulated.scenario
-  const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
-  const sections = [
-    [
-      ...writeVerdict(result.verdict, `on ${result.server.name}: ${result.reason}`, style),
-      ...writeVerdict(simulated.evaluation.verdict, `in the simulation: ${explainVerdict(simulated)}`, style),
-      ...(result.caveat === null ? [] : wrap(result.caveat).map(style.yellow)),
-    ],
-    [
-      style.bold(mitigation === null ? scenario : `${scenario}, with ${mitigation}`),
-      ...(question === null ? [] : wrap(question)),
-    ],
-    ...(real === null ? [] : [writeSteps, writeClients, writeConditions].map((write) => write(real, simulated, style))),
-    result.notes.flatMap(wrap),
-    remains.length === 0 ? wrap(`All that the run created is removed (${result.prefix}).`).map(style.dim) : [],
-  ]
-  return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')}\n`
+const STATUSES: Readonly<Record<Verdict, Status>> = {
+  pass: 'pass',
+  fail: 'fail',
+  'threshold-missed': 'fail',
+  inconclusive: 'unknown',
 }
 
-function writeVerdict(verdict: Verdict, text: string, style: TextStyle): readonly string[] {
-  const paint = verdict === 'pass' ? style.green : verdict === 'inconclusive' ? style.yellow : style.red
-  const words = verdict === 'threshold-missed' ? 'missed a threshold' : verdict
-  const [first = '', ...rest] = wrapText(`${words} ${text}`, textWidth(style, 2))
-  return [style.bold(paint(words)) + first.slice(words.length), ...rest.map((line) => `  ${line}`)]
+export function writeResultText(
+  result: AgainstResult,
+  simulated: RunReport,
+  style: TextStyle,
+  isVerbose: boolean = false,
+): string {
+  const { real, scenario, mitigation, remains } = result
+  const { question } = simulated.scenario
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
+  const unchecked = result.verdict === 'pass' ? findUncheckedJobs(result, simulated.scenario) : null
+  const predicted = judgeRun(simulated)
+  const screen = {
+    subject: [
+      style.bold(mitigation === null ? scenario : `${scenario}, with ${mitigation}`),
+      ...(question !== null && isVerbose ? wrap(question) : []),
+    ],
+    warnings: result.caveat === null ? [] : [result.caveat],
+    hints: unchecked === null ? [] : [`to fail on this: --strict, or ${CHECK_ALL_JOBS}`],
+    verdict: [
+      ...wrap(`In the simulation: ${predicted.status === 'unchecked' ? predicted.text : explainVerdict(simulated)}`),
+      ...formatVerdict(
+        unchecked === null ? STATUSES[result.verdict] : 'unchecked',
+        `${result.verdict === 'inconclusive' ? 'Inconclusive on' : 'On'} ${result.server.name}: ${unchecked ?? result.reason}`,
+        style,
+      ),
+    ],
+  }
+  const removed = remains.length === 0 ? wrap(`All that the run created is removed (${result.prefix}).`) : []
+  const notes = [...result.notes.flatMap(wrap), ...removed.map(style.dim)]
+  if (real === null) return formatScreen({ ...screen, results: [notes] }, style)
+  const steps = (shown: readonly RealStep[]): Section => writeSteps(shown, simulated, style)
+  const [clients, conditions] = [writeClients(real, simulated, style), writeConditions(real, simulated, style)]
+  if (isVerbose) return formatScreen({ ...screen, results: [steps(real.steps), clients, conditions, notes] }, style)
+  const focus = real.steps.findIndex(({ verdict }) => verdict === 'fail')
+  const results = [
+    {
+      rank: focus < 0 ? 3 : 1,
+      format: (room: number) => fitItems(real.steps, { focus, room, noun: 'step' }, steps, style),
+    },
+    { rank: 2, format: (room: number) => cutLines(clients, room, style) },
+    { rank: 4, format: (room: number) => cutLines(conditions, room, style) },
+    // The notes say what the run does not prove, so they are never cut.
+    { rank: 0, format: () => notes },
+  ]
+  return fitScreen({ ...screen, results }, style)
+}
+
+/** Describes the jobs that went wrong on the real cluster although the file does not check them, or returns null. */
+export function findUncheckedJobs({ real }: AgainstResult, scenario: Scenario): string | null {
+  if (real === null) return null
+  const read: ReadCount = (name, client) => {
+    const own: Readonly<Partial<Record<CountName, number>>> = real.clients.find((one) => one.name === client) ?? {}
+    // The result has only the counts of jobs for each client, so the others are those of all clients.
+    return own[name] ?? real.counters[name] ?? 0
+  }
+  const conditions = [...real.thresholds, ...real.must_happen]
+  const groups = listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
+  return groups.length === 0 ? null : describeUnchecked(groups, scenario, read)
 }
 
 const mark = (text: string, holds: boolean | null, { green, red }: TextStyle): Cell =>
@@ -56,9 +118,9 @@ function markStep(
   return mark(text, verdict === 'pass' || verdict === 'fail' ? verdict === 'pass' : null, style)
 }
 
-function writeSteps({ steps }: RealRun, { run }: RunReport, style: TextStyle): readonly string[] {
-  const rows = steps.map((step, at): Row => {
-    const { verdict = 'done', reply = null, failures = [] } = run.steps[at] ?? {}
+function writeSteps(steps: readonly RealStep[], { run }: RunReport, style: TextStyle): readonly string[] {
+  const rows = steps.map((step): Row => {
+    const { verdict = 'done', reply = null, failures = [] } = run.steps[step.step - 1] ?? {}
     const errors = step.failures.length > 0 || step.errors.length === 0 ? [] : [joinErrors(step.errors)]
     return {
       cells: [
@@ -97,7 +159,7 @@ function writeClients({ clients }: RealRun, { run, scenario }: RunReport, style:
     const waits = scenario.clients.some(({ name, arrival }) => name === client.name && arrival.kind === 'per-hand-over')
     return [
       { cells: [{ text: client.name }, { text: 'failed' }, ...compare('failed_jobs')], below },
-      { cells: [{ text: '' }, { text: 'read an old value' }, ...compare('old_value_jobs')] },
+      { cells: [{ text: '' }, { text: 'read a stale value' }, ...compare('old_value_jobs')] },
       ...(waits
         ? [{ cells: [{ text: '' }, { text: 'missed a hand-over' }, ...compare('missed_hand_over_jobs')] }]
         : []),
@@ -132,7 +194,10 @@ function writeConditions(real: RealRun, { scenario, evaluation }: RunReport, sty
 }
 
 /** The cases are those of the real cluster. */
-export function createSuite({ scenario, server, verdict, reason, real, remains }: AgainstResult): JunitSuite {
+export function createSuite(
+  { scenario, server, verdict, reason, real, remains }: AgainstResult,
+  more: readonly Case[] = [],
+): JunitSuite {
   const check = (name: string, holds: boolean, message: string, ms: number = 0) =>
     ({ name, outcome: holds ? 'passed' : 'failed', seconds: ms / 1000, message }) as const
   const cases = [
@@ -150,6 +215,7 @@ export function createSuite({ scenario, server, verdict, reason, real, remains }
     ...(real?.must_happen ?? []).map(({ text, holds, shown }) =>
       check(`must happen ${text}`, holds, `measured ${shown}`),
     ),
+    ...more,
     check('the run is conclusive', verdict !== 'inconclusive', reason),
     check('all that it created is removed', remains.length === 0, remains.map(({ what }) => what).join('\n')),
   ]

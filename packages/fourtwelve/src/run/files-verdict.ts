@@ -1,0 +1,22 @@
+/** The last line of a run of several files. */
+
+import { count, formatVerdict, type Status, type TextStyle } from '@fourtwelve/text'
+import { EXIT, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
+
+export interface FileEnding {
+  readonly code: ExitCode
+  /** Whether jobs went wrong that the file does not check, and nothing else did. */
+  readonly isUnchecked?: boolean
+}
+
+/** Returns a line such as `FAIL  3 files: 1 passed, 1 failed, 1 unchecked`, with its newline. */
+export function formatFilesVerdict(endings: readonly FileEnding[], time: string, style: TextStyle): string {
+  const codes = endings.flatMap(({ code, isUnchecked }) => (isUnchecked === true ? [] : [code]))
+  const unchecked = endings.length - codes.length
+  const worst = worstExitCode(codes)
+  const passed: Status = unchecked > 0 ? 'unchecked' : 'pass'
+  const status = worst === EXIT.pass ? passed : worst === EXIT.inconclusive ? 'unknown' : 'fail'
+  const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} with unchecked jobs that went wrong`]
+  const text = `${count(endings.length, 'file')}${time}: ${parts.filter((part) => part !== '').join(', ')}`
+  return `${formatVerdict(status, text, style).join('\n')}\n`
+}

@@ -1,0 +1,26 @@
+/** Reads `run --mitigation`, which takes the names that `compare` prints. */
+
+import { MITIGATION_NAMES, listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
+import { closestMatch, type Scenario } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/text'
+
+/** Throws UserError. */
+export function readMitigation(name: string): Mitigation {
+  const parsed = parseMitigation(name)
+  if (!('error' in parsed)) return parsed
+  const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
+  throw new UserError(
+    `--mitigation: ${parsed.error}${match === null ? ': see compare --list' : ` (did you mean "${match}"?)`}`,
+  )
+}
+
+/** Returns the scenario with the mitigation, and throws UserError if that would leave a part of it unused. */
+export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scenario {
+  const needsClients = listParts(mitigation).some((part) => part !== 'servers')
+  const changed =
+    needsClients && scenario.clients.length === 0
+      ? { reason: 'it changes the jobs of `clients`, and the file has only steps' }
+      : tryMitigation(mitigation, scenario)
+  if ('reason' in changed) throw new UserError(`--mitigation ${mitigation.name} does not apply: ${changed.reason}`)
+  return changed
+}

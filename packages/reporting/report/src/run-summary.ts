@@ -1,0 +1,90 @@
+/** The short form of what a run was and what its clients saw. `--verbose` prints the whole tables instead. */
+
+import { dialectOf, formatDuration } from '@fourtwelve/protocol'
+import { describeLag } from '@fourtwelve/runtime-contract'
+import type { CountName } from '@fourtwelve/scenario'
+import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
+import { textTable, type Column } from '@fourtwelve/text/table'
+import { formatLatency } from './clients-table.ts'
+import { describeFaultEffects } from './fault-summary.ts'
+import { fitItems } from './fit-screen.ts'
+import type { RunReport } from './run-report.ts'
+import { createCountReader } from './unchecked-jobs.ts'
+
+/** Returns a text such as `lag 5s, 2 standbys, 10s simulated, seed 1`. */
+export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
+  const { lag, topology, server, duration, clients } = scenario
+  const standbys = topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
+  const links = lag.links.map((row) => `${describeLag(row.lag)} on ${row.link}`)
+  const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
+  return [
+    ...(mitigation === undefined ? [] : [`with ${mitigation}`]),
+    ...(dialectOf(server).name === 'vault' ? [] : [dialectOf(server).product]),
+    `lag ${describeLag(lag.default)}${others}`,
+    `${count(standbys, 'standby')}${topology.length > 1 ? ` in ${topology.length} clusters` : ''}`,
+    `${duration === null || clients.length === 0 ? '' : `${formatDuration(duration)} `}${runtime === 'live' ? 'live' : 'simulated'}`,
+    `seed ${seed}`,
+  ].join(', ')
+}
+
+/** Formats the jobs of the clients and the effects of faults in at most `room` lines. */
+export function summarizeClients(report: RunReport, room: number, style: TextStyle): Section {
+  const { clients } = report.scenario
+  const faults = clients.length === 0 ? [] : describeFaultEffects(report)
+  const faultRows = faults.length === 0 ? [] : [['faults', faults.join('; ')] as const]
+  const [only] = clients
+  if (only === undefined) return []
+  if (clients.length === 1)
+    return formatLabeled([...describeClient(report, only.name, only.mitigation), ...faultRows], style).slice(0, room)
+  const read = createCountReader(report)
+  const focus = clients.findIndex(({ name }) => read('wrong_jobs', name) > 0)
+  const format = (shown: typeof clients): Section => [
+    ...formatClients(report, shown, style),
+    ...formatLabeled(faultRows, style),
+  ]
+  return fitItems(clients, { focus, room, noun: 'client' }, format, style)
+}
+
+const figure = (number: number): string => number.toLocaleString('en-US')
+
+const formatPercentile = ({ run }: RunReport, client: string, percent: number): string =>
+  formatLatency(run.measurements.value({ name: 'latency', client }, { kind: 'percentile', percent }))
+
+function describeClient(report: RunReport, client: string, preset: string): readonly (readonly [string, string])[] {
+  const read = (name: CountName): number => createCountReader(report)(name, client)
+  const { status } = dialectOf(report.scenario.server).behind
+  const stale = read('old_value_jobs') + read('missed_hand_over_jobs')
+  return [
+    ['client', `${client} (mitigation: ${preset})`],
+    ['jobs', `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed, ${figure(stale)} read a stale value`],
+    [
+      'requests',
+      `${figure(read('http_412'))} of ${figure(read('requests'))} got ${status}, ${figure(read('retries'))} retried, ${figure(read('forwarded'))} forwarded; p50 ${formatPercentile(report, client, 50)}, p99 ${formatPercentile(report, client, 99)}`,
+    ],
+  ]
+}
+
+function formatClients(report: RunReport, clients: RunReport['scenario']['clients'], style: TextStyle): Section {
+  const read = createCountReader(report)
+  const columns: readonly Column[] = [
+    { title: 'client', align: 'left' },
+    { title: 'mitigation', align: 'left', importance: 3 },
+    { title: 'jobs', align: 'right' },
+    { title: 'failed', align: 'right' },
+    { title: 'stale', align: 'right' },
+    { title: `got ${dialectOf(report.scenario.server).behind.status}`, align: 'right', importance: 2 },
+    { title: 'p99', align: 'right', importance: 1 },
+  ]
+  const rows = clients.map(({ name, mitigation }) => ({
+    cells: [
+      name,
+      mitigation,
+      figure(read('jobs', name)),
+      figure(read('failed_jobs', name)),
+      figure(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
+      `${figure(read('http_412', name))} of ${figure(read('requests', name))}`,
+      formatPercentile(report, name, 99),
+    ].map((text) => ({ text })),
+  }))
+  return textTable(columns, rows, { style: { ...style, columns: style.columns - 2 } }).map((line) => `  ${line}`)
+}

@@ -1,0 +1,104 @@
+/** Says in sentences how a run has ended, and what its reader must know before relying on that. */
+
+import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
+import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
+import type { RunReport } from './run-report.ts'
+import {
+  createCountReader,
+  describeJobGroups,
+  describeUnchecked,
+  isCountedBy,
+  listUncheckedJobs,
+  listWrongJobs,
+  type JobGroup,
+} from './unchecked-jobs.ts'
+import { formatCondition, verdictReason } from './verdict-text.ts'
+
+export interface RunVerdict {
+  readonly status: Status
+  readonly text: string
+  /** The jobs that the verdict is about. A run that passes has none. */
+  readonly jobs: readonly JobGroup[]
+}
+
+/** A verdict names this many missed thresholds or violated invariants, and counts the others. */
+const NAMED_MAX = 2
+
+const nameSome = (names: readonly string[]): string =>
+  joinWords([...names.slice(0, NAMED_MAX), ...(names.length > NAMED_MAX ? [`${names.length - NAMED_MAX} more`] : [])])
+
+export function judgeRun(report: RunReport): RunVerdict {
+  const { scenario, run, evaluation } = report
+  const read = createCountReader(report)
+  const wrong = listWrongJobs(scenario, read)
+  switch (evaluation.verdict) {
+    case 'pass': {
+      const jobs = listUncheckedJobs(report)
+      if (jobs.length > 0) return { status: 'unchecked', text: describeUnchecked(jobs, scenario, read), jobs }
+      return { status: 'pass', text: describePass(report, wrong), jobs }
+    }
+    case 'threshold-missed': {
+      const missed = evaluation.thresholds.filter(({ holds }) => !holds)
+      const jobs = wrong.filter((group) => isCountedBy(missed, group, scenario, read))
+      const expected = `The file expects ${describeMissed(report, missed)}.`
+      const text = jobs.length === 0 ? expected : `${describeJobGroups(jobs, scenario, read)}. ${expected}`
+      return { status: 'fail', text, jobs: jobs.length === 0 ? wrong : jobs }
+    }
+    case 'fail': {
+      const failed = run.steps.filter(({ verdict }) => verdict === 'fail').length
+      const violated = evaluation.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : []))
+      const sentences = [
+        ...(failed === 0 ? [] : [`${countOutOf(failed, run.steps.length, 'step')} failed.`]),
+        ...(violated.length === 0 ? [] : [`The cluster violated ${nameSome(violated)}.`]),
+      ]
+      return { status: 'fail', text: sentences.join(' '), jobs: wrong }
+    }
+    case 'inconclusive': {
+      const missed = evaluation.mustHappen.filter(({ holds }) => !holds)
+      const isMissed = missed.length > 0 && run.measurements.unsupported().length === 0
+      const reason = isMissed ? `${describeMissed(report, missed)} must happen, but did not` : verdictReason(report)
+      return { status: 'unknown', text: `The run is inconclusive: ${reason}`, jobs: wrong }
+    }
+  }
+}
+
+const describeMissed = ({ scenario }: RunReport, missed: readonly ConditionResult[]): string =>
+  nameSome(missed.map((condition) => `${condition.text} (got ${formatCondition(scenario, condition)})`))
+
+/** Counts the steps with an `expect`, the thresholds and the must-happen conditions of a run that passed. */
+export const countExpectations = ({ run, evaluation }: RunReport): number =>
+  run.steps.filter(({ verdict }) => verdict === 'pass').length +
+  evaluation.thresholds.length +
+  evaluation.mustHappen.length
+
+function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
+  const { jobs } = report.run.measurements.counts()
+  const expectations = countExpectations(report)
+  const met =
+    expectations === 0
+      ? 'No invariant was violated.'
+      : `${countOutOf(expectations, expectations, 'expectation')} met, no invariant violated.`
+  if (wrong.length > 0)
+    return `${describeJobGroups(wrong, report.scenario, createCountReader(report))}, which the file allows. ${met}`
+  return jobs === 0 ? met : `${countOutOf(jobs, jobs, 'job')} succeeded. ${met}`
+}
+
+export function listRunWarnings({ scenario, run, evaluation }: RunReport): readonly string[] {
+  const notes = evaluation.invariants.flatMap((invariant) => invariant.notes ?? [])
+  if (evaluation.verdict !== 'pass') return notes
+  const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
+  const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
+  const logged = scenario.clients.reduce(
+    (sum, { observed }) => sum + (observed === undefined ? 0 : observed.oldReads + observed.missingReads),
+    0,
+  )
+  return [
+    ...notes,
+    ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
+      ? [`No job went wrong here, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
+      : []),
+    ...(isLivenessUnknown
+      ? ['The liveness was not checked, which needs a running majority and a write after the kill.']
+      : []),
+  ]
+}

@@ -1,0 +1,103 @@
+/** Finds the jobs that failed or read a stale value although no threshold or must-happen condition counts them. */
+
+import type { CountName, JobOutcome, MetricName, Scenario } from '@fourtwelve/scenario'
+import { countOutOf, joinWords } from '@fourtwelve/text'
+import type { RunReport } from './run-report.ts'
+
+export type WrongOutcome = Exclude<JobOutcome, 'right'>
+
+export interface JobGroup {
+  readonly client: string
+  readonly outcome: WrongOutcome
+  readonly jobs: number
+}
+
+/** Returns a client's count of a metric. */
+export type ReadCount = (name: CountName, client: string) => number
+
+interface OutcomeFacts {
+  readonly outcome: WrongOutcome
+  readonly metric: CountName
+  /** These metrics count such jobs too, if they are at least as high as `metric`. */
+  readonly alsoIn: readonly CountName[]
+  readonly verb: string
+}
+
+export const WRONG_OUTCOMES: readonly OutcomeFacts[] = [
+  { outcome: 'failed', metric: 'failed_jobs', alsoIn: ['wrong_jobs', 'unexpected', 'failed_412'], verb: 'failed' },
+  { outcome: 'old-value', metric: 'old_value_jobs', alsoIn: ['wrong_jobs', 'stale_reads'], verb: 'read a stale value' },
+  {
+    outcome: 'missed-hand-over',
+    metric: 'missed_hand_over_jobs',
+    alsoIn: ['wrong_jobs', 'stale_reads'],
+    verb: "missed another job's write",
+  },
+]
+
+export const createCountReader =
+  ({ run }: Pick<RunReport, 'run'>): ReadCount =>
+  (name, client) =>
+    run.measurements.value({ name, client }, { kind: 'count' })
+
+export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly JobGroup[] =>
+  clients.flatMap(({ name: client }) =>
+    WRONG_OUTCOMES.map(({ outcome, metric }) => ({ client, outcome, jobs: read(metric, client) })).filter(
+      ({ jobs }) => jobs > 0,
+    ),
+  )
+
+/** Returns whether one of the conditions, which are given by their text, counts all jobs of the group. */
+export function isCountedBy(
+  conditions: readonly { readonly text: string }[],
+  { client, outcome, jobs }: JobGroup,
+  { expect }: Scenario,
+  read: ReadCount,
+): boolean {
+  const counting: readonly MetricName[] = WRONG_OUTCOMES.filter((facts) => facts.outcome === outcome)
+    .flatMap(({ metric, alsoIn }) => [metric, ...alsoIn])
+    .filter((name) => read(name, client) >= jobs)
+  return [...expect.thresholds, ...(expect.liveThresholds ?? []), ...expect.mustHappen].some(
+    ({ text, metric }) =>
+      conditions.some((condition) => condition.text === text) &&
+      (metric.client ?? client) === client &&
+      counting.includes(metric.name),
+  )
+}
+
+export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
+  const { scenario, evaluation } = report
+  const read = createCountReader(report)
+  const conditions = [...evaluation.thresholds, ...evaluation.mustHappen]
+  return listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
+}
+
+/** Returns whether the run meets all expectations of its file, but only because the file does not check its jobs. */
+export const isUnchecked = (report: RunReport): boolean =>
+  report.evaluation.verdict === 'pass' && listUncheckedJobs(report).length > 0
+
+/** Returns a text such as `2 of 20 jobs failed and 1 read a stale value`. It names the clients if it is not about all. */
+export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
+  const names = [...new Set(groups.map(({ client }) => client))]
+  const total = names.reduce((sum, name) => sum + read('jobs', name), 0)
+  const whose =
+    names.length === clients.length
+      ? ''
+      : ` of ${names.length > NAMES_MAX ? `${names.length} clients` : joinWords(names)}`
+  const sums = WRONG_OUTCOMES.map(({ outcome, verb }) => ({
+    verb,
+    jobs: groups.reduce((sum, group) => sum + (group.outcome === outcome ? group.jobs : 0), 0),
+  })).filter(({ jobs }) => jobs > 0)
+  return joinWords(
+    sums.map(({ jobs, verb }, at) =>
+      at === 0 ? `${countOutOf(jobs, total, 'job')}${whose} ${verb}` : `${jobs.toLocaleString('en-US')} ${verb}`,
+    ),
+  )
+}
+
+const NAMES_MAX = 3
+
+export const describeUnchecked = (groups: readonly JobGroup[], scenario: Scenario, read: ReadCount): string =>
+  `${describeJobGroups(groups, scenario, read)}, and the file does not check that.`
+
+/** The expectation with which a file checks all of its jobs. */
+export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'

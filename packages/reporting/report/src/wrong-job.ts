@@ -1,0 +1,121 @@
+/** Keeps the requests of the first jobs that went wrong in a run, and prints those of one job. */
+
+import { MICROS_PER_SECOND, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import { joinErrors, type FinishedJob } from '@fourtwelve/scenario'
+import type { Section, TextStyle } from '@fourtwelve/text'
+import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
+import { fitItems } from './fit-screen.ts'
+import { WRONG_OUTCOMES } from './unchecked-jobs.ts'
+
+interface Attempt {
+  readonly call: CallRecord
+  reply: ReplyRecord | null
+}
+
+export interface WrongJob {
+  readonly job: FinishedJob
+  /** The attempts of each request of the job. */
+  readonly requests: readonly (readonly Attempt[])[]
+}
+
+export interface WrongJobCollector {
+  readonly observe: (record: HistoryRecord) => void
+  readonly onJob: (job: FinishedJob) => void
+  /** Returns the first job of each client and outcome, in the order in which they began. */
+  readonly list: () => readonly WrongJob[]
+}
+
+/** A live run reports all jobs before its history, and a simulation reports each job after its records. */
+export function collectWrongJobs(): WrongJobCollector {
+  const byOperation = new Map<number, Attempt[]>()
+  const open = new Map<number, Attempt>()
+  const first = new Map<string, FinishedJob>()
+  const forget = (job: FinishedJob | undefined): void => {
+    for (const operation of job?.operations ?? []) byOperation.delete(operation)
+  }
+  return {
+    observe(record) {
+      if (record.kind === 'call') {
+        const attempt: Attempt = { call: record, reply: null }
+        const attempts = byOperation.get(record.op) ?? []
+        attempts.push(attempt)
+        byOperation.set(record.op, attempts)
+        open.set(record.id, attempt)
+      } else if (record.kind === 'reply') {
+        const attempt = open.get(record.id)
+        if (attempt !== undefined) attempt.reply = record
+        open.delete(record.id)
+      }
+    },
+    onJob(job) {
+      if (job.outcome === 'right') return forget(job)
+      const key = `${job.outcome} ${job.client}`
+      const earlier = first.get(key)
+      if (earlier !== undefined && earlier.began <= job.began) return forget(job)
+      forget(earlier)
+      first.set(key, job)
+    },
+    list: () =>
+      [...first.values()]
+        .toSorted((a, b) => a.began - b.began)
+        .map((job) => ({ job, requests: job.operations.map((operation) => byOperation.get(operation) ?? []) })),
+  }
+}
+
+const COLUMNS: readonly Column[] = (['left', 'right', 'left', 'left', 'left'] as const).map((align) => ({
+  title: '',
+  align,
+}))
+const REQUEST_COLUMN = 3
+/** Of a request with more attempts than this, a short table shows only the first and the last. */
+const ATTEMPTS_SHOWN_MAX = 3
+
+/** Formats the requests of a job in at most `room` lines. */
+export function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
+  const focus = job.operations.indexOf(job.wrongOperation ?? -1)
+  const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job.outcome)?.verb ?? job.outcome
+  const lines = requests.map((attempts, at) => {
+    const isShort = Number.isFinite(room) && attempts.length > ATTEMPTS_SHOWN_MAX
+    const shown = isShort ? attempts.filter((_, nth) => nth === 0 || nth === attempts.length - 1) : attempts
+    return shown.map((attempt, nth) => ({ ...attempt, harmed: at === focus && nth === shown.length - 1 ? job : null }))
+  })
+  const format = (shown: readonly (readonly ShownAttempt[])[]): Section => {
+    const createRows = (isNarrow: boolean): readonly Row[] =>
+      shown.flatMap((attempts) => attempts.map((one, nth) => createRow(one, attempts[nth - 1], isNarrow, style)))
+    const rows = createRows(!fits(COLUMNS, createRows(false), style))
+    const [, ...table] = textTable(COLUMNS, rows, { style, indentAt: REQUEST_COLUMN })
+    return [`The first job of ${job.client} that ${verb}:`, ...table]
+  }
+  return fitItems(lines, { focus, room, noun: 'request' }, format, style)
+}
+
+interface ShownAttempt extends Attempt {
+  /** The job, if this attempt has decided its outcome. */
+  readonly harmed: FinishedJob | null
+}
+
+const describeResponse = ({ call, reply, harmed }: ShownAttempt): string =>
+  harmed !== null && harmed.outcome !== 'failed'
+    ? `stale: ${reply?.servedBy ?? call.node} did not have the write yet`
+    : joinErrors(reply?.errors ?? [])
+
+/** In a narrow table, an error is below its row, and is not repeated for the next attempt. */
+function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNarrow: boolean, style: TextStyle): Row {
+  const { call, reply, harmed } = attempt
+  const status = reply === null || reply.status === 0 ? 'no response' : String(reply.status)
+  const detail = describeResponse(attempt)
+  const isRepeated = before !== undefined && detail === describeResponse(before)
+  const paint = harmed === null ? {} : { paint: style.red }
+  return {
+    cells: [
+      { text: harmed === null ? ' ' : '✗', ...paint },
+      { text: `${(call.t / MICROS_PER_SECOND).toFixed(3)}s`, paint: style.dim },
+      { text: call.node },
+      { text: before === undefined ? `${call.method} ${call.path}` : `  attempt ${call.attempt}` },
+      { text: isNarrow ? status : `${status} ${detail}`.trimEnd(), ...paint },
+    ],
+    below: [isNarrow && !isRepeated ? detail : '', harmed?.failure ?? '']
+      .filter((text) => text !== '')
+      .map((text) => ({ text, ...paint })),
+  }
+}
