@@ -32,18 +32,18 @@ const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? 
 
 describe('fourtwelve run', () => {
   it.each([
-    ['a.yaml', 0, 'pass'],
-    ['fails.yaml', 1, 'fail'],
-    ['silent.yaml', 2, 'inconclusive'],
-    ['no-expectations.yaml', 2, 'inconclusive'],
-    ['only-clients.yaml', 0, 'pass'],
-    ['slow.yaml', 3, 'threshold-missed'],
+    ['a.yaml', 0, 'PASS'],
+    ['fails.yaml', 1, 'FAIL'],
+    ['silent.yaml', 2, 'UNKNOWN'],
+    ['no-expectations.yaml', 2, 'UNKNOWN'],
+    ['only-clients.yaml', 0, 'UNCHECKED'],
+    ['slow.yaml', 3, 'FAIL'],
   ])('%s exits with %i and prints %s', async (file, code, verdict) => {
     const ended = await run(file)
     expect(ended.code).toBe(code)
     expect(ended.out).toMatch(new RegExp(`^${verdict}  `, 'm'))
     expect(ended.err).toBe('')
-    if (code !== 0) expect(lastLine(ended.out)).toBe(`npx fourtwelve run ${file} --seed 42`)
+    if (code !== 0) expect(ended.out).toContain(`hint: repeat it: npx fourtwelve run ${file} --seed 42\n`)
   })
 
   it('suggests n1 for node: 1', async () => {
@@ -56,7 +56,7 @@ describe('fourtwelve run', () => {
     const { code, out } = await run('ldap.yaml')
     expect(code).toBe(2)
     expect(out).toMatch(/^\? .* 403 .*\n +not simulated: auth\/ldap \(available: /m)
-    expect(out).toMatch(/^inconclusive {2}not simulated: auth\/ldap, sys\/pprof$/m)
+    expect(out).toMatch(/^UNKNOWN {2}The run is inconclusive: not simulated: auth\/ldap, sys\/pprof$/m)
     const json = JSON.parse((await run('ldap.yaml', '--json')).out)
     expect(json).toMatchObject({
       verdict: 'inconclusive',
@@ -66,7 +66,7 @@ describe('fourtwelve run', () => {
   })
 
   it('prints why requests of clients were rejected, and what to change', async () => {
-    const { out } = await run('ldap.yaml')
+    const { out } = await run('ldap.yaml', '--verbose')
     expect(out).toContain(`
 rejected     ci: 404 not simulated: sys/pprof (2 requests)
              ops: 400 forwarding via header X-Vault-Forward disabled in configuration (2 requests)
@@ -121,7 +121,9 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
   it('continues after an invalid file, exits with the worst code and prints a summary', async () => {
     const { code, out } = await run('bad.yaml', 'a.yaml', 'fails.yaml', 'silent.yaml', 'slow.yaml')
     expect(code).toBe(4)
-    expect(lastLine(out)).toBe('1 passed, 1 failed, 1 inconclusive, 1 missed a threshold, 1 invalid in 0.0s')
+    expect(lastLine(out)).toBe(
+      'FAIL  5 files in 0.0s: 1 passed, 1 failed, 1 inconclusive, 1 missed a threshold, 1 invalid',
+    )
     expect(out).toContain('npx fourtwelve run fails.yaml --seed 42\n')
     expect((await run('a.yaml', 'fails.yaml', 'slow.yaml')).code).toBe(1)
     expect((await run('a.yaml', 'silent.yaml', 'slow.yaml')).code).toBe(2)
@@ -134,7 +136,7 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     expect(lines[1]).toBe('? silent  What does a standby return for a token that it has not applied?')
     expect(out).not.toContain('wait until n1 has caught up')
     expect(out).toContain('✗ expected status 200, got 412 (required #15, applied #11)')
-    expect(out).toContain('  fail  1 step failed\n  npx fourtwelve run fails.yaml --seed 42\n')
+    expect(out).toContain('npx fourtwelve run fails.yaml --seed 42\n  FAIL  1 of 4 steps failed.\n')
   })
 
   it('prints the full report of each file with --verbose', async () => {
@@ -201,7 +203,7 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
   it.each(['fake', 'real'])('is deterministic with %s cryptography', async (crypto) => {
     const { code, out } = await run('a.yaml', '--twice', '--set', `crypto=${crypto}`)
     expect(code).toBe(0)
-    expect(out).toMatch(/, identical when repeated\n$/)
+    expect(out).toMatch(/A second run was identical\.\n$/)
   })
 
   it('writes the history as NDJSON', async () => {

@@ -86,8 +86,8 @@ describe('a finding', () => {
     const imported = readFileSync(new URL('../../../test/releases/16d3840/imported.yaml', import.meta.url), 'utf8')
     const { code, out, files } = await fuzz(imported, '--set', 'duration=10s')
     expect(code).toBe(1)
-    expect(out).toMatch(/^fail {2}A lag of 3ms is enough to make a job of deploy /)
-    expect(out).toMatch(/\nnpx fourtwelve run failures\/a-1\.yaml\n$/)
+    expect(out).toMatch(/^FAIL {2}A lag of 3ms is enough to make a job of deploy /m)
+    expect(out).toMatch(/: npx fourtwelve run failures\/a-1\.yaml\n/)
     expect(await run(files.get('failures/a-1.yaml') ?? '')).toBe(3)
   })
 
@@ -153,7 +153,7 @@ describe('the verdict', () => {
     ['No run has sent a request', retrying(''), ['--shard', '2/2']],
   ])('is inconclusive with "%s"', async (words, text, flags) => {
     const { code, out } = await fuzz(text, '--seeds', '1..1', ...flags)
-    expect(out.replaceAll('\n', ' ')).toMatch(new RegExp(`^inconclusive {2}.*${words}`))
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`UNKNOWN .*${words}`))
     expect(code).toBe(2)
   })
 
@@ -178,8 +178,8 @@ describe('the verdict', () => {
 })
 
 it('warns of a pass with the root token', async () => {
-  const { code, err } = await fuzz(writeJobs('').replaceAll(', token: tok', ''), '--seeds', '1..1')
-  expect([code, err]).toEqual([0, expect.stringContaining('ci uses only the root token')])
+  const { code, out } = await fuzz(writeJobs('').replaceAll(', token: tok', ''), '--seeds', '1..1')
+  expect([code, out]).toEqual([0, expect.stringContaining('ci uses only the root token')])
 })
 
 it('warns of a pass if a step replaces the drawn lag', async () => {
@@ -212,7 +212,7 @@ describe('parts', () => {
     const { code, out, files } = await fuzz(passing, ...save)
     expect({ code, files: files.size }).toEqual({ code: 0, files: 1 })
     expect(out).toMatch(
-      /^pass {2}No run broke an invariant or an expectation \(wrong_jobs count==0\)\.\n\nSimulated 2 seeds with \d+ jobs/,
+      /^Simulated 2 seeds with \d+ jobs[^]*\nPASS {2}No run broke an invariant or an expectation \(wrong_jobs count==0\)/,
     )
     expect((await fuzz(text, ...save)).err).toContain('has another result')
   })

@@ -1,4 +1,4 @@
-/** A scenario that expects too little passes, but its verdict must show what went wrong. */
+/** A scenario that expects too little exits with 0, but its verdict must show what went wrong. */
 
 import { expect, test } from 'vitest'
 import { command } from './memory-io.ts'
@@ -14,7 +14,7 @@ const run = async (files) => {
 test('the verdict counts the jobs that failed', async () => {
   expect(await run(writeFile('{ get: secret/data/none }'))).toEqual({
     code: 0,
-    text: expect.stringContaining('pass all invariants held; but 2 of 2 jobs failed.'),
+    text: expect.stringContaining('UNCHECKED 2 of 2 jobs failed, and the file does not check that.'),
   })
 })
 
@@ -22,8 +22,8 @@ test('a missed `expect` of a job is not called met', async () => {
   const { text } = await run(
     writeFile('{ get: sys/mounts, expect: 404 }', 'expect: { thresholds: { http_412: [count==0] } }'),
   )
-  expect(text).toContain('2 client operations had an unexpected result; but 2 of 2 jobs failed')
-  expect(text).not.toContain('all expectations met')
+  expect(text).toContain('expected status 404, got 200')
+  expect(text).not.toContain('PASS')
 })
 
 test("a mitigation of compare that is no client's leads to its key", async () => {
@@ -31,4 +31,19 @@ test("a mitigation of compare that is no client's leads to its key", async () =>
     code: 4,
     text: expect.stringContaining('settings of Vault into `server`'),
   })
+})
+
+test('unchecked jobs show in a list and in JUnit, and fail with --strict', async () => {
+  const files = writeFile('{ get: secret/data/none }')
+  const list = await command(['run', 'a.yaml', 'a.yaml', '--junit', 'j.xml'], { files })
+  expect([list.code, /✓|pass/i.test(list.out)]).toEqual([0, false])
+  expect(list.files.get('j.xml')).toContain('<skipped message="unchecked: 2 of 2 jobs failed')
+  const strict = await command(['run', 'a.yaml', '--strict', '--junit', 'j.xml'], { files })
+  expect([strict.code, strict.files.get('j.xml')]).toEqual([3, expect.stringContaining('<failure message="unchecked')])
+})
+
+test('failed jobs that a threshold allows are a pass, also with --strict', async () => {
+  const files = writeFile('{ get: secret/data/none }', 'expect: { thresholds: { failed_jobs: [count<3] } }')
+  const { code, out } = await command(['run', 'a.yaml', '--strict'], { files })
+  expect([code, out]).toEqual([0, expect.stringContaining('PASS  2 of 2 jobs failed, which the file allows')])
 })

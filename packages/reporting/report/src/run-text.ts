@@ -148,7 +148,7 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
     ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
-    [status === 'unchecked', `to fail on this: --strict, or ${CHECK_ALL_JOBS}`],
+    [status === 'unchecked', `to fail, use --strict or ${CHECK_ALL_JOBS}`],
     [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
     [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
     [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],

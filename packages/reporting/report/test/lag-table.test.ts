@@ -36,6 +36,7 @@ function measurements(): Measurements {
 
 const textOf = (lag: string): string =>
   runText(handMadeRun({ scenario: scenario(lag), measurements: measurements() }), {
+    isVerbose: true,
     style: { ...PLAIN, columns: 200 },
     repro: '',
   })

@@ -6,7 +6,7 @@ import { Measurements } from '../../../checking/scenario/dist/evaluate/measureme
 import { expecting, handMadeRun, HELD, reply, scenarioOf, step, threeStepMeasurements } from './hand-made-run.ts'
 
 const repro = 'fourtwelve run a.yaml --seed 42'
-const plain = { style: PLAIN, repro }
+const plain = { style: PLAIN, repro, isVerbose: true }
 const COLORS: TextStyle = {
   ...PLAIN,
   bold: (text) => `\u001b[1m${text}\u001b[22m`,
@@ -32,37 +32,29 @@ answer: No, since Vault 1.10.5. Older versions did.
 steps: [{ get: sys/health, node: n0, expect: 200 }]
 `)
 
-  it('prints the question and the first sentence of the answer', () => {
+  it('prints the question and the whole answer', () => {
     const line = runLine(handMadeRun({ scenario }), { ...plain, label: '14' })
-    expect(line).toBe('✓ 14  Is it rejected?\n      -> No, since Vault 1.10.5.\n')
+    expect(line).toBe('✓ 14  Is it rejected?\n      The file says: No, since Vault 1.10.5. Older versions did.\n')
   })
 
   it('prints no answer if the run did not pass', () => {
     const line = runLine(handMadeRun({ scenario, steps: [FAILED_STEP] }), { ...plain, label: '14' })
-    expect(line).not.toContain('->')
-    expect(line.trimEnd().split('\n').at(-1)).toBe(`  ${repro}`)
+    expect(line).not.toContain('The file says')
+    expect(line).toContain(repro)
   })
 })
 
 describe('runText', () => {
-  it('prints question, answer, steps, invariants and verdict', () => {
-    expect(runText(handMadeRun(), plain)).toBe(
-      `fresh-token
-What does a client see that reads from a standby right after it created a token?
--> 412 until the standby has applied the token, then 200.
+  it('prints the steps, the answer and last the verdict, and the other figures with --verbose', () => {
+    const text = runText(handMadeRun(), { style: PLAIN, repro })
+    expect(text).toMatch(/412 required #20, applied #16[^]*\nThe file says: 412 until/)
+    expect(lastLine(text)).toMatch(/^PASS {2}(\d) of \1 expectations met, no invariant violated\.$/)
+    expect(text).not.toContain('fingerprint')
+    expect(runText(handMadeRun(), plain)).toContain('seed 42, 11s simulated, 421 events, fingerprint a0d3495acb908e42')
+  })
 
-    time  node  request                      response                       served by  applied  duration
-✓     0s  n0    POST auth/token/create       200                            n0             #16     700us
-                A token is created.
-✓  700us  n1    GET secret/data/app          412 required #20, applied #16  n1             #16      50us
-   750us        wait until n1 has caught up
-
-invariants   2 held (8 checks), 1 not exercised
-
-pass  all invariants held, all expectations met
-seed 42, 11s simulated, 421 events, fingerprint a0d3495acb908e42
-`,
-    )
+  it('prints no answer if the command line has changed the scenario', () => {
+    expect(runText(handMadeRun(), { style: PLAIN, repro, isChanged: true })).not.toContain('412 until')
   })
 
   it('names the next commands if clients miss a threshold', () => {
@@ -73,33 +65,23 @@ expect: { thresholds: { http_412: [count==0] } }
 `)
     const run = handMadeRun({ scenario, steps: [], measurements: threeStepMeasurements() })
     const text = runText(run, { ...plain, compare: 'npx fourtwelve compare a.yaml' })
-    expect(text).toContain('\nTo compare mitigations: npx fourtwelve compare a.yaml\nTo repeat the run')
-    expect(lastLine(text)).toBe(repro)
-  })
-
-  it('wraps the question and the answer to the given width', () => {
-    const [, ...lines] = runText(handMadeRun(), { style: { ...PLAIN, columns: 45 }, repro }).split('\n')
-    expect(lines.slice(0, lines.indexOf(''))).toEqual([
-      'What does a client see that reads from a',
-      'standby right after it created a token?',
-      '-> 412 until the standby has applied the',
-      'token, then 200.',
-    ])
+    expect(text).toContain(`find a fix: npx fourtwelve compare a.yaml\nhint: repeat it: ${repro}`)
+    expect(lastLine(text)).toMatch(/^FAIL /)
   })
 
   it('prints the same text with and without colors', () => {
     const runs = [handMadeRun(), handMadeRun({ steps: [FAILED_STEP], invariants: [...HELD, VIOLATED] })]
     for (const run of runs) {
-      const colored = runText(run, { style: COLORS, repro })
+      const colored = runText(run, { ...plain, style: COLORS })
       expect(colored).toContain('\u001b[')
       // oxlint-disable-next-line no-control-regex -- colors are control sequences
       expect(colored.replaceAll(/\u001b\[\d+m/g, '')).toBe(runText(run, plain))
     }
   })
 
-  it('ends with the command that repeats the run, unless it passed', () => {
-    expect(lastLine(runText(handMadeRun({ steps: [FAILED_STEP] }), plain))).toBe(repro)
-    expect(lastLine(runText(handMadeRun({ scenario: expecting("{ must_happen: ['lost >= 1'] }") }), plain))).toBe(repro)
+  it('prints the command that repeats the run, unless it passed', () => {
+    expect(runText(handMadeRun({ steps: [FAILED_STEP] }), plain)).toContain(repro)
+    expect(runText(handMadeRun({ scenario: expecting("{ must_happen: ['lost >= 1'] }") }), plain)).toContain(repro)
     expect(runText(handMadeRun({ scenario: expecting('{}') }), plain)).not.toContain(repro)
   })
 
@@ -107,22 +89,22 @@ expect: { thresholds: { http_412: [count==0] } }
     const lines = runText(handMadeRun({ steps: [FAILED_STEP] }), plain).split('\n')
     const at = lines.findIndex((line) => line.startsWith('✗'))
     expect(lines[at + 1]?.trim()).toBe('✗ expected status 204, got 200')
-    expect(lines).toContain('fail  1 step failed')
+    expect(lines).toContain('FAIL  1 of 1 step failed.')
   })
 
   it('prints the statement and the counterexample of a violated invariant', () => {
     const text = runText(handMadeRun({ invariants: [...HELD, VIOLATED] }), plain)
-    expect(text).toContain('invariants   1 violated, 2 held (17 checks), 1 not exercised')
+    expect(text).toContain('invariants   1 violated, 2 held (17 checks), 1 of 4 did not apply to this run')
     expect(text).toContain('✗ token-index-applied violated 2 times\n')
     expect(text).toContain('First counterexample: Session a got 200 from n1, which had applied 16 of 20.')
-    expect(text).toContain('fail  1 invariant violated')
+    expect(text).toContain('FAIL  The cluster violated token-index-applied.')
   })
 
   it('prints why a run is inconclusive', () => {
     const silent = handMadeRun({ scenario: expecting('{}'), steps: [], measurements: new Measurements([]) })
-    expect(runText(silent, plain)).toContain('inconclusive  no request was sent')
+    expect(runText(silent, plain)).toContain('inconclusive: no request was sent')
     const missing = handMadeRun({ scenario: expecting("{ must_happen: ['lost >= 1'] }") })
-    expect(runText(missing, plain)).toContain('inconclusive  did not happen: lost >= 1')
+    expect(runText(missing, plain)).toContain('inconclusive: lost >= 1 (got 0) must happen')
     expect(runText(missing, plain)).toContain('must happen  ✗ lost >= 1  0')
   })
 
@@ -130,7 +112,7 @@ expect: { thresholds: { http_412: [count==0] } }
     const scenario = expecting("{ thresholds: { latency: ['max<100us'], http_412: ['rate<0.6'] } }")
     const text = runText(handMadeRun({ scenario }), plain)
     expect(text).toContain('thresholds   ✗ latency max<100us  700us\n             ✓ http_412 rate<0.6  0.5\n')
-    expect(text).toContain('threshold-missed  latency max<100us')
+    expect(text).toContain('FAIL  The file expects latency max<100us (got 700us).')
   })
 
   it('prints forwarding and the number of attempts', () => {
@@ -155,7 +137,7 @@ clients:
 expect: { must_happen: ['http_412 >= 1'] }
 `)
     const run = handMadeRun({ scenario, measurements: threeStepMeasurements(), invariants: [...HELD, VIOLATED] })
-    const text = runText(run, { style: { ...PLAIN, columns: 80 }, repro })
+    const text = runText(run, { style: { ...PLAIN, columns: 80 }, repro, isVerbose: true })
     expect(text.split('\n').filter((line) => line.length > 80)).toEqual([])
     expect(text).toContain(`
 ✓  700us  n1    GET secret/data/app          412       n1             #16

@@ -223,7 +223,7 @@ describe.concurrent('run --against', () => {
 
   test.each([
     ['{ get: secret/config }, { get: secret/data/a }', 'old_value_jobs: [count==0]', 2, 'every job of a failed'],
-    ['{ get: secret/data/a }', 'http_404: [count==1]', 0, 'pass on Vault'],
+    ['{ get: secret/data/a }', 'http_404: [count==1]', 0, 'On Vault'],
     [
       '{ post: secret/config, body: { max_versions: 2 } }, { get: secret/config }',
       'old_value_jobs: [count==0]',
@@ -234,7 +234,7 @@ describe.concurrent('run --against', () => {
       '{ post: cubbyhole/a, body: { v: 1 } }, { get: cubbyhole/a, token: bad, expect: 403 }',
       'old_value_jobs: [count==0]',
       0,
-      'pass on Vault',
+      'On Vault',
     ],
   ])('jobs of %s with %s exit with %i', TIMEOUT, async (flow, threshold, code, text) => {
     await using cluster = await startCluster({ standbys: 0 })

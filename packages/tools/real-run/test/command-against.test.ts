@@ -147,7 +147,10 @@ steps:
 test('a run that checks nothing which a server shows is inconclusive', async () => {
   const file = 'steps: [{ node: n0, get: secret/data/a, expect: { served_by: n0 } }]'
   const { code, out } = await against(file, [cluster.url, ...FAST], env)
-  expect([code, out]).toEqual([2, expect.stringMatching(/^inconclusive on Vault.*\n(?:  .*\n)?pass in the simulation/)])
+  expect([code, out]).toEqual([
+    2,
+    expect.stringMatching(/In the simulation: all expectations[^]*\nUNKNOWN {2}Inconclusive on Vault/),
+  ])
   expect(out).toContain('Only the simulation checks served_by.')
 })
 

@@ -59,7 +59,7 @@ export function writeResultText(
       ...(question !== null && isVerbose ? wrap(question) : []),
     ],
     warnings: result.caveat === null ? [] : [result.caveat],
-    hints: unchecked === null ? [] : [`to fail on this: --strict, or ${CHECK_ALL_JOBS}`],
+    hints: unchecked === null ? [] : [`to fail, use --strict or ${CHECK_ALL_JOBS}`],
     verdict: [
       ...wrap(`In the simulation: ${predicted.status === 'unchecked' ? predicted.text : explainVerdict(simulated)}`),
       ...formatVerdict(
