@@ -17,8 +17,8 @@ test('the starter is short, and a failure fits one screen with its requests', as
 test.each(['vault', 'openbao'] as const)('run takes every mitigation of compare for %s', async (dialect) => {
   for (const { name } of MITIGATIONS[dialect]) {
     const { err } = await run('--dialect', dialect, '--set', 'duration=1s', '--mitigation', name)
-    // A longer wait needs a client that already waits, which the starter does not have.
-    expect(err, name).toMatch(name === 'longer-wait' ? /^$|does not apply/ : /^$/)
+    // These two need a client that already waits, or a hand-over, and the starter has neither.
+    expect(err, name).toMatch(['longer-wait', 'writers-index'].includes(name) ? /^$|does not apply/ : /^$/)
   }
 })
 
