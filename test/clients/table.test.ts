@@ -3,7 +3,7 @@
  * `npx vitest run test/clients/table -u`
  */
 
-import { formatWait, TRIAL_NAMES } from '@fourtwelve/report'
+import { formatWait, listTrials } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
@@ -11,7 +11,7 @@ import { versionOf } from './clients.ts'
 import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS, type Measured } from './graded.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/clients.md', import.meta.url))
-const TRIALS = TRIAL_NAMES.filter((name) => name !== 'baseline')
+const TRIALS = listTrials('vault').filter((name) => name !== 'baseline')
 const CELLS = { pass: '**pass**', fail: 'fail', 'not-exercised': 'not exercised' }
 
 function describeLag({ waits_ms: { length }, longest_lag: lag }: Measured) {

@@ -2,8 +2,10 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"log"
+	"net/http"
 	"os"
 
 	"github.com/hashicorp/vault/api"
@@ -33,6 +35,15 @@ func configure() *api.Config {
 	switch os.Getenv("CLIENT_SETTING") {
 	case "bare-config":
 		return &api.Config{Address: os.Getenv("VAULT_ADDR")}
+	case "strict":
+		cfg.HttpClient.CheckRedirect = func(r *http.Request,
+			via []*http.Request) error {
+			if len(via) >= 10 || r.URL.Scheme != via[0].URL.Scheme {
+				return errors.New("too many redirects, or another scheme")
+			}
+			return nil
+		}
+		fallthrough
 	case "read-your-writes-retry-5":
 		cfg.ReadYourWrites = true
 		cfg.MaxRetries = 5

@@ -28,6 +28,7 @@ Examples:
 A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
+lost-response and redirect run only with --strict or --only.
 With --dialect openbao, a standby that is behind returns 429, the standby in new-token forwards or refuses the token, and overload is left out.
 A trial is not-exercised if its fault never hits the client. For example, new-token cannot hit a client that only uses VAULT_TOKEN.
 To pass, the command must exit with 0, get a fresh answer to each read, and store and print the same as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
@@ -41,7 +42,7 @@ Create its users, roles and secrets with --setup, or under \`given\` in --config
 Your ~/.vault-token and local Terraform state are restored afterwards, and every run starts from the state that --setup left. See docs/your-files.md.
 --markdown, --junit and --report show REDACTED for what looks like a secret in the command and its output. The text and --json do not.
 
-Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, or a run sends no request, 4 invalid input, 5 internal error, 130 interrupted.
+Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
 const TIMEOUT_HOURS_MAX = 24
@@ -68,6 +69,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       `how many of the client's requests each fault hits (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
+    .option('--strict', 'add lost-response and redirect, and inject the quick faults into every request')
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
     .option(
       '--timeout <time>',

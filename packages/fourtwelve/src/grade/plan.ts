@@ -25,6 +25,7 @@ export interface GradeFlags extends Pick<
   /** False with `--no-token`. */
   readonly token?: boolean
   readonly positions?: number
+  readonly strict?: true
   readonly failover?: 'quick' | 'real'
   readonly client?: ProgramName
   readonly realServer?: string
@@ -104,6 +105,7 @@ export function listRepeatWords(words: readonly string[], flags: GradeFlags, tri
     ...set.flatMap(([path, value]) => ['--set', `${path}=${value}`]),
     ...(flags.ignoreField ?? []).flatMap((name) => ['--ignore-field', name]),
     ...(flags.token === false ? ['--no-token'] : []),
+    ...(flags.strict === true ? ['--strict'] : []),
     ...(tls === true ? ['--tls'] : []),
     ...(flags.allowRemoteKeys === true ? ['--allow-remote-keys'] : []),
     ...(flags.allowOutsideSystems === true ? ['--allow-outside-systems'] : []),

@@ -11,10 +11,14 @@ export type Coverage = Pick<GradedTrial, 'coverage' | 'untested'>
 const FULL: Coverage = { coverage: 'full', untested: null }
 const partly = (untested: string): Coverage => ({ coverage: 'partial', untested })
 
+/** Finds a request that was chosen for a fault, but that the program has left out or has not waited for. */
+export const findLeftOut = (outcomes: Played['outcomes']): Played['outcomes'][number] | undefined =>
+  outcomes.find(({ result, reason }) => result === 'not-exercised' && reason !== BEYOND_LIMIT)
+
 export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played, stage: Stage): Coverage {
   if (name === 'baseline' || verdict.result === 'fail') return FULL
   const untested = outcomes.filter(({ result }) => result === 'not-exercised')
-  const leftOut = untested.find(({ reason }) => reason !== BEYOND_LIMIT)
+  const leftOut = findLeftOut(outcomes)
   if (leftOut !== undefined)
     return partly(`${nameRequest(leftOut.position.usual.key, leftOut.position.occurrence)} could not be tested.`)
   // The trial stuck-standby needs only one request, because no request gets past that standby.

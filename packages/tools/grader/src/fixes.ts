@@ -4,6 +4,7 @@ import { CLIENT_LINES, PROGRAMS, type ProgramName, type Trouble } from '@fourtwe
 import { writeSidecarLines } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
 import type { FailureCause, GradeFix, TrialName } from '@fourtwelve/report'
+import { CERTIFICATE_PROXY, GO_REDIRECTS } from './snippets.ts'
 import type { Verdict } from './trials/trial.ts'
 import { isHammering } from './trials/verdicts.ts'
 
@@ -48,6 +49,7 @@ const OPENBAO_HEADINGS: Headings = {
 export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: DialectName): FailureCause {
   if (trial === 'bad-login') return 'repeated-login'
   if (met.some(isHammering)) return 'no-wait'
+  if (trial === 'redirect') return 'redirect-not-followed'
   const lacksToken = dialect === 'openbao' && trial === 'new-token' && met.some(({ isWrong }) => isWrong)
   return cause ?? (lacksToken ? 'no-index' : 'no-retry')
 }
@@ -89,6 +91,17 @@ const REMEDIES: Remedies = {
     isDoneByProxy: false,
   },
   'bad-login': { advice: 'Do not repeat a login after a 400 or a 403.', trouble: 'bad-login', isDoneByProxy: false },
+  'lost-response': {
+    advice:
+      'Repeat a request after a broken connection. The write may have been executed, so it must be safe to repeat.',
+    trouble: 'outage',
+    isDoneByProxy: false,
+  },
+  redirect: {
+    advice: 'Follow each 307 with the same method, body and token, or repeat the request. Never take it for a success.',
+    trouble: null,
+    isDoneByProxy: false,
+  },
 }
 
 /** `bao agent` and `bao proxy` keep no index, so no advice leads to them. */
@@ -113,6 +126,8 @@ const OPENBAO_REMEDIES: Remedies = {
   overload: advise(REMEDIES.overload.advice, 'outage'),
   'stuck-standby': advise('Wait for Retry-After before each retry, and give up in the end.'),
   'bad-login': advise(REMEDIES['bad-login'].advice),
+  'lost-response': REMEDIES['lost-response'],
+  redirect: REMEDIES.redirect,
 }
 
 /** `failed`: all trials that the client has failed. Vault's lines for own writes retry, too, and replace others. */
@@ -122,16 +137,26 @@ export function findFix(
   client: ProgramName,
   failed: readonly TrialName[],
   dialect: DialectName,
+  hasCertificateLogin: boolean,
 ): GradeFix | null {
   if (trial === 'baseline') return null
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
   const heading = { cause, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
+  if (trial === 'redirect') return { ...heading, advice, lines: client === 'go' ? GO_REDIRECTS : null }
+  // More retries and a Proxy cannot correct what a program does with its responses.
+  if (cause === 'different-effect' || cause === 'repeated-write')
+    return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
   const { lines, best, fixes = [], baoFixes, proxyFix } = PROGRAMS[client]
   const retry = failed.includes('own-write') ? (best?.index ?? best?.retry) : best?.retry
   const preset = trouble === 'own-write' ? best?.index : trouble && fixes.includes(trouble) ? retry : undefined
   const name = dialect === 'openbao' ? trouble && baoFixes?.[trouble] : preset && lines[preset]?.[0]
   if (name) return { ...heading, advice, lines: CLIENT_LINES[name] }
   if (!isDoneByProxy) return { ...heading, advice, lines: null }
+  if (hasCertificateLogin) {
+    const proxy =
+      'Or let a Vault Proxy do it. The Proxy needs the certificate, and every local process can then log in through it.'
+    return { ...heading, advice: `${advice} ${proxy}`, lines: CERTIFICATE_PROXY }
+  }
   if (proxyFix !== undefined)
     return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines] }
   const unknown = client === 'other' ? ' To see the code for a known client, name it with --client.' : ''

@@ -98,7 +98,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
-      return runTrial(start, { stage, words, env, until, always, timeoutMs, ...aim, receive, interrupted })
+      return runTrial(start, { stage, address, words, env, until, always, timeoutMs, ...aim, receive, interrupted })
     })
   } finally {
     await Promise.all([gateway.close(), bypass.close(), setup?.stop()])
@@ -137,12 +137,13 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
   })
   for (const name of names) {
     options.onTrial(name, played.size, names.length + 1)
-    const plan = ALL_TRIALS[name]({ stage, positions, baselineMs: baseline.durationMs })
+    const plan = ALL_TRIALS[name]({ stage, positions, baselineMs: baseline.durationMs, isStrict: options.isStrict })
     if (typeof plan === 'string') {
       played.set(name, leaveUnexercised(plan, null))
       continue
     }
-    const one = await playTrial(plan, options.positionsMax, async (targets) => {
+    const limit = options.isStrict && plan.share === 'all' ? Infinity : options.positionsMax
+    const one = await playTrial(plan, limit, async (targets) => {
       await stage.reset()
       const runAgain = async (): Promise<Recording | null> => {
         if (isInterrupted) return null

@@ -14,6 +14,7 @@ import { Recorder, type Recording } from './effects/recording.ts'
 import { hasPolled } from './effects/warnings.ts'
 import { ExchangeLog, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
+import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, Outcome, Send, TrialPlan } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
@@ -21,6 +22,8 @@ import { UntilWatch, type Until } from './until-command.ts'
 
 export interface RunSetup {
   readonly stage: Stage
+  /** The address of the gateway. */
+  readonly address: string
   readonly words: Words
   readonly env: NodeJS.ProcessEnv
   readonly until: Until | null
@@ -46,6 +49,13 @@ export interface Run {
   readonly recording: Recording
   readonly output: string
   readonly durationMs: number
+}
+
+/** HAProxy and nginx answer in HTML if a node is down. */
+const BAD_GATEWAY: HttpResponse = {
+  status: 502,
+  headers: ['Content-Type', 'text/html'],
+  body: '<html><body><h1>502 Bad Gateway</h1></body></html>\n',
 }
 
 /** Requests of a client in one run. */
@@ -85,7 +95,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const errors: unknown[] = []
   let active = stage.first
   let client: ClientProcess | undefined
-  setup.receive((request, forward, peer) => {
+  setup.receive((received, forward, peer) => {
+    const request = removeRedirectMark(received)
     const at = now()
     return new Promise<HttpResponse | null>((respond) => {
       const handle = async (): Promise<void> => {
@@ -93,7 +104,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (log.all.length >= REQUESTS_MAX) return end(`It sent ${REQUESTS_MAX.toLocaleString('en-US')} requests.`)
         await until?.checkBeforeAnswer()
         if (until?.state === 'stale') return end(null)
-        const described = log.describe(request, at)
+        const described = { ...log.describe(request, at), hasCertificate: Boolean(peer.certificate) }
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
         if (described.position !== null) awaited.delete(described.position)
         // A secret that was blanked after an error is still blank when the next request arrives.
@@ -107,15 +118,20 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           until?.extend()
         }
         if (repeated.delete(arrival.key)) await sleep(GATHER_MS)
-        const send: Send = async ({ node, rewrite, isWrong } = {}) => {
+        const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
           // Like a load balancer, it stays with the former active node until there is a new one.
           if (node === undefined) active = (await stage.findActive()) ?? active
-          const response = await forward(stage.backendOf(node ?? active), rewrite?.(request.body))
+          const response =
+            fault === 'redirect'
+              ? writeRedirect(setup.address, request, arrival.attempt)
+              : fault === 'bad-gateway'
+                ? BAD_GATEWAY
+                : await forward(stage.backendOf(node ?? active), rewrite?.(request.body), request.target)
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
           const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
-          const exchange = log.add(arrival, response, answer)
+          const exchange = log.add(arrival, response, { ...answer, isLost: fault === 'lose' })
           recorder.add(exchange, request, response)
-          respond(response)
+          respond(fault === 'lose' ? null : response)
           return exchange
         }
         await run.handle(arrival, send)

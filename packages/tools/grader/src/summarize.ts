@@ -3,7 +3,7 @@
 import type { ProgramName } from '@fourtwelve/client'
 import type { GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
 import type { Words } from './client-process.ts'
-import { findCoverage } from './coverage.ts'
+import { findCoverage, findLeftOut } from './coverage.ts'
 import { findCause, findFix } from './fixes.ts'
 import type { Stage } from './gateway/stage.ts'
 import { listPositionResults, listRequests, listWaits, measureLag } from './measure.ts'
@@ -13,6 +13,7 @@ import { recognizeClient } from './recognize-client.ts'
 export interface SummaryOptions {
   readonly stage: Stage
   readonly words: Words
+  readonly isStrict: boolean
   /** Null: recognize it. */
   readonly client: ProgramName | null
   /** Returns the command that repeats a trial. */
@@ -47,6 +48,7 @@ export function summarize(
       sender,
       failed.filter((other) => findSender(other) === sender),
       stage.dialect.name,
+      requests.some(({ kind, hasCertificate }) => kind === 'login' && hasCertificate === true),
     )
   }
   const trials = Array.from(played, ([name, one]): GradedTrial => {
@@ -76,13 +78,17 @@ export function summarize(
       repeat: options.repeat(name),
     }
   })
+  const needsAllRequests = options.isStrict && stoppedAt === null && failed.length === 0
+  const incomplete = [...played].flatMap(([name, { outcomes, run }]) =>
+    needsAllRequests && (findLeftOut(outcomes) !== undefined || (run?.breakdown ?? null) !== null) ? [name] : [],
+  )
   const tokens = new Set(requests.flatMap(({ token, kind }) => (token === null || kind === 'status' ? [] : [token])))
   return {
     dialect: stage.dialect.name,
     failover: stage.isRealFailover ? 'real' : 'quick',
-    strict: false,
-    incomplete: [],
-    result: stoppedAt !== null ? 'inconclusive' : failed.length > 0 ? 'fail' : 'pass',
+    strict: options.isStrict,
+    incomplete,
+    result: stoppedAt !== null || incomplete.length > 0 ? 'inconclusive' : failed.length > 0 ? 'fail' : 'pass',
     client: findSender(failed[0] ?? 'baseline'),
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,

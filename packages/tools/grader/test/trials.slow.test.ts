@@ -1,6 +1,6 @@
 /** Each trial, with clients that deserve each result. They mostly wait, so several run at a time. */
 
-import { TRIAL_NAMES } from '@fourtwelve/report'
+import { listTrials } from '@fourtwelve/report'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ const GOOD = { retries: 5, sendsIndex: true }
 const TIMEOUT = { timeout: 600_000 }
 
 const resultsOf = (others: string, named: object = {}) => ({
-  ...Object.fromEntries(TRIAL_NAMES.map((name) => [name, name === 'baseline' ? 'pass' : others])),
+  ...Object.fromEntries(listTrials('vault').map((name) => [name, name === 'baseline' ? 'pass' : others])),
   ...named,
 })
 

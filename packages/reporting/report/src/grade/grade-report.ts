@@ -16,6 +16,8 @@ export const TRIALS = {
   overload: 'waits after a 503, and then succeeds',
   'stuck-standby': 'backs off from a standby that never catches up',
   'bad-login': 'does not repeat a rejected login until it is locked out',
+  'lost-response': 'survives a write that is executed, but whose connection breaks',
+  redirect: 'survives two redirects in a row during a failover',
 } as const
 
 export const LONG_LAG_MS = 2_500
@@ -32,9 +34,14 @@ const OPENBAO_TRIALS: Readonly<Record<TrialName, string>> = {
 export const describeTrial = (name: TrialName, dialect: DialectName): string =>
   (dialect === 'openbao' ? OPENBAO_TRIALS : TRIALS)[name]
 
-/** Lists the trials that run by default. OpenBao has no protection against overload. */
-export const listTrials = (dialect: DialectName): readonly TrialName[] =>
-  TRIAL_NAMES.filter((name) => dialect === 'vault' || name !== 'overload')
+/** These trials run only with `--strict` or `--only`, so that existing pipelines keep their result. */
+const STRICT_TRIALS: readonly TrialName[] = ['lost-response', 'redirect']
+
+/** Lists the trials that run without `--only`. OpenBao has no protection against overload. */
+export const listTrials = (dialect: DialectName, isStrict: boolean = false): readonly TrialName[] =>
+  TRIAL_NAMES.filter(
+    (name) => (dialect === 'vault' || name !== 'overload') && (isStrict || !STRICT_TRIALS.includes(name)),
+  )
 
 export type TrialResult = 'pass' | 'fail' | 'not-exercised'
 

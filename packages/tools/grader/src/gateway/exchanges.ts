@@ -31,6 +31,8 @@ export interface Arrival {
   readonly hasNewToken: boolean
   /** Whether it has X-Vault-Index. */
   readonly hasIndex: boolean
+  /** Whether the client has shown a TLS certificate. */
+  readonly hasCertificate?: boolean
   readonly userAgent: string
   /** The command lines of the client's processes, if they were listed when the request came. */
   readonly processes: readonly (readonly string[])[]
@@ -79,11 +81,13 @@ interface Answer {
   readonly node: NodeId
   readonly at: number
   readonly isAbandoned: boolean
+  /** The node has answered, but the client does not get the response. */
+  readonly isLost?: boolean
   readonly isWrong: ((exchange: Exchange) => boolean) | undefined
 }
 
 /** A little less than 100 ms, so that a client with that wait is not judged by the precision of its timer. */
-const WAIT_MS_MIN = 90
+export const WAIT_MS_MIN = 90
 
 /** A busy gateway can notice a closed connection a moment after the retry that came on another one. */
 const CLOSE_DELAY_MS = 250
@@ -95,7 +99,7 @@ const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 export const isFailure = (exchange: Exchange): boolean =>
   exchange.isBehind ||
   exchange.isWrong ||
-  [0, 429].includes(exchange.status) ||
+  [0, 307, 429].includes(exchange.status) ||
   exchange.status >= (exchange.kind === 'login' ? 400 : 500)
 
 /** Whether the client has got Vault's answer. */
@@ -158,7 +162,7 @@ export class ExchangeLog {
     }
   }
 
-  add(arrival: Arrival, response: HttpResponse | null, { node, at, isAbandoned, isWrong }: Answer): Exchange {
+  add(arrival: Arrival, response: HttpResponse | null, { node, at, isAbandoned, isLost, isWrong }: Answer): Exchange {
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
     const errors = fieldOf(body, 'errors')
@@ -172,7 +176,7 @@ export class ExchangeLog {
       answeredAt: at,
       isWrong: false,
       isAbandoned,
-      status: response?.status ?? 0,
+      status: isLost === true ? 0 : (response?.status ?? 0),
       error: typeof error === 'string' ? error : '',
       isBehind: response !== null && isBehind({ status: response.status, body: isJsonObject(body) ? body : null }),
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),

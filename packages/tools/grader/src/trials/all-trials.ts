@@ -4,8 +4,10 @@ import type { TrialName } from '@fourtwelve/report'
 import { badLogin } from './bad-login.ts'
 import { crash, stepDown } from './failover.ts'
 import { longLag, newToken, stuckStandby, unknownToken } from './lagging-standby.ts'
+import { lostResponse } from './lost-response.ts'
 import { ownWrite } from './own-write.ts'
 import { overload, rateLimit } from './pushback.ts'
+import { redirect } from './redirect.ts'
 import type { Trial } from './trial.ts'
 
 const NO_OVERLOAD = 'Only Vault Enterprise rejects writes with 503 when it is overloaded.'
@@ -20,4 +22,6 @@ export const ALL_TRIALS: Readonly<Record<Exclude<TrialName, 'baseline'>, Trial>>
   overload: (context) => (context.stage.dialect.name === 'openbao' ? NO_OVERLOAD : overload(context)),
   'stuck-standby': stuckStandby,
   'bad-login': badLogin,
+  'lost-response': lostResponse,
+  redirect,
 }

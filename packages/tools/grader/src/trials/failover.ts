@@ -1,10 +1,10 @@
 /** The trials `step-down` and `crash`: each request fails once, because the active node changes. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Exchange } from '../gateway/exchanges.ts'
+import { WAIT_MS_MIN, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
-import { createSurvivalRun } from './survival.ts'
-import type { Send, Trial } from './trial.ts'
+import { createSurvivalRun, type Hit } from './survival.ts'
+import type { Outcome, Send, Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
 /** Far more than an election needs, also on a busy machine. */
@@ -19,9 +19,22 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
   throw new Error(`no node has taken over from ${stage.first}`)
 }
 
+/** With `--strict`, a quick failover lasts until the client waits before a retry, or until its short waits add up. */
+const SHORT_WAITS_MS = 500
+const isHasty = ({ waitMs, waitedMs }: Arrival): boolean => waitMs < WAIT_MS_MIN && waitedMs < SHORT_WAITS_MS
+
+/** A single error cannot show whether a client that retries at once would ever wait. */
+function noteMissingWait(outcome: Outcome, { met, attempts: [, retry] }: Hit): Outcome {
+  if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || !isHasty(retry)) return outcome
+  return { ...outcome, reason: 'It retried without a wait: see --strict.' }
+}
+
 /** The active node changes once in a run. Later requests only get the response that such a change causes. */
 const createTrial =
-  (standbysNeeded: number, failOver: (stage: Stage, send: Send, isFirst: boolean) => Promise<Exchange>): Trial =>
+  (
+    standbysNeeded: number,
+    failOver: (stage: Stage, send: Send, isFirst: boolean, isStrict: boolean) => Promise<Exchange>,
+  ): Trial =>
   (context) => {
     const { stage, positions } = context
     if (stage.standbys.length < standbysNeeded) return `${TOO_FEW_STANDBYS}: use --standbys ${standbysNeeded} or more.`
@@ -33,7 +46,11 @@ const createTrial =
       start(run) {
         let injected = 0
         return Promise.resolve(
-          createSurvivalRun(context, run, { inject: (send) => failOver(stage, send, injected++ === 0) }),
+          createSurvivalRun(context, run, {
+            inject: (send) => failOver(stage, send, injected++ === 0, context.isStrict),
+            isLasting: (retry) => context.isStrict && !stage.isRealFailover && isHasty(retry),
+            amend: noteMissingWait,
+          }),
         )
       },
     }
@@ -54,12 +71,12 @@ export const stepDown: Trial = createTrial(1, async (stage, send, isFirst) => {
 })
 
 /** A quick failover elects the successor first, because a wait for a timeout would race with those of the client. */
-export const crash: Trial = createTrial(2, async (stage, send, isFirst) => {
+export const crash: Trial = createTrial(2, async (stage, send, isFirst, isStrict) => {
   const { first } = stage
   if (isFirst && !stage.isRealFailover) {
     await stage.stepDown(first)
     await waitForSuccessor(stage)
   }
   if (isFirst) await stage.kill(first)
-  return send({ node: first })
+  return send(isStrict ? { node: first, fault: 'bad-gateway' } : { node: first })
 })

@@ -83,7 +83,7 @@ function judgeHit(hit: Hit, ending: Ending): Outcome {
     return conclude('pass', `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`)
   if (hasSucceeded && isRenewal(attempts[0]))
     return ending.exchanges.some((each) => each.at > at && each.kind === 'login' && each.createsToken)
-      ? conclude('pass', `It logged in again after the ${status}.`)
+      ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
       : conclude(
           'not-exercised',
           `It was done before it repeated ${request}, which it may send in the background.${ending.until === null ? ' To grade a daemon, add --until.' : ''}`,
@@ -91,7 +91,7 @@ function judgeHit(hit: Hit, ending: Ending): Outcome {
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
   const tried =
     attempts.length === 1
-      ? `It did not retry the ${status} of ${request}.`
+      ? `It did not retry the ${status === 0 ? 'broken connection' : status} of ${request}.`
       : `It gave up after ${describeRetries(attempts)}, at ${request}.`
   if (hasSucceeded) return conclude('fail', `${tried} ${ignored}`)
   const ended = ending.hasDied || ending.always === 'broken' ? `${tried} ${badEnd}` : tried

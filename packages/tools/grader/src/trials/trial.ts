@@ -14,6 +14,7 @@ export interface TrialContext {
   /** What the client sent without faults. */
   readonly positions: readonly Position[]
   readonly baselineMs: number
+  readonly isStrict: boolean
 }
 
 export interface TrialPlan {
@@ -48,6 +49,8 @@ export interface TrialRun {
 interface Destination {
   /** Default: the active node. */
   readonly node?: NodeId
+  /** With `lose`, the connection breaks after the node has answered. With the others, no node gets the request. */
+  readonly fault?: 'lose' | 'redirect' | 'bad-gateway'
   /** Changes the body of the request. */
   readonly rewrite?: (body: Buffer) => Buffer
   /** Tells whether a response that looks like Vault's answer is wrong, so that the client must ask again. */

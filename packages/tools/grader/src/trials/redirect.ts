@@ -1,0 +1,21 @@
+/** The trial `redirect`: each request gets two 307s in a row, as from standbys during a failover. */
+
+import { createSurvivalRun } from './survival.ts'
+import type { Trial } from './trial.ts'
+import { ONLY_STATUS } from './verdicts.ts'
+
+/** The official Go client follows one redirect, and takes the second for a success. */
+const REDIRECTS = 2
+
+export const redirect: Trial = (context) => ({
+  exposed: context.positions,
+  share: 'all',
+  whyUnmet: ONLY_STATUS,
+  start: (run) =>
+    Promise.resolve(
+      createSurvivalRun(context, run, {
+        inject: (send) => send({ fault: 'redirect' }),
+        isLasting: (_, { met }) => met.length < REDIRECTS,
+      }),
+    ),
+})
