@@ -1,8 +1,9 @@
 /** The trials `step-down` and `crash`: each request fails once, because the active node changes. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { WAIT_MS_MIN, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
+import { WAITED_MS } from './pushback.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
 import type { Outcome, Send, Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
@@ -19,13 +20,9 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
   throw new Error(`no node has taken over from ${stage.first}`)
 }
 
-/** With `--strict`, a quick failover lasts until the client waits before a retry, or until its short waits add up. */
-const SHORT_WAITS_MS = 500
-const isHasty = ({ waitMs, waitedMs }: Arrival): boolean => waitMs < WAIT_MS_MIN && waitedMs < SHORT_WAITS_MS
-
 /** A single error cannot show whether a client that retries at once would ever wait. */
 function noteMissingWait(outcome: Outcome, { met, attempts: [, retry] }: Hit): Outcome {
-  if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || !isHasty(retry)) return outcome
+  if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || retry.waitMs >= WAIT_MS_MIN) return outcome
   return { ...outcome, reason: 'It retried without a wait: see --strict.' }
 }
 
@@ -48,7 +45,8 @@ const createTrial =
         return Promise.resolve(
           createSurvivalRun(context, run, {
             inject: (send) => failOver(stage, send, injected++ === 0, context.isStrict),
-            isLasting: (retry) => context.isStrict && !stage.isRealFailover && isHasty(retry),
+            // With `--strict`, a quick failover lasts until the client has waited, so a client that spins fails.
+            isLasting: ({ waitedMs }) => context.isStrict && !stage.isRealFailover && waitedMs < WAITED_MS,
             amend: noteMissingWait,
           }),
         )

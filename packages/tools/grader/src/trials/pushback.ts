@@ -10,7 +10,7 @@ import { ONLY_STATUS } from './verdicts.ts'
  * A little less than a second, Vault's default interval of a quota. Only the client's own waits count, so that a slow
  * machine gives it no advantage.
  */
-const WAITED_MS = 950
+export const WAITED_MS = 950
 
 interface Pushback {
   readonly status: number
