@@ -2,7 +2,7 @@
 
 import { conclude, explain, Explainer, formatExplanation, isEmpty } from '@fourtwelve/explain'
 import { explainMistake } from '@fourtwelve/files'
-import { exactJson, formatScreen, textWidth, wrapLines } from '@fourtwelve/text'
+import { exactJson, formatScreen, PLAIN, textWidth, wrapLines } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
@@ -61,8 +61,11 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
       const style = textStyle(io.stdout, io.env)
       const isTyped = isBareStatus(inputs) && streamed.every(({ head }) => head === null)
       const shown = isTyped ? explain(`Vault: status ${inputs.join(' ').slice(-3)}`) : explanation
-      const text = formatExplanation(shown, style.bold) || describeNothing(streamed)
-      const findings = wrapLines(text, textWidth(io.stdout)).split('\n')
+      const text = formatExplanation(shown, PLAIN.bold)
+      // Headlines are painted after wrapping, because their control sequences would count as text.
+      const findings = wrapLines(text || describeNothing(streamed), textWidth(io.stdout))
+        .split('\n')
+        .map((line) => (text !== '' && /^\S/.test(line) ? style.bold(line) : line))
       const screen = formatScreen({ subject: [], results: [findings], ...conclude(shown) }, style)
       io.stdout.write(json === true ? `${exactJson(explanation)}\n` : screen)
       finish(isEmpty(explanation) ? EXIT.inconclusive : EXIT.pass)
