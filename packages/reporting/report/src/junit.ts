@@ -69,7 +69,7 @@ function suiteOf(suite: JunitSuite): Suite {
   }
 }
 
-/** Jobs that went wrong unchecked are a skipped case, so that CI agrees with the exit code, unless the run is strict. */
+/** Unchecked jobs are a skipped case, or a failed one in a strict run, so that CI agrees with the exit code. */
 export const createUncheckedCase = (text: string, isStrict: boolean): Case => ({
   name: 'unchecked jobs',
   outcome: isStrict ? 'failed' : 'skipped',

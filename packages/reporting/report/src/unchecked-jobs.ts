@@ -75,7 +75,7 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
 export const isUnchecked = (report: RunReport): boolean =>
   report.evaluation.verdict === 'pass' && listUncheckedJobs(report).length > 0
 
-/** Returns a text such as `2 of 20 jobs failed and 1 read a stale value`. It names the clients if it is not about all. */
+/** Returns a text such as `2 of 20 jobs failed`. It names the clients, unless it is about all of them. */
 export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
   const names = [...new Set(groups.map(({ client }) => client))]
   const total = names.reduce((sum, name) => sum + read('jobs', name), 0)
