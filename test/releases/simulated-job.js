@@ -19,5 +19,5 @@ export async function listRequests(simulate, conditions) {
     () => true,
     () => false,
   )
-  return { passes, requests: requests().map(({ node, status }) => `${node} ${status}`) }
+  return { passes, requests: requests().map(({ node, status }) => [node, String(status)].join(' ')) }
 }

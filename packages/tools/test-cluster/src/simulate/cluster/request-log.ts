@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
+import { tryJson } from '@fourtwelve/text'
 import type { SimulatedRequest } from '../options/options.ts'
 
 export interface LoggedRequest {
@@ -35,13 +36,7 @@ export const isWrite = ({ method }: LoggedRequest): boolean => !['GET', 'LIST', 
 
 /** Returns the fields of a JSON body, without the envelopes that are named `data`. */
 export function readFields(body: unknown): LoggedRequest['fields'] {
-  if (Buffer.isBuffer(body)) {
-    try {
-      return readFields(JSON.parse(body.toString()))
-    } catch {
-      return null
-    }
-  }
+  if (Buffer.isBuffer(body)) return readFields(tryJson(body.toString()))
   if (typeof body !== 'object' || body === null) return null
   return readFields('data' in body ? body.data : null) ?? { ...body }
 }

@@ -1,6 +1,5 @@
 /** Warns if a program sends more requests than `anyConditions` injects faults into. */
 
-import type { SimulatedRequest } from '../options/options.ts'
 import type { PlannedFault } from './conditions.ts'
 
 /** All conditions of one arbitrary share this object, so that a property warns once. */
@@ -15,7 +14,7 @@ export const REACHES: WeakMap<readonly PlannedFault[], Reach> = new WeakMap()
 /** Counts only in runs without faults, and without retries, which say nothing about the length of a program. */
 export function warnBeyondReach(
   faults: readonly PlannedFault[] | undefined,
-  requests: readonly SimulatedRequest[],
+  requests: readonly { readonly status: number | null; readonly stale: boolean }[],
 ): void {
   const reach = faults?.length === 0 ? REACHES.get(faults) : undefined
   if (reach === undefined || reach.hasWarned) return
