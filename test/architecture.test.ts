@@ -156,7 +156,7 @@ describe.each(names)('package %s', (name) => {
 
 test('a folder of the node imports only those before it', () => {
   const order = `storage namespaces mounts records policy messages state audit response backend tokens leases wrapping
-    auth peers replication identity cubbyhole sys router request .`.split(/\s+/)
+    auth events peers replication identity cubbyhole sys router request .`.split(/\s+/)
   const rank = (path: string) =>
     order.indexOf(dirname(relative(join(PACKAGES, 'vault/node/src'), path)).split(sep)[0] ?? '')
   const wrong = sources

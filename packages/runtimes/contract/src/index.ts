@@ -87,3 +87,4 @@ export {
 } from './topology.ts'
 export { TAIL_END } from './lag/random-lag.ts'
 export { parseStalls } from './lag/stalls.ts'
+export type { Subscriber } from './subscriber.ts'

@@ -66,7 +66,11 @@ export const createWorstCaseBalancer = (control: Pick<ClusterControl, 'state'>, 
   })
 
 const createFront = ({ tls, nodePaths }: FrontOptions, balance: ProxyOptions['handle']): Balancer =>
-  createProxy({ tls, handle: nodePaths === undefined ? balance : withNodePaths(balance, nodePaths) })
+  createProxy({
+    tls,
+    carriesWebSockets: true,
+    handle: nodePaths === undefined ? balance : withNodePaths(balance, nodePaths),
+  })
 
 const noHealthyNode = (checks: HealthChecks): string =>
   `no healthy node: ${checks

@@ -34,7 +34,7 @@ export function withNodePaths(balance: Handle, backends: readonly Backend[]): Ha
     const response = await (named === undefined ? balance(request, send, peer) : send(named))
     if (response === null) return null
     return {
-      status: response.status,
+      ...response,
       headers: response.headers.map((value, at, all) =>
         at % 2 === 1 && all[at - 1] === 'Location' ? relocate(value, prefix, addresses) : value,
       ),

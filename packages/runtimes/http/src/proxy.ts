@@ -11,6 +11,8 @@ import { errorResponse, type HttpResponse } from './server/http-response.ts'
 import { createHttpServer, type HttpServer, type HttpServerOptions } from './server/http-server.ts'
 import { DEFAULT_LIMITS } from './server/options.ts'
 import type { HttpRequest } from './server/request-reader.ts'
+import { isWebSocketRequest } from './server/web-socket.ts'
+import { createTunnel } from './tunnel.ts'
 import { CERTIFICATE_HEADER } from './wire/debug-headers.ts'
 
 export interface Backend {
@@ -30,12 +32,14 @@ export interface ProxyOptions {
   readonly handle: (request: HttpRequest, forward: Forward, peer: Peer) => Promise<HttpResponse | null>
   /** A certificate that it asks for is passed on in a header. */
   readonly tls?: HttpServerOptions['tls']
+  /** Without it, a WebSocket handshake reaches the node as a plain GET, which the node rejects with an explanation. */
+  readonly carriesWebSockets?: boolean
 }
 
 /** Without the start of a response by then, the client gets 504. */
 export const RESPONSE_TIMEOUT_MS = 60_000
 
-export function createProxy({ handle, tls }: ProxyOptions): HttpServer {
+export function createProxy({ handle, tls, carriesWebSockets = false }: ProxyOptions): HttpServer {
   const agents: Agents = {
     'http:': { agent: new PlainAgent({ keepAlive: true }), request: plainRequest },
     // The nodes are on this machine, and their certificate may have another name.
@@ -46,8 +50,11 @@ export function createProxy({ handle, tls }: ProxyOptions): HttpServer {
     handle(request, respond, remoteAddress, _, peer) {
       const shown = peer.certificate?.toString('base64')
       const headers = shown === undefined ? request.headers : [...request.headers, CERTIFICATE_HEADER, shown]
+      const isWebSocket = carriesWebSockets && isWebSocketRequest(request)
       const send: Forward = (backend, body = request.body, target = request.target) =>
-        new Promise((done) => forward({ ...request, headers, body, target }, remoteAddress, done, backend, agents))
+        new Promise((done) =>
+          forward({ ...request, headers, body, target, isWebSocket }, remoteAddress, done, backend, agents),
+        )
       handle(request, send, peer).then(respond, (error: unknown) =>
         respond(errorResponse(502, `the request cannot be forwarded: ${String(error)}`)),
       )
@@ -83,8 +90,10 @@ const NOT_FORWARDED: ReadonlySet<string> = new Set([
   'date',
 ])
 
+const UPGRADE_HEADERS: readonly string[] = ['Connection', 'Upgrade', 'Upgrade', 'websocket']
+
 function forward(
-  { method, target, headers, body }: HttpRequest,
+  { method, target, headers, body, isWebSocket }: HttpRequest & { readonly isWebSocket: boolean },
   remoteAddress: string,
   respond: Respond,
   { node, address }: Backend,
@@ -98,7 +107,14 @@ function forward(
     port,
     method,
     path: target,
-    headers: [...endToEnd(headers), 'Content-Length', String(body.length), 'X-Forwarded-For', remoteAddress],
+    headers: [
+      ...endToEnd(headers),
+      ...(isWebSocket ? UPGRADE_HEADERS : []),
+      'Content-Length',
+      String(body.length),
+      'X-Forwarded-For',
+      remoteAddress,
+    ],
     timeout: RESPONSE_TIMEOUT_MS,
   }
   const forwarded = send(options, (reply: IncomingMessage) => {
@@ -109,6 +125,7 @@ function forward(
     )
     reply.on('error', () => respond(null))
   })
+  if (isWebSocket) forwarded.on('upgrade', (reply, socket, received) => respond(createTunnel(reply, socket, received)))
   let isTimeout = false
   forwarded.on('timeout', () => {
     isTimeout = true

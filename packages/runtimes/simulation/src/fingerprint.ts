@@ -28,6 +28,11 @@ export function messageDetail(message: PeerMessage): number {
     case 'call':
     case 'handle':
       return message.id
+    case 'want-events':
+    case 'events-wanted':
+    case 'stop-events':
+    case 'event':
+      return 0
     case 'reply':
     case 'decline':
       return message.call

@@ -160,6 +160,9 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       case 'audit':
         // A simulation writes no files.
         return
+      case 'notify':
+        // A simulated client has no WebSocket.
+        return
       case 'wake':
         return wake(effect.at)
       case 'continue':

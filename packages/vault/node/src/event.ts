@@ -8,6 +8,8 @@ import type { NodeCondition } from './state/node-state.ts'
 export type NodeEvent =
   /** A client's request. */
   | { readonly kind: 'request'; readonly id: RequestId; readonly request: VaultRequest }
+  /** The connection of a request that asked for a WebSocket has closed. The request has had its reply. */
+  | { readonly kind: 'unsubscribe'; readonly id: RequestId }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: PeerMessage }
   /** The node's disk has everything up to `through`. */
   | { readonly kind: 'persisted'; readonly through: WalIndex }

@@ -3,6 +3,7 @@
 import { NO_INDEX, type NodeId } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit, receive } from '@fourtwelve/raft'
 import { wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
+import { receiveEventMessage } from './events/publish.ts'
 import type { CallMessage, PeerMessage } from './messages/peer-message.ts'
 import { callPrimary, identityCall } from './peers/call-primary.ts'
 import { failCall, NO_ACTIVE_NODE, receiveReply } from './peers/calls.ts'
@@ -40,6 +41,11 @@ export function receiveMessage(turn: Turn, from: NodeId, message: PeerMessage): 
       return receiveEcho(turn, from, message)
     case 'echo-reply':
       return receiveEchoReply(turn, message)
+    case 'want-events':
+    case 'events-wanted':
+    case 'stop-events':
+    case 'event':
+      return receiveEventMessage(turn, from, message)
     case 'forward':
     case 'call':
     case 'handle':

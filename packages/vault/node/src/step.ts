@@ -19,6 +19,7 @@ import {
   tick,
 } from '@fourtwelve/raft'
 import type { NodeEvent } from './event.ts'
+import { checkSubscriptionsIfDue, nextSubscriptionCheck, repeatWantEvents } from './events/subscriptions.ts'
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue, nextEcho } from './peers/echo.ts'
 import { endTransitionIfDue, stepDown } from './peers/failover.ts'
@@ -68,6 +69,9 @@ function handle(turn: Turn, event: NodeEvent): void {
   switch (event.kind) {
     case 'request':
       return receiveOrHold(turn, event.id, event.request)
+    case 'unsubscribe':
+      node.events.subscriptions.delete(event.id)
+      return
     case 'message':
       return receiveMessage(turn, event.from, event.message)
     case 'persisted':
@@ -82,6 +86,7 @@ function handle(turn: Turn, event: NodeEvent): void {
       endTransitionIfDue(turn)
       tick(turn)
       echoIfDue(turn)
+      checkSubscriptionsIfDue(turn)
       askPrimaryIfDue(turn)
       return revokeExpired(turn)
     case 'continue':
@@ -92,7 +97,8 @@ function handle(turn: Turn, event: NodeEvent): void {
       return loseCall(turn, event.call)
     case 'connected':
       connectedToPrimary(turn, event.peer)
-      return connected(turn, event.peer)
+      connected(turn, event.peer)
+      return repeatWantEvents(turn, event.peer)
     case 'disconnected':
       disconnectedFromPrimary(turn, event.peer)
       return disconnected(turn, event.peer)
@@ -140,7 +146,7 @@ export function endTurn(turn: Turn): readonly Effect[] {
     effects.push({ kind: 'continue' })
   const tickAt = earlier(
     earlier(earlier(nextTick(node.raft), nextEcho(node)), node.waiting.states.nextDeadline()),
-    earlier(nextRequestToPrimary(node), node.failover.transition?.endsAt ?? null),
+    earlier(earlier(nextRequestToPrimary(node), node.failover.transition?.endsAt ?? null), nextSubscriptionCheck(node)),
   )
   const deadline = earlier(
     earlier(nextDeadline(node.waiting), canRevokeExpired(node) ? node.expiries.next() : null),

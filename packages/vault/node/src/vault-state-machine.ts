@@ -2,6 +2,7 @@
 
 import { NO_INDEX, walIndex } from '@fourtwelve/protocol'
 import type { StateMachine } from '@fourtwelve/raft'
+import { publishEvents } from './events/publish.ts'
 import { NO_REQUEST } from './messages/resolved-request.ts'
 import { failCalls } from './peers/calls.ts'
 import { restartEchoes } from './peers/echo.ts'
@@ -42,6 +43,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
   },
   onCommitted(turn, through) {
     releaseCommitWaits(turn, through)
+    publishEvents(turn, through)
     shipLog(turn)
     copyReleased(turn)
     continueSetup(turn)
@@ -63,6 +65,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     abandonTransition(turn)
     abandonRevocations(turn)
     failCommitWaits(turn)
+    node.events.uncommitted.clear()
     restartFeed(turn)
     node.secondaries.clear()
     node.expiries.clear()

@@ -109,6 +109,8 @@ export class NodeGroup {
   readonly ids: readonly NodeId[]
   /** The lines of the audit logs of all nodes, in order. */
   readonly auditLines: string[] = []
+  /** What all nodes have sent to their subscribers, in order. */
+  readonly notices: Extract<Effect, { readonly kind: 'notify' }>[] = []
   /** Everything that was applied, in order. */
   readonly applied: Applied[] = []
   /** The commits that the active node announced, in order. */
@@ -503,6 +505,8 @@ export class NodeGroup {
         return this.#checker.committed(id, effect.through)
       case 'audit':
         return void this.auditLines.push(effect.line)
+      case 'notify':
+        return void this.notices.push(effect)
       case 'follow':
       case 'primary-log':
         return

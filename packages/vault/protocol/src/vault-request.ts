@@ -35,6 +35,8 @@ export interface VaultRequest {
   readonly wrapsAsJwt?: true
   /** `Accept` asks for metrics as Prometheus does. */
   readonly acceptsPrometheus?: true
+  /** The client asks for a WebSocket, and the runtime can provide one. */
+  readonly isWebSocket?: true
   readonly body: RequestBody
 }
 

@@ -42,6 +42,18 @@ export interface PluginContext {
   readonly isLocked: (alias: string) => boolean
   /** Returns the keys that this cluster publishes at a URL, or null if the URL is another server's. */
   readonly keysPublishedAt: (url: string) => readonly PublicKey[] | null
+  /** Notifies subscribers once the request's writes are committed. Call it after the last `storage.put`. */
+  readonly sendEvent: (event: PluginEvent) => void
+}
+
+/** An event notification about a write. Its paths are relative to the mount. */
+export interface PluginEvent {
+  /** One of the engine's `eventTypes`. */
+  readonly type: string
+  readonly path: string
+  /** Where a subscriber can read what was written. */
+  readonly dataPath: string | undefined
+  readonly metadata: Readonly<Record<string, string>>
 }
 
 /** Of a mount, or the system's where the mount has none. Seconds. */

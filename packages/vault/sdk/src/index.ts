@@ -1,6 +1,6 @@
 /** What auth methods and secrets engines are written against. Pure. */
 
-export type { PluginContext, Storage, StorageKey, StorageReader, TtlLimits } from './context.ts'
+export type { PluginContext, PluginEvent, Storage, StorageKey, StorageReader, TtlLimits } from './context.ts'
 export { entrySizeError, pathSizeError } from './entry-size.ts'
 export {
   fieldsOf,

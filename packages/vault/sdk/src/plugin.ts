@@ -29,6 +29,8 @@ export interface SecretsEngine extends Plugin {
   readonly pluginVersion?: string
   /** Vault has it in its core, not in its catalog, so its mounts show no `deprecation_status`. */
   readonly isCore?: true
+  /** The types of the event notifications that the engine sends, such as `kv-v1/write`. */
+  readonly eventTypes?: readonly string[]
   /** For an engine that leases secrets: the TTLs that a renewal grants, or why there is none. */
   readonly leaseTerms?: (storage: StorageReader, internal: JsonObject) => Result<LeaseTerms>
   /** The changes that convert what a mount stores, when it is tuned to a higher version. The error is a 400 text. */

@@ -65,8 +65,8 @@ const ERRORS: Readonly<
 }
 const TIMEOUT = textResponse(408, '408 Request Timeout')
 
-/** What a connection waits for. */
-type Phase = 'request' | 'rest of request' | 'response' | 'drain' | 'end'
+/** What a connection waits for. A connection that is `taken over` has become a WebSocket. */
+type Phase = 'request' | 'rest of request' | 'response' | 'drain' | 'end' | 'taken over'
 
 export class Connection {
   readonly #socket: Duplex
@@ -109,7 +109,7 @@ export class Connection {
   /** Closes it after the response to the current request. */
   close(): void {
     this.#isClosing = true
-    if (this.#phase === 'request') this.#socket.destroy()
+    if (this.#phase === 'request' || this.#phase === 'taken over') this.#socket.destroy()
   }
 
   /** To be called regularly. */
@@ -130,6 +130,8 @@ export class Connection {
         return
       case 'drain':
         if (isOver(limits.idle)) this.#socket.destroy()
+        return
+      case 'taken over':
         return
       case 'end':
         if (now - this.#since > LINGER_MS) this.#socket.destroy()
@@ -194,7 +196,7 @@ export class Connection {
   }
 
   #respond(request: HttpRequest, response: HttpResponse | null): void {
-    if (this.#request !== request) return
+    if (this.#request !== request) return response?.takeOver?.(null, [])
     this.#request = null
     setImmediate(() => this.#write(request, response))
   }
@@ -202,6 +204,7 @@ export class Connection {
   #write(request: HttpRequest, response: HttpResponse | null): void {
     this.#served += 1
     if (response === null) return void this.#socket.destroy()
+    if (response.takeOver !== undefined) return this.#handOver(response.takeOver, response.headers)
     const isLast = request.isLast || this.#isClosing || (this.#hasEnded && this.#reader.length === 0)
     const connection = isLast ? 'close' : request.version === '1.0' ? 'keep-alive' : null
     this.#send(response, connection, request.method === 'HEAD')
@@ -209,6 +212,15 @@ export class Connection {
     // Not from here, because a client may send many requests at once, whose responses are ready immediately.
     if (this.#reader.length > 0) setImmediate(() => this.#continue())
     else this.#waitForRest()
+  }
+
+  /** A client must not send anything before it has the response to its WebSocket handshake (RFC 6455 4.1). */
+  #handOver(takeOver: NonNullable<HttpResponse['takeOver']>, headers: readonly string[]): void {
+    if (this.#isClosing || this.#hasEnded || this.#reader.length > 0) this.#socket.destroy()
+    if (this.#socket.destroyed) return takeOver(null, [])
+    this.#begin('taken over')
+    this.#socket.removeAllListeners('data').pause()
+    takeOver(this.#socket, [...headers, ...this.#options.commonHeaders])
   }
 
   /** A slow client has to read its responses before the next one is made. */

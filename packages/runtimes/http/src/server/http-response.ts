@@ -1,7 +1,7 @@
 /** HTTP responses with the headers and bytes that Vault sends (docs/vault/http.md#http-layers). */
 
 import { STATUS_CODES } from 'node:http'
-import type { Writable } from 'node:stream'
+import type { Duplex, Writable } from 'node:stream'
 import type { JsonObject } from '@fourtwelve/protocol'
 
 export interface HttpResponse {
@@ -10,6 +10,11 @@ export interface HttpResponse {
   readonly headers: readonly string[]
   /** Null is an empty body. */
   readonly body: string | Buffer | null
+  /**
+   * A response with the status 101 takes the connection over, and writes itself with the given headers. The socket is
+   * null if the connection was lost before.
+   */
+  readonly takeOver?: (socket: Duplex | null, headers: readonly string[]) => void
 }
 
 const NO_HEADERS: readonly string[] = []
@@ -73,7 +78,7 @@ export function writeResponse(
   to.uncork()
 }
 
-function headerLines(headers: readonly string[]): string {
+export function headerLines(headers: readonly string[]): string {
   let lines = ''
   for (let at = 0; at < headers.length; at += 2) lines += `${headers[at]}: ${headers[at + 1]}\r\n`
   return lines

@@ -1,6 +1,6 @@
 /** Options and limits of the HTTP server of a node. */
 
-import type { SendResult } from '@fourtwelve/runtime-contract'
+import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import {
   micros,
   MICROS_PER_SECOND,
@@ -15,7 +15,9 @@ export interface VaultServerOptions {
   /** Default: `vault`. */
   readonly dialect?: DialectName
   /** Passes a request to the node. Only the first call of `onResult` counts. */
-  serve(request: VaultRequest, onResult: (result: SendResult) => void): void
+  serve(request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
+  /** Whether `serve` takes a subscriber. Otherwise, the node sees a WebSocket handshake as a plain GET. */
+  readonly carriesWebSockets?: boolean
   /** Whether this is the active node, and the token permits the request. Only then is a large snapshot kept. */
   isPermitted(request: VaultRequest): boolean
   /** The address of a node, such as `http://127.0.0.1:8200`, for the Location of a 307; null if it is unknown. */

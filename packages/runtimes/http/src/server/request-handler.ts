@@ -3,6 +3,7 @@
  * the response. What Vault rejects before it routes is rejected here. The node decides everything else.
  */
 
+import type { SendResult } from '@fourtwelve/runtime-contract'
 import {
   inconsistentFields,
   NO_BODY,
@@ -28,6 +29,7 @@ import { API_PREFIX, locationOf, readTarget, type Target } from './request-targe
 import { packSnapshot, readSnapshot, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 import { REDIRECT_HEADER, debugHeaders } from '../wire/debug-headers.ts'
 import type { VaultServerOptions } from './options.ts'
+import { isWebSocketRequest, WebSocketSubscriber } from './web-socket.ts'
 
 type BodyKind = 'none' | 'json' | 'any'
 
@@ -70,6 +72,8 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       return respond(rejectPolicyOverride(headers.policyOverride))
 
     const { token, index, inconsistent, forward, noForwarding, wrapTtl } = headers
+    const isWebSocket = options.carriesWebSockets === true && isWebSocketRequest(request)
+    const subscriber = isWebSocket ? new WebSocketSubscriber(request) : undefined
     const vaultRequest: VaultRequest = {
       method: known.method,
       path,
@@ -88,11 +92,16 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       ...(inconsistent.length === 0 || options.dialect !== 'openbao' ? null : inconsistentFields(inconsistent)),
       ...(headers.wrapFormat === 'jwt' ? { wrapsAsJwt: true } : {}),
       ...(headers.acceptsPrometheus ? { acceptsPrometheus: true } : null),
+      ...(isWebSocket ? { isWebSocket } : null),
     }
-    options.serve(vaultRequest, (result) => {
+    const onResult = (result: SendResult): void => {
+      const isAccepted = result.kind === 'reply' && result.value.reply.status === 101
+      if (!isAccepted) subscriber?.open(null)
       if (result.kind === 'lost') return send(null)
       const { reply, served } = result.value
       const debug = options.hasDebugHeaders ? debugHeaders(served) : []
+      if (isAccepted && subscriber !== undefined)
+        return respond({ status: 101, headers: debug, body: null, takeOver: subscriber.open.bind(subscriber) })
       const location = (): string => locationOf(`${API_PREFIX}${target.path}`, target.rawQuery)
       const response = toHttp(reply, debug, location, options)
       if (reply.text?.type !== SNAPSHOT_TYPE) return respond(response, served.servedBy)
@@ -100,7 +109,8 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
         (archive) => respond({ ...response, body: archive }, served.servedBy),
         (error: unknown) => respond(errorResponse(500, `the snapshot cannot be packed: ${String(error)}`)),
       )
-    })
+    }
+    options.serve(vaultRequest, onResult, subscriber)
   }
 }
 

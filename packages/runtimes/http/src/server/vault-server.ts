@@ -1,6 +1,6 @@
 /**
  * The HTTP server of one node: translates Vault's HTTP API into VaultRequest and back.
- * `?help` and requests to upgrade the connection have no effect.
+ * A request to upgrade the connection has no effect, unless the node accepts it as a subscription to events.
  */
 
 import { vaultRequest, type ServerConfig } from '@fourtwelve/protocol'

@@ -25,6 +25,7 @@ import type { NodeLinks } from './node-links.ts'
 import type { LiveNode } from './node-operations.ts'
 import type { Recorder } from './recorder.ts'
 import { createSnapshotPause } from './snapshot-pause.ts'
+import { createSubscribers } from './subscribers.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
@@ -60,6 +61,7 @@ const KEY_REQUESTS_MAX = 1_000
 
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   const { state, storage, links, clock, record } = deps
+  const nodeClock = (): Micros => micros(clock() + skew)
   let keyRequests: NodeEvent[] = []
   const onKeys = (): void => keyRequests.splice(0).forEach(handle)
   const rsa = createNativeRsa((request) => findNewRsaBits(state, request, nodeClock()), onKeys)
@@ -89,6 +91,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   const log = createLogWriter(state, storage, deps.checkpointEvery, (through) => handle({ kind: 'persisted', through }))
   const auditLog = createAuditWriter(deps.auditDirectory)
   const snapshotPause = createSnapshotPause(deps.pauseTimes, clock)
+  const subscribers = createSubscribers(handle)
   const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
   let isTurnEnding = false
@@ -144,10 +147,6 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     request.onResult = null
   }
 
-  function nodeClock(): Micros {
-    return micros(clock() + skew)
-  }
-
   function perform(effect: Effect): void {
     switch (effect.kind) {
       case 'reply':
@@ -193,6 +192,8 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       }
       case 'audit':
         return auditLog.append(effect)
+      case 'notify':
+        return subscribers.notify(effect)
       case 'wake':
         return wake(effect.at)
       case 'continue':
@@ -245,10 +246,11 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
 
   return {
     state,
-    serve(id, request, onResult) {
+    serve(id, request, onResult, subscriber) {
       if (stopReason !== null) return onResult({ kind: 'lost', reason: stopReason })
       const number = id === 0 ? nextRequest++ : id
       pending.set(number, { onResult })
+      if (subscriber !== undefined) subscribers.add(number, subscriber)
       handle({ kind: 'request', id: number, request })
     },
     isPermitted: (request) => isPermitted(state, request, nodeClock(), crypto),
@@ -285,6 +287,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     stop(reason) {
       stopReason = reason
       for (const id of pending.keys()) finish(id, { kind: 'lost', reason })
+      subscribers.endAll(reason)
       log.checkpoints.stop()
       lag.stop()
       primaryLag.stop()

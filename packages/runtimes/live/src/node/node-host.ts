@@ -4,7 +4,7 @@
  */
 
 import type { MessagePort } from 'node:worker_threads'
-import type { SendResult } from '@fourtwelve/runtime-contract'
+import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import type { VaultRequest, WalIndex } from '@fourtwelve/protocol'
 import {
   committedState,
@@ -30,7 +30,7 @@ import { clockFrom, type Clock } from '../machine/wall-clock.ts'
 
 export interface NodeHost {
   /** Without an `id`, the node picks one. */
-  serve(request: VaultRequest, onResult: (result: SendResult) => void, id?: number): void
+  serve(request: VaultRequest, onResult: (result: SendResult) => void, id?: number, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
   /** Adds to the history. */
@@ -152,7 +152,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   }
 
   return {
-    serve: (request, onResult, id = 0) => current().serve(id, request, onResult),
+    serve: (request, onResult, id = 0, subscriber) => current().serve(id, request, onResult, subscriber),
     isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,

@@ -1,13 +1,13 @@
 /** What the thread of a live node can ask of it. */
 
-import type { ActiveFaults, ApplyGate, SendResult } from '@fourtwelve/runtime-contract'
+import type { ActiveFaults, ApplyGate, SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import type { LinkId, Micros, NodeId, VaultRequest, WalIndex } from '@fourtwelve/protocol'
 import type { NodeEvent, NodeState, PeerMessage } from '@fourtwelve/vault-node'
 
 export interface LiveNode {
   readonly state: NodeState
   /** Handles a request of a client. With the `id` 0, the node picks one. */
-  serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
+  serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   receive(from: NodeId, message: PeerMessage): void
   /** A forwarded request or RPC has failed. */

@@ -6,7 +6,7 @@
  */
 
 import { parentPort, type MessagePort } from 'node:worker_threads'
-import type { SendResult } from '@fourtwelve/runtime-contract'
+import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import { createVaultServer, listNodeHeaders } from '@fourtwelve/http/vault-server'
 import type { NodeThreadData } from '@fourtwelve/live'
 import { hostNode, type NodeHost } from '@fourtwelve/live/node-host'
@@ -45,6 +45,7 @@ async function startWorker(): Promise<boolean> {
     node: setup.id,
     dialect: setup.config.dialect,
     serve: withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls)),
+    carriesWebSockets: true,
     isPermitted: (request) => node.isPermitted(request),
     addressOf: (id) => addresses[id] ?? null,
     hasDebugHeaders,
@@ -62,33 +63,37 @@ function firstMessage(port: MessagePort): Promise<NodeThreadData | typeof NOT_NE
   return new Promise((resolve) => port.once('message', (data: NodeThreadData | typeof NOT_NEEDED) => resolve(data)))
 }
 
-type Serve = (request: VaultRequest, done: (result: SendResult) => void) => void
+type Serve = (request: VaultRequest, done: (result: SendResult) => void, subscriber?: Subscriber) => void
 
 const REAL_SERVER_HINT = 'grade --real-server PATH tests a client against your own vault or bao instead'
 
 /** Logs what is not simulated, once for each kind, because clients may take the errors for Vault's. */
 function withLog(node: NodeId, serve: Serve): Serve {
   const logged = new Set<string>()
-  return (request, done) =>
-    serve(request, (result) => {
-      const name = result.kind === 'reply' ? result.value.served.unsupported : undefined
-      if (name !== undefined && !logged.has(name)) {
-        logged.add(name)
-        process.stderr.write(
-          `fourtwelve: ${node}: not simulated: ${name}, requested by ${request.method} ${request.path}\n`,
-        )
-        if (logged.size === 1) process.stderr.write(`fourtwelve: ${REAL_SERVER_HINT}\n`)
-      }
-      done(result)
-    })
+  return (request, done, subscriber) =>
+    serve(
+      request,
+      (result) => {
+        const name = result.kind === 'reply' ? result.value.served.unsupported : undefined
+        if (name !== undefined && !logged.has(name)) {
+          logged.add(name)
+          process.stderr.write(
+            `fourtwelve: ${node}: not simulated: ${name}, requested by ${request.method} ${request.path}\n`,
+          )
+          if (logged.size === 1) process.stderr.write(`fourtwelve: ${REAL_SERVER_HINT}\n`)
+        }
+        done(result)
+      },
+      subscriber,
+    )
 }
 
 /** Assigns the request ids, and records requests and replies. */
 function withRequestIds(host: NodeHost, node: NodeId, first: number, isRecording: boolean): Serve {
   let next = first
-  return (request, done) => {
+  return (request, done, subscriber) => {
     const id = next++
-    if (!isRecording || request.path === UNRECORDED_PATH) return host.serve(request, done, id)
+    if (!isRecording || request.path === UNRECORDED_PATH) return host.serve(request, done, id, subscriber)
     host.record?.(callRecord(host.clock(), { id, operation: id, attempt: 1, session: 'http', node, request }))
     host.serve(
       request,
@@ -97,6 +102,7 @@ function withRequestIds(host: NodeHost, node: NodeId, first: number, isRecording
         done(result)
       },
       id,
+      subscriber,
     )
   }
 }

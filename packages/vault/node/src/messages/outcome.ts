@@ -15,7 +15,7 @@ export type Outcome =
    * response when it does not depend on the call.
    */
   | { readonly kind: 'call-active'; readonly call: ActiveCall; readonly content?: Content }
-  /** The response follows when a revocation is done. */
+  /** The response follows when a revocation is done, or when a subscription is confirmed. */
   | { readonly kind: 'later' }
   /** Of a standby that has noticed that it must write: the active node handles the whole request. */
   | { readonly kind: 'forward' }

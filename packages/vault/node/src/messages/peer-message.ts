@@ -19,11 +19,12 @@ import type {
 import { laneOf as raftLaneOf, type KeyChange, type RaftMessage } from '@fourtwelve/raft'
 import type { PresentedToken } from '../records/token-entry.ts'
 import type { ActiveCall, ActiveResult } from './active-call.ts'
+import type { EventMessage } from './event-notification.ts'
 import type { Gauges } from './gauges.ts'
 import type { Outcome } from './outcome.ts'
 import type { RequestId } from './resolved-request.ts'
 
-export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage
+export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage | EventMessage
 
 export type CallMessage =
   /** Standby: a client's request. */
@@ -88,6 +89,10 @@ export function laneOf(message: PeerMessage): 'log' | 'calls' | 'leadership' {
     case 'decline':
     case 'echo':
     case 'echo-reply':
+    case 'want-events':
+    case 'events-wanted':
+    case 'stop-events':
+    case 'event':
     case 'wal-request':
       return 'calls'
     case 'wal':

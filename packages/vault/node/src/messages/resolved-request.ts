@@ -128,6 +128,8 @@ export interface PathTraits extends InputTraits {
   readonly redirects?: true
   /** It is about this node and needs a token, so it is never forwarded (docs/vault/requests.md#local-only-paths). */
   readonly neverForward?: true
+  /** The Community edition and OpenBao do not have this path. */
+  readonly enterpriseOnly?: true
   /** Also handled in a DR secondary. */
   readonly onDrSecondary?: true
 }

@@ -31,7 +31,7 @@ const PLUGINS: Readonly<Record<MountTable, readonly string[]>> = {
 const PATHS: Readonly<Record<string, readonly string[]>> = {
   system: words(`
     audit audit-hash config/auditing config/control-group config/cors config/group-policy-application
-    config/reload config/state config/ui control-group decode-token events experiments
+    config/reload config/state config/ui control-group decode-token events/subscriptions experiments
     generate-recovery-token generate-root host-info in-flight-req internal/counters internal/inspect
     internal/specs internal/ui key-status leases license loggers managed-keys mfa monitor namespaces/api-lock
     namespaces plugins policies/egp policies/password policies/rgp pprof quotas raw rekey rekey-recovery-key

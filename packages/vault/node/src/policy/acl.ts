@@ -5,6 +5,7 @@
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
+import { matchesGlob } from '@fourtwelve/vault-sdk/formats'
 import { ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
 import { fillTemplate, type PolicyEntity } from './identity-template.ts'
 import { allowsParameters } from './parameter-rules.ts'
@@ -89,6 +90,13 @@ export function capabilities(acl: Acl, path: string): readonly (Capability | 'ro
   if (acl.isRoot) return ['root']
   const held = permissionsFor(acl, path, true)?.capabilities
   return held === undefined || held.size === 0 ? ['deny'] : CAPABILITIES.filter((capability) => held.has(capability))
+}
+
+/** Whether a token may receive an event of this type about `path`. */
+export function allowsEvent(acl: Acl, path: string, type: string): boolean {
+  if (acl.isRoot) return true
+  const permissions = permissionsFor(acl, path, true)
+  return permissions?.capabilities.has('subscribe') === true && matchesGlob(permissions.subscribeEventTypes, type)
 }
 
 /** Shared, so that `decide` allocates nothing. */

@@ -123,7 +123,7 @@ function decodeStanza(path: string, prefix: string, items: readonly HclItem[]): 
   const deniedParameters = decoder.parameters(items, 'denied_parameters', 'root.denied_parameters')
   const requiredParameters = decoder.texts(items, 'required_parameters', 'root.required_parameters') ?? []
   decoder.texts(items, 'mfa_methods', 'root.mfa_methods')
-  decoder.texts(items, 'subscribe_event_types', 'root.subscribe_event_types')
+  const subscribeEventTypes = decoder.texts(items, 'subscribe_event_types', 'root.subscribe_event_types') ?? []
   if (decoder.error !== null) return `${prefix} ${decoder.error}`
 
   const stripped = withoutLeadingSlash(path)
@@ -136,7 +136,7 @@ function decodeStanza(path: string, prefix: string, items: readonly HclItem[]): 
 
   const limits = wrappingLimits(wrappingTtls)
   if (typeof limits === 'string') return limits
-  return { path, capabilities, allowedParameters, deniedParameters, requiredParameters, ...limits }
+  return { path, capabilities, allowedParameters, deniedParameters, requiredParameters, subscribeEventTypes, ...limits }
 }
 
 const denial = (path: string): PathRule => ({
@@ -145,6 +145,7 @@ const denial = (path: string): PathRule => ({
   allowedParameters: null,
   deniedParameters: null,
   requiredParameters: [],
+  subscribeEventTypes: [],
   minWrappingTtl: null,
   maxWrappingTtl: null,
 })

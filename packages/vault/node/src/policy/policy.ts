@@ -29,6 +29,8 @@ export interface Permissions {
   readonly allowedParameters: ParameterRules | null
   readonly deniedParameters: ParameterRules | null
   readonly requiredParameters: readonly string[]
+  /** Patterns of the event types that the capability `subscribe` allows. */
+  readonly subscribeEventTypes: readonly string[]
   /** Null if responses need not be wrapped. */
   readonly minWrappingTtl: Micros | null
   readonly maxWrappingTtl: Micros | null
@@ -58,6 +60,7 @@ export function joinPermissions(a: Permissions, b: Permissions): Permissions {
     allowedParameters: joinParameters(a.allowedParameters, b.allowedParameters),
     deniedParameters: joinParameters(a.deniedParameters, b.deniedParameters),
     requiredParameters: [...new Set([...a.requiredParameters, ...b.requiredParameters])],
+    subscribeEventTypes: [...new Set([...a.subscribeEventTypes, ...b.subscribeEventTypes])],
     minWrappingTtl: shorter(a.minWrappingTtl, b.minWrappingTtl),
     maxWrappingTtl: shorter(a.maxWrappingTtl, b.maxWrappingTtl),
   }

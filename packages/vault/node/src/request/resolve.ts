@@ -59,19 +59,16 @@ export function resolveRequest(
   }
 }
 
-function unsupportedIn(
-  node: NodeState,
-  { path }: VaultRequest,
-  to: Route | null,
-  given: JsonObject,
-): Unsupported | null {
-  const enables = to?.spec?.enables
-  if (to?.spec != null && enables === undefined) return null
-  const name =
-    enables === undefined
-      ? unsupportedPath(node.catalog, node, path, to?.mount ?? null)
-      : unsupportedPlugin(node.catalog, enables, given['type'])
+function unsupportedIn(node: NodeState, http: VaultRequest, to: Route | null, given: JsonObject): Unsupported | null {
+  const name = nameUnsupported(node, http, to, given)
   return name === null ? null : { name, error: explainUnsupported(node.catalog, name) }
+}
+
+function nameUnsupported(node: NodeState, http: VaultRequest, to: Route | null, given: JsonObject): string | null {
+  if (to?.spec == null) return unsupportedPath(node.catalog, node, http.path, to?.mount ?? null)
+  const { enables, findUnsupported } = to.spec
+  if (enables !== undefined) return unsupportedPlugin(node.catalog, enables, given['type'])
+  return findUnsupported?.(node.catalog, http, to.params) ?? null
 }
 
 /** A write has parameters in its body only, all else in its query only. */

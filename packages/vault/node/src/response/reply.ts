@@ -48,17 +48,22 @@ function withLatestIndex({ node, crypto }: Turn, { route }: ResolvedRequest, rep
 }
 
 /** Adds X-Vault-Index to a successful reply. */
-export function withIndex(turn: Turn, { primary }: ResolvedRequest, reply: VaultReply, wrote: WalIndex): VaultReply {
+export function withIndex(turn: Turn, request: ResolvedRequest, reply: VaultReply, wrote: WalIndex): VaultReply {
+  if (wrote === 0 && (request.primary?.lastWritten ?? NO_INDEX) === 0) return reply
+  if (reply.status >= 400 || turn.node.config.switches.edition === 'community') return reply
+  return { ...reply, index: encodeWrittenIndex(turn, request, wrote) }
+}
+
+/** Returns the value of X-Vault-Index that requires everything that a request has written. */
+export function encodeWrittenIndex(turn: Turn, { primary }: ResolvedRequest, wrote: WalIndex): string {
   const { node } = turn
   const wroteThere = primary?.lastWritten ?? NO_INDEX
-  if (wrote === 0 && wroteThere === 0) return reply
-  if (reply.status >= 400 || node.config.switches.edition === 'community') return reply
   // A node that has just stopped being active waits for no commit, and may lose the rest of its log.
   const applied =
     node.role === 'active' ? node.localIndex : walIndex(Math.min(node.localIndex, node.raft.log.committed))
   const local = wrote === 0 ? applied : wrote
   const replicated = isSecondary(node) ? wroteThere || primaryIndex(node) : lastReplicated(turn, local)
-  return { ...reply, index: encodeIndexState(turn.crypto, node.cluster, local, replicated) }
+  return encodeIndexState(turn.crypto, node.cluster, local, replicated)
 }
 
 /**

@@ -13,6 +13,7 @@ import { bodyOf, pathBelowMount, put, type RequestContext } from '../backend/con
 import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
 import { compilePaths, type Backend, type PathTable } from '../backend/path-table.ts'
 import { WritableView } from '../backend/storage-view.ts'
+import { queueEvent } from '../events/publish.ts'
 import { keysPublishedAt } from '../identity/tokens/own-keys.ts'
 import { issueSecret } from '../leases/issue-secret.ts'
 import type { Outcome } from '../messages/outcome.ts'
@@ -60,6 +61,7 @@ function narrow(context: RequestContext): PluginContext {
     isLockoutEnabled: isLockoutEnabled(context),
     isLocked: (alias) => isLocked(context, alias),
     keysPublishedAt: (url) => keysPublishedAt(node, url, now),
+    sendEvent: (event) => queueEvent(context, event),
   }
 }
 

@@ -4,6 +4,7 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import { matchPath } from '../backend/path-table.ts'
 import { longestFirst, mountOver, type Mount } from '../mounts/mount.ts'
 import type { NodeState } from '../state/node-state.ts'
+import { isEnterprise } from '../state/version.ts'
 import { findPaths } from './registry.ts'
 import { NODE_LOCAL_PATHS } from './system.ts'
 
@@ -58,5 +59,6 @@ function findRoute(node: NodeState, path: string, isList: boolean): Route | null
   const paths = mount === undefined ? undefined : findPaths(node.catalog, mount)
   if (mount === undefined || paths === undefined) return null
   const match = matchPath(paths, (isList ? directory : path).slice(mount.path.length))
+  if (match?.spec.enterpriseOnly === true && !isEnterprise(node.config)) return { mount, spec: null, params: {} }
   return { mount, spec: match?.spec ?? null, params: match?.params ?? {} }
 }

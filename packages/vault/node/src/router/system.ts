@@ -9,6 +9,7 @@ import { AUDITED_HEADERS_PATHS } from '../sys/audit/headers.ts'
 import { CAPABILITIES_PATHS } from '../sys/capabilities.ts'
 import { CLUSTER_STATUS_PATHS } from '../sys/cluster-status.ts'
 import { ENTERPRISE_PATHS } from '../sys/enterprise.ts'
+import { EVENTS_SUBSCRIBE } from '../sys/events.ts'
 import { HEALTH } from '../sys/health.ts'
 import { HOST_INFO } from '../sys/host-info.ts'
 import { LEADER } from '../sys/leader.ts'
@@ -43,6 +44,7 @@ const IN_NAMESPACES = [
   ...LEASES_PATHS,
   ...LOCKED_USERS_PATHS,
   ...WRAPPING_PATHS,
+  EVENTS_SUBSCRIBE,
   ...defineToolPaths<RequestContext>('tools/', ({ turn }) => turn.crypto),
 ]
 

@@ -31,6 +31,7 @@ import type { OtherCluster } from '../records/replication-role.ts'
 import type { Settings } from '../records/settings.ts'
 import { Store } from '../storage/store.ts'
 import { TokenCompactor } from './compact-tokens.ts'
+import { createEventState, type EventState } from './event-state.ts'
 import { ExpiryQueue } from './expiry-queue.ts'
 import { createFailoverState, type FailoverState } from './failover-state.ts'
 import { createPrimaryFeed, type PrimaryFeed, type Secondary } from './feeds.ts'
@@ -89,6 +90,7 @@ export class NodeState {
   readonly tokenCache: TokenCache = new Map()
   keyOperations: KeyOperations = createKeyOperations()
   readonly echo: EchoState = createEchoState()
+  readonly events: EventState = createEventState()
   readonly writeBudget: WriteBudget = new WriteBudget()
   /** Active node of a primary: the nodes that copy its log. */
   readonly secondaries: Map<NodeId, Secondary> = new Map()

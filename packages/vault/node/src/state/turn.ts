@@ -13,6 +13,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { propose, type KeyChange, type RaftEffect, type RaftTurn } from '@fourtwelve/raft'
+import type { EventMessage, SubscriberNotice } from '../messages/event-notification.ts'
 import type { CallMessage, ReplicationMessage } from '../messages/peer-message.ts'
 import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
 import { isSecondary, scopeOfChange } from '../records/replication-role.ts'
@@ -24,7 +25,9 @@ export type Effect =
   | RaftEffect
   /** Reply to a client. */
   | { readonly kind: 'reply'; readonly id: RequestId; readonly response: ServedReply }
-  | { readonly kind: 'send'; readonly to: NodeId; readonly message: CallMessage | ReplicationMessage }
+  | { readonly kind: 'send'; readonly to: NodeId; readonly message: CallMessage | ReplicationMessage | EventMessage }
+  /** Pass a notice on to the subscribers whose requests had these ids. It may come before the reply to a request. */
+  | { readonly kind: 'notify'; readonly to: readonly RequestId[]; readonly notice: SubscriberNotice }
   /**
    * Active node of a secondary: entries of its primary have arrived. Send `release-primary` when the lag between the
    * clusters has passed. `startsAt`: a new log starts after this index, so earlier times mean nothing.

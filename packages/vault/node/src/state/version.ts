@@ -12,13 +12,17 @@ export const isEnterprise = ({ dialect, switches }: ServerConfig): boolean =>
 /** Without the edition: `1.18.5`. */
 export const bareVersion = ({ version }: ServerConfig): string => version.replace(/\+.*/, '')
 
+export function isVersionAtLeast({ version }: ServerConfig, major: number, minor: number): boolean {
+  const [ownMajor = 0, ownMinor = 0] = version.split('.').map((number) => Number.parseInt(number, 10))
+  return ownMajor > major || (ownMajor === major && ownMinor >= minor)
+}
+
 /** Of a plugin that is a part of Vault. */
 export const builtinVersion = (config: ServerConfig): string =>
   `v${bareVersion(config)}+builtin.${dialectOf(config).program}`
 
 /** Vault 1.19 added it to the status of a node with integrated storage. No node is ever removed here. */
-export function describeRemoval({ dialect, version, switches }: ServerConfig): JsonObject {
-  if (dialect === 'openbao') return {}
-  const [major = 0, minor = 0] = version.split('.').map(Number)
-  return (major > 1 || minor >= 19) && switches.storage === 'raft' ? { removed_from_cluster: false } : {}
+export function describeRemoval(config: ServerConfig): JsonObject {
+  if (config.dialect === 'openbao') return {}
+  return isVersionAtLeast(config, 1, 19) && config.switches.storage === 'raft' ? { removed_from_cluster: false } : {}
 }

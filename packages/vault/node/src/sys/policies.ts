@@ -8,7 +8,6 @@ import {
   DEFAULT_POLICY_NAME,
   errorOutcome,
   fieldsOf,
-  quietly,
   readString,
   ROOT_POLICY_NAME,
   withoutEffectIn,
@@ -28,7 +27,6 @@ const findKey = (text: JsonValue, key: string): boolean =>
 const readPolicyText = withoutEffectIn(readString, {
   control_group: { instead: 'access needs no approval', find: findKey },
   mfa_methods: { instead: 'access needs no second factor', find: findKey },
-  subscribe_event_types: { ...quietly('there are no events'), find: findKey },
 })
 
 const POLICY_FIELDS = { name: readString, policy: readPolicyText, rules: readPolicyText } as const

@@ -1,6 +1,7 @@
 /** The key/value secrets engine. The option `version` of a mount chooses between two APIs. */
 
 import type { PathSpec, SecretsEngine } from '@fourtwelve/vault-sdk'
+import { KV_EVENT_TYPES } from './kv-events.ts'
 import { SECRET } from './kv1.ts'
 import { CONFIG } from './kv2/config.ts'
 import { DATA } from './kv2/data.ts'
@@ -32,6 +33,7 @@ export const kv: SecretsEngine = {
   ]),
   versions: ['1', '2'],
   pluginVersion: 'v0.20.0+builtin',
+  eventTypes: KV_EVENT_TYPES,
   upgrade: upgradeSecrets,
   paths: (options) => (options?.['version'] === '2' ? VERSION_2 : VERSION_1),
 }

@@ -13,6 +13,7 @@ import {
   type PluginContext,
   type StorageKey,
 } from '@fourtwelve/vault-sdk'
+import { sendKvEvent } from './kv-events.ts'
 
 export const SECRET: PathSpec = {
   path: ':path*',
@@ -56,6 +57,7 @@ function write(context: PluginContext): Outcome {
   const tooLarge = entrySizeError(body)
   if (tooLarge !== null) return wrappedErrorOutcome(500, `failed to write: ${tooLarge}`)
   context.storage.put(keyOf(context), body)
+  sendKvEvent(context, 'kv-v1/write', context.path)
   return { kind: 'done' }
 }
 
@@ -63,5 +65,6 @@ function remove(context: PluginContext): Outcome {
   const relative = refuseRelativePath('delete', context.path)
   if (relative !== null && !context.storage.has(keyOf(context))) return relative
   context.storage.put(keyOf(context), null)
+  sendKvEvent(context, 'kv-v1/delete')
   return { kind: 'done' }
 }

@@ -13,6 +13,7 @@ import {
   type PluginContext,
   type StorageKey,
 } from '@fourtwelve/vault-sdk'
+import { sendKvEvent } from '../kv-events.ts'
 
 export interface Kv2Config {
   /** 0 takes DEFAULT_MAX_VERSIONS. */
@@ -67,5 +68,6 @@ function write(context: PluginContext): Outcome {
     deleteVersionAfter: Math.max(delete_version_after ?? before.deleteVersionAfter, DELETE_VERSION_AFTER_DISABLED),
   }
   context.storage.put(CONFIG_KEY, after)
+  sendKvEvent(context, 'kv-v2/config-write', context.path)
   return { kind: 'done' }
 }

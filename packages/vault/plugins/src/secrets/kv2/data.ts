@@ -25,6 +25,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
+import { describeVersions, sendKvEvent, type KvEventType } from '../kv-events.ts'
 import { configOf, DELETE_VERSION_AFTER_DISABLED, type Kv2Config } from './config.ts'
 import { DATA_MISSING, readVersion, versionData, versionFields } from './read-version.ts'
 import {
@@ -62,7 +63,7 @@ function write(context: PluginContext): Outcome {
   const before = metadataOf(context) ?? emptyMetadata(context.now)
   // Vault stores an explicit null as it is.
   const stored = context.data['data'] === null ? null : data
-  return checkAndSet(options, config, before) ?? writeVersion(context, before, config, stored)
+  return checkAndSet(options, config, before) ?? writeVersion(context, before, config, stored, 'kv-v2/data-write')
 }
 
 function patch(context: PluginContext): Outcome {
@@ -81,7 +82,7 @@ function patch(context: PluginContext): Outcome {
   const target = versionData(context, before.currentVersion)
   if (target === undefined) return DATA_MISSING
   if (target === null) return wrappedErrorOutcome(500, 'resource does not exist')
-  return writeVersion(context, before, config, mergePatch(target, data))
+  return writeVersion(context, before, config, mergePatch(target, data), 'kv-v2/data-patch')
 }
 
 /** Vault returns no body here. */
@@ -94,6 +95,7 @@ function remove(context: PluginContext): Outcome {
   if (before === undefined || current === undefined || isGone(current, context.now)) return { kind: 'done' }
   const versions = { ...before.versions, [before.currentVersion]: { ...current, deletionTime: context.now } }
   context.storage.put(metadataKey(secretPath(context)), { ...before, versions })
+  sendKvEvent(context, 'kv-v2/data-delete', undefined, describeVersions(before))
   return { kind: 'done' }
 }
 
@@ -132,6 +134,7 @@ function writeVersion(
   before: SecretMetadata,
   config: Kv2Config,
   data: JsonObject | null,
+  eventType: KvEventType,
 ): Outcome {
   const tooLarge = entrySizeError(data)
   if (tooLarge !== null) return wrappedErrorOutcome(500, tooLarge)
@@ -144,6 +147,7 @@ function writeVersion(
   context.storage.put(versionKey(path, number), version)
   context.storage.put(metadataKey(path), after)
   prune(context, path, pruneFrom)
+  sendKvEvent(context, eventType, context.path, describeVersions(after))
   return { kind: 'data', data: versionFields(after, number, added) }
 }
 

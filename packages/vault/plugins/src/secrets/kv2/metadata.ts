@@ -20,6 +20,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
+import { sendKvEvent, type KvEventType } from '../kv-events.ts'
 import { configOf } from './config.ts'
 import { unlessRoot } from './invalid-path.ts'
 import {
@@ -86,7 +87,7 @@ function write(context: PluginContext): Outcome {
   const before = metadataOf(context) ?? emptyMetadata(context.now)
   const settings = readSettings(context, before, (given) => readCustomMetadata(given))
   if ('error' in settings) return errorOutcome(400, settings.error)
-  return settings.value === null ? { kind: 'done' } : writeSettings(context, settings.value)
+  return settings.value === null ? { kind: 'done' } : writeSettings(context, settings.value, 'kv-v2/metadata-write')
 }
 
 /** Custom metadata is merged: null removes a key, or all of them. */
@@ -101,7 +102,7 @@ function patch(context: PluginContext): Outcome {
   })
   if ('error' in settings) return errorOutcome(400, settings.error)
   if (before === undefined) return { kind: 'plain', status: 404, body: null }
-  return patchError(context) ?? writeSettings(context, settings.value ?? before)
+  return patchError(context) ?? writeSettings(context, settings.value ?? before, 'kv-v2/metadata-patch')
 }
 
 /** A write converts wrong types. A patch does not, and fails when Vault reads its own result. */
@@ -141,8 +142,9 @@ function readSettings(
   return { value: after }
 }
 
-function writeSettings(context: PluginContext, after: SecretMetadata): Outcome {
+function writeSettings(context: PluginContext, after: SecretMetadata, eventType: KvEventType): Outcome {
   context.storage.put(metadataKey(secretPath(context)), after)
+  sendKvEvent(context, eventType, context.path)
   const { cas_required } = fieldsOf(context.data, SETTINGS)
   const isIgnored = cas_required === false && configOf(context).casRequired
   return isIgnored ? { kind: 'done', warnings: [CAS_MANDATED] } : { kind: 'done' }
@@ -159,6 +161,7 @@ function remove(context: PluginContext): Outcome {
     context.storage.put(versionKey(path, Number(version)), null)
   }
   context.storage.put(metadataKey(path), null)
+  sendKvEvent(context, 'kv-v2/metadata-delete')
   return { kind: 'done' }
 }
 

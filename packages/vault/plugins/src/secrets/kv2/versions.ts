@@ -11,19 +11,27 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
+import { describeVersions, sendKvEvent } from '../kv-events.ts'
 import { configOf } from './config.ts'
 import { deletionTime } from './data.ts'
 import { isGone, metadataKey, metadataOf, secretPath, versionKey, type VersionMetadata } from './secret-metadata.ts'
 
 const VERSIONS_FIELDS = { path: readString, versions: readIntList } as const
 
+/** The key under which the event of each operation lists the versions of its request. */
+const CHANGED_VERSIONS_KEY = {
+  delete: 'deleted_versions',
+  undelete: 'undeleted_versions',
+  destroy: 'destroyed_versions',
+} as const
+
 /** `none` is the error when the body names no version. */
 const versionsPath = (
-  path: string,
+  operation: keyof typeof CHANGED_VERSIONS_KEY,
   none: string,
   handle: (context: PluginContext, versions: readonly number[]) => void,
 ): PathSpec => ({
-  path,
+  path: `${operation}/:path*`,
   fields: VERSIONS_FIELDS,
   operations: {
     write: {
@@ -32,6 +40,7 @@ const versionsPath = (
         const { versions = [] } = fieldsOf(context.data, VERSIONS_FIELDS)
         if (versions.length === 0) return errorOutcome(400, none)
         handle(context, versions)
+        sendVersionsEvent(context, operation, versions)
         return { kind: 'done' }
       },
     },
@@ -39,17 +48,17 @@ const versionsPath = (
 })
 
 export const VERSIONS_PATHS: readonly PathSpec[] = [
-  versionsPath('delete/:path*', 'No version number provided', (context, versions) => {
+  versionsPath('delete', 'No version number provided', (context, versions) => {
     const { now } = context
     changeVersions(context, versions, (one) => (isGone(one, now) ? one : { ...one, deletionTime: now }))
   }),
-  versionsPath('undelete/:path*', 'No version number provided', (context, versions) => {
+  versionsPath('undelete', 'No version number provided', (context, versions) => {
     const metadata = metadataOf(context)
     if (metadata === undefined) return
     const time = deletionTime(context.now, configOf(context), metadata)
     changeVersions(context, versions, (one) => ({ ...one, deletionTime: time }))
   }),
-  versionsPath('destroy/:path*', 'no version number provided', (context, versions) => {
+  versionsPath('destroy', 'no version number provided', (context, versions) => {
     // The metadata is first: a standby shows a destroyed version, never one without data.
     if (!changeVersions(context, versions, (one) => ({ ...one, destroyed: true }))) return
     for (const version of versions) {
@@ -59,6 +68,18 @@ export const VERSIONS_PATHS: readonly PathSpec[] = [
     }
   }),
 ]
+
+function sendVersionsEvent(
+  context: PluginContext,
+  operation: keyof typeof CHANGED_VERSIONS_KEY,
+  versions: readonly number[],
+): void {
+  const metadata = metadataOf(context)
+  if (metadata === undefined) return
+  const dataPath = operation === 'undelete' ? `data/${secretPath(context)}` : undefined
+  const changed = { [CHANGED_VERSIONS_KEY[operation]]: JSON.stringify(versions) }
+  sendKvEvent(context, `kv-v2/${operation}`, dataPath, { ...describeVersions(metadata), ...changed })
+}
 
 /** Returns false when there is no such secret. As in Vault, the metadata is written even if no version changes. */
 function changeVersions(

@@ -1,0 +1,94 @@
+/**
+ * The WebSocket of a subscriber to event notifications. The library `ws` is loaded when the first one opens.
+ * Invariant: sending never waits. A subscriber that is more than UNSENT_BYTES_MAX behind is disconnected.
+ */
+
+import type { IncomingMessage } from 'node:http'
+import type { Duplex } from 'node:stream'
+import type { Subscriber } from '@fourtwelve/runtime-contract'
+import type { WebSocket } from 'ws'
+import type { HttpRequest } from './request-reader.ts'
+
+/** The bytes of events that may wait for one subscriber, in addition to what the operating system buffers. */
+const UNSENT_BYTES_MAX = 1024 * 1024
+/** A subscriber has nothing to send, so a larger message closes its connection. */
+const RECEIVED_BYTES_MAX = 1024
+/** Vault's interval between pings, which keeps a load balancer from closing an idle connection. */
+const PING_INTERVAL_MS = 30_000
+const NORMAL_CLOSURE = 1000
+
+export function isWebSocketRequest({ method, headers }: HttpRequest): boolean {
+  if (method !== 'GET') return false
+  for (let at = 0; at < headers.length; at += 2)
+    if (headers[at] === 'upgrade' && headers[at + 1]?.toLowerCase() === 'websocket') return true
+  return false
+}
+
+export class WebSocketSubscriber implements Subscriber {
+  readonly closed: Promise<void>
+  readonly #request: HttpRequest
+  #onClosed = (): void => undefined
+  #webSocket: WebSocket | null = null
+  /** The events that the node has sent before the handshake was complete. Null once there were too many. */
+  #early: string[] | null = []
+  #earlyBytes = 0
+  #endReason: string | null = null
+
+  constructor(request: HttpRequest) {
+    this.#request = request
+    this.closed = new Promise((resolve) => (this.#onClosed = resolve))
+  }
+
+  send(json: string): void {
+    const message = `${json}\n`
+    if (this.#webSocket === null) {
+      this.#earlyBytes += message.length
+      if (this.#earlyBytes > UNSENT_BYTES_MAX) this.#early = null
+      this.#early?.push(message)
+    } else if (this.#webSocket.bufferedAmount > UNSENT_BYTES_MAX) this.#webSocket.terminate()
+    else this.#webSocket.send(message)
+  }
+
+  end(reason: string): void {
+    this.#endReason = reason
+    this.#webSocket?.close(NORMAL_CLOSURE, reason)
+  }
+
+  /** Completes the handshake with these headers. Without a socket, the subscription is abandoned. */
+  open(socket: Duplex | null, headers: readonly string[] = []): void {
+    if (socket === null) return this.#onClosed()
+    socket.once('close', this.#onClosed)
+    this.#shakeHands(socket, headers).catch(() => socket.destroy())
+  }
+
+  async #shakeHands(socket: Duplex, headers: readonly string[]): Promise<void> {
+    const { WebSocketServer } = await import('ws')
+    const server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: RECEIVED_BYTES_MAX })
+    server.on('headers', (lines) => lines.push(...toPairs(headers).map(([name, value]) => `${name}: ${value}`)))
+    // Our server has no IncomingMessage, and `ws` reads only these fields of it.
+    const request: Pick<IncomingMessage, 'method' | 'url' | 'headers'> = {
+      method: this.#request.method,
+      url: this.#request.target,
+      headers: Object.fromEntries(toPairs(this.#request.headers)),
+    }
+    server.handleUpgrade(request as IncomingMessage, socket, Buffer.alloc(0), (webSocket) => this.#begin(webSocket))
+    socket.resume()
+  }
+
+  #begin(webSocket: WebSocket): void {
+    const pings = setInterval(() => webSocket.ping(), PING_INTERVAL_MS).unref()
+    webSocket.on('close', () => clearInterval(pings))
+    webSocket.on('error', () => webSocket.terminate())
+    // A client that sends pings and does not read would otherwise fill the memory with pongs.
+    webSocket.on('ping', () => {
+      if (webSocket.bufferedAmount > UNSENT_BYTES_MAX) webSocket.terminate()
+    })
+    this.#webSocket = webSocket
+    if (this.#early === null) return webSocket.terminate()
+    for (const message of this.#early.splice(0)) webSocket.send(message)
+    if (this.#endReason !== null) this.end(this.#endReason)
+  }
+}
+
+const toPairs = (headers: readonly string[]): (readonly [string, string])[] =>
+  headers.flatMap((name, at) => (at % 2 === 0 ? [[name, headers[at + 1] ?? ''] as const] : []))

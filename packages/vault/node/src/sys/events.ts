@@ -1,0 +1,64 @@
+/** `sys/events/subscribe/:type` begins a subscription to event notifications (docs/vault/events.md#subscribing). */
+
+import type { VaultRequest } from '@fourtwelve/protocol'
+import { matchesGlob, weakBool } from '@fourtwelve/vault-sdk/formats'
+import { errorOutcome, type Catalog } from '@fourtwelve/vault-sdk'
+import type { RequestContext } from '../backend/context.ts'
+import type { PathSpec } from '../backend/path-spec.ts'
+import { subscribe } from '../events/subscriptions.ts'
+import type { Outcome } from '../messages/outcome.ts'
+
+/** A node with this many subscribers answers the next one with 503. */
+const SUBSCRIBERS_MAX = 1_000
+/** Every event is compared with each of a subscription's `namespaces`. */
+const NAMESPACE_PATTERNS_MAX = 100
+
+const NO_WEBSOCKET =
+  'event notifications need a WebSocket, which grade and simulate do not carry: ' +
+  'connect a WebSocket client to a cluster of serve, exec or startCluster'
+
+export const EVENTS_SUBSCRIBE: PathSpec = {
+  path: 'events/subscribe/:type*',
+  enterpriseOnly: true,
+  // A standby cannot forward a WebSocket.
+  redirects: true,
+  findUnsupported,
+  operations: { read: { on: 'any', handle: beginSubscription } },
+}
+
+function beginSubscription({ turn, request, mount, params }: RequestContext): Outcome {
+  const { http } = request
+  const [json = ''] = queryValues(http, 'json')
+  if (json !== '' && 'error' in weakBool('', json)) return errorOutcome(400, `invalid parameter for JSON: ${json}`)
+  if (http.isWebSocket !== true) return errorOutcome(426, NO_WEBSOCKET)
+  if (request.unsupported !== null)
+    return errorOutcome(400, 'subscribe to an event type of KV, such as "kv*", with json=true and without a filter')
+  const below = queryValues(http, 'namespaces').map(trimSlashes)
+  if (below.length > NAMESPACE_PATTERNS_MAX)
+    return errorOutcome(400, `a subscription has at most ${NAMESPACE_PATTERNS_MAX} namespaces: use a wildcard`)
+  if (turn.node.events.subscriptions.size >= SUBSCRIBERS_MAX)
+    return errorOutcome(503, `${turn.node.id} has ${SUBSCRIBERS_MAX} subscribers: close one, or use another node`)
+  const namespacePatterns = ['', ...below].map((pattern) => trimSlashes(mount.namespace + pattern))
+  subscribe(turn, { request, typePattern: typePatternOf(params), namespacePatterns })
+  return { kind: 'later' }
+}
+
+function findUnsupported(catalog: Catalog, http: VaultRequest, params: RequestContext['params']): string | null {
+  if (http.isWebSocket !== true) return 'sys/events without a WebSocket'
+  const pattern = typePatternOf(params)
+  const types = catalog.secret.flatMap(({ eventTypes = [] }) => eventTypes)
+  if (!types.some((type) => matchesGlob([pattern], type))) return 'sys/events of other types than those of KV'
+  if (queryValues(http, 'filter').some((filter) => filter.trim() !== '')) return 'sys/events with a filter'
+  const isJson = weakBool('', queryValues(http, 'json')[0] ?? '')
+  return 'error' in isJson || isJson.value ? null : 'sys/events in the protobuf format'
+}
+
+const typePatternOf = (params: RequestContext['params']): string => (params['type'] ?? '').trim()
+
+const queryValues = ({ query }: VaultRequest, name: string): readonly string[] => [query[name] ?? []].flat()
+
+const trimSlashes = (path: string): string =>
+  path
+    .split('/')
+    .filter((segment) => segment !== '')
+    .join('/')
