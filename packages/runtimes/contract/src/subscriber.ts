@@ -5,6 +5,6 @@ export interface Subscriber {
   send(json: string): void
   /** Closes the connection after the events that were sent. */
   end(reason: string): void
-  /** Resolves when the connection has closed, or when it is certain that it will never open. */
-  readonly closed: Promise<void>
+  /** Calls the listener later, when the connection has closed, or when it is certain that it will never open. */
+  onClosed(listener: () => void): void
 }

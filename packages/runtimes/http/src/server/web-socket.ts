@@ -25,7 +25,7 @@ export function isWebSocketRequest({ method, headers }: HttpRequest): boolean {
 }
 
 export class WebSocketSubscriber implements Subscriber {
-  readonly closed: Promise<void>
+  readonly #closed: Promise<void>
   readonly #request: HttpRequest
   #onClosed = (): void => undefined
   #webSocket: WebSocket | null = null
@@ -36,7 +36,11 @@ export class WebSocketSubscriber implements Subscriber {
 
   constructor(request: HttpRequest) {
     this.#request = request
-    this.closed = new Promise((resolve) => (this.#onClosed = resolve))
+    this.#closed = new Promise((resolve) => (this.#onClosed = resolve))
+  }
+
+  onClosed(listener: () => void): void {
+    void this.#closed.then(listener)
   }
 
   send(json: string): void {

@@ -14,7 +14,7 @@ export function createSubscribers(handle: (event: NodeEvent) => void): Subscribe
   return {
     add(id, subscriber) {
       subscribers.set(id, subscriber)
-      void subscriber.closed.then(() => {
+      subscriber.onClosed(() => {
         subscribers.delete(id)
         handle({ kind: 'unsubscribe', id })
       })

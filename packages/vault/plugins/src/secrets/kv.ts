@@ -1,7 +1,7 @@
 /** The key/value secrets engine. The option `version` of a mount chooses between two APIs. */
 
 import type { PathSpec, SecretsEngine } from '@fourtwelve/vault-sdk'
-import { KV_EVENT_TYPES } from './kv-events.ts'
+import { KV_EVENT_TYPES } from './kv2/kv-events.ts'
 import { SECRET } from './kv1.ts'
 import { CONFIG } from './kv2/config.ts'
 import { DATA } from './kv2/data.ts'

@@ -13,7 +13,7 @@ import {
   type PluginContext,
   type StorageKey,
 } from '@fourtwelve/vault-sdk'
-import { sendKvEvent } from './kv-events.ts'
+import { sendKvEvent } from './kv2/kv-events.ts'
 
 export const SECRET: PathSpec = {
   path: ':path*',

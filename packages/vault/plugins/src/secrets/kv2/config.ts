@@ -13,7 +13,7 @@ import {
   type PluginContext,
   type StorageKey,
 } from '@fourtwelve/vault-sdk'
-import { sendKvEvent } from '../kv-events.ts'
+import { sendKvEvent } from './kv-events.ts'
 
 export interface Kv2Config {
   /** 0 takes DEFAULT_MAX_VERSIONS. */

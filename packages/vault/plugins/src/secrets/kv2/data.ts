@@ -25,7 +25,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { describeVersions, sendKvEvent, type KvEventType } from '../kv-events.ts'
+import { describeVersions, sendKvEvent, type KvEventType } from './kv-events.ts'
 import { configOf, DELETE_VERSION_AFTER_DISABLED, type Kv2Config } from './config.ts'
 import { DATA_MISSING, readVersion, versionData, versionFields } from './read-version.ts'
 import {

@@ -20,7 +20,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { sendKvEvent, type KvEventType } from '../kv-events.ts'
+import { sendKvEvent, type KvEventType } from './kv-events.ts'
 import { configOf } from './config.ts'
 import { unlessRoot } from './invalid-path.ts'
 import {

@@ -11,7 +11,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { describeVersions, sendKvEvent } from '../kv-events.ts'
+import { describeVersions, sendKvEvent } from './kv-events.ts'
 import { configOf } from './config.ts'
 import { deletionTime } from './data.ts'
 import { isGone, metadataKey, metadataOf, secretPath, versionKey, type VersionMetadata } from './secret-metadata.ts'

@@ -1,7 +1,7 @@
 /** The event notifications of the KV engine (docs/vault/events.md#event-types). */
 
 import type { PluginContext } from '@fourtwelve/vault-sdk'
-import type { SecretMetadata } from './kv2/secret-metadata.ts'
+import type { SecretMetadata } from './secret-metadata.ts'
 
 export const KV_EVENT_TYPES = [
   'kv-v1/delete',
