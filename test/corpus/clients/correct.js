@@ -16,7 +16,11 @@ import {
 /** @type {import('./client.js').Variation[]} */
 export const CORRECT = [
   { name: 'retries-each-request', description: 'Retries each request, and sends `X-Vault-Index`.', Client },
-  { name: 'restarts-its-work', description: 'Begins its work again after any error.', Client: RestartingClient },
+  {
+    name: 'restarts-its-work',
+    description: 'Retries a 412, and begins its work again after any other error.',
+    Client: RestartingClient,
+  },
   { name: 'forwards-everything', description: 'Sends `X-Vault-Forward`, and no index.', Client: ForwardingClient },
   {
     name: 'forwards-if-behind',
@@ -66,6 +70,7 @@ export const CORRECT = [
   {
     name: 'renames-and-cleans-up',
     description: 'Takes a new name for each attempt, and deletes the name of a failed one.',
+    abandonsRequests: true,
     Client: RenamingClient,
   },
   { name: 'stores-a-token', description: 'Creates a child token, and stores it.', Client: TokenStoringClient },

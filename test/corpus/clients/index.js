@@ -1,4 +1,4 @@
-/** All clients of the corpus (docs/bugs-found.md). Each bug was labelled before any tool ran on it. */
+/** All clients of the corpus (docs/bugs-found.md). */
 
 import { CORRECT } from './correct.js'
 import { EFFECT_BUGS } from './effect-bugs.js'

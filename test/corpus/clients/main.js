@@ -1,6 +1,6 @@
 /** Runs a client of the corpus as a program: `node main.js NAME`. Its file, if it has one, is `./password`. */
 
-import { renameSync, writeFileSync } from 'node:fs'
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { CLIENTS } from './index.js'
 
 const variation = CLIENTS.find(({ name }) => name === process.argv[2])
@@ -11,5 +11,7 @@ function replaceFile(password) {
   renameSync('password.new', 'password')
 }
 
+// An earlier run's file must not count as this run's result.
+if (variation.output !== undefined) rmSync('password', { force: true })
 const deliver = variation.output === undefined ? (password) => console.log(`DB_PASSWORD=${password}`) : replaceFile
 await new variation.Client({ url: process.env.VAULT_ADDR, deliver, polls: Infinity }).run()

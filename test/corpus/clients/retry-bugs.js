@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from './client.js'
+import { RestartingClient } from './styles.js'
 
 const EXTRA_READS = 33
 const { now: clockAtImport } = Date
@@ -206,6 +207,17 @@ export const RETRY_BUGS = [
       async prepareRetry(call, { status }) {
         if (status === 412 && !call.path.includes('/login/')) await this.login()
         return call
+      }
+    },
+  },
+  {
+    name: 'restarts-after-412',
+    description: 'Begins its work again after a 412, and so writes a newer index each time.',
+    source: 'meant to be correct, until `simulate` failed it',
+    changes: 'exit code',
+    Client: class extends RestartingClient {
+      request(method, path, body) {
+        return this.requestOnce(method, path, body)
       }
     },
   },

@@ -7,10 +7,10 @@ import { Client, JOB, PATIENCE_MS, VaultError } from './client.js'
 const POLL_MS = 250
 const POLLS_PER_RENEWAL = 8
 
-/** Retries no single request, but begins its work again with the same token. */
+/** Retries a request only after a 412. After any other error, it begins its work again with the same token. */
 export class RestartingClient extends Client {
-  request(method, path, body) {
-    return this.requestOnce(method, path, body)
+  isRetryable(reply, call) {
+    return call === undefined ? super.isRetryable(reply) : reply.status === 412
   }
 
   async run() {

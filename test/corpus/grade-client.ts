@@ -1,0 +1,51 @@
+/** Grades a client of the corpus with the flags that its author would use. */
+
+import type { GradeReport } from '@fourtwelve/report'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+import type { CorpusClient } from './results.ts'
+
+const locate = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
+const GRADE = [locate('../../packages/fourtwelve/bin/fourtwelve.js'), 'grade']
+const HAS_PASSWORD = 'grep -q new-db-password password'
+const HELP = execFileSync(process.execPath, [...GRADE, '--help'], { encoding: 'utf8' })
+
+/** The corpus can be copied into an earlier release to compare the results, so it uses only flags that exist. */
+export const hasFlag = (flag: string): boolean => HELP.includes(`  ${flag} `)
+
+function listFlags({ output, ignoredFields = [] }: CorpusClient): readonly string[] {
+  const flags = ['--json', '--no-token', '--config', locate('vault.yaml')]
+  if (output === 'daemon') flags.push('--until', HAS_PASSWORD)
+  if (output === 'daemon' && hasFlag('--always')) flags.push('--always', HAS_PASSWORD)
+  if (hasFlag('--ignore-field')) flags.push(...ignoredFields.flatMap((field) => ['--ignore-field', field]))
+  return flags
+}
+
+export interface Grade {
+  /** "pass", "inconclusive", or the first trial that failed. */
+  readonly result: string
+  readonly reasons: string
+}
+
+export async function gradeClient(client: CorpusClient, flags: readonly string[]): Promise<Grade> {
+  const cwd = mkdtempSync(join(tmpdir(), 'fourtwelve-corpus-'))
+  try {
+    const program = [process.execPath, locate('clients/main.js'), client.name]
+    const child = spawn(process.execPath, [...GRADE, ...listFlags(client), ...flags, '--', ...program], { cwd })
+    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
+    if (out === '') throw new Error(`grade exited with ${child.exitCode}: ${err}`)
+    const report = JSON.parse(out) as GradeReport
+    const failed = report.trials.filter(({ result }) => result === 'fail')
+    return {
+      result: report.result === 'fail' ? (failed[0]?.name ?? 'inconclusive') : report.result,
+      reasons: failed.map(({ name, reason }) => `${name}: ${reason}`).join('\n'),
+    }
+  } finally {
+    rmSync(cwd, { recursive: true, force: true })
+  }
+}

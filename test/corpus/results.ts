@@ -1,0 +1,30 @@
+/** The stored results of the corpus. With `UPDATE=1`, the slow tests measure every client and rewrite them. */
+
+import { readFileSync, writeFileSync } from 'node:fs'
+import { CLIENTS } from './clients/index.js'
+
+export type CorpusClient = (typeof CLIENTS)[number]
+
+/** `grade` and `strict` store "pass", "inconclusive" or a trial that failed. */
+interface Results {
+  readonly grade: string
+  readonly strict: string
+  readonly simulate: 'pass' | 'fail'
+}
+
+export const IS_UPDATE: boolean = process.env['UPDATE'] === '1'
+
+export const isTrial = (result: string | undefined): result is string =>
+  result !== undefined && result !== 'pass' && result !== 'inconclusive'
+
+const fileOf = (tool: keyof Results): URL => new URL(`results/${tool}.json`, import.meta.url)
+
+export function readResults<Tool extends keyof Results>(tool: Tool): Partial<Record<string, Results[Tool]>> {
+  return JSON.parse(readFileSync(fileOf(tool), 'utf8')) as Record<string, Results[Tool]>
+}
+
+export function storeResult<Tool extends keyof Results>(tool: Tool, name: string, result: Results[Tool]): void {
+  const all = { ...readResults(tool), [name]: result }
+  const ordered = Object.fromEntries(CLIENTS.map((client) => [client.name, all[client.name]]))
+  writeFileSync(fileOf(tool), `${JSON.stringify(ordered, null, 2)}\n`)
+}

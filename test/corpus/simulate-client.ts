@@ -1,0 +1,90 @@
+/** The one property with which every client of the corpus is tested, as a user would write it. */
+
+import * as fc from 'fast-check'
+import { anyConditions, simulate } from 'fourtwelve'
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { parse } from 'yaml'
+import { JOB } from './clients/client.js'
+import { ForwardingClient } from './clients/styles.js'
+import type { CorpusClient } from './results.ts'
+
+type Options = Parameters<typeof simulate>[0]
+type Bounds = NonNullable<Parameters<typeof anyConditions>[0]>
+
+/** The number of runs of a property that docs/property-tests.md advises. */
+const RUNS = 300
+const SEEDS = Array.from({ length: 10 }, (_, at) => 7919 * (at + 1))
+/** A bug counts as found if the property holds with at most this many seeds. */
+const MISSES_MAX = 1
+const PASSWORD = 'new-db-password'
+const DAEMON_POLLS = 10
+const CONFIG = parse(readFileSync(new URL('vault.yaml', import.meta.url), 'utf8')) as Options
+const FAULTS = ['step-down', 'crash', 'pause', 'partition', 'overload', 'rate-limit', 'redirect', 'lost-response']
+
+/** The corpus can be copied into an earlier release to compare the results, so it draws only faults that exist. */
+function isKnown(fault: string): boolean {
+  try {
+    anyConditions({ faults: [fault] } as Bounds)
+    return true
+  } catch {
+    return false
+  }
+}
+
+const KNOWN_FAULTS: readonly string[] = FAULTS.filter(isKnown)
+
+async function checkData(url: string, token: string): Promise<void> {
+  const root = new ForwardingClient({ url, deliver: () => {}, polls: 0 })
+  root.token = token
+  const find = async (path: string) => {
+    const reply = await root.retry({ method: 'GET', path: `secret/${path}` })
+    return reply.status === 404 ? null : (root.unwrap({ method: 'GET', path }, reply) as { data: Found }).data
+  }
+  assert.deepEqual((await find('data/counter'))?.data, { release: 8, job: JOB })
+  const app = (await find('data/app'))?.data
+  assert.deepEqual([app?.['password'], app?.['release']], [PASSWORD, 8])
+  assert.equal(await find('data/request'), null)
+  const names = (await find('metadata/?list=true'))?.keys ?? []
+  assert.ok(!names.includes('lock'))
+  if (names.includes('accounts/')) assert.equal((await find('metadata/accounts/?list=true'))?.keys?.length, 1)
+  if (names.includes('token')) assert.match(String((await find('data/token'))?.data?.['token']), /^hvs\./)
+}
+
+interface Found {
+  readonly data?: Readonly<Record<string, unknown>>
+  readonly keys?: readonly string[]
+}
+
+/** Returns why the property fails with this seed of fast-check, or null if it holds. */
+async function findFailure(client: CorpusClient, seed: number): Promise<string | null> {
+  const property = fc.asyncProperty(anyConditions({ faults: KNOWN_FAULTS } as Bounds), (conditions) =>
+    simulate(
+      { ...CONFIG, ...conditions, allow: client.abandonsRequests ? ['failed-requests'] : [] },
+      async ({ url, token }) => {
+        const passwords = new Set<string>()
+        await new client.Client({ url, deliver: (password) => passwords.add(password), polls: DAEMON_POLLS }).run()
+        assert.deepEqual([...passwords], [PASSWORD])
+        await checkData(url, token)
+      },
+    ),
+  )
+  const run = await fc.check(property, { seed, numRuns: RUNS, endOnFailure: true })
+  return run.failed ? `${JSON.stringify(run.counterexample)}\n${String(run.errorInstance)}` : null
+}
+
+/** Stops as soon as too many seeds have missed the bug. */
+export async function findsBug(bug: CorpusClient): Promise<boolean> {
+  let misses = 0
+  for (const seed of SEEDS) if ((await findFailure(bug, seed)) === null && ++misses > MISSES_MAX) return false
+  return true
+}
+
+/** Returns the first failure of a correct client with that many seeds, or null. */
+export async function findFalseFailure(client: CorpusClient, seeds: number): Promise<string | null> {
+  for (const seed of SEEDS.slice(0, seeds)) {
+    const failure = await findFailure(client, seed)
+    if (failure !== null) return failure
+  }
+  return null
+}
