@@ -16,7 +16,17 @@ interface ListedCommand {
 
 /** In the order of the help. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> = {
-  'Choose a mitigation:': {
+  'Understand and fix a 412:': {
+    explain: {
+      summary: 'explain an error, a token or a status that you paste',
+      reads: 'files-or-text',
+      load: async () => (await import('./explain/command.ts')).addExplainCommand,
+    },
+    compare: {
+      summary: 'compare mitigations for your lag, and recommend one',
+      reads: 'scenarios',
+      load: async () => (await import('./compare/command.ts')).addCompareCommand,
+    },
     probe: {
       summary: 'measure the lag of a real Vault or OpenBao',
       load: async () => (await import('./probe/command.ts')).addProbeCommand,
@@ -26,24 +36,15 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       reads: 'files',
       load: async () => (await import('./import/command.ts')).addImportCommand,
     },
-    compare: {
-      summary: 'compare mitigations for your lag, and recommend one',
+    playground: {
+      summary: 'open a page in which you drag the lag and see the 412s',
       reads: 'scenarios',
-      load: async () => (await import('./compare/command.ts')).addCompareCommand,
+      load: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
     },
     sweep: {
       summary: 'find the lag or load at which each mitigation stops working',
       reads: 'scenarios',
       load: async () => (await import('./sweep/command.ts')).addSweepCommand,
-    },
-    bench: {
-      summary: 'measure what retries and forwarding cost on a live cluster',
-      load: async () => (await import('./bench/command.ts')).addBenchCommand,
-    },
-    playground: {
-      summary: 'open a page in which you drag the lag and see the 412s',
-      reads: 'scenarios',
-      load: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
     },
   },
   'Test a client:': {
@@ -64,12 +65,27 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       load: async () => (await import('./ctl/command.ts')).addCtlCommand,
     },
   },
-  'Understand an error:': {
-    explain: {
-      summary: 'explain an error, a token or a status that you paste',
-      reads: 'files-or-text',
-      load: async () => (await import('./explain/command.ts')).addExplainCommand,
+  'Run scenarios and benchmarks:': {
+    init: {
+      summary: 'create a starter scenario',
+      load: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
     },
+    run: {
+      summary: 'run scenarios and check the results',
+      reads: 'scenarios',
+      load: async () => (await import('./run/command.ts')).addRunCommand,
+    },
+    fuzz: {
+      summary: 'find a lag or fault that breaks a scenario',
+      reads: 'scenarios',
+      load: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
+    },
+    bench: {
+      summary: 'measure what retries and forwarding cost on a live cluster',
+      load: async () => (await import('./bench/command.ts')).addBenchCommand,
+    },
+  },
+  'Other tools:': {
     token: {
       summary: 'decode a Vault token',
       reads: 'files-or-text',
@@ -79,21 +95,6 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       summary: 'decode an X-Vault-Index header',
       reads: 'files-or-text',
       load: async () => (await import('./explain/decode-commands.ts')).addIndexCommand,
-    },
-  },
-  'Run and check scenarios:': {
-    run: {
-      summary: 'run scenarios and check the results',
-      reads: 'scenarios',
-      load: async () => (await import('./run/command.ts')).addRunCommand,
-    },
-    cleanup: {
-      summary: 'remove what a killed `run --against` has left behind',
-      load: async () => (await import('./cleanup/command.ts')).addCleanupCommand,
-    },
-    init: {
-      summary: 'create a starter scenario',
-      load: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
     },
     schema: {
       summary: 'print the JSON Schema for scenario files',
@@ -109,19 +110,18 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       reads: 'files',
       load: async () => (await import('./history/command-export.ts')).addExportCommand,
     },
-    fuzz: {
-      summary: 'find a lag or fault that breaks a scenario',
-      reads: 'scenarios',
-      load: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
-    },
-    mutants: {
-      summary: 'inject known bugs and verify that the invariants catch them',
-      load: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
-    },
     merge: {
       summary: 'join the parts of a sweep or fuzz that ran with --shard',
       reads: 'files',
       load: async () => (await import('./merge/command.ts')).addMergeCommand,
+    },
+    cleanup: {
+      summary: 'remove what a killed `run --against` has left behind',
+      load: async () => (await import('./cleanup/command.ts')).addCleanupCommand,
+    },
+    mutants: {
+      summary: 'inject known bugs and verify that the invariants catch them',
+      load: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
     },
   },
 }

@@ -9,13 +9,14 @@
 
 // Only the text module: the whole package takes longer to load than most commands run.
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
-import { Command, CommanderError } from 'commander'
+import { CommanderError, type Command } from 'commander'
 import type { CommandContext } from './terminal/command.ts'
 import { EXIT } from './terminal/exit-codes.ts'
 import { internalError } from './terminal/errors.ts'
 import { nodeIo } from './terminal/process-io.ts'
 import type { Io, Output } from './terminal/io.ts'
 import { guardOutput } from './terminal/output.ts'
+import { CommandWithShortHelp } from './terminal/short-help.ts'
 import { InterruptedError } from './terminal/signals.ts'
 import { VERSION } from './terminal/version.ts'
 import { addCommands } from './command-list.ts'
@@ -81,12 +82,12 @@ Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 
 function createProgram(context: CommandContext): Command {
   const { stdout, stderr } = context.io
   const writeWrapped = (output: Output) => (text: string) => output.write(wrapLines(text, textWidth(output)))
-  const program = new Command('fourtwelve')
+  const program = new CommandWithShortHelp('fourtwelve')
     .description(
       'A simulated Vault Enterprise cluster with lagging performance standbys: reproduce, explain and test 412.',
     )
     .version(VERSION, '-V, --version', 'print the version')
-    .helpOption('-h, --help', 'show help')
+    .helpOption('-h, --help', 'show help: -h is short, and --help is complete')
     .commandsGroup('Help:')
     .helpCommand('help [command]', 'show help')
     .enablePositionalOptions()

@@ -1,0 +1,15 @@
+/** Lists the options or subcommands that `-h` shows. A command that is not listed has so few that `-h` shows them all. */
+export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
+  fourtwelve: ['compare', 'explain', 'probe', 'import', 'init', 'run', 'fuzz', 'bench', 'grade', 'exec', 'serve'],
+  'fourtwelve compare': ['--lag', '--client', '--can-change', '--platform', '--dialect', '--verbose'],
+  'fourtwelve sweep': ['--over', '--only', '--lag', '--dialect', '--report', '--json'],
+  'fourtwelve probe': ['--duration', '--write', '--save', '--report', '--json'],
+  'fourtwelve import': ['--output', '--force', '--dialect', '--json'],
+  'fourtwelve grade': ['--config', '--setup', '--until', '--strict', '--junit'],
+  'fourtwelve exec': ['--lag', '--balancer', '--require-412', '--config', '--setup', '--dialect'],
+  'fourtwelve serve': ['--lag', '--standbys', '--balancer', '--config', '--port', '--root-token', '--tls', '--dialect'],
+  'fourtwelve ctl': ['status', 'lag', 'hold', 'release', 'step-down', 'kill', 'restart', 'reset'],
+  'fourtwelve run': ['--lag', '--mitigation', '--set', '--strict', '--verbose', '--report', '--junit'],
+  'fourtwelve fuzz': ['--lag', '--faults', '--for', '--seeds', '--dialect', '--junit'],
+  'fourtwelve mutants': ['--list', '--only', '--seeds', '--json'],
+}
