@@ -24,6 +24,12 @@ interface PlaygroundOptions extends DialectFlag {
   readonly out?: string
 }
 
+const EXAMPLES = `
+Examples:
+  $ fourtwelve playground
+  $ fourtwelve playground mine.yaml --out playground.html
+`
+
 export function addPlaygroundCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('playground')
@@ -39,6 +45,7 @@ export function addPlaygroundCommand(program: Command, { io, finish }: CommandCo
       ),
     )
     .option('--out <file>', 'write the page to this file, and do not open it')
+    .addHelpText('after', EXAMPLES)
     .action(async (scenario: string | undefined, options: PlaygroundOptions) =>
       finish(await playground(scenario, options, io)),
     )
