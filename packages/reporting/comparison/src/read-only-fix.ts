@@ -1,4 +1,4 @@
-/** Finds the mitigation for jobs that only log in and read, which is often a smaller change than the recommended one. */
+/** Finds the mitigation for jobs that only log in and read, which is often smaller than the recommended one. */
 
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
 import { findLagLimit } from './lag-limit.ts'

@@ -63,7 +63,7 @@ function describeOutage(outage: ReadOutage): string {
   return time === 0 ? 'continue' : `stop for about ${time < 1 ? time.toFixed(1) : Math.round(time)} s`
 }
 
-/** Says in one line how long a crash of the active node stops reads. The text is empty if the change does not matter. */
+/** Says in one line how long a crash of the active node stops reads. The text is empty if that is as today. */
 export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
