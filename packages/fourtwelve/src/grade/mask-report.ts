@@ -2,6 +2,7 @@
 
 import type { GradeReport } from '@fourtwelve/report'
 import type { ServeConfig } from '@fourtwelve/scenario'
+import { tryJson } from '@fourtwelve/text'
 import { createMask, listSecrets } from './mask-secrets.ts'
 import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
@@ -48,7 +49,7 @@ export function maskReport(
     secret,
   }))
   const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
-  const stored = shown.map((literal) => ({ secret: String(JSON.parse(literal)) }))
+  const stored = shown.map((literal) => ({ secret: String(tryJson(literal) ?? literal) }))
   const outputMask = createMask(command, [named, unnamed, stored])
   return {
     ...report,

@@ -1,6 +1,8 @@
 /** Runs the command of `--always`, which must succeed throughout a run once it has (docs/grade.md#daemons). */
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { groupBy } from './effects/difference.ts'
+import type { Exchange } from './gateway/exchanges.ts'
 import { runCheck, type Until } from './until-command.ts'
 
 const INTERVAL_MS = 100
@@ -51,4 +53,13 @@ export class AlwaysWatch {
     this.#queue = result.catch(() => undefined)
     return result
   }
+}
+
+/** `--until` may remove the result of the first poll, so only the third finds a result that it can blank. */
+const POLLS_NEEDED = 3
+
+/** Whether a secret was polled. Clients also repeat reads below `sys/` and `auth/` while they start. */
+export function hasPolled(exchanges: readonly Exchange[]): boolean {
+  const reads = exchanges.filter(({ kind, path }) => kind === 'read' && !/^(?:sys|auth)\//.test(path))
+  return [...groupBy(reads, ({ key }) => key).values()].some(({ length }) => length >= POLLS_NEEDED)
 }

@@ -9,7 +9,6 @@ import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
 import type { Recording } from './effects/recording.ts'
-import { listWarnings } from './effects/warnings.ts'
 import { listPositions } from './gateway/positions.ts'
 import { playTrial, type Played } from './play-trial.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
@@ -19,6 +18,7 @@ import { ALL_TRIALS } from './trials/all-trials.ts'
 import type { TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 import { explainUnrepeatable, explainUnusableRun } from './unusable-run.ts'
+import { listWarnings } from './warnings.ts'
 
 export interface GradeOptions extends SummaryOptions {
   readonly tls: ProxyOptions['tls']

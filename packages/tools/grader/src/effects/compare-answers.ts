@@ -1,8 +1,7 @@
 /** Checks that each read of the baselines got a fresh answer in a trial, and that no failed request was dropped. */
 
 import { count } from '@fourtwelve/text'
-import { isAnswered, isFailure } from '../gateway/exchanges.ts'
-import { isRenewal } from '../trials/verdicts.ts'
+import { isAnswered, isFailure, isRenewal } from '../gateway/exchanges.ts'
 import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { isExecuted, type Recording, type Transfer } from './recording.ts'
 

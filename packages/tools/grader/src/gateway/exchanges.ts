@@ -105,6 +105,10 @@ export const isFailure = (exchange: Exchange): boolean =>
 /** Whether the client has got Vault's answer. */
 export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
 
+/** A client renews in the background, and may be done before it would repeat that. */
+const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
+export const isRenewal = ({ path }: Exchange): boolean => RENEWAL.test(path)
+
 export const isStored = ({ served, createsToken, status }: Exchange): boolean =>
   served.lastWritten > 0 && !createsToken && status < 300
 

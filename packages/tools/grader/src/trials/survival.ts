@@ -4,9 +4,9 @@
  */
 
 import { nameRequest } from '@fourtwelve/report'
-import { isFailure, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { isFailure, isRenewal, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, Outcome, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import { describeBadEnd, describeHammering, describeRetries, isHammering, isRenewal, noteLogins } from './verdicts.ts'
+import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
 
 /** A target, and what has become of it. */
 export interface Hit {

@@ -13,10 +13,6 @@ const HASTY_RETRIES_MAX = 8
 
 export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries >= HASTY_RETRIES_MAX
 
-/** A client renews in the background, and may be done before it would repeat that. */
-const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
-export const isRenewal = ({ path }: Exchange): boolean => RENEWAL.test(path)
-
 /** Null if the client has succeeded. */
 export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending): string | null {
   if (always === 'broken') return '--always failed after it had succeeded.'

@@ -1,12 +1,11 @@
 /** Says what the trials could not see of a program. */
 
 import { truncate } from '@fourtwelve/text'
-import type { Exchange } from '../gateway/exchanges.ts'
-import type { Played } from '../play-trial.ts'
-import type { Run } from '../run-trial.ts'
-import { isRenewal } from '../trials/verdicts.ts'
-import { groupBy } from './difference.ts'
-import { RECORDED_MEGABYTES_MAX } from './recording.ts'
+import { hasPolled } from './always-command.ts'
+import { RECORDED_MEGABYTES_MAX } from './effects/recording.ts'
+import { isRenewal, type Exchange } from './gateway/exchanges.ts'
+import type { Played } from './play-trial.ts'
+import type { Run } from './run-trial.ts'
 
 const NO_EFFECT =
   "It stored and printed no secret, so its result was not checked. To check it, grade: sh -c 'PROGRAM && grep -q VALUE FILE'"
@@ -42,13 +41,4 @@ export function listWarnings(baseline: Run, trials: readonly Played[], hasVisibl
 function findPollMs({ key }: Exchange, baseline: readonly Exchange[]): number {
   const [before, last] = baseline.filter((each) => each.key === key).slice(-2)
   return before === undefined || last === undefined ? UNSEEN_POLL_MS : last.at - before.answeredAt
-}
-
-/** `--until` may remove the result of the first poll, so only the third finds a result that it can blank. */
-const POLLS_NEEDED = 3
-
-/** Whether a secret was polled. Clients also repeat reads below `sys/` and `auth/` while they start. */
-export function hasPolled(exchanges: readonly Exchange[]): boolean {
-  const reads = exchanges.filter(({ kind, path }) => kind === 'read' && !/^(?:sys|auth)\//.test(path))
-  return [...groupBy(reads, ({ key }) => key).values()].some(({ length }) => length >= POLLS_NEEDED)
 }
