@@ -88,6 +88,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     .option('--allow-outside-systems', 'with --real-server: allow engines that change databases or clouds')
     .option('--allow-remote-state', 'let Terraform change a remote state, which cannot be restored')
     .option('--client <name>', `show the fixes for this client: ${PROGRAM_NAMES.join(', ')}`, oneOf(PROGRAM_NAMES))
+    .option('--verbose', 'show every failed trial in full, and the result of each request')
     .addOption(new Option('--json', 'print JSON').conflicts('markdown'))
     .option('--markdown', 'print Markdown, for a ticket or a pull request')
     .option('--junit <file>', 'write JUnit XML')

@@ -31,6 +31,7 @@ export interface GradeFlags extends Pick<
   readonly realServer?: string
   readonly allowOutsideSystems?: true
   readonly allowRemoteState?: true
+  readonly verbose?: true
   readonly json?: true
   readonly markdown?: true
   readonly junit?: string

@@ -52,7 +52,9 @@ export async function runGrade(
   const masked = maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env })
   if (flags.json === true) io.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
   else
-    io.stdout.write(flags.markdown === true ? gradeMarkdown(masked) : gradeText(report, textStyle(io.stdout, io.env)))
+    io.stdout.write(
+      flags.markdown === true ? gradeMarkdown(masked) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
+    )
   junit?.write(gradeJunit(masked))
   junit?.close()
   writeReport(page, () => ({ view: 'grade', report: masked }))

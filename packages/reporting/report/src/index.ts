@@ -49,6 +49,7 @@ export {
   describeTrial,
   listTrials,
   type GradedDifference,
+  ONLY_QUICK_FAILOVER,
   type GradedPosition,
   type GradedRequest,
   type GradedTrial,
@@ -59,7 +60,10 @@ export {
   type TrialResult,
 } from './grade/grade-report.ts'
 export {
+  describeDifference,
   describeOmitted,
+  describeResult,
+  listBaselineHints,
   formatWait,
   listGradeCaveats,
   listGradeNotes,
@@ -68,7 +72,8 @@ export {
   REQUEST_TITLES,
   writeGradeHeadline,
 } from './grade/grade-sentences.ts'
-export { gradeJunit, gradeText } from './grade/grade-text.ts'
+export { gradeJunit } from './grade/grade-junit.ts'
+export { gradeText } from './grade/grade-text.ts'
 export { ownClientTable, type OwnClientTable } from './own-clients.ts'
 export { addOutdatedShares } from './comparison-rows.ts'
 export { describeUnreproduced, lagErrorsJson, type LagErrorJson } from './lag-errors.ts'

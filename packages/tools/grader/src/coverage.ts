@@ -1,6 +1,6 @@
 /** Works out how much of a program a trial has tested (docs/grade-reference.md#coverage). */
 
-import { nameRequest, type GradedTrial, type TrialName } from '@fourtwelve/report'
+import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import type { Stage } from './gateway/stage.ts'
 import { BEYOND_LIMIT, type Played } from './play-trial.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
@@ -29,7 +29,6 @@ export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played
       verdict.reason === NO_STANDBY || verdict.reason.startsWith(TOO_FEW_STANDBYS) || (run?.breakdown ?? null) !== null
     return isPrevented ? partly(verdict.reason) : { coverage: 'not-applicable', untested: null }
   }
-  if ((name === 'step-down' || name === 'crash') && !stage.isRealFailover)
-    return partly('Only a quick failover was tested: see --failover real.')
+  if ((name === 'step-down' || name === 'crash') && !stage.isRealFailover) return partly(ONLY_QUICK_FAILOVER)
   return FULL
 }

@@ -13,7 +13,7 @@ type Headings = Readonly<Record<FailureCause, Pick<GradeFix, 'title' | 'note'>>>
 const HEADINGS: Headings = {
   'no-retry': {
     title: 'Retry 412, 429, 5xx and broken connections, with growing waits',
-    note: 'Retry for 20 s or more, with the same token. After a 5xx, a write may run twice.',
+    note: 'Retry for 20 s or more, with one token. After a 5xx, a write may run twice.',
   },
   'no-wait': { title: 'Wait longer before each retry, and give up in the end', note: null },
   'no-index': { title: 'Send the X-Vault-Index of a write with later requests', note: 'Retry them after a 412.' },
@@ -141,7 +141,7 @@ export function findFix(
 ): GradeFix | null {
   if (trial === 'baseline') return null
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
-  const heading = { cause, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
+  const heading = { cause, by_proxy: false, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
   if (trial === 'redirect') return { ...heading, advice, lines: client === 'go' ? GO_REDIRECTS : null }
   // More retries and a Proxy cannot correct what a program does with its responses.
   if (cause === 'different-effect' || cause === 'repeated-write')
@@ -155,14 +155,15 @@ export function findFix(
   if (hasCertificateLogin) {
     const proxy =
       'Or let a Vault Proxy do it. The Proxy needs the certificate, and every local process can then log in through it.'
-    return { ...heading, advice: `${advice} ${proxy}`, lines: CERTIFICATE_PROXY }
+    return { ...heading, advice: `${advice} ${proxy}`, lines: CERTIFICATE_PROXY, by_proxy: true }
   }
   if (proxyFix !== undefined)
-    return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines] }
+    return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines], by_proxy: true }
   const unknown = client === 'other' ? ' To see the code for a known client, name it with --client.' : ''
   return {
     ...heading,
     advice: `${advice} Or let a Vault Proxy do it.${unknown}`,
     lines: writeSidecarLines('proxy', 'retry'),
+    by_proxy: true,
   }
 }

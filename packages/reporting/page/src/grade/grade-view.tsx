@@ -2,7 +2,10 @@
 
 import {
   buildGradeGrid,
+  describeDifference,
   describeOmitted,
+  describeResult,
+  listBaselineHints,
   GRID_MARKS,
   listGradeCaveats,
   listGradeNotes,
@@ -30,10 +33,18 @@ export const createGradeApp = ({ report }: GradeData): App => ({
 })
 
 const COLORS = { pass: 'ok', fail: 'bad', 'not-exercised': 'old' } as const
+/** On a phone, the grid shows these symbols in place of words, so that all trials fit. */
+const SYMBOLS = { pass: '✓', fail: '×', 'not-exercised': '?' } as const
+
+function chooseColor({ result, coverage }: GradedTrial): string {
+  if (coverage === 'not-applicable') return ''
+  return COLORS[coverage === 'partial' ? 'not-exercised' : result]
+}
 
 function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
   const firstFailure = report.trials.find(({ result }) => result === 'fail')
   const grid = buildGradeGrid(report)
+  const hints = listBaselineHints(report).map((hint) => `Hint: ${hint}.`)
   return (
     <>
       <Bar>
@@ -44,14 +55,14 @@ function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
         <p class="explanation">
           <code>{report.command}</code>
         </p>
-        {[...listGradeCaveats(report), ...listGradeNotes(report)].map((note) => (
+        {[...listGradeCaveats(report), ...listGradeNotes(report), ...hints].map((note) => (
           <p key={note}>{note}</p>
         ))}
         {grid === null ? null : <Grid grid={grid} />}
         {report.trials.map((trial) => (
           <details key={trial.name} open={trial === firstFailure}>
             <summary>
-              <b>{trial.name}</b> <span class={`badge ${COLORS[trial.result]}`}>{trial.result}</span>{' '}
+              <b>{trial.name}</b> <span class={`badge ${chooseColor(trial)}`}>{describeResult(trial)}</span>{' '}
               <span>{trial.reason}</span>
             </summary>
             <TrialDetails trial={trial} dialect={report.dialect} />
@@ -79,7 +90,11 @@ const Grid = ({ grid: { trials, rows, legend } }: { readonly grid: GradeGrid }):
             <td>{request}</td>
             {results.map((result, column) => (
               <td key={column}>
-                {result === null ? null : <span class={`badge ${COLORS[result]}`}>{GRID_MARKS[result]}</span>}
+                {result === null ? null : (
+                  <span class={`badge ${COLORS[result]}`} data-symbol={SYMBOLS[result]}>
+                    {GRID_MARKS[result]}
+                  </span>
+                )}
               </td>
             ))}
           </tr>
@@ -98,6 +113,9 @@ const TrialDetails = ({
       A client passes if it {describeTrial(trial.name, dialect)}. {describeOmitted(trial, trial.requests.length)}
     </p>
     {trial.requests.length === 0 ? null : <Requests trial={trial} />}
+    {trial.differences.map((difference) => (
+      <p key={difference.text}>{describeDifference(difference)}</p>
+    ))}
     {trial.fix === null ? null : <Fix fix={trial.fix} />}
     {trial.result === 'fail' && trial.output !== '' ? <Code title="The end of its output" text={trial.output} /> : null}
     <Code title="To repeat this trial" text={trial.repeat} />

@@ -5,7 +5,10 @@ import { escapeMarkdown, formatCodeSpan } from '../escape.ts'
 import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
 import type { GradedTrial, GradeReport } from './grade-report.ts'
 import {
+  describeDifference,
   describeOmitted,
+  describeResult,
+  listBaselineHints,
   findSameFix,
   listFailures,
   listGradeCaveats,
@@ -23,10 +26,11 @@ export function gradeMarkdown(report: GradeReport): string {
     ...listGradeCaveats(report).map(escapeMarkdown),
     writeTable(
       ['Trial', 'Result', 'What the client did'],
-      report.trials.map(({ name, result, reason }) => [name, result, reason]),
+      report.trials.map((trial) => [trial.name, describeResult(trial), trial.reason]),
     ),
     ...writeGrid(report),
     ...listGradeNotes(report).map(escapeMarkdown),
+    ...listBaselineHints(report).map((hint) => escapeMarkdown(`Hint: ${hint}.`)),
     ...listFailures(report).flatMap((trial) => explainFailure(report, trial)),
   ]
   return `${paragraphs.join('\n\n')}\n`
@@ -51,10 +55,11 @@ function explainFailure(report: GradeReport, trial: GradedTrial): readonly strin
     `### ${name}`,
     escapeMarkdown(`${reason} ${describeOmitted(trial, requests.length) ?? ''}`),
     ...(requests.length === 0 ? [] : [writeTable(REQUEST_TITLES, requests.map(listRequestCells))]),
+    ...trial.differences.map(describeDifference).map(escapeMarkdown),
     ...(name === 'baseline' && output !== '' ? ['Its output ended with:', writeCodeBlock(output)] : []),
     ...(fix === null
       ? []
-      : [`**Fix:** ${escapeMarkdown(fix.advice)}${sameFix === null ? '' : ` See the lines of ${sameFix}.`}`]),
+      : [`**Fix:** ${escapeMarkdown(fix.advice)}${sameFix === null ? '' : ` See the code of ${sameFix}.`}`]),
     ...(lines == null
       ? []
       : [escapeMarkdown(`In ${lines.where} (tested ${lines.tested}):`), writeCodeBlock(lines.text)]),

@@ -51,6 +51,9 @@ export type TrialResult = 'pass' | 'fail' | 'not-exercised'
  */
 export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
 
+/** The text of `untested` for a client that passes a failover trial without `--failover real`. */
+export const ONLY_QUICK_FAILOVER = 'Only a quick failover was tested: see --failover real.'
+
 /** Why a trial failed. Failures with the same cause have the same title, and one change fixes them all. */
 export type FailureCause =
   | 'no-retry'
@@ -167,4 +170,6 @@ export interface GradeFix {
   readonly advice: string
   /** Null if none are known for this client. */
   readonly lines: Snippet | null
+  /** Whether `lines` put a Vault Proxy in front of the client, instead of changing the client. */
+  readonly by_proxy: boolean
 }

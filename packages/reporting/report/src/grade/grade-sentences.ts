@@ -1,46 +1,92 @@
 /** What every form of a grade says in words: the terminal, Markdown, JUnit and the page. */
 
 import { dialectOf } from '@fourtwelve/protocol'
-import { count } from '@fourtwelve/text'
-import type { GradedRequest, GradedTrial, GradeReport, TrialName, TrialResult } from './grade-report.ts'
+import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
+import {
+  ONLY_QUICK_FAILOVER,
+  type GradedDifference,
+  type GradedRequest,
+  type GradedTrial,
+  type GradeReport,
+  type TrialName,
+} from './grade-report.ts'
 
 /** `40 ms`, `1.2 s` */
 export const formatWait = (ms: number): string => (ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`)
 
-const hasMetFault = ({ name, positions, requests }: GradedTrial): boolean =>
-  name !== 'baseline' &&
-  (positions.some(({ result }) => result === 'pass') || requests.some(({ met_fault }) => met_fault))
+/** Whether grading stopped at the last of the trials, because that run could not be judged. */
+export const isStopped = ({ result, incomplete }: GradeReport): boolean =>
+  result === 'inconclusive' && incomplete.length === 0
 
-export function writeGradeHeadline({ result, trials }: GradeReport): string {
-  if (result === 'inconclusive')
-    return trials.length === 1
-      ? 'The client cannot be graded, because it does not pass the baseline.'
-      : `The client cannot be graded, because its run in ${trials.at(-1)?.name} cannot be judged.`
-  const having = (wanted: TrialResult): readonly TrialName[] =>
-    trials.flatMap((trial) => (trial.result === wanted ? [trial.name] : []))
-  const [failed, passed, unmet] = [having('fail'), having('pass'), having('not-exercised')]
-  const rest = unmet.length === 0 ? '' : ` ${count(unmet.length, 'trial')} did not exercise it.`
-  if (failed.length > 0)
-    return `The client fails ${failed.length} of ${count(trials.length, 'trial')}: ${failed.join(', ')}.${rest}`
-  if (passed.length === 1)
-    return trials.some(hasMetFault)
-      ? 'The client fails no trial, but no trial has tested all of its requests.'
-      : `The client works without faults, but no fault hit it.${rest}`
-  if (passed.length === 2 && unmet.length === 0) return 'The client passes both trials.'
-  return `The client passes ${unmet.length === 0 ? 'all' : `${passed.length} of`} ${trials.length} trials.${rest}`
+/** A grade without a failure is no pass unless the client has passed a trial with a fault. */
+export function findGradeStatus({ result, trials }: GradeReport): Status {
+  if (result !== 'pass') return result === 'fail' ? 'fail' : 'unknown'
+  return trials.slice(1).some((trial) => trial.result === 'pass') ? 'pass' : 'unchecked'
 }
 
-/** What a reader must know to take the headline rightly. It stands directly below. */
+export function describeResult({ result, coverage }: GradedTrial): string {
+  if (coverage === 'not-applicable') return 'does not apply'
+  return coverage === 'partial' || result === 'not-exercised' ? 'not fully tested' : result
+}
+
+/** The baseline has no fault, so the headline does not count it as a trial. */
+export function writeGradeHeadline(report: GradeReport): string {
+  const trials = report.trials.slice(1)
+  if (isStopped(report))
+    return trials.length === 0
+      ? 'The client cannot be graded, because it does not pass the baseline.'
+      : `The client cannot be graded, because its run in ${trials.at(-1)?.name} cannot be judged.`
+  if (report.incomplete.length > 0)
+    return `The client left out a request that --strict needs for ${joinWords(report.incomplete)}.`
+  const countResults = (wanted: string): number => trials.filter((trial) => describeResult(trial) === wanted).length
+  const causes = groupByCause(report).length
+  if (causes > 0) {
+    const reasons = countResults('fail') === 1 ? '' : `, for ${count(causes, 'reason')}`
+    return `The client fails ${countOutOf(countResults('fail'), trials.length, 'trial')}${reasons}.`
+  }
+  const [passed, partial] = [countResults('pass'), countResults('not fully tested')]
+  const inapplicable = trials.length - passed - partial
+  if (passed + partial === 0) return 'The client works without faults, but no fault could be injected.'
+  if (passed === trials.length) return `The client passes ${countOutOf(passed, passed, 'trial')}.`
+  const tallies = [
+    ...(passed === 0 ? [] : [`${passed} passed`]),
+    ...(partial === 0 ? [] : [`${partial} ${partial === 1 ? 'was' : 'were'} not fully tested`]),
+    ...(inapplicable === 0 ? [] : [`${inapplicable} ${inapplicable === 1 ? 'does' : 'do'} not apply`]),
+  ]
+  return `The client fails ${countOutOf(0, trials.length, 'trial')}: ${joinWords(tallies)}.`
+}
+
+/** The failed trials that one change fixes. */
+export type FailureGroup = readonly [GradedTrial, ...GradedTrial[]]
+
+export function groupByCause({ trials }: GradeReport): readonly FailureGroup[] {
+  const groups = new Map<string, FailureGroup>()
+  for (const trial of trials.filter(({ result }) => result === 'fail')) {
+    const cause = trial.fix?.cause ?? trial.reason
+    const earlier = groups.get(cause)
+    groups.set(cause, earlier === undefined ? [trial] : [...earlier, trial])
+  }
+  return [...groups.values()]
+}
+
+export const describeDifference = ({ text, ignore }: GradedDifference): string =>
+  ignore === null ? text : `${text} If that is intended, add ${ignore}`
+
+/** Lists what a reader must know to understand the headline: what the trials have not tested or could not see. */
 export function listGradeCaveats(report: GradeReport): readonly string[] {
-  const { result, trials, failover, only_root_token: hasOnlyRootToken } = report
-  if (result === 'inconclusive') return []
+  const { trials, failover, only_root_token: hasOnlyRootToken } = report
+  if (isStopped(report)) return []
   const isQuickPass = failover === 'quick' && trials.some((each) => isFailoverTrial(each) && each.result === 'pass')
-  const untested = trials.flatMap((each) =>
+  const needingTokens = trials.flatMap((each) =>
     each.result === 'not-exercised' && TOKEN_TRIALS.includes(each.name) ? [each.name] : [],
   )
-  const quick = `It has survived only a quick failover, which fails a request once. In ${dialectOf(report).product}, a crash stops writes for about 10 s: test that with --failover real${report.real_server === undefined ? '' : ', which works only without --real-server'}.`
-  const root = `It only used the root token, which left untested: ${['its policies', ...untested].join(', ')}. If it can log in, add --no-token.`
-  return [...(isQuickPass ? [quick] : []), ...(hasOnlyRootToken ? [root] : [])]
+  const quick = `It has survived only a quick failover. In ${dialectOf(report).product}, a crash stops writes for about 10 s: test that with --failover real${report.real_server === undefined ? '' : ', which works only without --real-server'}.`
+  const root = `It only used the root token, which left untested: ${['its policies', ...needingTokens].join(', ')}. If it can log in, add --no-token.`
+  const gaps = [...new Set(trials.map(({ untested }) => untested))].flatMap((gap) => {
+    const names = trials.filter(({ untested }) => untested === gap).map(({ name }) => name)
+    return gap === null || gap === ONLY_QUICK_FAILOVER ? [] : [`${names.join(', ')}: ${gap}`]
+  })
+  return [...gaps, ...(isQuickPass ? [quick] : []), ...(hasOnlyRootToken ? [root] : []), ...report.warnings]
 }
 
 const TOKEN_TRIALS: readonly TrialName[] = ['new-token', 'long-lag', 'stuck-standby', 'bad-login']
@@ -53,30 +99,38 @@ export const nameRequest = (request: string, occurrence: number): string =>
 /** Waits that a sentence lists. */
 const WAITS_SHOWN = 8
 
-/** What was measured, and how the failovers were timed. */
+/** Says what was measured, and how the failovers were timed. */
 export function listGradeNotes(report: GradeReport): readonly string[] {
-  const { result, trials, longest_lag: lag, failover } = report
-  const { product, behind } = dialectOf(report)
-  if (result === 'inconclusive') return trials.length === 1 ? [NO_BASELINE] : []
-  const waits = trials.find(({ name }) => name === 'stuck-standby')?.waits_ms ?? []
-  const shown = `${waits.slice(0, WAITS_SHOWN).map(formatWait).join(', ')}${waits.length > WAITS_SHOWN ? ', …' : ''}`
-  const measured =
-    lag === null
-      ? []
-      : waits.length === 0
-        ? lag.at_least
-          ? []
-          : [`It does not retry a ${behind.status}, so the first one makes it fail.`]
-        : [
-            `Retries of a ${behind.status}: ${lag.at_least ? 'at least ' : ''}${waits.length}, after waits of ${shown}.`,
-            `Longest lag that it survives: ${lag.at_least ? 'at least ' : ''}${formatWait(lag.ms)}.`,
-          ]
-  const hasFailover = trials.some(isFailoverTrial)
-  return [...measured, ...(hasFailover ? [describeFailover(failover, product)] : [])]
+  if (isStopped(report)) return []
+  const timing = describeFailover(report.failover, dialectOf(report).product)
+  return [...listLagNotes(report), ...(report.trials.some(isFailoverTrial) ? [timing] : [])]
 }
 
-const NO_BASELINE =
-  'The command must use VAULT_ADDR, and exit with 0 on a cluster without faults. Create the users, roles and secrets that it needs with --config or --setup. For a daemon, add --until.'
+/** Says how the client retries in `stuck-standby`, and then the longest lag that it survives, if it retries at all. */
+export function listLagNotes(report: GradeReport): readonly string[] {
+  const { trials, longest_lag: lag } = report
+  if (lag === null) return []
+  const { status } = dialectOf(report).behind
+  const waits = trials.find(({ name }) => name === 'stuck-standby')?.waits_ms ?? []
+  if (waits.length === 0) return lag.at_least ? [] : [`It does not retry a ${status}, so the first one makes it fail.`]
+  const shown = `${waits.slice(0, WAITS_SHOWN).map(formatWait).join(', ')}${waits.length > WAITS_SHOWN ? ', …' : ''}`
+  const atLeast = lag.at_least ? 'at least ' : ''
+  return [
+    `Retries of a ${status}: ${atLeast}${waits.length}, after waits of ${shown}.`,
+    `Longest lag that it survives: ${atLeast}${formatWait(lag.ms)}.`,
+  ]
+}
+
+/** Says what to try if the client does not pass the baseline. */
+export function listBaselineHints(report: GradeReport): readonly string[] {
+  const [baseline, ...others] = report.trials
+  if (!isStopped(report) || baseline === undefined || others.length > 0) return []
+  return [
+    'the command must use VAULT_ADDR, and exit with 0 each time that it runs',
+    'create the users, roles and secrets that it needs with --config or --setup',
+    ...(baseline.repeat.includes(' --until ') ? [] : ['for a daemon, add --until']),
+  ]
+}
 
 const describeFailover = (timing: GradeReport['failover'], product: string): string =>
   timing === 'quick'
@@ -117,5 +171,5 @@ export function findSameFix({ trials }: GradeReport, { name, fix }: GradedTrial)
 }
 
 /** The trials that get their details shown: the failed ones, and the one at which grading has stopped. */
-export const listFailures = ({ result, trials }: GradeReport): readonly GradedTrial[] =>
-  trials.filter((trial) => trial.result === 'fail' || (result === 'inconclusive' && trial === trials.at(-1)))
+export const listFailures = (report: GradeReport): readonly GradedTrial[] =>
+  report.trials.filter((trial) => trial.result === 'fail' || (isStopped(report) && trial === report.trials.at(-1)))

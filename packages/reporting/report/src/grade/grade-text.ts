@@ -1,151 +1,140 @@
-/** A grade for the terminal, and as JUnit XML. */
+/** A grade for the terminal: one line for each trial, and one explanation for each cause of failure. */
 
 import {
-  PLAIN,
-  showControlCharacters,
+  count,
+  formatMark,
+  formatScreen,
+  formatVerdict,
+  joinWords,
+  oneLine,
   textWidth,
   truncate,
   wrapText,
-  type Paint,
+  type Section,
   type TextStyle,
 } from '@fourtwelve/text'
-import { textTable, type Column } from '@fourtwelve/text/table'
-import { junitXml, type Case } from '../junit.ts'
-import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
-import type { GradedTrial, GradeReport, TrialName, TrialResult } from './grade-report.ts'
+import { drawGrid, explainFailure, quoteOutput } from './grade-details.ts'
+import type { GradedTrial, GradeReport } from './grade-report.ts'
 import {
-  describeOmitted,
+  describeDifference,
+  findGradeStatus,
   findSameFix,
+  groupByCause,
+  isStopped,
+  listBaselineHints,
   listFailures,
   listGradeCaveats,
   listGradeNotes,
+  listLagNotes,
   listRequestCells,
-  REQUEST_TITLES,
   selectRequests,
   writeGradeHeadline,
+  type FailureGroup,
 } from './grade-sentences.ts'
 
-const INDENT = '  '
-/** The last lines of a client's output. Those of `baseline` are all that explains its failure. */
-const OUTPUT_LINES = 3
-const BASELINE_OUTPUT_LINES = 15
+const CAUSE_INDENT = '   '
+/** A cause shows this many requests. The last of them is the one that the client handled wrongly. */
+const CAUSE_REQUESTS = 2
+const CAUSE_DIFFERENCES = 2
 
-export function gradeText(report: GradeReport, style: TextStyle): string {
-  const width = textWidth(style)
-  const notes = listGradeNotes(report).flatMap((note) => wrapText(note, width))
-  return [
-    [
-      ...wrapText(writeGradeHeadline(report), width).map(style.bold),
-      ...listGradeCaveats(report).flatMap((caveat) => wrapText(caveat, width)),
-    ],
-    listResults(report, style),
-    drawGrid(report, style),
-    notes,
-    ...listFailures(report).map((trial) => [
-      ...wrapText(`${trial.name}: ${trial.reason}`, width).map(style.red),
-      ...explainFailure(trial, findSameFix(report, trial), style),
-    ]),
-  ]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => `${lines.join('\n')}\n`)
-    .join('\n')
+export function gradeText(report: GradeReport, style: TextStyle, isVerbose: boolean = false): string {
+  // With a single trial or a run that could not be judged, there is room for all details.
+  const isDetailed = isVerbose || report.trials.length <= 2 || isStopped(report)
+  const wrap = (note: string): Section => wrapText(note, textWidth(style))
+  const notes = (isVerbose ? listGradeNotes(report) : listLagNotes(report).slice(1)).flatMap(wrap)
+  const failures = isDetailed ? explainEachFailure(report, style) : explainCauses(report, style)
+  return formatScreen(
+    {
+      subject: [style.bold(truncate(`Grade of ${oneLine(report.command)}`, textWidth(style)))],
+      results: [listTrials(report, isDetailed, style), isVerbose ? drawGrid(report, style) : [], notes, ...failures],
+      warnings: listGradeCaveats(report),
+      hints: isDetailed ? listBaselineHints(report) : listHints(report),
+      verdict: formatVerdict(findGradeStatus(report), writeGradeHeadline(report), style),
+    },
+    style,
+  )
 }
 
-const choosePaints = (style: TextStyle): Readonly<Record<TrialResult, Paint>> => ({
-  pass: style.green,
-  fail: style.red,
-  'not-exercised': style.yellow,
-})
-
-/** Nine trials must fit beside a request, so a name takes two lines, and a long request has a line of its own. */
-function drawGrid(report: GradeReport, style: TextStyle): readonly string[] {
-  const grid = buildGradeGrid(report)
-  if (grid === null) return []
-  const paints = choosePaints(style)
-  const titles = grid.trials.map((name) => name.replace('overload', 'over-load').split(/(?<=-)/))
-  const widths = titles.map((parts) => Math.max(GRID_MARKS.fail.length, ...parts.map(({ length }) => length)) + 1)
-  const room = style.columns + 1 - widths.reduce((sum, each) => sum + each, 0)
-  const indent = Math.max(0, Math.min(room, Math.max(...grid.rows.map(({ request }) => request.length)) + 2))
-  const drawTitles = (line: number): string =>
-    style.dim(
-      (
-        ' '.repeat(indent) + titles.map((parts, at) => (parts.at(line) ?? '').padEnd(widths[at] ?? 0)).join('')
-      ).trimEnd(),
-    )
-  const rows = grid.rows.flatMap(({ request, results }) => {
-    const name = truncate(showControlCharacters(request), style.columns)
-    const cells = results.map((result, at) => {
-      const mark = result === null ? '' : GRID_MARKS[result]
-      return (result === null ? '' : paints[result](mark)) + ' '.repeat((widths[at] ?? 0) - mark.length)
-    })
-    const marks = cells.join('').trimEnd()
-    return name.length < indent ? [name.padEnd(indent) + marks] : [name, ' '.repeat(indent) + marks]
-  })
-  return [drawTitles(-2), drawTitles(-1), ...rows, style.dim(grid.legend)].filter((line) => line.trim() !== '')
-}
-
-function listResults({ trials }: GradeReport, style: TextStyle): readonly string[] {
-  const paints = choosePaints(style)
+function listTrials({ trials }: GradeReport, hasBaseline: boolean, style: TextStyle): Section {
   const nameWidth = Math.max(...trials.map(({ name }) => name.length)) + 2
-  const resultWidth = Math.max(...trials.map(({ result }) => result.length)) + 2
-  const indent = nameWidth + resultWidth
-  return trials.flatMap(({ name, result, reason }) =>
-    wrapText(reason, textWidth(style, indent)).map((line, at) =>
-      at === 0 ? name.padEnd(nameWidth) + paints[result](result.padEnd(resultWidth)) + line : ' '.repeat(indent) + line,
-    ),
-  )
+  const indent = ' '.repeat(nameWidth + 2)
+  return trials.slice(hasBaseline ? 0 : 1).flatMap((trial) => {
+    const { name, reason, coverage } = trial
+    const text = coverage === 'not-applicable' ? `Does not apply. ${reason}` : reason
+    const start = `${markTrial(trial, style)} ${name.padEnd(nameWidth)}`
+    return wrapText(text, textWidth(style, indent.length)).map((line, at) => (at === 0 ? start : indent) + line)
+  })
 }
 
-const COLUMNS = REQUEST_TITLES.map((title, at): Column => ({ title, align: at < 2 ? 'right' : 'left' }))
+function markTrial({ result, coverage }: GradedTrial, style: TextStyle): string {
+  if (result === 'fail') return formatMark('fail', style)
+  if (coverage === 'not-applicable') return style.dim('-')
+  return formatMark(coverage === 'partial' || result === 'not-exercised' ? 'unknown' : 'pass', style)
+}
 
-function explainFailure(trial: GradedTrial, sameFix: TrialName | null, style: TextStyle): readonly string[] {
-  const { fix, output, repeat, name } = trial
-  const width = textWidth(style, INDENT.length)
-  const requests = selectRequests(trial)
-  const omitted = describeOmitted(trial, requests.length)
-  // An error that does not fit is cut, because the table would repeat it below each of many equal rows.
-  const cells = requests.map(listRequestCells)
-  const used = COLUMNS.slice(0, -1).reduce(
-    (sum, { title }, at) => sum + Math.max(title.length, ...cells.map((row) => row[at]?.length ?? 0)) + 2,
-    0,
-  )
-  const room = Math.max(12, style.columns - INDENT.length - used)
-  const rows = cells.map((row) => ({
-    cells: row.map((text, at) => ({ text: at === 4 ? truncate(text, room) : text })),
-  }))
-  const printed = output
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .slice(name === 'baseline' ? -BASELINE_OUTPUT_LINES : -OUTPUT_LINES)
-  const lines = sameFix === null ? fix?.lines : null
+const explainEachFailure = (report: GradeReport, style: TextStyle): readonly Section[] =>
+  listFailures(report).map((trial) => [
+    style.red(`${trial.name}:`),
+    ...explainFailure(trial, findSameFix(report, trial), style),
+  ])
+
+function explainCauses(report: GradeReport, style: TextStyle): readonly Section[] {
+  const groups = groupByCause(report)
+  return [...groups.map((group, at) => explainCause(group, at + 1, style)), ...listSnippets(groups, style)]
+}
+
+function explainCause(trials: FailureGroup, number: number, style: TextStyle): Section {
+  const [first] = trials
+  const { fix, differences, output, exit_code: code } = first
+  const width = textWidth(style, CAUSE_INDENT.length)
+  const which = trials.length === 1 ? first.name : count(trials.length, 'trial')
+  const title = wrapText(`${fix?.title ?? first.reason} (${which})`, width)
+  const evidence =
+    differences.length > 0
+      ? differences.slice(0, CAUSE_DIFFERENCES).flatMap((each) => wrapText(describeDifference(each), width))
+      : [...quoteRequests(first, width), ...(code === 0 ? [] : quoteOutput(output, 1, CAUSE_INDENT.length, style))]
+  const note = fix?.note ?? null
   return [
-    ...[
-      ...(rows.length === 0
-        ? []
-        : textTable(COLUMNS, rows, { style: { ...style, columns: style.columns - INDENT.length } })),
-      ...(omitted === null ? [] : [style.dim(omitted)]),
-      ...(printed.length === 0 ? [] : ['Its output ended with:']),
-      ...printed.map((line) => style.dim(`| ${truncate(line.replaceAll('\t', ' '), style.columns - 4)}`)),
-      ...(fix === null
-        ? []
-        : wrapText(`Fix: ${fix.advice}${sameFix === null ? '' : ` See the lines of ${sameFix}.`}`, width)),
-      ...(lines == null ? [] : wrapText(`In ${lines.where} (tested ${lines.tested}):`, width)),
-    ].map((line) => INDENT + line),
-    // Python's lines must be pasted without an indentation.
-    ...(lines == null ? [] : ['', ...lines.text.split('\n'), '']),
-    `${INDENT}Repeat: ${repeat}`,
+    ...title.map((line, at) => style.bold((at === 0 ? `${number}. ` : CAUSE_INDENT) + line)),
+    ...[...(note === null ? [] : wrapText(note, width)), ...evidence].map((line) => CAUSE_INDENT + line),
   ]
 }
 
-const OUTCOMES = { pass: 'passed', fail: 'failed', 'not-exercised': 'skipped' } as const
-
-export function gradeJunit(report: GradeReport): string {
-  const { command, trials, failover } = report
-  const cases = trials.map((trial): Case => ({
-    name: trial.name,
-    outcome: listFailures(report).includes(trial) ? 'failed' : OUTCOMES[trial.result],
-    seconds: trial.duration_ms / 1000,
-    message: [trial.reason, ...explainFailure(trial, null, PLAIN), `${INDENT}Failover timing: ${failover}`].join('\n'),
+function quoteRequests(trial: GradedTrial, width: number): Section {
+  const requests = selectRequests(trial)
+  const failed = trial.positions.find(({ result }) => result === 'fail')?.position
+  const last = requests.findLastIndex(({ met_fault, position }) => met_fault && (failed ?? position) === position)
+  const shown = requests.slice(0, last === -1 ? undefined : last + 1).slice(-CAUSE_REQUESTS)
+  const rows = shown.map(listRequestCells).map(([, , node = '', request = '', response = '']) => ({
+    request: `${node}  ${truncate(request, Math.floor(width * 0.6))}`,
+    response,
   }))
-  return junitXml([{ kind: 'cases', name: `grade ${command}`, cases }])
+  const requestWidth = Math.max(...rows.map(({ request }) => request.length))
+  return rows.map(({ request, response }) => truncate(`${request.padEnd(requestWidth)}  ${response}`, width))
+}
+
+/** Lists each piece of code once, with the numbers of the causes that it fixes. Code is not indented, for Python. */
+function listSnippets(groups: readonly FailureGroup[], style: TextStyle): readonly Section[] {
+  const uses = groups.flatMap((trials, at) =>
+    trials.flatMap(({ fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, number: `${at + 1}` }])),
+  )
+  const snippets = new Map(uses.map((use) => [use.text, use]))
+  return [...snippets.values()].map(({ where, tested, text }) => {
+    const numbers = new Set(uses.filter((use) => use.text === text).map(({ number }) => number))
+    const heading = `For ${joinWords([...numbers])}, in ${where} (tested ${tested}):`
+    return [...wrapText(heading, textWidth(style)), '', ...text.split('\n')]
+  })
+}
+
+function listHints(report: GradeReport): readonly string[] {
+  const failures = listFailures(report)
+  const [first] = failures
+  if (first === undefined)
+    return report.strict ? [] : ['--strict also tests lost responses, redirects and every request']
+  const hasProxyFix = failures.some(({ fix }) => fix?.by_proxy === true)
+  return [
+    ...(hasProxyFix ? ['a Vault Proxy can do this for you: --verbose prints its configuration'] : []),
+    ...(report.client === 'other' ? ['--client hvac (or go, curl, ...) prints code to paste'] : []),
+    `--only ${first.name} shows one trial in full; --verbose shows all`,
+  ]
 }

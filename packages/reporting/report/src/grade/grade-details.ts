@@ -1,0 +1,98 @@
+/** The details of a grade for the terminal: the grid of requests, and all that is known about one failed trial. */
+
+import { showControlCharacters, textWidth, truncate, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
+import { textTable, type Column } from '@fourtwelve/text/table'
+import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
+import type { GradedTrial, GradeReport, TrialName, TrialResult } from './grade-report.ts'
+import {
+  describeDifference,
+  describeOmitted,
+  listRequestCells,
+  REQUEST_TITLES,
+  selectRequests,
+} from './grade-sentences.ts'
+
+const INDENT = '  '
+/** A failure shows this many of the last lines of the client's output. A failed baseline has no other explanation. */
+const OUTPUT_LINES = 3
+const BASELINE_OUTPUT_LINES = 10
+
+const choosePaints = (style: TextStyle): Readonly<Record<TrialResult, Paint>> => ({
+  pass: style.green,
+  fail: style.red,
+  'not-exercised': style.yellow,
+})
+
+/** All trials must fit beside a request, so a name takes two lines, and a long request has a line of its own. */
+export function drawGrid(report: GradeReport, style: TextStyle): readonly string[] {
+  const grid = buildGradeGrid(report)
+  if (grid === null) return []
+  const paints = choosePaints(style)
+  const titles = grid.trials.map((name) => name.replace('overload', 'over-load').split(/(?<=-)/))
+  const widths = titles.map((parts) => Math.max(GRID_MARKS.fail.length, ...parts.map(({ length }) => length)) + 1)
+  const room = style.columns + 1 - widths.reduce((sum, each) => sum + each, 0)
+  const indent = Math.max(0, Math.min(room, Math.max(...grid.rows.map(({ request }) => request.length)) + 2))
+  const drawTitles = (line: number): string =>
+    style.dim(
+      (
+        ' '.repeat(indent) + titles.map((parts, at) => (parts.at(line) ?? '').padEnd(widths[at] ?? 0)).join('')
+      ).trimEnd(),
+    )
+  const rows = grid.rows.flatMap(({ request, results }) => {
+    const name = truncate(showControlCharacters(request), style.columns)
+    const cells = results.map((result, at) => {
+      const mark = result === null ? '' : GRID_MARKS[result]
+      return (result === null ? '' : paints[result](mark)) + ' '.repeat((widths[at] ?? 0) - mark.length)
+    })
+    const marks = cells.join('').trimEnd()
+    return name.length < indent ? [name.padEnd(indent) + marks] : [name, ' '.repeat(indent) + marks]
+  })
+  return [drawTitles(-2), drawTitles(-1), ...rows, style.dim(grid.legend)].filter((line) => line.trim() !== '')
+}
+
+const COLUMNS = REQUEST_TITLES.map((title, at): Column => ({ title, align: at < 2 ? 'right' : 'left' }))
+
+export function explainFailure(trial: GradedTrial, sameFix: TrialName | null, style: TextStyle): readonly string[] {
+  const { fix, output, repeat, name } = trial
+  const width = textWidth(style, INDENT.length)
+  const requests = selectRequests(trial)
+  const omitted = describeOmitted(trial, requests.length)
+  // An error that does not fit is cut, because the table would repeat it below each of many equal rows.
+  const cells = requests.map(listRequestCells)
+  const used = COLUMNS.slice(0, -1).reduce(
+    (sum, { title }, at) => sum + Math.max(title.length, ...cells.map((row) => row[at]?.length ?? 0)) + 2,
+    0,
+  )
+  const room = Math.max(12, style.columns - INDENT.length - used)
+  const rows = cells.map((row) => ({
+    cells: row.map((text, at) => ({ text: at === 4 ? truncate(text, room) : text })),
+  }))
+  const printed = quoteOutput(output, name === 'baseline' ? BASELINE_OUTPUT_LINES : OUTPUT_LINES, INDENT.length, style)
+  const lines = sameFix === null ? fix?.lines : null
+  return [
+    ...[
+      ...(rows.length === 0
+        ? []
+        : textTable(COLUMNS, rows, { style: { ...style, columns: style.columns - INDENT.length } })),
+      ...(omitted === null ? [] : [style.dim(omitted)]),
+      ...(printed.length === 0 ? [] : ['Its output ended with:']),
+      ...printed,
+      ...trial.differences.flatMap((difference) => wrapText(describeDifference(difference), width)),
+      ...(fix === null
+        ? []
+        : wrapText(`Fix: ${fix.advice}${sameFix === null ? '' : ` See the code of ${sameFix}.`}`, width)),
+      ...(lines == null ? [] : wrapText(`In ${lines.where} (tested ${lines.tested}):`, width)),
+    ].map((line) => INDENT + line),
+    // Python's lines must be pasted without an indentation.
+    ...(lines == null ? [] : ['', ...lines.text.split('\n'), '']),
+    `${INDENT}Repeat: ${repeat}`,
+  ]
+}
+
+/** Returns the last lines of a client's output, each cut to fit the terminal after an indentation. */
+export const quoteOutput = (output: string, lines: number, indent: number, style: TextStyle): readonly string[] =>
+  output
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .slice(-lines)
+    .map((line) => style.dim(truncate(`| ${line.replaceAll('\t', ' ')}`, style.columns - indent)))

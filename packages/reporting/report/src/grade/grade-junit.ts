@@ -1,0 +1,31 @@
+/** A grade as JUnit XML. Whatever a passing trial has not tested is a skipped case, so that CI shows it. */
+
+import { PLAIN } from '@fourtwelve/text'
+import { junitXml, type Case } from '../junit.ts'
+import { explainFailure } from './grade-details.ts'
+import type { GradedTrial, GradeReport } from './grade-report.ts'
+import { describeResult, listFailures } from './grade-sentences.ts'
+
+export function gradeJunit(report: GradeReport): string {
+  const cases = [
+    ...report.trials.flatMap((trial) => listCases(report, trial)),
+    ...report.warnings.map((warning, at) => createSkippedCase(`warning ${at + 1}`, warning)),
+  ]
+  return junitXml([{ kind: 'cases', name: `grade ${report.command}`, cases }])
+}
+
+function listCases(report: GradeReport, trial: GradedTrial): readonly Case[] {
+  const { name, result, reason, untested } = trial
+  const seconds = trial.duration_ms / 1000
+  if (listFailures(report).includes(trial)) {
+    const lines = [reason, ...explainFailure(trial, null, PLAIN), `  Failover timing: ${report.failover}`]
+    return [{ name, outcome: 'failed', seconds, message: lines.join('\n') }]
+  }
+  const message = `${describeResult(trial)}: ${untested ?? reason}`
+  if (report.incomplete.includes(name)) return [{ name, outcome: 'error', seconds, message }]
+  if (result === 'not-exercised') return [{ name, outcome: 'skipped', seconds, message }]
+  const passed: Case = { name, outcome: 'passed', seconds, message: reason }
+  return untested === null ? [passed] : [passed, createSkippedCase(`${name}, in full`, message)]
+}
+
+const createSkippedCase = (name: string, message: string): Case => ({ name, outcome: 'skipped', seconds: 0, message })
