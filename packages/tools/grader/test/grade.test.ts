@@ -25,11 +25,11 @@ test('shows the requests, the fix and the command of a failure in every form, an
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
-  const flags = ['--config', CONFIG, '--standbys', '1', '--only', 'new-token,crash', '--client', 'hvac']
+  const flags = ['--config', CONFIG, '--standbys', '1', '--only', 'new-token,crash', '--client', 'hvac', '--verbose']
   const words = [...client(), '</script><b>&']
   const { code, out } = await startGrade([...flags, '--junit', junit, '--report', page], words).ended
   expect(code).toBe(1)
-  expect(out).toMatch(/^The client fails 1 of 3 trials: new-token\. 1 trial did not exercise it\.\n/)
+  expect(out).toMatch(/\nFAIL  The client fails 1 of 2 trials\.\n$/)
   expect(out).toMatch(/\d\.\d{3} s +n1 +POST secret\/data\/app +412 required/)
   expect(out).toContain('\nimport urllib3\n')
   expect(out).toContain(
@@ -37,7 +37,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
   )
   expect(out.split('\n').filter((line) => line.length > 80 && !line.includes('Repeat: '))).toEqual([])
   expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0" skipped="1"')
-  expect(readFileSync(page, 'utf8')).toContain('<h1 class="sentence">The client fails 1 of 3 trials')
+  expect(readFileSync(page, 'utf8')).toContain('<h1 class="sentence">The client fails 1 of 2 trials')
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })
 

@@ -14,7 +14,7 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import { drawGrid, explainFailure, quoteOutput } from './grade-details.ts'
-import type { GradedTrial, GradeReport } from './grade-report.ts'
+import type { FailureCause, GradedTrial, GradeReport } from './grade-report.ts'
 import {
   describeDifference,
   findGradeStatus,
@@ -36,6 +36,8 @@ const CAUSE_INDENT = '   '
 /** A cause shows this many requests. The last of them is the one that the client handled wrongly. */
 const CAUSE_REQUESTS = 2
 const CAUSE_DIFFERENCES = 2
+/** The requests show these causes better than the differences that follow from them. */
+const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set(['no-retry', 'no-index'])
 
 export function gradeText(report: GradeReport, style: TextStyle, isVerbose: boolean = false): string {
   // With a single trial or a run that could not be judged, there is room for all details.
@@ -90,7 +92,7 @@ function explainCause(trials: FailureGroup, number: number, style: TextStyle): S
   const which = trials.length === 1 ? first.name : count(trials.length, 'trial')
   const title = wrapText(`${fix?.title ?? first.reason} (${which})`, width)
   const evidence =
-    differences.length > 0
+    differences.length > 0 && !CAUSES_IN_REQUESTS.has(fix?.cause)
       ? differences.slice(0, CAUSE_DIFFERENCES).flatMap((each) => wrapText(describeDifference(each), width))
       : [...quoteRequests(first, width), ...(code === 0 ? [] : quoteOutput(output, 1, CAUSE_INDENT.length, style))]
   const note = fix?.note ?? null

@@ -1,0 +1,94 @@
+import { gradeJunit, gradeMarkdown, gradeText, ONLY_QUICK_FAILOVER, type GradeReport } from '@fourtwelve/report'
+import { PLAIN } from '@fourtwelve/text'
+import { expect, test } from 'vitest'
+
+const createTrial = (name: string, more: object = {}) => ({
+  name,
+  result: 'pass',
+  reason: 'It retried.',
+  coverage: 'full',
+  untested: null,
+  differences: [],
+  exit_code: 0,
+  duration_ms: 0,
+  waits_ms: [],
+  positions: [],
+  requests: [],
+  request_count: 0,
+  output: '',
+  fix: null,
+  repeat: `npx fourtwelve grade --only ${name} -- job`,
+  ...more,
+})
+
+const createReport = (trials: readonly object[], more: object = {}) =>
+  ({
+    result: 'pass',
+    command: 'job',
+    dialect: 'vault',
+    client: 'hvac',
+    failover: 'quick',
+    incomplete: [],
+    warnings: [],
+    longest_lag: null,
+    trials: [createTrial('baseline'), ...trials],
+    ...more,
+  }) as unknown as GradeReport
+
+const passed = createTrial('new-token')
+const quick = createTrial('crash', { coverage: 'partial', untested: ONLY_QUICK_FAILOVER })
+const inapplicable = createTrial('bad-login', { result: 'not-exercised', coverage: 'not-applicable' })
+const limited = createTrial('overload', {
+  result: 'not-exercised',
+  coverage: 'partial',
+  untested: 'Raise --positions.',
+})
+
+test.each([
+  [[passed], {}, 'PASS  The client passes 1 of 1 trial.'],
+  [[passed, quick], {}, 'PASS  The client fails 0 of 2 trials: 1 passed and 1 was not fully tested.'],
+  [[passed, inapplicable], {}, 'PASS  The client fails 0 of 2 trials: 1 passed and 1 does not apply.'],
+  [[inapplicable], {}, 'UNCHECKED  The client works without faults, but no fault could be injected.'],
+  [[limited], {}, 'UNCHECKED  The client fails 0 of 1 trial: 1 was not fully tested.'],
+  [
+    [passed, limited],
+    { result: 'inconclusive', incomplete: ['overload'] },
+    'UNKNOWN  The client left out a request that --strict needs for overload.',
+  ],
+])('the last line says what a grade covers: %#', (trials, more, verdict) => {
+  expect(gradeText(createReport(trials, more), PLAIN).trimEnd().split('\n').at(-1)).toBe(verdict)
+})
+
+test('every form shows what was not tested, and the warnings', () => {
+  const report = createReport([passed, quick, inapplicable, limited], { warnings: ['No renewal was seen.'] })
+  for (const text of [gradeText(report, PLAIN), gradeMarkdown(report), gradeJunit(report)]) {
+    expect(text).toMatch(/quick failover/)
+    expect(text).toMatch(/Raise \\?-\\?-positions/)
+    expect(text).toMatch(/does not apply/i)
+    expect(text).toContain('No renewal was seen')
+  }
+  expect(gradeJunit(report)).toContain('tests="7" failures="0" errors="0" skipped="4"')
+})
+
+test('failures with one cause share their advice and their code, and --verbose repeats each trial', () => {
+  const lines = { where: 'your client', tested: 'with hvac', text: 'retries = 5' }
+  const fix = { cause: 'no-retry', title: 'Retry', note: null, advice: 'Retry it.', lines, by_proxy: false }
+  const failures = ['new-token', 'crash', 'overload'].map((name) => createTrial(name, { result: 'fail', fix }))
+  const report = createReport(failures, { result: 'fail' })
+  const text = gradeText(report, PLAIN)
+  expect(text).toContain('1. Retry (3 trials)')
+  expect(text.match(/^retries = 5$/gm)).toHaveLength(1)
+  expect(text).toMatch(/FAIL {2}The client fails 3 of 3 trials, for 1 reason\.\n$/)
+  expect(gradeText(report, PLAIN, true).match(/Repeat: /g)).toHaveLength(3)
+})
+
+test.each([
+  ['npx fourtwelve grade --only baseline -- job', true],
+  ['npx fourtwelve grade --only baseline --until true -- job', false],
+])('a failed baseline of `%s` suggests --until: %s', (repeat, isSuggested) => {
+  const report = createReport([], {
+    result: 'inconclusive',
+    trials: [createTrial('baseline', { result: 'fail', repeat })],
+  })
+  expect(gradeText(report, PLAIN).includes('add --until')).toBe(isSuggested)
+})
