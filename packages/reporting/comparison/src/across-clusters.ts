@@ -10,7 +10,7 @@ import type { RunWorkload } from './sample.ts'
  * `token` takes its token to the secondary when everything has arrived there. `secret` has a token in each cluster, and
  * reads in the secondary at once what it wrote in the primary. Each is played on both nodes of a cluster.
  */
-const JOBS = `
+const TOKEN_JOBS = `
 duration: 1s
 topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } }
 lag: { default: 20ms, links: { east->west: 500ms } }
@@ -25,12 +25,28 @@ clients:
     flow:
       - { post: auth/userpass/login/ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
       - { get: secret/data/app, cluster: west, token: tok, pause: 1s }
+`
+
+const JOBS = `${TOKEN_JOBS}
   - name: secret
     sessions: 2
     arrival: once
     flow:
       - { put: secret/data/app, body: { data: { color: red } } }
       - { get: secret/data/app, cluster: west, expect: { status: 200, body: { data.data.color: red } } }
+`
+
+/** A mitigation that needs a hand-over runs these jobs instead, in which another job writes the secret. */
+const HAND_OVER_JOBS = `${TOKEN_JOBS}
+  - name: secret
+    arrival: { per_hand_over: 2 }
+    flow:
+      - { get: secret/data/app, cluster: west, after: red, expect: { status: 200, body: { data.data.color: red } } }
+  - name: writer
+    sessions: 1
+    arrival: once
+    flow:
+      - { put: secret/data/app, body: { data: { color: red } }, hand_over: red }
 `
 
 interface TwoClusterJobs {
@@ -41,18 +57,22 @@ interface TwoClusterJobs {
 
 /** Two workloads for each mitigation. `switches` are those of the workload that is compared. */
 function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switches): readonly TwoClusterJobs[] {
-  const parsed = parseScenario(JOBS, { file: 'jobs in two clusters' })
-  if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))
-  const scenario = { ...parsed.scenario, server: { ...parsed.scenario.server, switches } }
+  const scenarios = [JOBS, HAND_OVER_JOBS].map((text) => {
+    const parsed = parseScenario(text, { file: 'jobs in two clusters' })
+    if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))
+    return { ...parsed.scenario, server: { ...parsed.scenario.server, switches } }
+  })
   return mitigations.flatMap((mitigation) => {
-    const changed = applyMitigation(mitigation, scenario)
+    const scenario = scenarios.find((one) => applyMitigation(mitigation, one) !== null)
+    if (scenario === undefined) return []
+    const changed = { ...scenario, ...applyMitigation(mitigation, scenario) }
     const staysInCluster = mitigation.changes.some(({ coversOneCluster }) => coversOneCluster)
-    return (changed?.clients ?? [])
-      .filter(({ name }) => name === 'token' || !staysInCluster)
-      .map((client) => ({
-        mitigation: mitigation.name,
-        workload: { ...scenario, ...changed, clients: [client] },
-      }))
+    const tokenJobs = changed.clients.filter(({ name }) => name === 'token')
+    const secretJobs = changed.clients.filter(({ name }) => name !== 'token')
+    return (staysInCluster ? [tokenJobs] : [tokenJobs, secretJobs]).map((clients) => ({
+      mitigation: mitigation.name,
+      workload: { ...changed, clients },
+    }))
   })
 }
 
@@ -73,8 +93,8 @@ export async function compareAcrossClusters(
   const jobs = jobsInTwoClusters(mitigations, switches)
   const results = await Promise.all(jobs.map(({ workload }) => run(workload)))
   const right = jobs.filter((_, at) => {
-    const { jobs: played, failed, oldValue } = results[at] ?? NO_JOBS
-    return played > 0 && failed + oldValue === 0
+    const { jobs: played, failed, oldValue, missedHandOver } = results[at] ?? NO_JOBS
+    return played > 0 && failed + oldValue + missedHandOver === 0
   })
   const namesOf = (client: keyof AcrossClusters): ReadonlySet<string> =>
     new Set(right.flatMap(({ mitigation, workload }) => (workload.clients[0]?.name === client ? [mitigation] : [])))

@@ -1,11 +1,11 @@
-import { compareAcrossClusters, listMitigations } from '@fourtwelve/comparison'
+import { compareAcrossClusters, listMitigations, parseMitigation } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import { expect, it } from 'vitest'
 import { load, run } from './play.ts'
 
 it('batch tokens without a parent, and the index of the Go client, work across clusters', async () => {
   const { token, secret } = await compareAcrossClusters(
-    listMitigations(load('job')),
+    [...listMitigations(load('job')), parseMitigation('writers-index')],
     DEFAULT_SERVER_CONFIG.switches,
     run,
   )
@@ -17,5 +17,6 @@ it('batch tokens without a parent, and the index of the Go client, work across c
     'conditional-forward',
     'batch+read-your-writes',
     'batch+fast-read-your-writes',
+    'writers-index',
   ])
 })

@@ -28,6 +28,7 @@ import {
 import { comparisonRow, type ComparisonRow } from './comparison-rows.ts'
 import { formatCsv } from './escape.ts'
 import { lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
+import { restoreReleasedWording } from './released-wording.ts'
 
 export interface ComparisonJson {
   readonly workload: string
@@ -166,7 +167,7 @@ function formatRecommendation(
   return {
     mitigation: best.mitigation.name,
     verdict,
-    text: [doubt, text, scope, price, ...warnings].filter((part) => part !== '').join(' '),
+    text: restoreReleasedWording([doubt, text, scope, price, ...warnings].filter((part) => part !== '').join(' ')),
     code,
     equal: equal.map(({ mitigation }) => mitigation.name),
     when_busy: whenBusy?.mitigation.name ?? null,

@@ -145,10 +145,10 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
   })
 }
 
-/** Says what the jobs of these rows did that succeeded with stale data. */
+/** Says what the jobs of these rows did that succeeded with stale data. JSON keeps this wording of the releases. */
 export function nameOutdated(rows: readonly FigureRow[]): string {
-  if (rows.every(({ missed_hand_over: missed = 0 }) => missed === 0)) return 'read a stale value'
-  return rows.some(({ old_value: old }) => old > 0) ? 'read a stale value or miss a hand-over' : 'miss a hand-over'
+  if (rows.every(({ missed_hand_over: missed = 0 }) => missed === 0)) return 'read an old value'
+  return rows.some(({ old_value: old }) => old > 0) ? 'read an old value or miss a hand-over' : 'miss a hand-over'
 }
 
 /** Points that differ by more than this factor do not show where between them a curve breaks. */

@@ -6,6 +6,7 @@ import { fits, textTable, type Column } from '@fourtwelve/text/table'
 import { jobText } from './comparison-report.ts'
 import { groupByReason } from './comparison-text.ts'
 import { addOutdatedShares, formatLagMs, percent, type FigureRow } from './comparison-rows.ts'
+import { applyCurrentWording } from './released-wording.ts'
 import { AXIS_KEYS, curvesOf, nameOutdated, type SweepCurve, type SweepJson, type SweepPoint } from './sweep-json.ts'
 
 const CHART_WIDTH_MAX = 60
@@ -40,7 +41,7 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
   )
   const range = rangeOf(points, key)
   const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
-  const outdated = nameOutdated(points.flatMap(({ rows }) => rows))
+  const outdated = applyCurrentWording(nameOutdated(points.flatMap(({ rows }) => rows)))
   const assumed = sweep.assumptions === undefined ? '' : ` Assumed: ${sweep.assumptions.join('; ')}.`
   const verdict =
     right.length === 0
@@ -97,7 +98,7 @@ export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
     const before =
       lines.get(curve) ??
       (point.kind === 'old-values' ? [`no job fails ${describeNone(sweep, [point.mitigation])}`] : [])
-    lines.set(curve, [...before, point.text])
+    lines.set(curve, [...before, applyCurrentWording(point.text)])
   }
   return new Map(Array.from(lines, ([curve, texts]) => [curve, texts.join('; ')]))
 }
