@@ -73,7 +73,7 @@ const DRAWN_MAX = 50
 
 type Figures = Readonly<Record<string, readonly string[]>>
 
-/** What the table says: failed, old value, time, load of the active node. */
+/** What the table says: failed, stale value, time, load of the active node. */
 async function shownFigures(page: Page): Promise<Figures> {
   const rows = await page.locator('.comparison tbody tr').all()
   return Object.fromEntries(
@@ -423,10 +423,10 @@ describe.skipIf(!hasBrowser())('the page', () => {
 
     it('runs it again with another lag and another mitigation, also from a link', async () => {
       const { page } = await open('sweep')
-      await page.getByRole('img', { name: 'Jobs that go wrong with batch' }).click()
+      await page.getByRole('img', { name: 'Failed jobs and stale reads with batch' }).click()
       await page.getByText('Standbys were 2.0 s behind. None of 100 jobs failed').waitFor()
       await drag(page, page.locator('.lag-word'), 30)
-      expect(await page.locator('.top h1').innerText()).toContain('None of 100 jobs failed, but 60 read an old value.')
+      expect(await page.locator('.top h1').innerText()).toContain('None of 100 jobs failed, but 60 read a stale value.')
       await page.getByRole('button', { name: 'Sticky routing' }).click()
       await page.waitForURL('**#run=batch&point=2000&lag=2.5s&with=sticky')
       const linked = await open('sweep', new URL(page.url()).hash)
@@ -564,12 +564,12 @@ describe.skipIf(!hasBrowser())('the page', () => {
     expect(problems).toEqual([])
   })
 
-  it('needs no color to tell a forwarded request from another, or a failed job from an old value', async () => {
+  it('needs no color to tell a forwarded request from another, or a failed job from a stale value', async () => {
     const { page } = await open('playground', '#with=token')
     const shapeOf = (kind: string): Promise<string> => page.locator(`.loom .mark.${kind}`).first().innerHTML()
     expect(await shapeOf('fwd')).not.toBe(await shapeOf('ok'))
     expect(await page.locator('.legend > :has(.job.bad)').innerText()).toContain('failed')
-    expect(await page.locator('.legend > :has(.job.old)').innerText()).toContain('old value')
+    expect(await page.locator('.legend > :has(.job.old)').innerText()).toContain('stale value')
   })
 
   it('redraws little when the time cursor moves, also in a run with thousands of requests', async () => {

@@ -49,7 +49,7 @@ it('writes a lag as it was measured', () => {
 it('says what a limit covers, and that the search ends at 45 s', () => {
   expect(describeLimit(3000, 'right')).toBe('jobs work up to 3.0 s')
   expect(describeLimit(45_000, 'right')).toBe('jobs work up to at least 45 s')
-  expect(describeLimit('any', 'old values')).toBe('old values, but no failures at any lag')
+  expect(describeLimit('any', 'stale values')).toBe('stale values, but no failures at any lag')
 })
 
 function play(lag: string, handle?: number): Exclude<ReturnType<typeof simulate>, { problems: unknown }> {

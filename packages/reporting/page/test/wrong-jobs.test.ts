@@ -69,7 +69,7 @@ it.each([
 
 it('names each outcome', () => {
   const { jobs } = play(OLD_VALUE + HAND_OVER + NOT_FOUND).recording.value
-  expect(resultText(jobs, 'job')).toBe('2 of 10 jobs failed, 2 read an old value and 2 missed a hand-over.')
+  expect(resultText(jobs, 'job')).toBe('2 of 10 jobs failed, 2 read a stale value and 2 missed a hand-over.')
   expect(Array.from(listFates(jobs)).toSorted().join('')).toBe('....hhooxx')
   expect(resultText(play(HAND_OVER).recording.value.jobs, 'job')).toBe(
     'None of 6 jobs failed, but 2 missed a hand-over.',

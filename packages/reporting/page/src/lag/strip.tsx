@@ -20,14 +20,14 @@ const LEFT_EDGE = 0.05
 const NONE: WrongJobs = { failed: 0, oldValue: 0, missedHandOver: 0 }
 
 /** What holds up to a limit: that jobs stay right, or only that they do not fail, in spite of what is named. */
-export type Claim = 'right' | 'no failures' | 'old values' | 'missed hand-overs'
+export type Claim = 'right' | 'no failures' | 'stale values' | 'missed hand-overs'
 
 /** `otherwise` is for jobs of which none missed a write. */
 export const chooseClaim = (jobs: readonly WrongJobs[], otherwise: Claim): Claim =>
   jobs.some(({ missedHandOver }) => missedHandOver > 0)
     ? 'missed hand-overs'
     : jobs.some(({ oldValue }) => oldValue > 0)
-      ? 'old values'
+      ? 'stale values'
       : otherwise
 
 export interface StripProps {
@@ -48,7 +48,7 @@ export function Strip(props: StripProps): JSX.Element {
 export function describeLimit(limit: Limit, claim: Claim): string {
   if (limit === null) return ''
   if (limit === 'unconfirmed') return 'not confirmed by the audit log'
-  if (limit === 0) return 'can go wrong at any lag'
+  if (limit === 0) return 'unsafe at any lag'
   const upTo =
     limit === 'any'
       ? 'at any lag'
@@ -80,7 +80,7 @@ function drawStrip({ sweep, answer, scale, width, limit, claim }: StripProps): J
       width={width}
       height={STRIP_HEIGHT}
       role="img"
-      aria-label={words || 'Jobs that go wrong at each lag'}
+      aria-label={words || 'Failed jobs and stale reads at each lag'}
     >
       <OutcomeAreas
         id={`strip-${answer.replaceAll('+', '-')}`}

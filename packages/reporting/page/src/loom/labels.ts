@@ -87,7 +87,7 @@ function placeStep(
 }
 
 const ZONE_SIZE = 13
-const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'old value' }
+const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'stale value' }
 
 /** Right of the first mark in the zone. Where there is no room, only its first word, or nothing. */
 export function zoneLabel(

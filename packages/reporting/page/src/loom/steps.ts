@@ -42,7 +42,7 @@ function stepKind(request: RecordedRequest): StepKind {
 }
 
 function stepWords(request: RecordedRequest, kind: StepKind, written: ReadonlySet<string>): string {
-  const old = kind !== 'old' ? '' : request.missed?.kind === 'hand-over' ? ': missed hand-over' : ': old value'
+  const old = kind !== 'old' ? '' : request.missed?.kind === 'hand-over' ? ': missed hand-over' : ': stale value'
   if (request.attempt > 1) return `tries again${old}`
   return `${actionOf(request, written)}${old}`
 }

@@ -23,7 +23,7 @@ export const KnownClients = ({ titles, rows }: ClientTableProps): JSX.Element | 
 const MARKS = [
   ['ok', 'answered'],
   ['bad', 'refused'],
-  ['old', 'old value'],
+  ['old', 'stale value'],
   ['fwd', 'forwarded'],
 ] as const
 
@@ -43,7 +43,7 @@ export const TableLegend = ({ state: { data } }: StateProps): JSX.Element => (
     ) : null}
     {data.range === null && data.again === null ? null : (
       <p>
-        Each chart shows the share of jobs that went wrong, by {data.range?.name ?? 'lag'}.{' '}
+        Each chart shows the share of jobs that failed or read a stale value, by {data.range?.name ?? 'lag'}.{' '}
         <Legend hasHandOver={data.hasHandOver} />
       </p>
     )}

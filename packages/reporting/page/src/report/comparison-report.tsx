@@ -131,7 +131,7 @@ function Words({ state, children }: WordsProps): JSX.Element {
   const { range } = state.data
   const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none')
   const right = mitigations.map(state.figuresOf).filter((figures) => countWrong(figures) === 0).length
-  const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : 'jobs went wrong'}`
+  const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : 'jobs failed or read stale values'}`
   const lag = state.lag.value
   if (mitigations.length === 0)
     return (

@@ -270,7 +270,7 @@ function Curve({ points, range, name, width, onOpen }: CurveProps): JSX.Element 
       width={width}
       height={CURVE_HEIGHT}
       role="img"
-      aria-label={`Jobs that go wrong with ${name}, by ${range.name}`}
+      aria-label={`Failed jobs and stale reads with ${name}, by ${range.name}`}
     >
       <OutcomeAreas
         id={`curve-${name.replaceAll(/\W+/g, '-')}`}

@@ -108,7 +108,7 @@ function Fate({
   const time = formatTime(found.ended - found.began)
   const texts = {
     right: `done in ${time}`,
-    'old-value': 'read an old value',
+    'old-value': 'read a stale value',
     'missed-hand-over': 'missed a hand-over',
     failed: `failed after ${time}`,
   }

@@ -109,7 +109,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
     subtitle: 'bao, hvac, the default Go client',
     who: 'and clients do nothing about it',
     mitigation: 'none',
-    text: 'A standby answers from its own state, without a warning. A changed secret has its old value there, and a new one is a 404.',
+    text: 'A standby answers from its own state, without a warning. A changed secret has a stale value there, and a new one is a 404.',
     zones: STALE,
   },
   {
