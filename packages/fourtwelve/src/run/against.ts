@@ -69,11 +69,12 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     lacksConsent = options.yes !== true
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
-    return await performAll(checked, interruption, io, (result, simulated, at) => {
+    return await performAll(checked, interruption, io, (result, { simulated, run }, at) => {
+      const details = { isVerbose: options.verbose === true, wrongJobs: run.listWrongJobs() }
       const text =
         options.json === true
           ? `${JSON.stringify(result)}\n`
-          : writeResultText(result, simulated, textStyle(io.stdout, io.env), options.verbose === true)
+          : writeResultText(result, simulated, textStyle(io.stdout, io.env), details)
       io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
       const isStrict = options.strict === true
       const unchecked = findUncheckedJobs(result, simulated.scenario)
@@ -156,7 +157,7 @@ async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
   io: Io,
-  deliver: (result: AgainstResult, simulated: RunReport, at: number) => FileEnding,
+  deliver: (result: AgainstResult, file: CheckedFile, at: number) => FileEnding,
 ): Promise<ExitCode> {
   let repeats = 0
   const mayExit = (): boolean => {
@@ -165,7 +166,8 @@ async function performAll(
   }
   void io.untilSignal(mayExit).then(() => interruption.abort())
   const endings: FileEnding[] = []
-  for (const [at, { run, simulated }] of files.entries()) {
+  for (const [at, file] of files.entries()) {
+    const { run } = file
     const line = startProgressLine(io)
     const printRemains = (): void => io.stderr.write(run.describeRemains() ?? '')
     process.once('exit', printRemains)
@@ -175,7 +177,7 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, simulated, at))
+      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, file, at))
     } catch (error) {
       if (!(error instanceof UserError)) throw error
       line.end()

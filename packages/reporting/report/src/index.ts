@@ -31,9 +31,10 @@ export {
   isCountedBy,
   isUnchecked,
   listWrongJobs,
+  type JobGroup,
   type ReadCount,
 } from './unchecked-jobs.ts'
-export { collectWrongJobs, type WrongJob } from './wrong-job.ts'
+export { collectWrongJobs, formatFirstJob, type WrongJob } from './wrong-job.ts'
 export { startTranscript, TRANSCRIPT_LINES_MAX } from './transcript.ts'
 export { conditionValue, formatCondition, verdictReason } from './verdict-text.ts'
 export { LEGACY_CHECK_JSON } from './legacy-json.ts'

@@ -25,7 +25,7 @@ import { countExpectations, judgeRun, listRunWarnings, type RunVerdict } from '.
 import { fitSteps, stepsTable } from './steps-table.ts'
 import { CHECK_ALL_JOBS } from './unchecked-jobs.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
-import { formatWrongJob, type WrongJob } from './wrong-job.ts'
+import { formatFirstJob, type WrongJob } from './wrong-job.ts'
 
 export interface RunTextOptions {
   readonly style: TextStyle
@@ -129,10 +129,7 @@ function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTex
 }
 
 function formatJob({ jobs }: RunVerdict, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
-  const first = wrongJobs.find(({ job }) =>
-    jobs.some(({ client, outcome }) => client === job.client && outcome === job.outcome),
-  )
-  return first === undefined ? [] : formatWrongJob(first, room, style)
+  return formatFirstJob(wrongJobs, jobs, room, style)
 }
 
 const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>

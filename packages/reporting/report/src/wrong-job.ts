@@ -5,7 +5,7 @@ import { joinErrors, type FinishedJob } from '@fourtwelve/scenario'
 import type { Section, TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
-import { WRONG_OUTCOMES } from './unchecked-jobs.ts'
+import { WRONG_OUTCOMES, type JobGroup } from './unchecked-jobs.ts'
 
 interface Attempt {
   readonly call: CallRecord
@@ -70,8 +70,21 @@ const REQUEST_COLUMN = 3
 /** Of a request with more attempts than this, a short table shows only the first and the last. */
 const ATTEMPTS_SHOWN_MAX = 3
 
+/** Formats the first of `jobs` that belongs to one of `groups`. The section is empty if there is no such job. */
+export function formatFirstJob(
+  jobs: readonly WrongJob[],
+  groups: readonly JobGroup[],
+  room: number,
+  style: TextStyle,
+): Section {
+  const first = jobs.find(({ job }) =>
+    groups.some(({ client, outcome }) => client === job.client && outcome === job.outcome),
+  )
+  return first === undefined ? [] : formatWrongJob(first, room, style)
+}
+
 /** Formats the requests of a job in at most `room` lines. */
-export function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
+function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
   const focus = job.operations.indexOf(job.wrongOperation ?? -1)
   const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job.outcome)?.verb ?? job.outcome
   const lines = requests.map((attempts, at) => {

@@ -5,7 +5,7 @@
 
 import { DIALECTS, type Micros } from '@fourtwelve/protocol'
 import { describeQuotaStop, readCredentials, type Environment } from '@fourtwelve/real-cluster'
-import type { RunReport } from '@fourtwelve/report'
+import type { RunReport, WrongJob } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkScenario } from './plan/check-scenario.ts'
@@ -34,6 +34,8 @@ export interface PreparedRun {
   describePlan(width: number): string
   /** Throws UserError. Null if the signal has ended it. */
   perform(onProgress: (progress: Progress) => void): Promise<AgainstResult | null>
+  /** Returns the first jobs that failed or read a stale value during `perform`, with their requests. */
+  listWrongJobs(): readonly WrongJob[]
   /** With the commands that remove it. Null if nothing is on the cluster now. */
   describeRemains(): string | null
 }
@@ -60,6 +62,7 @@ export async function prepareRealRun(
   await checkToken(operator, plan, signal)
   const observable = keepObservable(scenario)
   const listRemains = (): readonly Remains[] => inventory.listRemains(program)
+  let wrongJobs: readonly WrongJob[] = []
 
   return {
     describePlan: (width) => describePlan(plan, { connection, namespace: user.namespace, requests, width }),
@@ -76,6 +79,7 @@ export async function prepareRealRun(
         if (connection.nodes.some(({ endpoint }) => endpoint.countRequests() + requests > connection.rate))
           await sleep(1000, null, { signal })
         played = await play(context, observable, senders, { signal, onProgress })
+        wrongJobs = played.wrongJobs
       } catch (error) {
         if (signal.aborted) return null
         const stop = error instanceof UserError ? connection.readQuotaStop() : null
@@ -88,6 +92,7 @@ export async function prepareRealRun(
       }
       return collectResult({ ...described, simulated, observable, played, connection, plan, remains: listRemains() })
     },
+    listWrongJobs: () => wrongJobs,
     describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), inventory.error)),
   }
 }

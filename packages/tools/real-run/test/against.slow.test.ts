@@ -199,6 +199,18 @@ describe.concurrent('run --against', () => {
     }
   })
 
+  test('shows the first job that failed, on one screen', TIMEOUT, async () => {
+    await using cluster = await startCluster({ standbys: 1, lag: '0s' })
+    const file = writeJobs('200ms').replace('{ get: plain/key }', '{ get: plain/missing, expect: 200 }')
+    const env = { VAULT_TOKEN: cluster.token, COLUMNS: '80' }
+    const { code, out } = await against(file, [`${cluster.url},${cluster.address('n1')}`, ...FAST], env)
+    expect(code, out).toBe(3)
+    expect(out).toMatch(
+      /The first job of ci that failed:\n.* POST auth\/approle\/login +200\n.*\n✗.* plain\/missing +404/,
+    )
+    expect(out.split('\n').length, out).toBeLessThanOrEqual(24)
+  })
+
   test(
     'leaves nothing after Ctrl-C at any point of the setup, or after too many requests at once',
     TIMEOUT,

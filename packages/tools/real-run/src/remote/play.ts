@@ -6,6 +6,7 @@
 import type { Cluster, NodeStatus } from '@fourtwelve/runtime-contract'
 import { isBehind, micros, MICROS_PER_MS, NO_INDEX, term, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { describeQuotaStop } from '@fourtwelve/real-cluster'
+import { collectWrongJobs, type WrongJob } from '@fourtwelve/report'
 import { prepareRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
@@ -34,6 +35,7 @@ export function stopAfterQuota({ readQuotaStop }: Connection): void {
 
 export interface Played {
   readonly run: ScenarioRun
+  readonly wrongJobs: readonly WrongJob[]
   /** Responses which say that the node is behind. */
   readonly behind: number
   /** Requests that had to wait for the rate limit. */
@@ -62,6 +64,7 @@ export async function play(
   const onForeignRedirect = (): void => void (counts.foreignRedirects += 1)
   const player: Player = { ...context, senders, order: new WriteOrder(), now, isOver, onForeignRedirect, onDelay }
   const streams = createRandomStreams(scenario.seed)
+  const collector = collectWrongJobs()
 
   const guard = (act: () => void): void => {
     try {
@@ -120,7 +123,12 @@ export async function play(
       throw new Error('a real cluster takes no fault')
     },
     state: () => nodes.map((node) => describeNode(node, nodes.length === 1)),
-    record: () => undefined,
+    record(record) {
+      if (record.kind !== 'reply') return collector.observe(record)
+      // A real server does not say which node has handled a request.
+      const { servedBy: _, ...reply } = record
+      collector.observe(reply)
+    },
   }
 
   const watch = async (): Promise<void> => {
@@ -143,14 +151,14 @@ export async function play(
   signal.addEventListener('abort', onSignal)
   const ended = new Promise((resolve) => ending.signal.addEventListener('abort', resolve))
   watch().catch(stop)
-  guard(() => prepareRun(scenario).start(cluster, (run) => stop(runs.push(run))))
+  guard(() => prepareRun(scenario, collector.onJob).start(cluster, (run) => stop(runs.push(run))))
   await ended
   signal.removeEventListener('abort', onSignal)
   for (const timer of timers) clearTimeout(timer)
   await Promise.all(open)
   const [run] = runs
   if (run === undefined) throw ending.signal.reason
-  return { run, ...counts }
+  return { run, wrongJobs: collector.list(), ...counts }
 }
 
 /** The runner reads only the role, because `awaitApplied` does without positions. */

@@ -7,13 +7,16 @@ import {
   fitItems,
   fitScreen,
   formatCondition,
+  formatFirstJob,
   isCountedBy,
   judgeRun,
   listWrongJobs,
   type Case,
+  type JobGroup,
   type JunitSuite,
   type ReadCount,
   type RunReport,
+  type WrongJob,
 } from '@fourtwelve/report'
 import {
   count,
@@ -30,6 +33,7 @@ import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { explainVerdict, type AgainstResult, type RealRun, type RealStep } from './against-result.ts'
 
 const REJECTIONS_SHOWN_MAX = 3
+const JOB_LINES_MAX = 7
 const left = (title: string): Column => ({ title, align: 'left' })
 const BESIDE = [left('real'), left('simulated')]
 
@@ -46,7 +50,7 @@ export function writeResultText(
   result: AgainstResult,
   simulated: RunReport,
   style: TextStyle,
-  isVerbose: boolean = false,
+  { isVerbose, wrongJobs }: { readonly isVerbose: boolean; readonly wrongJobs: readonly WrongJob[] },
 ): string {
   const { real, scenario, mitigation, remains } = result
   const { question } = simulated.scenario
@@ -74,15 +78,19 @@ export function writeResultText(
   if (real === null) return formatScreen({ ...screen, results: [notes] }, style)
   const steps = (shown: readonly RealStep[]): Section => writeSteps(shown, simulated, style)
   const [clients, conditions] = [writeClients(real, simulated, style), writeConditions(real, simulated, style)]
-  if (isVerbose) return formatScreen({ ...screen, results: [steps(real.steps), clients, conditions, notes] }, style)
+  const groups = listDecisiveJobs(real, simulated.scenario)
+  const job = (room: number): Section => formatFirstJob(wrongJobs, groups, room, style)
+  if (isVerbose)
+    return formatScreen({ ...screen, results: [steps(real.steps), clients, conditions, job(Infinity), notes] }, style)
   const focus = real.steps.findIndex(({ verdict }) => verdict === 'fail')
   const results = [
     {
-      rank: focus < 0 ? 3 : 1,
+      rank: focus < 0 ? 4 : 1,
       format: (room: number) => fitItems(real.steps, { focus, room, noun: 'step' }, steps, style),
     },
-    { rank: 2, format: (room: number) => cutLines(clients, room, style) },
-    { rank: 4, format: (room: number) => cutLines(conditions, room, style) },
+    { rank: 3, format: (room: number) => cutLines(clients, room, style) },
+    { rank: 5, format: (room: number) => cutLines(conditions, room, style) },
+    { rank: 2, format: (room: number) => job(Math.min(room, JOB_LINES_MAX)) },
     // The notes say what the run does not prove, so they are never cut.
     { rank: 0, format: () => notes },
   ]
@@ -92,14 +100,32 @@ export function writeResultText(
 /** Describes the jobs that went wrong on the real cluster although the file does not check them, or returns null. */
 export function findUncheckedJobs({ real }: AgainstResult, scenario: Scenario): string | null {
   if (real === null) return null
-  const read: ReadCount = (name, client) => {
+  const groups = listUncheckedJobs(real, scenario)
+  return groups.length === 0 ? null : describeUnchecked(groups, scenario, createCountReader(real))
+}
+
+function createCountReader(real: RealRun): ReadCount {
+  return (name, client) => {
     const own: Readonly<Partial<Record<CountName, number>>> = real.clients.find((one) => one.name === client) ?? {}
     // The result has only the counts of jobs for each client, so the others are those of all clients.
     return own[name] ?? real.counters[name] ?? 0
   }
+}
+
+function listUncheckedJobs(real: RealRun, scenario: Scenario): readonly JobGroup[] {
+  const read = createCountReader(real)
   const conditions = [...real.thresholds, ...real.must_happen]
-  const groups = listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
-  return groups.length === 0 ? null : describeUnchecked(groups, scenario, read)
+  return listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
+}
+
+/** Lists the jobs that the verdict is about: those that a missed threshold counts, or those that nothing checks. */
+function listDecisiveJobs(real: RealRun, scenario: Scenario): readonly JobGroup[] {
+  if (real.verdict === 'pass') return listUncheckedJobs(real, scenario)
+  const read = createCountReader(real)
+  const wrong = listWrongJobs(scenario, read)
+  const missed = real.thresholds.filter(({ holds }) => !holds)
+  const counted = wrong.filter((group) => isCountedBy(missed, group, scenario, read))
+  return counted.length === 0 ? wrong : counted
 }
 
 const mark = (text: string, holds: boolean | null, { green, red }: TextStyle): Cell =>
