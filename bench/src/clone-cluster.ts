@@ -2,7 +2,7 @@
 
 import {
   startClusterProcess,
-  type ClusterOptions,
+  type ClusterProcessOptions,
   type ClusterProcess,
 } from '@fourtwelve/benchmark/servers/cluster-process'
 import { fileURLToPath } from 'node:url'
@@ -10,5 +10,5 @@ import { fileURLToPath } from 'node:url'
 export const BIN: string = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 
 export const startCluster = (
-  options: Omit<ClusterOptions, 'bin'> & { readonly bin?: string },
+  options: Omit<ClusterProcessOptions, 'bin'> & { readonly bin?: string },
 ): Promise<ClusterProcess> => startClusterProcess({ bin: BIN, ...options })

@@ -29,7 +29,7 @@ export interface ClusterProcess {
   stop(): Promise<void>
 }
 
-export interface ClusterOptions {
+export interface ClusterProcessOptions {
   /** The path of the script that starts the `fourtwelve` command. */
   readonly bin: string
   readonly env?: NodeJS.ProcessEnv
@@ -52,7 +52,7 @@ const ROOT = 'root'
 const FLAGS = `--port 0 --root-token ${ROOT} --json`.split(' ')
 
 /** Resolves when the cluster serves requests. */
-export async function startClusterProcess(options: ClusterOptions): Promise<ClusterProcess> {
+export async function startClusterProcess(options: ClusterProcessOptions): Promise<ClusterProcess> {
   const { bin, standbys, data = newFolder(), lag = '20ms', storage = 'durable', flags = [] } = options
   const serve = ['serve', '--standbys', String(standbys), '--lag', lag, '--data-dir', data, '--storage', storage]
   const child = startProcess(process.execPath, [bin, ...serve, ...FLAGS, ...flags], 'inherit', options.env)
