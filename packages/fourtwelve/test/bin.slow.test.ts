@@ -23,7 +23,7 @@ describe('the fourtwelve command', () => {
   it('starts from the bundle in an unchanged clone, and gives the same result without the bundle', () => {
     writeFileSync(join(folder, 'loaded.cjs'), "process.on('exit', () => console.error(Object.keys(require.cache)))")
     const [bundled, unbundled] = [BIN, UNBUNDLED].map((entry) => {
-      const words = ['--require', './loaded.cjs', entry, 'run', 'a.yaml']
+      const words = ['--require', './loaded.cjs', entry, 'run', 'a.yaml', '--verbose']
       const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' })
       return { status, fingerprint: /fingerprint \w+/.exec(stdout)?.[0], isBundle: stderr.includes('launch.cjs') }
     })

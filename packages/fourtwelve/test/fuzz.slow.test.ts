@@ -44,7 +44,7 @@ describe('fuzz', () => {
     expect(out).toContain(`${join('taken', name)} cannot be written: file exists`)
     const text = out.slice(out.indexOf('# Violates'), out.indexOf('\n\nthe scenario: '))
     writeFileSync(join(folder, name), `${text}\n`)
-    expect(out.trimEnd().split('\n').at(-1)).toBe(`npx fourtwelve run ${name} --mutant index-before-write`)
+    expect(out).toContain(`hint: save it, and run: npx fourtwelve run ${name} --mutant index-before-write\n`)
     expect(start('run', name, '--mutant', 'index-before-write').code).toBe(1)
     const result = JSON.parse(start(...argv, '--json').out)
     expect(result.finding).toMatchObject({ file: null, invariant: 'token-index-covers-write', scenario: `${text}\n` })
