@@ -481,8 +481,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
   it('runs a scenario again in its report, with another lag and with each answer', async () => {
     const { page } = await open('workload')
     const result = page.locator('.what-if tr')
-    await result.nth(8).filter({ hasNotText: 'calculating' }).waitFor()
-    expect(await result.filter({ hasText: 'Do nothing' }).innerText()).toContain('failed after')
+    await result.filter({ hasText: 'Retry on 412', hasNotText: 'calculating' }).waitFor()
+    expect(await result.filter({ hasText: 'As it ran' }).innerText()).toContain('failed after')
+    expect(await result.filter({ hasText: 'Do nothing' }).count()).toBe(0)
     expect(await result.filter({ hasText: 'Retry on 412' }).innerText()).toContain('done in')
 
     const failed = page.locator('.jobs .job.bad')

@@ -5,7 +5,7 @@ import { ANSWERS, simulate, type RunData } from '@fourtwelve/page'
 import { parseScenario } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
 import { askWhatIf } from '../dist/report/ask-what-if.js'
-import { createRunState, showViolation, type RunState } from '../dist/report/run-store.js'
+import { createRunState, listRepeats, showViolation, type RunState } from '../dist/report/run-store.js'
 import type { SimulatorClient } from '../dist/simulator/client.js'
 import type { SimulationResult, SimulationTask } from '../dist/simulator/simulate.js'
 
@@ -67,6 +67,13 @@ function start(): Started {
   }
   return { state, finish }
 }
+
+it('finds the mitigations that only repeat the run', () => {
+  const { state, finish } = start()
+  const other = simulate({ scenario: WORKLOAD.scenario, mitigation: 'active-only' })
+  for (const result of [RUN, other, RUN]) finish(result)
+  expect(listRepeats(state).map(({ answer }) => answer.key)).toEqual(['none', 'retry'])
+})
 
 it('asks for every answer, and again at another lag', () => {
   const { state, finish } = start()

@@ -170,6 +170,18 @@ export function selectJob({ job, cursor, recording }: RunState, selected: number
   })
 }
 
+/** Lists the mitigations under which every job goes as it did in the run, such as one that its clients already use. */
+export function listRepeats({ whatIf, times, answer, asItRan }: RunState): readonly WhatIf[] {
+  const isUnchanged = (job: RecordedJob, at: number): boolean => {
+    const original = asItRan.jobs[at]
+    return isSameJob(job, original) && job.outcome === original?.outcome && job.ended === original.ended
+  }
+  return whatIf.value.filter(({ answer: { key }, times: own, outcomes }) => {
+    if (key === answer.value || own !== times.value || outcomes === null || outcomes === 'calculating') return false
+    return outcomes.jobs.length === asItRan.jobs.length && outcomes.jobs.every(isUnchanged)
+  })
+}
+
 export function showAsItRan(state: RunState): void {
   const { lag, stall, asItRan } = state
   batch(() => {

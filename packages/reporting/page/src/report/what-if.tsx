@@ -7,7 +7,7 @@ import { isSameJob, type RecordedJob } from '../recording/recording.ts'
 import { MarkIcon } from '../loom/shapes.tsx'
 import { resultText } from './result-text.ts'
 import { clientJobs } from './run-data.ts'
-import { showAnswer, showAsItRan, type Outcomes, type RunState } from './run-store.ts'
+import { listRepeats, showAnswer, showAsItRan, type Outcomes, type RunState } from './run-store.ts'
 
 const CALCULATING = 'calculating…'
 
@@ -15,6 +15,8 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
   const { whatIf, answer } = state
   if (whatIf.value.length === 0) return null
   const drawn = state.recording.value.jobs[state.job.value]
+  const repeats = listRepeats(state)
+  const named = repeats.flatMap(({ answer: { key, title } }) => (key === 'none' ? [] : [title]))
   return (
     <>
       <h2>
@@ -32,27 +34,30 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
             </td>
             <Fate outcomes={state.asItRan} job={drawn} />
           </tr>
-          {whatIf.value.map(({ answer: { key, title }, times, outcomes }) => (
-            <tr key={key} class={answer.value === key ? 'chosen' : ''}>
-              <td>
-                <button
-                  type="button"
-                  disabled={outcomes === null}
-                  onClick={() => showAnswer(state, key, outcomes === 'calculating' ? null : outcomes)}
-                >
-                  {title}
-                </button>
-              </td>
-              {times === state.times.value && outcomes !== 'calculating' ? (
-                <Fate outcomes={outcomes} job={drawn} />
-              ) : (
-                <td class="zero">{CALCULATING}</td>
-              )}
-            </tr>
-          ))}
+          {whatIf.value
+            .filter((row) => !repeats.includes(row))
+            .map(({ answer: { key, title }, times, outcomes }) => (
+              <tr key={key} class={answer.value === key ? 'chosen' : ''}>
+                <td>
+                  <button
+                    type="button"
+                    disabled={outcomes === null}
+                    onClick={() => showAnswer(state, key, outcomes === 'calculating' ? null : outcomes)}
+                  >
+                    {title}
+                  </button>
+                </td>
+                {times === state.times.value && outcomes !== 'calculating' ? (
+                  <Fate outcomes={outcomes} job={drawn} />
+                ) : (
+                  <td class="zero">{CALCULATING}</td>
+                )}
+              </tr>
+            ))}
           <Limit state={state} />
         </tbody>
       </table>
+      {named.length === 0 ? null : <p class="small">No job changes with: {named.join(', ')}.</p>}
     </>
   )
 }
