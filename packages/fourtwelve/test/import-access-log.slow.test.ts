@@ -7,7 +7,7 @@ const line = (status: number, path: string = '/v1/secret/data/a'): string =>
 it('adds up the 412s of several access logs, and compare holds them against a run without failures', async () => {
   const files = { 'a.log': line(200).repeat(6) + line(412), 'b.log': line(200) + line(473, '/v1/sys/health') }
   const imported = await command(['import', 'a.log', 'b.log'], { files })
-  expect(imported.err).toMatch(/^1 of 8 requests \(13%\) got a 412 in the access log/)
+  expect(imported.err).toMatch(/412s +1 of 8 requests \(13%\) got a 412 in the access log/)
   expect(imported.out).toContain('observed: { requests: 8, http_412: 1 }')
 
   const compare = async (lag: string) =>

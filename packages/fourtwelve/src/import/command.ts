@@ -9,12 +9,14 @@ import type { CommandContext } from '../terminal/command.ts'
 import { EXIT } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
-import { describeImport, toImportJson } from './report.ts'
+import { toImportJson } from './report.ts'
+import { describeImport } from './screen.ts'
 
 interface ImportOptions extends DialectFlag {
   readonly output?: string
   readonly force?: true
   readonly clients: number
+  readonly verbose?: true
   readonly json?: true
 }
 
@@ -22,7 +24,7 @@ const STANDARD_INPUT = '-'
 
 const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content. Audit logs or their exports give the jobs. A server's configuration, Helm values or a manifest give the settings. The file from probe --save gives the lag, and a load balancer's access log gives the share of 412s. It detects OpenBao from the probe's file or from the settings; with audit logs alone, add --dialect openbao.
 
-It first prints the errors that lag has caused: requests that standbys refused and the active node accepts. Next come the stale reads, which it finds by the version numbers of KV 2. It then lists the kinds of jobs (a job is one client's short series of requests), and the hand-overs in which one job reads what another has just written.
+It counts the errors that lag has caused: requests that standbys refused and the active node accepts. It also counts the stale reads, which it finds by the version numbers of KV 2. --verbose lists the kinds of jobs (a job is one client's short series of requests), and the hand-overs in which one job reads what another has just written.
 
 Pass the audit logs of all nodes, each as a file of its own, plain or gzipped. The log of the active node alone shows no lag. Paths and names are copied into the scenario, so read it before you share it.`
 
@@ -48,6 +50,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
       CLIENTS_DEFAULT,
     )
     .addOption(dialectOption())
+    .option('--verbose', 'also print the clients, the hand-overs, and how each count was found')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (paths: readonly string[], options: ImportOptions) => {
@@ -59,7 +62,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
         sink.write(imported.text)
         sink.close()
       }
-      print(imported, output, options.json === true, io)
+      print(imported, output, options, io)
       finish(EXIT.pass)
     })
 }
@@ -119,9 +122,9 @@ async function importWithProgress(
   }
 }
 
-function print(imported: Imported, output: string | null, isJson: boolean, { stdout, stderr, env }: Io): void {
-  if (isJson) return stdout.write(`${JSON.stringify(toImportJson(imported, output), null, 2)}\n`)
+function print(imported: Imported, output: string | null, options: ImportOptions, { stdout, stderr, env }: Io): void {
+  if (options.json === true) return stdout.write(`${JSON.stringify(toImportJson(imported, output), null, 2)}\n`)
   if (output === null) stdout.write(imported.text)
   const target = output === null ? stderr : stdout
-  target.write(describeImport(imported, output, textStyle(target, env)))
+  target.write(describeImport(imported, { output, isVerbose: options.verbose === true }, textStyle(target, env)))
 }

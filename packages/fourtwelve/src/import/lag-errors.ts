@@ -1,9 +1,9 @@
-/** The errors that lag has caused, with which `fourtwelve import` begins its report. */
+/** The errors that lag has caused, as `fourtwelve import` reports them. */
 
 import { describeShare } from '@fourtwelve/explain'
 import { describeHarmless, describeRequest, NOT_IN_LOG, type Imported, type LagCount } from '@fourtwelve/importer'
 import { DIALECTS } from '@fourtwelve/protocol'
-import { count, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { count, countOutOf, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 
 const KINDS_SHOWN_MAX = 10
@@ -22,10 +22,10 @@ const SILENT_COLUMNS: readonly Column[] = [
   { title: 'simulated', align: 'right' },
 ]
 
-const SILENT_HARM =
+export const SILENT_HARM =
   'If a standby lacks that write, a deletion or a revocation is silently lost, and a read returns stale data.'
 
-const HOW_TO_TELL =
+export const HOW_TO_TELL =
   "To get a count, pass each node's log as a file of its own, or export its requests and responses with their host or pod."
 
 /** Returns paragraphs. The 412s of an access log come last, because no audit log has them. */
@@ -43,19 +43,28 @@ export function describeLagErrors(imported: Imported, style: TextStyle): readonl
   const unseen = `This says nothing about ${status}s. ${accessLog === null ? NOT_IN_LOG[dialect] : 'Only the access log has those.'}`
   return [
     [...wrap(headline).map(style.bold), ...wrap([...details, unseen].join(' '))],
-    listKinds(lagCount, style),
+    listKinds(lagCount, KINDS_SHOWN_MAX, style),
     harmless === null ? [] : wrap(harmless),
     ...describeSilent(imported, style),
     ofAccessLog.map(style.bold),
   ]
 }
 
-function describeSilent({ log, unsimulated }: Imported, style: TextStyle): readonly (readonly string[])[] {
+export const countSilent = ({ log }: Imported): number =>
+  (log?.lagErrors.silent ?? []).reduce((sum, { silent }) => sum + silent, 0)
+
+export function describeSilentRequests(imported: Imported): string {
+  const { log } = imported
+  const accepted = log?.lagErrors.silent.every(({ isCertain }) => isCertain) ? 'accepted' : 'may have accepted'
+  const requests = countOutOf(countSilent(imported), log?.requests ?? 0, 'request')
+  return `Standbys ${accepted} ${requests} right after a related write.`
+}
+
+function describeSilent(imported: Imported, style: TextStyle): readonly (readonly string[])[] {
+  const { log, unsimulated } = imported
   const kinds = log?.lagErrors.silent ?? []
   if (kinds.length === 0) return []
   const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
-  const accepted = kinds.every(({ isCertain }) => isCertain) ? 'accepted' : 'may have accepted'
-  const total = kinds.reduce((sum, { silent }) => sum + silent, 0)
   const rows = kinds.slice(0, KINDS_SHOWN_MAX).map((kind) => ({
     cells: [
       kind.role,
@@ -66,10 +75,7 @@ function describeSilent({ log, unsimulated }: Imported, style: TextStyle): reado
   }))
   const more = kinds.length - rows.length
   return [
-    [
-      ...wrap(`Standbys ${accepted} ${count(total, 'request')} right after a related write.`).map(style.bold),
-      ...wrap(SILENT_HARM),
-    ],
+    [...wrap(describeSilentRequests(imported)).map(style.bold), ...wrap(SILENT_HARM)],
     [...textTable(SILENT_COLUMNS, rows, { style }), ...(more > 0 ? [`--json has ${more} more.`] : [])],
   ]
 }
@@ -113,9 +119,9 @@ function describeCount({ certain, likely, kinds }: LagCount): readonly [string, 
   ]
 }
 
-function listKinds({ kinds }: LagCount, style: TextStyle): readonly string[] {
+export function listKinds({ kinds }: LagCount, shownMax: number, style: TextStyle): readonly string[] {
   if (kinds.length === 0) return []
-  const rows = kinds.slice(0, KINDS_SHOWN_MAX).map((kind) => ({
+  const rows = kinds.slice(0, shownMax).map((kind) => ({
     cells: [
       kind.role,
       describeRequest(kind),
@@ -124,7 +130,8 @@ function listKinds({ kinds }: LagCount, style: TextStyle): readonly string[] {
     ].map((text) => ({ text })),
   }))
   const more = kinds.length - rows.length
-  return [...textTable(COLUMNS, rows, { style }), ...(more > 0 ? [`--json has ${more} more.`] : [])]
+  const flag = kinds.length > KINDS_SHOWN_MAX ? '--json' : '--verbose'
+  return [...textTable(COLUMNS, rows, { style }), ...(more > 0 ? [`${flag} has ${more} more.`] : [])]
 }
 
 /** Returns the fields of `log` in the JSON. */

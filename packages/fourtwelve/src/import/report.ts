@@ -1,4 +1,4 @@
-/** What `fourtwelve import` found, as text and as JSON. */
+/** What `fourtwelve import` found, in the detail of `--verbose` and as JSON. */
 
 import {
   countStale,
@@ -14,20 +14,15 @@ import {
   type Observed,
 } from '@fourtwelve/importer'
 import type { JsonObject } from '@fourtwelve/protocol'
-import { JOB_TERM, count, shellQuote, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { JOB_TERM, count, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { describeLagErrors, toLagErrorsJson, toSilentJson } from './lag-errors.ts'
 
-export function describeImport(imported: Imported, output: string | null, style: TextStyle): string {
-  const { clients, log, config, probe, lag, replaced, madeUp, skippedLines, warnings } = imported
+export function describeDetails(imported: Imported, style: TextStyle): readonly Section[] {
+  const { clients, log, config, replaced, madeUp } = imported
   const width = textWidth(style)
-  const found = log === null ? 'example jobs' : `${count(clients.length, 'client')} for ${count(log.jobs, 'job')}`
-  const settings = config === null ? [] : listKeys(config.server)
   const facts = [
     imported.dialect === 'openbao' && 'Server: OpenBao. The scenario follows its rules, with dialect: openbao.',
-    lag !== null && lag !== 'raft' && `Lag: ${describeLag(lag)}, as probed.`,
-    probe?.stalls !== undefined && `Stalls: ${probe.stalls}.`,
-    config !== null && `Storage: ${config.storage ?? 'not named'}. Settings: ${settings.join(', ') || 'the defaults'}.`,
     config !== null && config.ignored.length > 0 && `Ignored: ${config.ignored.join(', ')}.`,
     replaced.length > 0 &&
       `These are not simulated, so similar reads and writes stand in for them: ${replaced.join(', ')}.`,
@@ -37,19 +32,16 @@ export function describeImport(imported: Imported, output: string | null, style:
       `Counted once: ${count(log.forwarded, 'request')} that a standby forwarded to the active node.`,
     log !== null && describeCoverage(imported.coverage),
     log !== null && log.failed > 0 && `They include ${count(log.failed, 'failed request')} (${listFailures(log)}).`,
-    skippedLines > 0 && `Skipped: ${count(skippedLines, 'line')} without a whole audit entry.`,
   ].filter((fact) => fact !== false)
-  // An indented line is a command to paste.
-  const wrap = (text: string): readonly string[] =>
-    text.split(/\n(?= )/).flatMap((part) => (part.startsWith(' ') ? part : wrapText(part.replaceAll('\n', ' '), width)))
+  const wrap = (text: string): Section => wrapText(text, width)
   const isObserved = log !== null && log.observed.reads > 0
   const handOvers = listHandOvers(clients).map(describeHandOver)
   const more = handOvers.length - HAND_OVERS_SHOWN_MAX
-  const paragraphs = [
+  return [
     ...describeLagErrors(imported, style),
     isObserved ? wrap(`${describeObserved(log.observed)} ${describeScope(log)}`).map(style.bold) : [],
     listStaleClients(clients, style),
-    [...wrap(`Wrote ${output ?? 'a scenario'} with ${found}.`).map(style.bold), ...wrap(JOB_TERM).map(style.dim)],
+    wrap(JOB_TERM).map(style.dim),
     log === null ? [] : listClients(clients, style),
     handOvers.length === 0
       ? []
@@ -61,12 +53,7 @@ export function describeImport(imported: Imported, output: string | null, style:
         ],
     log === null || isObserved ? [] : wrap(CANNOT_TELL),
     facts.flatMap(wrap),
-    ...warnings.map((warning) => wrap(warning).map(style.yellow)),
-    output === null
-      ? ['Save it with --output mine.yaml. Then:', '  npx fourtwelve compare mine.yaml']
-      : ['Next:', `  npx fourtwelve compare ${shellQuote(output)}`],
   ]
-  return `${paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')}\n`
 }
 
 type Log = NonNullable<Imported['log']>
@@ -108,7 +95,7 @@ function listStaleClients(clients: readonly Client[], style: TextStyle): readonl
   return rows.length === 0 ? [] : textTable(STALE_COLUMNS, rows, { style })
 }
 
-function describeLag(lag: NonNullable<Imported['lag']>): string {
+export function describeLag(lag: NonNullable<Imported['lag']>): string {
   const text = typeof lag === 'string' ? lag : 'median' in lag ? `about ${lag['median']}` : Object.values(lag).join(' ')
   return text.replace('..', ' to ').replaceAll(/(?<=\d)(?=m?s\b)/g, ' ')
 }
@@ -117,6 +104,9 @@ const listFailures = ({ failures }: Log): string =>
   Object.entries(failures)
     .map(([failure, requests]) => `${failure}: ${requests}`)
     .join(', ')
+
+export const describeSettings = ({ server }: NonNullable<Imported['config']>): string =>
+  listKeys(server).join(', ') || 'the defaults'
 
 const listKeys = (object: JsonObject): readonly string[] =>
   Object.entries(object).flatMap(([key, value]) =>

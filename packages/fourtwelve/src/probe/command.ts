@@ -52,6 +52,7 @@ interface ProbeFlags {
   readonly write?: string
   readonly save?: string
   readonly report?: string
+  readonly verbose?: true
   readonly json?: true
 }
 
@@ -71,6 +72,7 @@ export function addProbeCommand(program: Command, { io, finish }: CommandContext
     .option('--rate <n>', 'the most requests a second to each address', readRate, DEFAULT_RATE)
     .option('--save <file>', 'write the result as JSON, for import')
     .option('--report <file>', 'write a page that draws the lag over time, and works offline')
+    .option('--verbose', 'also print what is inferred, and explain the figures and the next steps')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (addresses: readonly string[], flags: ProbeFlags) => finish(await probe(addresses, flags, io)))
@@ -149,7 +151,8 @@ function checkWritable(path: string, io: Io): void {
 function deliver(result: ProbeResult, flags: ProbeFlags, io: Io): ExitCode {
   const { save = null } = flags
   const json = `${JSON.stringify(result)}\n`
-  io.stdout.write(flags.json === true ? json : writeResultText(result, save, textStyle(io.stdout, io.env)))
+  const view = { savedAs: save, isVerbose: flags.verbose === true }
+  io.stdout.write(flags.json === true ? json : writeResultText(result, view, textStyle(io.stdout, io.env)))
   const { key } = result
   if (key?.removed === false) io.stderr.write(`fourtwelve: the key remains: delete ${key.removal_path}\n`)
   const saved = save === null ? null : io.createFile(save, 'replace')

@@ -26,5 +26,5 @@ export const createProbeData = (result: ProbeResult, savedAs: string | null): Pr
     points: standby.timeline.map(({ at_s: at, mean_ms: mean, max_ms: max }) => ({ at, mean, max })),
   })),
   notes: [...result.notes, ...result.inferred.map((text) => `Inferred: ${text}`)],
-  nextSteps: listNextSteps(result, savedAs),
+  nextSteps: listNextSteps(result, savedAs).map(({ purpose, command }) => ({ purpose, command })),
 })

@@ -4,7 +4,7 @@ export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   'fourtwelve compare': ['--lag', '--client', '--can-change', '--platform', '--dialect', '--verbose'],
   'fourtwelve sweep': ['--over', '--only', '--lag', '--dialect', '--report', '--json'],
   'fourtwelve probe': ['--duration', '--write', '--save', '--report', '--json'],
-  'fourtwelve import': ['--output', '--force', '--dialect', '--json'],
+  'fourtwelve import': ['--output', '--force', '--dialect', '--verbose', '--json'],
   'fourtwelve grade': ['--config', '--setup', '--until', '--strict', '--junit'],
   'fourtwelve exec': ['--lag', '--balancer', '--require-412', '--config', '--setup', '--dialect'],
   'fourtwelve serve': ['--lag', '--standbys', '--balancer', '--config', '--port', '--root-token', '--tls', '--dialect'],

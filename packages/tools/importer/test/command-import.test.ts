@@ -1,3 +1,4 @@
+import { oneLine } from '@fourtwelve/text'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -29,7 +30,7 @@ test('import writes a scenario for which compare names the mount and the role', 
   })
   expect(imported).toMatchObject({ code: 0, err: '' })
   expect(imported.out).toMatch(
-    /A 412\sis\snever\sin\san\saudit\slog[^]*\nWrote mine.yaml with 1 client for 20 jobs\.[^]*compare mine.yaml\n$/,
+    /412s +unknown: never in an audit log[^]*compare mine.yaml\n[^]*\nWrote mine.yaml with 1 client for 20 jobs\.\n.*cannot tell.*\n$/,
   )
   expect(imported.out).not.toMatch(/.{81}/)
   const argv = ['compare', 'mine.yaml', '--only', 'none,batch', '--jobs', '1', '--set', 'duration=3s']
@@ -46,7 +47,10 @@ test('the stale reads of the log are in the text, the JSON and the scenario with
       ...readSecret(reader, at + 22, 'db', nth === 0 ? undefined : nth + (nth % 2)),
     ])
     .join('\n')
-  const { out } = await command(['import', '-', '-o', 'mine.yaml'], { input, env: { COLUMNS: '200' } })
+  expect((await command(['import', '-', '-o', 'mine.yaml'], { input })).out).toMatch(
+    /stale reads +10 of 20 reads[^]*hand-overs +rotator to deployer\n[^]*\nLag has caused .*10 stale reads.*\n$/,
+  )
+  const { out } = await command(['import', '-', '-o', 'mine.yaml', '--verbose'], { input, env: { COLUMNS: '200' } })
   expect(out).toMatch(
     /\nThe log shows 10 stale reads among its 20 reads of KV version 2: 9 got an old version, and 1 found/,
   )
@@ -59,6 +63,15 @@ test('the stale reads of the log are in the text, the JSON and the scenario with
     hand_overs: [{ writer: 'rotator', reader: 'deployer', jobs: 20, median_gap_ms: 20 }],
     scenario: expect.stringContaining('observed: { jobs: 20, old_reads: 9, missing_reads: 1 }'),
   })
+})
+
+test.each([[[]], [['--verbose']]])('the warnings are printed with the flags %j', async (flags) => {
+  const input = `${files['audit.log']}\n{"time":"2026-01-05T10:00:00Z","type":"resp`
+  const { err } = await command(['import', '-', ...flags], { input })
+  const { warnings } = JSON.parse((await command(['import', '-', '--json'], { input })).out) as { warnings: string[] }
+  expect(warnings).not.toEqual([])
+  for (const warning of [...warnings, 'Skipped: 1 line', 'do not show which requests a standby has answered'])
+    expect(oneLine(err)).toContain(oneLine(warning))
 })
 
 test('without --output, the scenario is all that goes to standard output', async () => {

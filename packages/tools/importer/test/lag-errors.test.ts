@@ -351,19 +351,22 @@ test("the scenario of the active node's log alone notes that the nodes are not k
   expect((await importTexts(...files.slice(0, 1))).text).toContain('guessed: [nodes]')
 })
 
-test('import prints the lag errors first, and keeps them in its JSON and the scenario', async () => {
+test('import ends with the lag errors, and keeps them in its JSON and the scenario', async () => {
   const texts = toFiles(TOTP)
   const files = { ...Object.fromEntries(texts.map((text, node) => [`n${node}`, text])), merged: texts.join('\n') }
   const run = async (...words: string[]) =>
     (await command(['import', ...words], { files, env: { COLUMNS: '300' } })).out
   expect(await run('n0', 'n1', 'n2', '-o', 'mine.yaml')).toMatch(
-    /^Lag has caused 10 errors, and none of them was retried .*\n.*nothing about 412s[^]*\nreader +GET totp\/code\/\* +10 of 30 +0\n/,
+    /lag errors +10 of \d+ requests[^]*\nreader +GET totp\/code\/\* +10 of 30 +0\n[^]*\nLag has caused 10 errors\..*\n$/,
+  )
+  expect(await run('n0', 'n1', 'n2', '-o', 'mine.yaml', '--verbose')).toMatch(
+    /\nLag has caused 10 errors, and none of them was retried .*\n.*nothing about 412s[^]*\nreader +GET totp\/code\/\* +10 of 30 +0\n/,
   )
   expect(JSON.parse(await run('n0', 'n1', 'n2', '--json'))).toMatchObject({
     log: { lag_errors: 10, lag_error_kinds: [{ client: 'reader', error: 'invalid request', certain: true }] },
     scenario: expect.stringContaining('- { client: reader, request: GET totp/code/*, errors: 10, requests: 30'),
   })
-  expect(await run('merged', '-o', 'mine.yaml')).toMatch(/^Lag has likely caused 10 errors[^]*pass each node's log/)
+  expect(await run('merged', '-o', 'mine.yaml')).toMatch(/pass\s+each\s+node's\s+log[^]*\nLag has likely caused 10 errors/)
   expect(JSON.parse(await run('merged', '--json'))).toMatchObject({
     log: { lag_errors: null, likely_lag_errors: 10 },
     scenario: expect.stringContaining('certain: false'),

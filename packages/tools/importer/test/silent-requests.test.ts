@@ -83,7 +83,9 @@ test('deletions that standbys accept are reported and simulated, and each is in 
   expect(imported).toMatchObject({ lagCount: { certain: 0 }, unsimulated: [] })
   expect(countJobs(imported)).toEqual({ ci: JOBS })
   const files = Object.fromEntries(logs.map((text, node) => [`n${node}`, text]))
-  const { out } = await command(['import', ...Object.keys(files), '--output', 'mine.yaml'], { files })
+  const words = ['import', ...Object.keys(files), '--output', 'mine.yaml']
+  expect((await command(words, { files })).out).toMatch(/warning: Standbys accepted 16 of [^]*failed silently\.\n$/)
+  const { out } = await command([...words, '--verbose'], { files })
   expect(out).toMatch(/DELETE secret\/data\/tmp\/\* +16 of 24 +yes/)
 })
 

@@ -39,7 +39,7 @@ describe.concurrent('probe', { timeout: 180_000 }, () => {
       const watched = await watchNode(context, address)
       const { code, text } = await probe([watched.address, '--duration', '1h'])
       expect([code, watched.requests.length]).toEqual([2, 11])
-      expect(text).toMatch(/A quota ended the probe.*rate limit quota exceeded.*block_interval.*list sys\/quotas/)
+      expect(text).toMatch(/list sys\/quotas.*A quota ended the probe.*rate limit quota exceeded.*block_interval/)
     })
 
   test('sends only the removal of its key after the first refusal, and keeps what it has measured', async (context) => {
@@ -74,10 +74,11 @@ describe.concurrent('probe', { timeout: 180_000 }, () => {
   test('says how rough a short lag is at the default rate, and how to measure it exactly', async () => {
     await using cluster = await startCluster({ standbys: 1, lag: '20ms' })
     const nodes = ['n0', 'n1'].map((node) => cluster.address(node))
-    const { code, text } = await probe([...nodes, '--duration', '4s', '--save', 'lag.json'], {}, [])
+    const { code, text } = await probe([...nodes, '--duration', '4s', '--save', 'lag.json', '--verbose'], {}, [])
+    expect(text).toContain('Inferred: ')
     expect([code, text]).toEqual([0, expect.stringContaining('lags by roughly')])
     expect(text).toMatch(/--lag \d+ms\.\./)
-    expect(text).toMatch(/At 5 requests a second, the median may be off by \d+ms.*vault list sys\/quotas\/rate-limit/)
+    expect(text).toMatch(/vault list sys\/quotas\/rate-limit.*At 5 requests a second, the median may be off by \d+ms/)
     expect(text).toContain(`probe ${nodes.join(' ')} --rate 50 --save lag.json`)
   })
 })

@@ -53,7 +53,7 @@ describe.concurrent('probe', TIMEOUT, () => {
     const { code, out, text, files } = await probe(words, { ...env, VAULT_NAMESPACE: 'team' })
     expect(code, text).toBe(0)
     expect(text).toContain('at most 20 requests a second')
-    expect(text).toContain('Inferred: ')
+    expect(text).toContain('hint: this lag is inferred')
     expect(out.match(/[▁-█]/g)?.length).toBeGreaterThan(1)
     for (const { requests } of watched) {
       const kinds = requests.map(({ method, path, token, namespace }) => [method, path.split('?')[0], token, namespace])
@@ -84,7 +84,7 @@ describe.concurrent('probe', TIMEOUT, () => {
       probe([...nodes.slice(1), '--json']),
     ])
     expect(active).toMatchObject({ code: 2, out: expect.stringContaining('vault operator members') })
-    expect(active.out).toMatch(/^No standby was reached/)
+    expect(active.out).toMatch(/^UNKNOWN {2}No standby was reached/m)
     expect(standbys).toMatchObject({ code: 2, json: { outcome: 'no-active', active_address: nodes[0], lag: null } })
     await cluster.stop()
     expect(await probe(nodes)).toMatchObject({ code: 4, err: expect.stringContaining('refused') })
@@ -224,7 +224,7 @@ describe.concurrent('probe', TIMEOUT, () => {
         [['--json'], WRITE].map((words) => startProbe(context, [...addresses, ...words, ...SHORT], env).ended),
       )
       expect(status).toMatchObject({ code: 2, json: { outcome: 'no-index' } })
-      expect(written).toMatchObject({ code: 1, out: expect.stringMatching(/^The slowest standby lags by/) })
+      expect(written).toMatchObject({ code: 1, out: expect.stringMatching(/\nThe slowest standby lags by.*\n$/) })
       expect(written.out).toContain(`vault delete secret/metadata/canary/${(await listKeys())[0]}\n`)
     }),
   )

@@ -86,7 +86,7 @@ export function listNotes(result: Measured): readonly string[] {
   ].filter((note) => typeof note === 'string')
 }
 
-function explainOutcome(result: Measured): string | null {
+export function explainOutcome(result: Measured): string | null {
   const { outcome, method, product, enterprise, active_address: active } = result
   switch (outcome) {
     case 'lag':

@@ -8,6 +8,8 @@ import { EXACT_RATE, findWideMargin, type Measured } from './probe-result.ts'
 
 export interface NextStep {
   readonly purpose: string
+  /** Gives the purpose in a few words, so that it fits into a hint with the command. */
+  readonly label: string
   readonly command: string
 }
 
@@ -27,20 +29,34 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   const probe = ['npx', 'fourtwelve', 'probe', ...result.addresses.map(({ address }) => address)]
   const steps: NextStep[] = []
   if (key?.removed === false)
-    steps.push({ purpose: 'Remove the key', command: join(program, 'delete', key.removal_path) })
+    steps.push({
+      purpose: 'Remove the key',
+      label: 'remove the key',
+      command: join(program, 'delete', key.removal_path),
+    })
   if (outcome === 'no-standby' || outcome === 'no-active')
-    steps.push({ purpose: 'List the API address of every node', command: join(program, 'operator', 'members') })
+    steps.push({
+      purpose: 'List the API address of every node',
+      label: 'list the addresses of the nodes',
+      command: join(program, 'operator', 'members'),
+    })
   if (method === 'index' && (outcome === 'no-writes' || outcome === 'no-index'))
     steps.push({
       purpose: 'Measure with a key below a KV path',
+      label: 'measure with a key',
       command: join(...probe, '--write', 'secret/data/canary'),
     })
   const isRough = findWideMargin(result) !== null && !result.slowed_by_quota
   if (isRough || outcome === 'rate-limited')
-    steps.push({ purpose: 'List the rate limit quotas', command: join(program, 'list', 'sys/quotas/rate-limit') })
+    steps.push({
+      purpose: 'List the rate limit quotas',
+      label: 'list the quotas',
+      command: join(program, 'list', 'sys/quotas/rate-limit'),
+    })
   if (isRough)
     steps.push({
       purpose: `If there is none, or each has room for ${EXACT_RATE} more requests a second, measure exactly`,
+      label: `if they have room for ${EXACT_RATE} more requests a second, measure exactly`,
       command: join(
         ...probe,
         ...(key === null ? [] : ['--write', key.path.slice(0, key.path.lastIndexOf('/'))]),
@@ -59,10 +75,15 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
     ...(standbys === null ? [] : ['--standbys', String(standbys)]),
   ]
   const purpose = `Find ${product === 'vault' ? 'the' : "OpenBao's"} mitigation for ${outcome === 'never-catches-up' ? 'the lag of the other standbys' : 'this lag'}`
-  steps.push({ purpose, command: join('npx', 'fourtwelve', 'compare', ...flags) })
+  steps.push({
+    purpose,
+    label: outcome === 'never-catches-up' ? 'find a fix for the other standbys' : 'find a fix',
+    command: join('npx', 'fourtwelve', 'compare', ...flags),
+  })
   if (savedAs !== null)
     steps.push({
       purpose: 'Or make a scenario of it, with your audit log and configuration',
+      label: 'or use your own jobs',
       command: join('npx', 'fourtwelve', 'import', 'audit.log', `${product}.hcl`, savedAs, '--output', 'mine.yaml'),
     })
   return steps

@@ -1,11 +1,11 @@
-/** The result of a probe on a terminal: the answer, a row and a chart for each standby, and the next command. */
+/** The result of a probe on a terminal: a row and a chart for each standby, the next commands, and the answer. */
 
-import { textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { formatScreen, formatVerdict, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { formatMs } from '../samples/fit-lag.ts'
-import { formatSeconds } from './findings.ts'
+import { explainOutcome, formatSeconds } from './findings.ts'
 import { listNextSteps } from './next-steps.ts'
-import type { ProbeResult, StandbyResult } from './probe-result.ts'
+import { isConclusive, type ProbeResult, type StandbyResult } from './probe-result.ts'
 
 const COLUMNS: readonly Column[] = [
   { title: 'standby', align: 'left' },
@@ -34,19 +34,42 @@ export function describeState({ state, behind_ms: behind }: StandbyResult): stri
   }
 }
 
-export function writeResultText(result: ProbeResult, savedAs: string | null, style: TextStyle): string {
-  const width = textWidth(style)
+export interface ProbeView {
+  /** The file of `--save`. */
+  readonly savedAs: string | null
+  readonly isVerbose: boolean
+}
+
+const FIGURES =
+  'A sample is the time that one write took to show on a standby. Each bar is the highest lag of its part of the probe.'
+const INFERRED_HINT = 'this lag is inferred from WAL positions; --write checks it with reads'
+
+/** The plan of the probe has already said what was run, so the screen has no subject. */
+export function writeResultText(result: ProbeResult, { savedAs, isVerbose }: ProbeView, style: TextStyle): string {
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const rows = result.standbys.map((standby) => createRow(standby, result, style))
-  const paragraphs = [
-    wrapText(result.summary, width).map(style.bold),
-    rows.length === 0 ? [] : textTable(COLUMNS, rows, { style }),
-    ...[...result.notes, ...result.inferred.map((text) => `Inferred: ${text}`)].map((text) => wrapText(text, width)),
-    listNextSteps(result, savedAs).flatMap(({ purpose, command }) => [
-      ...wrapText(`${purpose}:`, width),
-      `  ${command}`,
-    ]),
+  const steps = listNextSteps(result, savedAs)
+  // Without a measured lag, the reason is a part of the answer. With one, it is a warning about the figures.
+  const reason = result.outcome === 'lag' ? null : explainOutcome(result)
+  const details = [
+    result.standbys.some(({ lag_ms: lag }) => lag !== null) ? wrap(FIGURES) : [],
+    ...result.inferred.map((text) => wrap(`Inferred: ${text}`)),
+    steps.flatMap(({ purpose, command }) => [...wrap(`${purpose}:`), `  ${command}`]),
   ]
-  return `${paragraphs.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n')}\n`
+  const hints = [
+    ...(result.inferred.length > 0 ? [INFERRED_HINT] : []),
+    ...steps.map(({ label, command }) => `${label}: ${command}`),
+  ]
+  const screen = {
+    subject: [],
+    results: [rows.length === 0 ? [] : textTable(COLUMNS, rows, { style }), ...(isVerbose ? details : [])],
+    warnings: result.notes.filter((note) => note !== reason),
+    hints: isVerbose ? [] : hints,
+    verdict: isConclusive(result)
+      ? [...wrap(result.summary).map(style.bold), ...(reason === null ? [] : wrap(reason))]
+      : formatVerdict('unknown', `${result.summary} ${reason ?? ''}`, style),
+  }
+  return formatScreen(screen, style)
 }
 
 function createRow(standby: StandbyResult, result: ProbeResult, style: TextStyle): Row {

@@ -1,0 +1,163 @@
+/** Lays out what `fourtwelve import` prints: an overview, the warnings, and last whether lag has done harm. */
+
+import { describeShare } from '@fourtwelve/explain'
+import { countStale, listHandOvers, type Imported, type LagCount } from '@fourtwelve/importer'
+import { DIALECTS } from '@fourtwelve/protocol'
+import {
+  count,
+  countOutOf,
+  formatHint,
+  formatLabeled,
+  formatWarning,
+  joinSections,
+  joinWords,
+  shellQuote,
+  textWidth,
+  wrapText,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
+import { countSilent, describeSilentRequests, HOW_TO_TELL, listKinds, SILENT_HARM } from './lag-errors.ts'
+import { describeDetails, describeLag, describeSettings } from './report.ts'
+
+export interface ImportView {
+  /** The file that got the scenario. It is null for standard output. */
+  readonly output: string | null
+  readonly isVerbose: boolean
+}
+
+type Row = readonly [label: string, text: string]
+
+/** The default screen lists this many files, clients or kinds of requests. */
+const ITEMS_SHOWN_MAX = 3
+
+export function describeImport(imported: Imported, { output, isVerbose }: ImportView, style: TextStyle): string {
+  const { files, dialect, lagCount, clients, log } = imported
+  const names = files.length > ITEMS_SHOWN_MAX ? count(files.length, 'file') : joinWords(files.map(({ name }) => name))
+  const subject = `Imported ${names} for ${DIALECTS[dialect].product} (dialect: ${dialect})`
+  const hints = [
+    output === null
+      ? 'add --output mine.yaml, and find a fix: npx fourtwelve compare mine.yaml'
+      : `find a fix: npx fourtwelve compare ${shellQuote(output)}`,
+    ...(isVerbose ? [] : [`--verbose adds ${log === null ? 'the ignored settings' : 'the clients and all details'}`]),
+  ]
+  const jobs = log === null ? 'example jobs' : `${count(clients.length, 'client')} for ${count(log.jobs, 'job')}`
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
+  return joinSections([
+    wrap(subject),
+    formatLabeled([...listFindings(imported), ...listContents(imported)], style),
+    ...(isVerbose ? describeDetails(imported, style) : [lagCount ? listKinds(lagCount, ITEMS_SHOWN_MAX, style) : []]),
+    [
+      ...listWarnings(imported, isVerbose).flatMap((warning) => formatWithCommand(warning, style)),
+      ...hints.map((hint) => formatHint(hint, style)),
+    ],
+    [`Wrote ${output ?? 'a scenario'} with ${jobs}.`, ...concludeHarm(imported)].flatMap(wrap).map(style.bold),
+  ])
+}
+
+/** Formats a warning. An indented line in it is a command to paste, which is not wrapped. */
+function formatWithCommand(warning: string, style: TextStyle): Section {
+  const [text = '', ...commands] = warning.split(/\n(?= )/)
+  return [...formatWarning(text, style), ...commands]
+}
+
+/** Lists what the logs show of the real cluster. */
+function listFindings({ log, lagCount, accessLog, dialect }: Imported): readonly Row[] {
+  const { status } = DIALECTS[dialect].behind
+  const ofAccessLog: Row | null = accessLog && [`${status}s`, `${describeShare(accessLog, status)} in the access log`]
+  if (log === null || lagCount === null) return ofAccessLog === null ? [] : [ofAccessLog]
+  const { observed, hasStandby, requests } = log
+  const stale = countStale(observed)
+  const scope = stale > 0 || hasStandby ? '' : ', in these logs'
+  return [
+    ['lag errors', describeLagCount(lagCount, requests)],
+    [
+      'stale reads',
+      observed.reads === 0
+        ? 'unknown: the log has no read with a KV version number'
+        : `${countOutOf(stale, observed.reads, 'read')} of KV version 2${scope}; others unknown`,
+    ],
+    ofAccessLog ?? [`${status}s`, "unknown: never in an audit log; add your load balancer's log"],
+  ]
+}
+
+function describeLagCount({ certain, likely, kinds }: LagCount, requests: number): string {
+  const retried = kinds.reduce((sum, kind) => sum + kind.retried, 0)
+  const harmless = kinds.reduce((sum, kind) => sum + (kind.isHarmless ? kind.errors : 0), 0)
+  const parts = [
+    certain === null ? 'unknown' : countOutOf(certain, requests, 'request'),
+    likely > 0 && (certain === null ? `likely ${countOutOf(likely, requests, 'request')}` : `likely ${likely} more`),
+    kinds.length > 0 && `${retried} retried with success`,
+    harmless > 0 && `${harmless} harmless`,
+  ]
+  return parts.filter((part) => part !== false).join(', ')
+}
+
+/** Lists what the scenario contains. */
+function listContents({ log, coverage, clients, lag, probe, config }: Imported): readonly Row[] {
+  const rows: Row[] = []
+  if (log !== null) {
+    const { simulated, replaced, leftOut } = coverage
+    const others = [
+      ...(replaced > 0 ? [`${replaced.toLocaleString('en-US')} replaced by similar ones`] : []),
+      ...(leftOut > 0 ? [`${leftOut.toLocaleString('en-US')} left out`] : []),
+    ]
+    rows.push(['simulated', [countOutOf(simulated, log.requests, 'request'), ...others].join(', ')])
+  }
+  const handOvers = listHandOvers(clients).map(({ writer, reader }) =>
+    writer === reader ? `between jobs of ${writer}` : `${writer} to ${reader}`,
+  )
+  if (handOvers.length > 0) rows.push(['hand-overs', abridge([...new Set(handOvers)])])
+  if (lag !== null) rows.push(['lag', `${lag === 'raft' ? 'that of a healthy cluster' : describeLag(lag)}, as probed`])
+  if (probe?.stalls !== undefined) rows.push(['stalls', probe.stalls])
+  if (config !== null) rows.push(['storage', config.storage ?? 'not named'], ['settings', describeSettings(config)])
+  return rows
+}
+
+const abridge = (items: readonly string[]): string =>
+  items.length > ITEMS_SHOWN_MAX
+    ? `${items.slice(0, ITEMS_SHOWN_MAX).join(', ')} and ${items.length - ITEMS_SHOWN_MAX} more`
+    : items.join(', ')
+
+/** Lists the warnings. The details of `--verbose` already contain those about the log's findings. */
+function listWarnings(imported: Imported, isVerbose: boolean): readonly string[] {
+  const { lagCount, skippedLines, warnings } = imported
+  const silent = countSilent(imported)
+  const ofFindings = [
+    lagCount?.certain === null && `The files do not show which requests a standby has answered. ${HOW_TO_TELL}`,
+    silent > 0 && `${describeSilentRequests(imported)} ${SILENT_HARM}`,
+  ]
+  return [
+    ...(isVerbose ? [] : ofFindings),
+    skippedLines > 0 && `Skipped: ${count(skippedLines, 'line')} without a whole audit entry.`,
+    ...warnings,
+  ].filter((warning) => warning !== false)
+}
+
+/** Says what harm the logs show. The result is empty if there is no log. */
+function concludeHarm(imported: Imported): readonly string[] {
+  const { log, lagCount, accessLog, dialect } = imported
+  if (log === null && accessLog === null) return []
+  const { status } = DIALECTS[dialect].behind
+  const { certain = null, likely = 0 } = lagCount ?? {}
+  const stale = log === null ? 0 : countStale(log.observed)
+  const refused = accessLog?.statuses.find((one) => one.status === status)?.count ?? 0
+  const silent = countSilent(imported)
+  const proven = [
+    certain !== null && certain > 0 && count(certain, 'error'),
+    stale > 0 && count(stale, 'stale read'),
+  ].filter((part) => part !== false)
+  const mayOverlap = proven.length > 1 && log !== null && log.observed.missingReads > 0
+  const sentences = [
+    proven.length > 0 && `Lag has caused ${joinWords(proven)}${mayOverlap ? ' (a 404 can count as both)' : ''}.`,
+    likely > 0 && `Lag has likely caused ${count(likely, (certain ?? 0) > 0 ? 'more error' : 'error')}.`,
+    refused > 0 && `${count(refused, 'request')} got a ${status}.`,
+    silent > 0 && `${count(silent, 'request')} may have failed silently.`,
+  ].filter((sentence) => sentence !== false)
+  if (sentences.length > 0) return [sentences.join(' ')]
+  return [
+    certain === null
+      ? 'The logs cannot tell whether lag has caused errors.'
+      : 'The logs show no harm from lag, but they cannot show all of it.',
+  ]
+}
