@@ -19,6 +19,7 @@ const SEEDS = Array.from({ length: 10 }, (_, at) => 7919 * (at + 1))
 const MISSES_MAX = 1
 const PASSWORD = 'new-db-password'
 const DAEMON_POLLS = 10
+const DEFAULT_REQUESTS = 10
 const CONFIG = parse(readFileSync(new URL('vault.yaml', import.meta.url), 'utf8')) as Options
 const FAULTS = ['step-down', 'crash', 'pause', 'partition', 'overload', 'rate-limit', 'redirect', 'lost-response']
 
@@ -56,18 +57,29 @@ interface Found {
   readonly keys?: readonly string[]
 }
 
+/** Runs the client's job, and returns the passwords that it has handed on. */
+async function runJob({ Client }: CorpusClient, url: string): Promise<readonly string[]> {
+  const passwords = new Set<string>()
+  await new Client({ url, deliver: (password) => passwords.add(password), polls: DAEMON_POLLS }).run()
+  return [...passwords]
+}
+
+/** The manual advises the bound `requests` for a program that sends more requests than faults reach by default. */
+async function findBounds(client: CorpusClient): Promise<Bounds> {
+  const count = await simulate({ ...CONFIG, lag: '0s', route: ['active'] }, async ({ url, requests }) => {
+    await runJob(client, url)
+    return requests().length
+  })
+  return { faults: KNOWN_FAULTS, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) } as Bounds
+}
+
 /** Returns why the property fails with this seed of fast-check, or null if it holds. */
 async function findFailure(client: CorpusClient, seed: number): Promise<string | null> {
-  const property = fc.asyncProperty(anyConditions({ faults: KNOWN_FAULTS } as Bounds), (conditions) =>
-    simulate(
-      { ...CONFIG, ...conditions, allow: client.abandonsRequests ? ['failed-requests'] : [] },
-      async ({ url, token }) => {
-        const passwords = new Set<string>()
-        await new client.Client({ url, deliver: (password) => passwords.add(password), polls: DAEMON_POLLS }).run()
-        assert.deepEqual([...passwords], [PASSWORD])
-        await checkData(url, token)
-      },
-    ),
+  const property = fc.asyncProperty(anyConditions(await findBounds(client)), (conditions) =>
+    simulate({ ...CONFIG, ...conditions }, async ({ url, token }) => {
+      assert.deepEqual(await runJob(client, url), [PASSWORD])
+      await checkData(url, token)
+    }),
   )
   const run = await fc.check(property, { seed, numRuns: RUNS, endOnFailure: true })
   return run.failed ? `${JSON.stringify(run.counterexample)}\n${String(run.errorInstance)}` : null

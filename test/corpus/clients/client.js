@@ -22,7 +22,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
  * @property {string} description
  * @property {typeof Client} Client
  * @property {'file' | 'daemon'} [output] Without it, the program prints the password.
- * @property {true} [abandonsRequests] Its author would tell `simulate` to allow requests that never succeed.
  * @property {string[]} [ignoredFields] The fields that its author would tell `grade` to ignore.
  */
 

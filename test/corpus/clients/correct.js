@@ -70,7 +70,6 @@ export const CORRECT = [
   {
     name: 'renames-and-cleans-up',
     description: 'Takes a new name for each attempt, and deletes the name of a failed one.',
-    abandonsRequests: true,
     Client: RenamingClient,
   },
   { name: 'stores-a-token', description: 'Creates a child token, and stores it.', Client: TokenStoringClient },

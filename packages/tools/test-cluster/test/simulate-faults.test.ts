@@ -30,6 +30,29 @@ test('another write to the same path does not make up for an ignored one', async
   await expect(run).rejects.toThrow('request 1 (POST secret/data/app) got 503 and never succeeded')
 })
 
+test('an immediate retry may have a new timestamp', async () => {
+  const faults = [{ fault: 'pause', request: 1, node: 'n1', for: '100s' }] as const
+  await simulate({ route: ['n1', 'active'], given, faults }, async ({ url, token }) => {
+    const write = async () => (await post(url, token, 'secret/data/app', { at: Date.now() })).status
+    expect([await write(), await write()]).toEqual([504, 200])
+  })
+})
+
+test.each([
+  ['lost-response', 'DELETE', 'secret/data/app', 'secret/data/app', true],
+  ['lost-response', 'POST', 'sys/auth/approle', 'sys/auth', true],
+  ['overload', 'DELETE', 'secret/data/absent', 'secret/data/absent', true],
+  ['overload', 'DELETE', 'secret/data/app', 'secret/data/app', false],
+  ['overload', 'POST', 'sys/auth/approle', 'sys/auth', false],
+] as const)('after %s at %s %s, a read of %s is enough: %s', async (fault, method, path, read, isEnough) => {
+  const run = simulate({ route: ['active'], given, faults: [{ fault, request: 1 }] }, async ({ url, token }) => {
+    const headers = { 'X-Vault-Token': token }
+    await fetch(`${url}/v1/${path}`, { method, headers, body: '{"type":"approle"}' }).catch(() => null)
+    await fetch(`${url}/v1/${read}`, { headers })
+  })
+  await (isEnough ? run : expect(run).rejects.toThrow('never succeeded'))
+})
+
 test('an ignored request that is not simulated fails the run, unless that is allowed', async () => {
   const run = (allow: SimulateOptions['allow'] = []) =>
     simulate({ route: [], allow }, ({ url, token }) =>

@@ -85,7 +85,7 @@ async function runProgram<Result>(
     if (text !== null) events.push({ at: record.t, requests, text })
     servers.observe(record)
   })
-  servers = createServers(cluster, settings, wake, () => timers.fired())
+  servers = createServers(cluster, settings, wake)
 
   const { simulation } = cluster
   const { now, after } = simulation

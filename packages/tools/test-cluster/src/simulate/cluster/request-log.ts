@@ -25,8 +25,8 @@ export interface LoggedRequest {
   isUnsupported: boolean
   /** The fields that a write sends, or that a read has returned. */
   fields: Readonly<Record<string, unknown>> | null
-  /** How many timers of the program had fired when it was sent. */
-  readonly timersFired: number
+  /** Whether a node has executed the request successfully, even if the response was then lost. */
+  isExecuted: boolean
 }
 
 /** Its status is its result. */
@@ -41,12 +41,30 @@ export function readFields(body: unknown): LoggedRequest['fields'] {
   return readFields('data' in body ? body.data : null) ?? { ...body }
 }
 
-/** A retry sends the same fields. It may have new values, such as a timestamp, after a wait or another read. */
+/** Lists, for each field that `failed` has sent, whether `other` has the same value. */
+const compareFields = (failed: LoggedRequest, other: LoggedRequest): readonly boolean[] =>
+  Object.entries(failed.fields ?? {}).map(([key, value]) => isDeepStrictEqual(value, other.fields?.[key]))
+
+/**
+ * A retry sends the same fields, but may have new values, such as a timestamp or a generated password. So a write is
+ * another write only if all its values are new, although no time has passed and the program has not read the path.
+ */
 function isRetry(failed: LoggedRequest, later: LoggedRequest, log: readonly LoggedRequest[]): boolean {
-  if (!isWrite(failed) || isDeepStrictEqual(failed.fields, later.fields)) return true
-  if (!Object.keys(failed.fields ?? {}).every((key) => Object.hasOwn(later.fields ?? {}, key))) return false
-  const between = log.slice(failed.number, later.number)
-  return later.timersFired > failed.timersFired || between.some((each) => !isWrite(each) && each.path === failed.path)
+  const keys = Object.keys(failed.fields ?? {})
+  if (!isWrite(failed) || keys.length === 0) return true
+  if (!keys.every((key) => Object.hasOwn(later.fields ?? {}, key))) return false
+  if (compareFields(failed, later).includes(true) || later.sentAt - failed.sentAt >= MICROS_PER_MS) return true
+  return log.slice(failed.number, later.number).some((each) => !isWrite(each) && each.path === failed.path)
+}
+
+/** Checks whether a read can have shown the program that its failed write needs no retry. */
+function confirms(failed: LoggedRequest, read: LoggedRequest): boolean {
+  // A program can check a write in many ways, such as with a list of mounts.
+  if (failed.isExecuted) return true
+  if (read.path !== failed.path) return false
+  if (failed.method === 'DELETE') return read.status === 404
+  const equal = compareFields(failed, read)
+  return equal.length > 0 && !equal.includes(false)
 }
 
 export const publishRequests = (log: readonly LoggedRequest[]): readonly SimulatedRequest[] =>
@@ -71,8 +89,7 @@ function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly L
   if (!isWrite(failed)) return false
   // The program has withdrawn the write. KV version 2 deletes a secret through its metadata.
   if (other.method === 'DELETE') return [failed.path, failed.path.replace('/data/', '/metadata/')].includes(other.path)
-  // The program has read that the write was executed.
-  return other.path === failed.path && failed.fields !== null && isDeepStrictEqual(other.fields, failed.fields)
+  return !isWrite(other) && confirms(failed, other)
 }
 
 /** Returns the last failed request that no other request has made up for. */

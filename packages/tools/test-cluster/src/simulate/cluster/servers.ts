@@ -54,12 +54,7 @@ const BAD_GATEWAY: HttpResponse = {
 const CLIENT = { address: '127.0.0.1', port: 50_000, peer: { closedAt: null } } as const
 
 /** `wake` is called whenever something is sent to the program. */
-export function createServers(
-  cluster: ClusterOfRun,
-  settings: Settings,
-  wake: () => void,
-  countTimers: () => number,
-): Servers {
+export function createServers(cluster: ClusterOfRun, settings: Settings, wake: () => void): Servers {
   const { simulation, addresses } = cluster
   const { config, route, limits } = settings
   const log: LoggedRequest[] = []
@@ -80,6 +75,7 @@ export function createServers(
       isStale: false,
       hasFailed: false,
       isUnsupported: false,
+      isExecuted: false,
       fields: null,
     }
     const logged = {
@@ -88,7 +84,6 @@ export function createServers(
       method,
       path,
       node,
-      timersFired: countTimers(),
       ...outcome,
     }
     log.push(logged)
@@ -115,6 +110,7 @@ export function createServers(
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
           logged.hasFailed = isBehind(reply)
+          logged.isExecuted = reply.status === 200 || reply.status === 204
           logged.isUnsupported = reply.unsupported !== undefined
           if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
           logged.note =
