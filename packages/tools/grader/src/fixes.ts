@@ -21,6 +21,10 @@ const HEADINGS: Headings = {
     title: 'Keep the same token when you retry',
     note: 'A lagging standby rejects each new token in turn.',
   },
+  'new-index-per-retry': {
+    title: 'Retry only the request that got the 412',
+    note: 'Each repeated write returns a newer index, which a lagging standby lacks in turn.',
+  },
   'repeated-login': { title: 'Do not repeat a login after a 400 or a 403', note: null },
   'different-effect': {
     title: 'Leave the same result after a retry as without one',
@@ -144,7 +148,7 @@ export function findFix(
   const heading = { cause, by_proxy: false, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
   if (trial === 'redirect') return { ...heading, advice, lines: client === 'go' ? GO_REDIRECTS : null }
   // More retries and a Proxy cannot correct what a program does with its responses.
-  if (cause === 'different-effect' || cause === 'repeated-write')
+  if (cause === 'different-effect' || cause === 'repeated-write' || cause === 'new-index-per-retry')
     return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
   const { lines, best, fixes = [], baoFixes, proxyFix } = PROGRAMS[client]
   const retry = failed.includes('own-write') ? (best?.index ?? best?.retry) : best?.retry

@@ -49,6 +49,8 @@ export interface GradeOptions extends SummaryOptions {
 }
 
 const HOST = '127.0.0.1'
+/** `--strict` watches a daemon for seconds and has no limit on requests, so it tests only the first of equal ones. */
+const STRICT_POLLS_MAX = 5
 const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
 /** A setup sets these for the client. `--until` keeps the root token, and its way around the trials. */
 const ACCESS = /^(?:VAULT|BAO)_(?:ADDR|TOKEN)$/
@@ -60,7 +62,7 @@ type RunOnce = (
 
 /** Null: it was interrupted. Throws UserError if the port is in use, the setup fails, or the client cannot start. */
 export async function gradeClient(options: GradeOptions): Promise<Grades | null> {
-  const { stage, tls, words, timeoutMs, interrupted } = options
+  const { stage, tls, words, isStrict, timeoutMs, interrupted } = options
   const passOn: ProxyOptions['handle'] = async (_, forward) =>
     forward(stage.backendOf((await stage.findActive()) ?? stage.first))
   let setupRequests = 0
@@ -98,7 +100,19 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
-      return runTrial(start, { stage, address, words, env, until, always, timeoutMs, ...aim, receive, interrupted })
+      return runTrial(start, {
+        stage,
+        address,
+        words,
+        env,
+        until,
+        always,
+        isStrict,
+        timeoutMs,
+        ...aim,
+        receive,
+        interrupted,
+      })
     })
   } finally {
     await Promise.all([gateway.close(), bypass.close(), setup?.stop()])
@@ -122,7 +136,8 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
   // The trials aim at the requests of the second run, because they also find what an earlier run has left.
   const baseline = isWorking ? await repeatBaseline() : first
   if (isInterrupted) return null
-  const positions = listPositions(baseline.ending.exchanges)
+  const pollsMax = options.until !== null && options.isStrict ? STRICT_POLLS_MAX : Infinity
+  const positions = listPositions(baseline.ending.exchanges).filter(({ occurrence }) => occurrence <= pollsMax)
   const unrepeatable = isWorking ? explainUnrepeatable(baseline, words) : null
   const verdict: Verdict =
     unrepeatable === null ? judgeBaseline(baseline, words) : { result: 'fail', reason: unrepeatable, met: [] }

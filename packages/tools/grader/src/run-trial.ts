@@ -11,13 +11,13 @@ import { AlwaysWatch, hasPolled } from './always-command.ts'
 import { startClient, type ClientProcess, type Words } from './client-process.ts'
 import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
-import { ExchangeLog, type Position } from './gateway/exchanges.ts'
+import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
 import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, Outcome, Send, TrialPlan } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
-import { UntilWatch, type Until } from './until-command.ts'
+import { UntilWatch, type Until, type UntilCompanion } from './until-command.ts'
 
 export interface RunSetup {
   readonly stage: Stage
@@ -29,6 +29,7 @@ export interface RunSetup {
   readonly always: Until | null
   /** Compares the effects of a successful run with those of the baselines. Null if they do not matter. */
   readonly compare: ((recording: Recording) => Promise<readonly Difference[]>) | null
+  readonly isStrict: boolean
   readonly timeoutMs: number
   /** How the run without faults has ended. Null in that run. */
   readonly baseline: Ending | null
@@ -61,6 +62,8 @@ const BAD_GATEWAY: HttpResponse = {
 const REQUESTS_MAX = 100_000
 /** How long the first of several equal requests waits for the others, so that they are not taken for its retries. */
 const GATHER_MS = 250
+/** With `--strict`, a baseline waits so long for a daemon's first renewal. */
+const RENEWAL_MS_MAX = 5_000
 
 /** Throws UserError if the client or the command of `--until` cannot be started. */
 export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Promise<Run> {
@@ -68,15 +71,21 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const targets = new Set(setup.targets)
   const timers: NodeJS.Timeout[] = []
   let isOver = false
+  /** The client is about to be ended, so it could not repeat a request that fails now. */
+  let isClosing = false
   let end: (overrun: string | null) => void = () => undefined
   const ended = new Promise<string | null>((resolve) => (end = resolve)).finally(() => (isOver = true))
   void setup.interrupted.then(() => end(null))
   const run = await start({ targets, endAfter: (ms) => void timers.push(setTimeout(end, ms, null)) })
   const always = setup.always === null ? null : new AlwaysWatch(setup.always, ended)
   const awaited = new Set(targets)
-  const companion = always && {
-    interleave: always.interleave.bind(always),
-    isPollDue: (): boolean => (setup.baseline === null ? !hasPolled(log.all) : awaited.size > 0),
+  const companion: UntilCompanion = {
+    interleave: (check) => always?.interleave(check) ?? check(),
+    isRequestDue(waitedMs) {
+      if (setup.baseline !== null) return (always !== null || setup.isStrict) && awaited.size > 0
+      const mayRenew = log.all.some(({ createsToken }) => createsToken) && !log.all.some(isRenewal)
+      return (always !== null && !hasPolled(log.all)) || (setup.isStrict && mayRenew && waitedMs < RENEWAL_MS_MAX)
+    },
   }
   const until = setup.until === null ? null : new UntilWatch(setup.until, ended, companion)
   const recorder = new Recorder()
@@ -99,6 +108,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
     const at = now()
     return new Promise<HttpResponse | null>((respond) => {
       const handle = async (): Promise<void> => {
+        if (isClosing) await ended
         if (isOver) return
         if (log.all.length >= REQUESTS_MAX) return end(`It sent ${REQUESTS_MAX.toLocaleString('en-US')} requests.`)
         await until?.checkBeforeAnswer()
@@ -162,6 +172,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
     // Awaiting both reports a daemon that cannot be started.
     const exited = watched === null ? client.exited : Promise.race([watched, client.exited.then(() => watched)])
     outcome = await Promise.race([exited, ended])
+    isClosing = true
     await always?.check()
   } finally {
     end(null)

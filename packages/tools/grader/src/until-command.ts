@@ -20,14 +20,15 @@ const INTERVAL_MS = 100
 const LINGER_MS = 500
 /** How long it has to repeat a request that has failed, from then or from a later fault. */
 const LINGER_MS_MAX = 20_000
-/** With `--always`, a daemon is watched so long for its next polls. */
-const POLL_MS_MAX = 12_000
+/** With `--always` or `--strict`, a daemon is watched so long for its next poll or its renewal. */
+const AWAITED_MS_MAX = 12_000
 
-/** What `--always` adds to the watch. */
+/** What `--always` and `--strict` add to the watch. */
 export interface UntilCompanion {
   /** Runs a check of `--until` while no check of `--always` runs. */
   readonly interleave: (check: () => Promise<boolean>) => Promise<boolean>
-  readonly isPollDue: () => boolean
+  /** Whether a request is still awaited, this long after `--until` has succeeded. */
+  readonly isRequestDue: (waitedMs: number) => boolean
 }
 
 /** For one run. Its methods throw UserError if a shell does not find the command. */
@@ -35,7 +36,7 @@ export class UntilWatch {
   state: NonNullable<Ending['until']> = 'unmet'
   #wasSatisfied = false
   #isOver = false
-  #latest = 0
+  #extendedAt = 0
   readonly #until: Until
   readonly #ended: Promise<null>
   readonly #companion: UntilCompanion | null
@@ -58,7 +59,7 @@ export class UntilWatch {
 
   /** Gives the daemon its whole time for a retry again. */
   extend(): void {
-    this.#latest = performance.now() + LINGER_MS_MAX
+    this.#extendedAt = performance.now()
   }
 
   /** Resolves with the daemon's exit code, or with null when it is to be ended. */
@@ -69,12 +70,14 @@ export class UntilWatch {
       isLast = !isRunning()
       if (!this.#isOver && log.all.length > 0 && (await this.#check())) this.state = 'met'
     }
-    const pollEnd = performance.now() + POLL_MS_MAX
-    while (isRunning() && performance.now() < pollEnd && this.#companion?.isPollDue() === true) await sleep(INTERVAL_MS)
+    const metAt = performance.now()
+    const isAwaiting = (now: number): boolean =>
+      now - Math.max(metAt, this.#extendedAt) < AWAITED_MS_MAX && this.#companion?.isRequestDue(now - metAt) === true
+    while (isRunning() && isAwaiting(performance.now())) await sleep(INTERVAL_MS)
     this.extend()
     for (let end = performance.now() + LINGER_MS; isRunning(); await sleep(INTERVAL_MS)) {
       // No wait may come between this look and the end, or a request could fail unnoticed.
-      if (log.isUnsettled()) end = Math.min(this.#latest, performance.now() + LINGER_MS)
+      if (log.isUnsettled()) end = Math.min(this.#extendedAt + LINGER_MS_MAX, performance.now() + LINGER_MS)
       if (performance.now() >= end) break
     }
     return this.#isOver || daemon.isAlive() ? null : daemon.exited

@@ -60,6 +60,7 @@ export type FailureCause =
   | 'no-wait'
   | 'no-index'
   | 'new-token-per-retry'
+  | 'new-index-per-retry'
   | 'repeated-login'
   | 'different-effect'
   | 'blanked-secret'

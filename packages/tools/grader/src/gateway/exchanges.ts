@@ -31,6 +31,8 @@ export interface Arrival {
   readonly hasNewToken: boolean
   /** Whether it has X-Vault-Index. */
   readonly hasIndex: boolean
+  /** The values of X-Vault-Index, joined. */
+  readonly index: string
   /** Whether the client has shown a TLS certificate. */
   readonly hasCertificate?: boolean
   readonly userAgent: string
@@ -155,6 +157,7 @@ export class ExchangeLog {
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
       hasIndex: index.length > 0,
+      index: index.join(),
       userAgent: findHeader(headers, 'user-agent') ?? '',
       processes: previous?.processes ?? [],
       position,

@@ -1,5 +1,6 @@
 /** The trials `step-down` and `crash`: each request fails once, because the active node changes. */
 
+import { LONG_LAG_MS } from '@fourtwelve/report'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
@@ -11,6 +12,8 @@ import { ONLY_STATUS } from './verdicts.ts'
 /** Far more than an election needs, also on a busy machine. */
 const ELECTION_MS_MAX = 30_000
 const POLL_INTERVAL_MS = 5
+/** A real crash takes 5 s or more. With `--strict`, the first request must outlast as much of it as of a long lag. */
+const CRASH_WAIT_MS = LONG_LAG_MS - 50
 
 export const TOO_FEW_STANDBYS = 'No other node can become active'
 
@@ -30,6 +33,7 @@ function noteMissingWait(outcome: Outcome, { met, attempts: [, retry] }: Hit): O
 const createTrial =
   (
     standbysNeeded: number,
+    firstWaitMs: number,
     failOver: (stage: Stage, send: Send, isFirst: boolean, isStrict: boolean) => Promise<Exchange>,
   ): Trial =>
   (context) => {
@@ -46,7 +50,8 @@ const createTrial =
           createSurvivalRun(context, run, {
             inject: (send) => failOver(stage, send, injected++ === 0, context.isStrict),
             // With `--strict`, a quick failover lasts until the client has waited, so a client that spins fails.
-            isLasting: ({ waitedMs }) => context.isStrict && !stage.isRealFailover && waitedMs < WAITED_MS,
+            isLasting: ({ waitedMs }, { isFirst }) =>
+              context.isStrict && !stage.isRealFailover && waitedMs < (isFirst ? firstWaitMs : WAITED_MS),
             amend: noteMissingWait,
           }),
         )
@@ -58,7 +63,7 @@ const createTrial =
  * Between two active nodes, a node returns 500 `local node not active`. No request can be timed to hit that moment, so
  * the active node takes that role for one request, and then hands over.
  */
-export const stepDown: Trial = createTrial(1, async (stage, send, isFirst) => {
+export const stepDown: Trial = createTrial(1, WAITED_MS, async (stage, send, isFirst) => {
   const node = (await stage.findActive()) ?? stage.first
   await stage.setCondition(node, 'plain-standby')
   const exchange = await send({ node })
@@ -69,7 +74,7 @@ export const stepDown: Trial = createTrial(1, async (stage, send, isFirst) => {
 })
 
 /** A quick failover elects the successor first, because a wait for a timeout would race with those of the client. */
-export const crash: Trial = createTrial(2, async (stage, send, isFirst, isStrict) => {
+export const crash: Trial = createTrial(2, CRASH_WAIT_MS, async (stage, send, isFirst, isStrict) => {
   const { first } = stage
   if (isFirst && !stage.isRealFailover) {
     await stage.stepDown(first)

@@ -97,8 +97,37 @@ export const longLag: Trial = (context) =>
   createTrial({
     ...describeNeed(context),
     share: 'few',
-    start: startLag(({ at }, { attempts: [first] }) => at - first.answeredAt < LONG_LAG_MS, requireOneToken),
+    start: context.isStrict
+      ? startLag(isLaggingSteadily, (outcome, hit) => requireOneIndex(requireOneToken(outcome, hit), hit))
+      : startLag(({ at }, { attempts: [first] }) => at - first.answeredAt < LONG_LAG_MS, requireOneToken),
   })(context)
+
+/** With `--strict`, a lag begins again with each new index, until the request has been refused for this long. */
+const STEADY_LAG_MS_MAX = 4 * LONG_LAG_MS
+
+/** Returns how long the standby has refused the index of this attempt. */
+function measureRefusal({ at, index }: Arrival, { met }: Hit): number {
+  return at - (met.find((each) => each.index === index)?.answeredAt ?? at)
+}
+
+function isLaggingSteadily(retry: Arrival, hit: Hit): boolean {
+  const refusedMs = retry.at - hit.attempts[0].answeredAt
+  const hasNewIndex = retry.hasIndex && hit.met.some(({ index }) => index !== retry.index)
+  return hasNewIndex
+    ? measureRefusal(retry, hit) < LONG_LAG_MS && refusedMs < STEADY_LAG_MS_MAX
+    : refusedMs < LONG_LAG_MS
+}
+
+/** A client that writes again before each retry needs a newer index each time, so a lagging standby never serves it. */
+function requireOneIndex(outcome: Outcome, hit: Hit): Outcome {
+  const [last, lastRefused] = [hit.attempts.at(-1), hit.met.at(-1)]
+  if (outcome.result !== 'pass' || last === undefined || lastRefused === undefined) return outcome
+  const isCutShort = last.at - hit.attempts[0].answeredAt >= STEADY_LAG_MS_MAX
+  const indexes = new Set(hit.met.map(({ index }) => index))
+  if (!isCutShort || indexes.size < 3 || last.index === lastRefused.index) return outcome
+  const reason = `It sent a newer index with each retry of ${last.key}.`
+  return { ...outcome, result: 'fail', reason, cause: 'new-index-per-retry' }
+}
 
 /** The trial ends the lag for all tokens at once. On a standby that keeps lagging, it begins again with each one. */
 function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
@@ -108,8 +137,8 @@ function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
     (each) => !isFailure(each) && each.at - (firstRejections.get(each.token) ?? Infinity) >= LONG_LAG_MS,
   )
   if (outcome.result !== 'pass' || tokens < 2 || hasOutlastedLag) return outcome
-  const [{ key, status }] = attempts
-  const reason = `It used ${tokens} new tokens for ${key}, and kept none until the lag was over. Under a steady lag, each gets a ${status}.`
+  const [{ key }] = attempts
+  const reason = `It used ${tokens} new tokens for ${key}, and kept none.`
   return { ...outcome, result: 'fail', reason, cause: 'new-token-per-retry' }
 }
 
