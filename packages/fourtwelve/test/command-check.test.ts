@@ -61,7 +61,7 @@ describe('fourtwelve check', () => {
     expect(code).toBe(1)
     expect(out).toContain('✗ token-index-applied violated once\n')
     expect(out.replaceAll(/\s+/g, ' ')).toContain('Expected 412 or forwarding.')
-    expect(out).toMatch(/fail {2}an invariant was violated\n$/)
+    expect(out).toMatch(/FAIL {2}\d of \d+ exercised invariants (was|were) violated\n$/)
     expect(out).not.toContain('hvs.')
   })
 
@@ -73,13 +73,13 @@ describe('fourtwelve check', () => {
     const { skipped } = JSON.parse((await check(text, 'h.ndjson', '--json')).out)
     expect(skipped).toContainEqual({ invariant: 'token-index-applied', reason: 'no-response', cases: 1 })
     const sum = (rows: readonly { cases: number }[]): number => rows.reduce((all, { cases }) => all + cases, 0)
-    expect((await check(text)).out).toContain(`${sum(skipped)} cases could not be judged; --verbose says why\n`)
+    expect((await check(text)).out).toContain(`${sum(skipped)} cases could not be judged\n\nhint: --verbose says why`)
     const { out } = await check(text, 'h.ndjson', '--verbose')
     const unanswered = sum(skipped.filter(({ reason }: { reason: string }) => reason === 'no-response'))
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       ` ${unanswered} no-response The request got no response. token-index-applied (1), `,
     )
-    expect(out).toMatch(/pass {2}all invariants held\n$/)
+    expect(out).toMatch(/PASS {2}all invariants held; the history exercised \d+ of \d+\n$/)
   })
 
   it('is inconclusive if no invariant was exercised', async () => {
@@ -207,8 +207,8 @@ describe('fourtwelve check', () => {
     expect(code).toBe(4)
     expect(out).toContain('1 record in 0.000s')
     expect(out.match(/^a {2}\S+$/gm)).toEqual(['a  a.ndjson', 'a  a.ndjson', 'a  b.ndjson'])
-    expect(out.match(/(?<=(pass|inconclusive) {2}.*\n)\n(?=\S)/g)?.length).toBe(3)
-    expect(out).toMatch(/\n\n2 passed, 1 inconclusive, 1 invalid\n$/)
+    expect(out.match(/(?<=(PASS|UNKNOWN) {2}.*\n)\n(?=\S)/g)?.length).toBe(3)
+    expect(out).toMatch(/\n\nFAIL {2}2 passed, 1 inconclusive, 1 invalid\n$/)
     expect((await check(text)).out).not.toContain('h.ndjson')
   })
 

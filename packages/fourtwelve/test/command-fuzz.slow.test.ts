@@ -159,6 +159,7 @@ describe('mutants', () => {
     const { code, out } = start('mutants', '--seeds', '1', '--jobs', '1', '--only', 'epoch-ignored')
     expect(code).toBe(1)
     expect(out).toContain('SURVIVED, expected old-epoch-no-412')
+    expect(out).toMatch(/\nFAIL {2}caught 0 of 1 mutant; baseline: not tested\n$/)
   })
 })
 

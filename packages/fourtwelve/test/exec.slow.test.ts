@@ -74,12 +74,12 @@ const SEND = `const send = (address, path, body, token = process.env.VAULT_TOKEN
   fetch(address + '/v1/' + path, { method: body ? 'POST' : 'GET', body: JSON.stringify(body), headers: { 'X-Vault-Token': token } })
   const { VAULT_ADDR: active, FOURTWELVE_STANDBYS: standby, FOURTWELVE_CONTROL: control } = process.env;`
 
-test('warns if no request met any lag, and fails for that with --require-412', () => {
+test('warns if lag affected no request, and fails for that with --require-412', () => {
   const read = script(`${SEND} await send(active, 'sys/mounts')`)
   const { code, err } = exec('--standbys', '0', '--balancer', 'plain', ...read)
   expect(code).toBe(0)
   expect(err).toMatch(
-    /^fourtwelve: warning: no request met any lag.*worst-case.*\nfourtwelve: 1 request, 0 got a 412, 0 stale reads\n$/s,
+    /^fourtwelve: warning: lag affected no request.*\nhint: .*worst-case.*\nfourtwelve: 1 request, 0 got a 412, 0 stale reads\n$/s,
   )
   expect(exec('--standbys', '0', '--require-412', ...read)).toMatchObject({
     code: 1,

@@ -103,7 +103,7 @@ describe('mutants', () => {
       expect(code).toBe(1)
       expect(err).toContain(`${join('full', 'dirty-read.yaml')} cannot be written: is a directory`)
       expect(out).toContain('Violates response-matches-log.')
-      expect(out).toContain('caught 1 of 1 mutants')
+      expect(out).toContain('caught 1 of 1 mutant;')
     }),
   )
 
@@ -144,7 +144,7 @@ describe('mutants', () => {
       )
       expect(code).toBe(0)
       const lines = out.trimEnd().split('\n')
-      expect(lines.slice(-3, -1)).toEqual(['caught 2 of 2 mutants', 'baseline: no violations in 5 seeds'])
+      expect(lines.at(-1)).toBe('PASS  caught 2 of 2 mutants; baseline: no violations in 5 seeds')
       expect(lines.join('\n')).toMatch(/response-matches-log +\d+ +\d+ steps?\n +written\/dirty-read\.yaml$/m)
       expect(start('run', join('written', 'dirty-read.yaml'), '--mutant', 'dirty-read').code).toBe(1)
       expect(start('run', join('written', 'dirty-read.yaml')).code).toBe(0)

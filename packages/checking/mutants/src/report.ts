@@ -1,7 +1,7 @@
 /** The list of mutants and the results of mutation testing, as text and as JSON. */
 
 import type { FuzzFinding } from '@fourtwelve/fuzzer'
-import { textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { countOutOf, formatHint, formatVerdict, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import type { Mutant } from './definition/mutant.ts'
 import type { MutantRun, MutationTestResult } from './mutation-testing.ts'
@@ -50,6 +50,8 @@ export function mutantsText(
   style: TextStyle,
 ): readonly string[] {
   const { finding } = baseline
+  const caught = mutants.filter(isCaught).length
+  const hasSurvivors = caught < mutants.length
   return [
     ...textTable(
       COLUMNS,
@@ -58,8 +60,12 @@ export function mutantsText(
     ),
     '',
     ...(finding === null ? [] : [...wrapText(finding.explanation, textWidth(style)), '', finding.scenario]),
-    `caught ${mutants.filter(isCaught).length} of ${mutants.length} mutants`,
-    `baseline: ${baselineText(baseline)}`,
+    ...(hasSurvivors ? [formatHint('a higher --seeds tries more scenarios for each mutant', style), ''] : []),
+    ...formatVerdict(
+      hasSurvivors || finding !== null ? 'fail' : 'pass',
+      `caught ${countOutOf(caught, mutants.length, 'mutant')}; baseline: ${baselineText(baseline)}`,
+      style,
+    ),
   ]
 }
 

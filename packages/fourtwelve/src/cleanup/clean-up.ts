@@ -9,9 +9,10 @@ import {
   type Cleanup,
   type LeftRun,
 } from '@fourtwelve/real-run'
-import { oneLine, textWidth, UserError, wrapLines } from '@fourtwelve/text'
+import { countOutOf, formatHint, oneLine, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
+import { textStyle } from '../terminal/output.ts'
 
 export interface CleanupFlags {
   readonly run?: string
@@ -35,13 +36,14 @@ export async function cleanUp(addresses: readonly string[], flags: CleanupFlags,
     }
     for (const run of runs) print(`${describeRun(run)}\n`)
     const ended = runs.filter(({ hasEnded }) => hasEnded || flags.run !== undefined)
-    const code = ended.length === 0 ? EXIT.pass : await remove(cleanup, ended, flags, io, print)
     const kept = runs.filter((run) => !ended.includes(run))
     for (const { prefix, endsBy } of kept) {
       const condition = endsBy === null ? 'all of it is from a run that has ended' : 'it has ended'
       print(`${prefix} is kept. If you know that ${condition}:`)
-      io.stdout.write(`  ${writeCleanupCommand(connection)} --run ${prefix}\n`)
+      io.stdout.write(`  ${writeCleanupCommand(connection)} --run ${prefix}\n\n`)
     }
+    const code = ended.length === 0 ? EXIT.pass : await remove(cleanup, ended, flags, io, print)
+    if (kept.length > 0) print(`Kept ${countOutOf(kept.length, runs.length, 'run')}, which may not have ended.`)
     return code === EXIT.pass && kept.length > 0 ? EXIT.inconclusive : code
   } finally {
     connection.close()
@@ -75,7 +77,8 @@ async function remove(
   const isAgreed =
     yes ?? /^y(?:es)?$/i.test((await io.ask?.(`Remove all of ${prefixes.join(', ')}? [y/N] `))?.trim() ?? '')
   if (!isAgreed) {
-    print(`Nothing was removed.${io.ask === undefined ? ' Add --yes to remove it.' : ''}`)
+    if (io.ask === undefined) print(`${formatHint('add --yes to remove it', textStyle(io.stdout, io.env))}\n`)
+    print('Nothing was removed.')
     return EXIT.fail
   }
   const error = await cleanup.remove(prefixes)

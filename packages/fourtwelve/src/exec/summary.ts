@@ -5,9 +5,10 @@ import { count } from '@fourtwelve/text'
 import type { RequestCounts } from '@fourtwelve/test-cluster'
 
 /** Several HTTP libraries retry a GET but not a POST. */
-const noteOnlyReads = ({ behind, newToken }: Dialect): string =>
-  `fourtwelve: note: only reads got a ${behind.status}, but a standby refuses writes too. To test their retries, ` +
-  `send one with a new ${newToken === 'behind' ? 'token' : 'index'} to an address in FOURTWELVE_STANDBYS.`
+const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
+  `fourtwelve: note: only reads got a ${behind.status}, but a standby refuses writes too.`,
+  `hint: send a write with a new ${newToken === 'behind' ? 'token' : 'index'} to an address in FOURTWELVE_STANDBYS`,
+]
 
 /** The counts are the last line. `isHard` means that the flags already send every read to a standby that lags. */
 export function summarizeRequests(
@@ -25,19 +26,19 @@ export function summarizeRequests(
     ...(forwarded === 0 ? [] : [`${forwarded.toLocaleString('en-US')} forwarded for lag`]),
   ].join(', ')
   if (rejected > 0 && counts.tokenWrites > 0 && counts.rejectedWrites === 0)
-    return [noteOnlyReads(dialect), `fourtwelve: ${figures}`]
+    return [...noteOnlyReads(dialect), `fourtwelve: ${figures}`]
   if (rejected > 0 || (!requires412 && stale + forwarded > 0)) return [`fourtwelve: ${figures}`]
   const problem = requires412
     ? `error: no request got a ${status}, which --require-412 demands.`
-    : `warning: no request met any lag, so this run says nothing about ${status}s.`
-  return [`fourtwelve: ${problem} ${suggestFix(counts, isHard, dialect)}`, `fourtwelve: ${figures}`]
+    : `warning: lag affected no request, so this run does not test ${status}s.`
+  return [`fourtwelve: ${problem}`, `hint: ${suggestFix(counts, isHard, dialect)}`, `fourtwelve: ${figures}`]
 }
 
 function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {
-  if (requests === 0) return `The command must send its requests to ${dialect.variablePrefix}_ADDR.`
-  if (forwarded > 0) return 'The standbys forwarded the requests that they could not serve yet.'
-  if (!isHard) return 'Add --lag 1s --balancer worst-case, or use fourtwelve grade.'
+  if (requests === 0) return `the command must send its requests to ${dialect.variablePrefix}_ADDR`
+  if (forwarded > 0) return 'the standbys forwarded the requests that they could not serve yet'
+  if (!isHard) return 'add --lag 1s --balancer worst-case, or use fourtwelve grade'
   return dialect.newToken === 'behind'
-    ? 'The command must read with a token right after it creates it or logs in: writes go to the active node, and the root token never gets a 412.'
-    : 'The command must read right after a write, with the X-Vault-Index of that write: without it, a standby returns what it has.'
+    ? 'the command must read with a token right after it creates it or logs in: writes go to the active node, and the root token never gets a 412'
+    : 'the command must read right after a write, with the X-Vault-Index of that write: without it, a standby returns what it has'
 }

@@ -12,6 +12,7 @@ import {
   type MutantRun,
   type MutationTestProgress,
 } from '@fourtwelve/mutants'
+import { count } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
 import { join } from 'node:path'
 import type { CommandContext } from '../terminal/command.ts'
@@ -112,7 +113,7 @@ async function mutants(options: MutantsOptions, io: Io): Promise<ExitCode> {
     for (const { text } of unwritten) io.stdout.write(`${text.trimEnd()}\n\n`)
     const lines = mutantsText(result, fileOf, style)
     const seconds = ((io.now() - began) / 1_000).toFixed(1)
-    io.stdout.write(`${[...lines, `took ${seconds}s`].join('\n')}\n`)
+    io.stdout.write(`${[`Tested ${count(selected.length, 'mutant')} in ${seconds}s`, '', ...lines].join('\n')}\n`)
   }
   for (const { why } of unwritten) io.stderr.write(`fourtwelve: ${why}; the scenario is on standard output\n`)
   return areAllCaught(result) && isBaselineClean(result) && unwritten.length === 0 ? EXIT.pass : EXIT.fail

@@ -6,7 +6,7 @@ import { addLegacyFields, type HistoryRecord, type Micros, type RunRecord } from
 import { checkJsonLine, checkText, checkVerdict, LEGACY_CHECK_JSON, type CheckReport } from '@fourtwelve/report'
 import { explainMistakeIn } from '@fourtwelve/files'
 import { readHistory } from '@fourtwelve/files/history'
-import { shellQuote, textWidth, UserError, wrapText } from '@fourtwelve/text'
+import { formatVerdict, shellQuote, textWidth, UserError, wrapText } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { EXIT, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
@@ -102,8 +102,12 @@ function check(files: readonly string[], { json, verbose, report: page }: CheckO
   const [last] = pages
   if (last === undefined) pageFile?.discard()
   else writeReport(pageFile, () => last)
-  if (runs > 1 && json !== true) stdout.write(`\n${summarize(codes)}\n`)
-  return worstExitCode(codes)
+  const worst = worstExitCode(codes)
+  if (runs > 1 && json !== true) {
+    const status = worst === EXIT.pass ? 'pass' : worst === EXIT.inconclusive ? 'unknown' : 'fail'
+    stdout.write(`\n${formatVerdict(status, summarize(codes), textStyle(stdout, env)).join('\n')}\n`)
+  }
+  return worst
 }
 
 /** Reports each run of the file when it has been read. Returns the exit code of an error, or null. */

@@ -4,7 +4,16 @@
 
 import { SKIP_REASONS, type InvariantResult, type OutcomeCounts, type SkippedCases } from '@fourtwelve/checker'
 import { addLegacyFields, MICROS_PER_MS, type Micros, type RunRecord } from '@fourtwelve/protocol'
-import { count, exactJson, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import {
+  count,
+  exactJson,
+  formatHint,
+  formatVerdict,
+  textWidth,
+  wrapText,
+  type Status,
+  type TextStyle,
+} from '@fourtwelve/text'
 import { invariantJson, type InvariantJson } from './run-json.ts'
 import { invariantLines, LABEL_WIDTH, labelled } from './verdict-text.ts'
 import { LEGACY_CHECK_JSON } from './legacy-json.ts'
@@ -61,10 +70,14 @@ export function checkJsonLine(report: CheckReport): string {
   return exactJson(addLegacyFields(json, LEGACY_CHECK_JSON))
 }
 
-const REASONS: Readonly<Record<CheckVerdict, string>> = {
-  pass: 'all invariants held',
-  fail: 'an invariant was violated',
-  inconclusive: 'no invariant was exercised',
+const STATUSES: Readonly<Record<CheckVerdict, Status>> = { pass: 'pass', fail: 'fail', inconclusive: 'unknown' }
+
+function describeVerdict({ invariants }: CheckReport): string {
+  const exercised = invariants.filter(({ verdict }) => verdict !== 'not-exercised').length
+  const violated = invariants.filter(({ verdict }) => verdict === 'violated').length
+  if (exercised === 0) return 'no invariant was exercised'
+  if (violated === 0) return `all invariants held; the history exercised ${exercised} of ${invariants.length}`
+  return `${violated} of ${count(exercised, 'exercised invariant')} ${violated === 1 ? 'was' : 'were'} violated`
 }
 
 interface CheckTextOptions {
@@ -78,7 +91,6 @@ interface CheckTextOptions {
 export function checkText(report: CheckReport, style: TextStyle, { showsFile, isVerbose }: CheckTextOptions): string {
   const { file, run, records, ended, invariants, skipped, outcomes } = report
   const verdict = checkVerdict(report)
-  const paint = { pass: style.green, fail: style.red, inconclusive: style.yellow }[verdict]
   const summary = [
     `seed ${run.seed}`,
     run.runtime,
@@ -94,7 +106,8 @@ export function checkText(report: CheckReport, style: TextStyle, { showsFile, is
     ...namedLines('not-exercised', invariants, style),
     ...skippedLines(skipped, isVerbose, style),
     '',
-    `${style.bold(paint(verdict))}  ${REASONS[verdict]}`,
+    ...(skipped.length > 0 && !isVerbose ? [formatHint('--verbose says why those cases could not be judged', style), ''] : []),
+    ...formatVerdict(STATUSES[verdict], describeVerdict(report), style),
     '',
   ].join('\n')
 }
@@ -115,7 +128,7 @@ const sumCases = (rows: readonly SkippedCases[]): number => rows.reduce((sum, { 
 function skippedLines(skipped: readonly SkippedCases[], isVerbose: boolean, style: TextStyle): readonly string[] {
   if (skipped.length === 0) return isVerbose ? [labelled('skipped', 'no cases', style)] : []
   const total = `${count(sumCases(skipped), 'case')} could not be judged`
-  if (!isVerbose) return [labelled('skipped', `${total}; --verbose says why`, style)]
+  if (!isVerbose) return [labelled('skipped', total, style)]
   const indent = (text: string): readonly string[] =>
     wrapText(text, textWidth(style, LABEL_WIDTH)).map((line) => ' '.repeat(LABEL_WIDTH) + line)
   const reasons = [...new Set(skipped.map(({ reason }) => reason))]

@@ -133,7 +133,7 @@ async function checkKilledRun(context: TestContext, { active }: RealCluster, tok
   })
   expect(await cleanUp([...words, '--run', prefix], env)).toMatchObject({
     code: 1,
-    text: expect.stringContaining('Add --yes'),
+    text: expect.stringContaining('hint: add --yes'),
   })
   const removed = await cleanUp([...words, '--run', prefix, '--yes'], env)
   expect(removed.code, removed.text).toBe(0)
