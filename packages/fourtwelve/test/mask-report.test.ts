@@ -9,10 +9,20 @@ test('a report has the output only of a trial that failed, without the secrets o
     reason: '',
     positions: [],
     requests: [],
+    differences: [],
+    untested: null,
     output,
   }))
   const given = { secrets: [{ path: 'secret/data/app', fields: { dsn: 'from-vault' } }] }
   const env = { DB_PASSWORD: 'from-the-environment', REGION: 'eu-west-1', PWD: 'in /work' }
-  const masked = maskReport({ trials }, ['client'], {}, { given, variables: {}, env })
+  const masked = maskReport({ trials, warnings: [] }, ['client'], {}, { given, variables: {}, env })
   expect(masked.trials.map((trial) => trial.output)).toEqual(['', '', 'in /work: REDACTED, REDACTED, eu-west-1'])
+})
+
+test('a long value that a difference shows in part is hidden as a whole in the output', () => {
+  const differences = [{ text: `In kv/a, db is "x" instead of "${'Zq'.repeat(19)}Z…".`, ignore: null }]
+  const trial = { name: 'crash', result: 'fail', reason: '', untested: null, positions: [], requests: [], differences }
+  const report = { trials: [{ ...trial, output: `using ${'Zq'.repeat(25)} now` }], warnings: [] }
+  const masked = maskReport(report, ['client'], {}, { given: { secrets: [] }, variables: {}, env: {} })
+  expect(masked.trials[0].output).toBe('using REDACTED now')
 })

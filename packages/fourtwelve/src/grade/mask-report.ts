@@ -22,6 +22,14 @@ function maskValues(text: string): string {
   })
 }
 
+/** A difference cuts a long value, so the whole value is taken from the outputs, up to the end of its word. */
+function listWholeValues(shown: string, outputs: readonly string[]): readonly string[] {
+  if (!shown.endsWith('…')) return [shown]
+  const start = shown.slice(0, -1)
+  const rests = outputs.flatMap((output) => output.split(start).slice(1))
+  return [start, ...rests.map((rest) => start + (/^\S*/.exec(rest)?.[0] ?? ''))]
+}
+
 interface SecretSources {
   readonly given: ServeConfig['given']
   /** The variables that the setup has written to `$FOURTWELVE_ENV`. */
@@ -49,7 +57,10 @@ export function maskReport(
     secret,
   }))
   const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
-  const stored = shown.map((literal) => ({ secret: String(tryJson(literal) ?? literal) }))
+  const outputs = report.trials.map(({ output }) => output)
+  const stored = shown
+    .flatMap((literal) => listWholeValues(String(tryJson(literal) ?? literal), outputs))
+    .map((secret) => ({ secret }))
   const outputMask = createMask(command, [named, unnamed, stored])
   return {
     ...report,

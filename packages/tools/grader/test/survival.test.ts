@@ -50,11 +50,11 @@ function record(lines: string, exchanges: readonly Exchange[]): Recording {
   return recorder.finish('')
 }
 
-/** Returns the reasons of the failures, or else the differences. `RUN` in the baseline stands for a generated text. */
+/** Returns the reasons of the failures, or else the differences. `RUN` and `RANDOM` stand for generated texts. */
 async function judge(lines: string, trial: string, end: Partial<Ending> = {}): Promise<readonly string[]> {
   let runs = 0
   const runBaseline = (): Recording => {
-    const generated = lines.replaceAll('RUN', `run${++runs}`)
+    const generated = lines.replaceAll('RUN', `run${++runs}`).replaceAll('RANDOM', String(runs).repeat(8))
     return record(
       generated,
       recordBaseline(generated).map(({ usual }) => usual),
@@ -91,6 +91,11 @@ test.each([
   ['retries under a new name', 'PUT kv/RUN', 'PUT kv/x2 503, PUT kv/x3'],
   ['generates a value', 'PUT kv/a 200 {"a":"RUN"}', 'PUT kv/a 503, PUT kv/a 200 {"a":"x"}'],
   ['changes an ignored field', 'PUT kv/a 200 {"tries":1}', 'PUT kv/a 503, PUT kv/a 200 {"tries":2}'],
+  [
+    'stores one timestamp twice without faults, and two after a retry',
+    'PUT kv/a 200 {"at":"2026-RUN"}, PUT kv/b 200 {"at":"2026-RUN"}',
+    'PUT kv/a 200 {"at":"2026-run7"}, PUT kv/b 503, PUT kv/b 200 {"at":"2026-run8"}',
+  ],
   ['takes a lock for its retry', 'GET kv/a', 'GET kv/a 503, PUT kv/lock, GET kv/a, DELETE kv/lock'],
   ['undoes and repeats its job', 'PUT kv/b, GET kv/a', 'PUT kv/b, GET kv/a 503, DELETE kv/b, PUT kv/b, GET kv/a'],
 ])('a client that %s passes', async (_, baseline, trial) => {
@@ -106,6 +111,17 @@ test.each([
   ['PUT kv/RUN, GET kv/a', 'PUT kv/x2, GET kv/a 503, PUT kv/x3, GET kv/a', 'It left 2 paths like kv/*, but 1'],
   ['PUT kv/a 200 {"n":1}', 'PUT kv/a 503, PUT kv/a 200 {"n":2}', 'In kv/a, n is 2 instead of 1.'],
   ['PUT kv/a 200 {"a":"RUN"}', 'PUT kv/a 503, PUT kv/a 200 {"a":""}', 'but is never empty'],
+  [
+    'PUT role/a 200 {"policies":"app"}, PUT role/a 200 {"ttl":"1h"}',
+    'PUT role/a 503 {"policies":"app"}, PUT role/a 200 {"ttl":"1h"}',
+    'PUT role/a',
+  ],
+  ['PUT kv/a 200 {"version":1}', 'PUT kv/a 503, PUT kv/a 200 {"version":2}', 'version is 2 instead of 1'],
+  [
+    'PUT kv/a 200 {"pw":"RANDOM"}, PUT kv/b 200 {"pw":"RANDOM"}',
+    'PUT kv/a 200 {"pw":"abcdefgh"}, PUT kv/b 503, PUT kv/b 200 {"pw":"ijklmnop"}',
+    'In kv/b, pw differs from pw in kv/a',
+  ],
   ['GET kv/a', 'GET kv/a 503, GET kv/a 403', 'Its retry of GET kv/a got a 403.'],
 ])('a client that sends %s, but under a fault %s, fails', async (baseline, trial, reason) => {
   expect(await judge(baseline, trial)).toEqual([expect.stringContaining(reason)])

@@ -1,6 +1,7 @@
 /** Keeps the runs without faults, and compares the effects of a trial's run with theirs (docs/grade.md#effects). */
 
 import { compareAnswers } from './compare-answers.ts'
+import { compareCopies } from './compare-copies.ts'
 import { compareData } from './compare-data.ts'
 import { createGeneralizer, type Comparison, type Difference } from './difference.ts'
 import { comparePrinted, findSecrets } from './printed-secrets.ts'
@@ -66,7 +67,9 @@ export class Baselines {
     }
     const hasBodies = [...this.#runs, trial].every((run) => run.hasBodies)
     const answers = compareAnswers(comparison)
-    const values = hasBodies ? [...compareData(comparison), ...comparePrinted(comparison)] : []
+    const values = hasBodies
+      ? [compareData, compareCopies, comparePrinted].flatMap((compare) => compare(comparison))
+      : []
     return [...answers, ...values].slice(0, DIFFERENCES_MAX)
   }
 

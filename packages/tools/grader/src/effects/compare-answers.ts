@@ -1,5 +1,6 @@
 /** Checks that each read of the baselines got a fresh answer in a trial, and that no failed request was dropped. */
 
+import { isJsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { isAnswered, isFailure, isRenewal } from '../gateway/exchanges.ts'
 import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
@@ -11,6 +12,29 @@ const isFailed = ({ exchange }: Transfer): boolean => isFailure(exchange) || isR
 /** Some requests only read although their method is POST, such as `transit/decrypt`. */
 const isReading = ({ exchange, status }: Transfer): boolean =>
   exchange.kind === 'read' || (status === 200 && exchange.served.lastWritten === 0 && !exchange.createsToken)
+
+/** Lists the fields that a write sets. The options of KV version 2 set nothing, and its secret is replaced as a whole. */
+const listFields = ({ sent }: Transfer): readonly string[] =>
+  isJsonObject(sent) ? Object.keys(sent).filter((field) => field !== 'options') : []
+
+/**
+ * Finds the failed requests to one path that no later request makes up for. Vault merges the writes to a role or a
+ * configuration, so later writes must set each of the `constantFields` that the failed one would have set.
+ */
+function findDropped(
+  sent: readonly Transfer[],
+  isDone: (transfer: Transfer) => boolean,
+  constantFields: ReadonlySet<string>,
+): readonly Transfer[] {
+  const lastDone = sent.findLastIndex(isDone)
+  const lastSet = new Map(
+    sent.flatMap((transfer, at) => (isDone(transfer) ? listFields(transfer).map((field) => [field, at] as const) : [])),
+  )
+  const isLost = (field: string, at: number): boolean => constantFields.has(field) && (lastSet.get(field) ?? -1) < at
+  return sent.filter(
+    (transfer, at) => isFailed(transfer) && (at > lastDone || listFields(transfer).some((field) => isLost(field, at))),
+  )
+}
 
 export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnored }: Comparison): Difference[] {
   // A program may make up for a failed write with another method, such as a PUT after a PATCH.
@@ -33,7 +57,11 @@ export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnor
       (isExecuted(transfer) && !isReading(transfer)) ||
       (!isFailed(transfer) && !transfer.exchange.isAbandoned && (isExecuted(transfer) || statuses.has(transfer.status)))
     const sent = groups.get(place) ?? []
-    const dropped = sent.slice(sent.findLastIndex(isDone) + 1).filter(isFailed)
+    const fields = new Set(usual.flat().flatMap(listFields))
+    const constantFields = [...fields].filter((field) =>
+      usual.every((transfers) => transfers.some((transfer) => listFields(transfer).includes(field))),
+    )
+    const dropped = findDropped(sent, isDone, new Set(constantFields))
     const request = showName(`${sample.exchange.key.split(' ', 1)[0]} ${generalize(sample.path)}`)
     const describe = (text: string, ignore: string | null): Difference[] => {
       const unanswered = dropped.map(({ exchange }) => exchange)

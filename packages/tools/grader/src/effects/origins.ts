@@ -1,5 +1,6 @@
 /** Finds out whether a value that a program writes has come from Vault. */
 
+import type { JsonValue } from '@fourtwelve/protocol'
 import { isReceived, listLeaves, type Leaf, type Recording, type Scalar } from './recording.ts'
 
 /** A shorter text may be part of a generated value by chance. */
@@ -34,10 +35,18 @@ export function findOrigins(value: Scalar, run: Recording): readonly string[] {
   return listReceived(run).flatMap((leaf) => (isPart(leaf.value) ? leaf.keys.slice(-1) : []))
 }
 
-/** Whether the field holds a version or a TTL that Vault has returned. */
-export function isVaultsCounter(field: string, values: readonly Scalar[], run: Recording): boolean {
+/**
+ * Whether the field holds a version or a TTL that the program has copied from Vault. Vault must have returned the
+ * number before the program wrote it, because a counter of the program's own can equal the version of its write.
+ */
+export function isVaultsCounter(field: string, values: readonly Scalar[], { transfers }: Recording): boolean {
   if (!COUNTER.test(field)) return false
-  const counters = listReceived(run).filter(({ keys }) => COUNTER.test(keys.at(-1) ?? ''))
-  const numbers = new Set(counters.map(({ value }) => String(value)))
-  return values.every((value) => numbers.has(String(value)))
+  const hasCounter = (body: JsonValue, wanted: Scalar): boolean =>
+    listLeaves(body).some(({ keys, value }) => String(value) === String(wanted) && COUNTER.test(keys.at(-1) ?? ''))
+  return values.every((value) => {
+    const first = transfers.find(
+      (transfer) => hasCounter(transfer.sent, value) || (isReceived(transfer) && hasCounter(transfer.returned, value)),
+    )
+    return first !== undefined && !hasCounter(first.sent, value)
+  })
 }
