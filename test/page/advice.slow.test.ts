@@ -52,7 +52,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       .locator('.answer > code')
       .getByText(workload.join(' ').replace('hvac', 'scenario') || 'compare')
       .waitFor()
-    await page.locator('.advice summary').click()
+    await page.locator('.advice[open]').waitFor()
     const squeeze = (text: string) => text.replaceAll(/\s+/g, ' ')
     const parts = await page.locator('.advice :is(summary, .price, .warning, pre)').allInnerTexts()
     expect(parts.length).toBeGreaterThan(2)

@@ -85,7 +85,8 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
           <span class="title">{answer.title}</span>
           {isBest ? <Badge advice={advice} /> : null}
           <span class="subtitle">
-            {answer.mitigation}: {isFileAsWritten ? 'the file as it is written' : answer.subtitle}
+            {answer.mitigation}
+            <span class="means">: {isFileAsWritten ? 'the file as it is written' : answer.subtitle}</span>
           </span>
         </label>
       </th>

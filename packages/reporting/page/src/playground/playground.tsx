@@ -220,7 +220,13 @@ function gripOf({ flag: { x: from }, to, way: { source, edge } }: Zone): {
 /** Repeats the recommendation at the top. It keeps its line during a comparison, so that the picture does not move. */
 function Headline({ state }: { readonly state: Playground }): JSX.Element {
   const advice = state.advice.value
-  return <p class="headline">{typeof advice === 'string' ? '\u00a0' : advice.headline}</p>
+  if (typeof advice === 'string') return <p class="headline">{'\u00a0'}</p>
+  return (
+    <p class="headline">
+      {advice.headline}
+      {advice.action === '' ? null : <span class="action"> ({advice.action})</span>}
+    </p>
+  )
 }
 
 /** It has its own lines, because `compare` chooses among more mitigations than the table has. */
@@ -228,7 +234,7 @@ function Recommendation({ state }: { readonly state: Playground }): JSX.Element 
   const advice = state.advice.value
   if (typeof advice === 'string') return <p class="advice">{advice}</p>
   return (
-    <details class="advice">
+    <details class="advice" open>
       <summary class={advice.isSafe ? 'ok' : 'old'}>{advice.headline}</summary>
       <AdviceBody advice={advice} />
     </details>

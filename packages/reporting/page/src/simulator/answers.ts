@@ -26,7 +26,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'none',
     title: 'Do nothing',
-    subtitle: 'hvac, node-vault, vaultrs, most clients',
+    subtitle: 'hvac and most other clients',
     who: 'and clients do nothing about it',
     mitigation: 'none',
     text: 'Most client libraries pass a 412 on as an error. Above 2 s of lag, nearly every job that logs in fails, because a login no longer waits for its own standby.',
@@ -35,7 +35,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'active',
     title: 'Active node only',
-    subtitle: 'a health check of the load balancer',
+    subtitle: 'at the load balancer',
     who: 'and only the active node is asked',
     mitigation: 'active-only',
     text: 'The load balancer sends every request to the active node, which has every write.',
@@ -44,7 +44,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'retry',
     title: 'Retry on 412',
-    subtitle: 'default Go client: 2 retries',
+    subtitle: 'default Go client, 2 retries',
     who: 'and clients retry on 412',
     mitigation: 'go',
     text: 'A retry comes 1.0 to 1.5 s after the 412, a second one 2 to 3 s later. Together they outlast 3.0 s of lag.',
@@ -53,7 +53,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'index',
     title: 'Send X-Vault-Index',
-    subtitle: 'and retry: ReadYourWrites in Go',
+    subtitle: 'Go, with retries',
     who: 'and clients send X-Vault-Index',
     mitigation: 'read-your-writes',
     text: 'The client repeats the index of its last write. A standby that lacks that write answers 412 instead of a stale value.',
@@ -62,7 +62,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'token',
     title: 'Forward new tokens',
-    subtitle: 'a setting on the servers',
+    subtitle: 'on servers',
     who: 'and servers forward new tokens',
     mitigation: 'new-token-forwarding',
     text: 'A standby that does not know a token yet sends its request on to the active node. A secret just written can still be missing.',
@@ -71,7 +71,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'proxy',
     title: 'Vault Proxy',
-    subtitle: 'shared by all jobs, forwards',
+    subtitle: 'shared by all jobs',
     who: 'and jobs go through a Vault Proxy',
     mitigation: 'proxy-forward',
     text: 'The Proxy asks for the newest write of all its jobs. While they keep writing, nearly all goes to the active node.',
@@ -115,7 +115,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'active',
     title: 'Active node only',
-    subtitle: 'a health check of the load balancer',
+    subtitle: 'at the load balancer',
     who: 'and only the active node is asked',
     mitigation: 'active-only',
     text: 'The load balancer sends every request to the active node, which has every write.',
@@ -124,7 +124,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'disable',
     title: 'No reads on standbys',
-    subtitle: 'disable_standby_reads on the servers',
+    subtitle: 'on servers',
     who: 'and forward every request',
     mitigation: 'disable-standby-reads',
     text: 'A standby sends every request on to the active node. It works for every client.',
@@ -142,7 +142,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'shared',
     title: 'Shared Go client',
-    subtitle: 'strong consistency, one client for all jobs',
+    subtitle: 'one for all jobs',
     who: 'and all jobs share one Go client',
     mitigation: 'go-strong-shared',
     text: 'The client keeps the last index that it got, not the highest. A late response can then replace the index that a job needs. That is rare here, where all responses take the same time, but not on a real cluster.',
@@ -151,7 +151,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'forward',
     title: 'Index, and forward',
-    subtitle: 'forward-active-node: Go, hvac, curl',
+    subtitle: 'Go, hvac, curl',
     who: 'and clients ask them to forward',
     mitigation: 'index-forward',
     text: 'The client sends X-Vault-Index. A standby that lacks it forwards the request at once.',
@@ -160,7 +160,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'fail',
     title: 'Index, and retry',
-    subtitle: 'fail: Go, 2 retries',
+    subtitle: 'Go, 2 retries',
     who: 'and clients send X-Vault-Index and retry',
     mitigation: 'index-retry',
     text: 'A standby that lacks the index answers 429, and the client tries again after a second. Two retries outlast 2 s of lag.',
@@ -169,7 +169,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'await',
     title: 'Index, and wait',
-    subtitle: 'await-state, with the default of 25 ms',
+    subtitle: '25 ms, the default',
     who: 'and clients ask them to wait',
     mitigation: 'await-state',
     text: 'The default wait is shorter than the lag of a healthy standby. After it comes a 429, which only the Go client retries.',
@@ -178,7 +178,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'wait',
     title: 'Index, and wait longer',
-    subtitle: 'await-state for 1 s, then forward',
+    subtitle: '1 s',
     who: 'and wait up to 1 s for an index',
     mitigation: 'await-state+longer-wait',
     text: 'A standby delays the request until it has the index, and then answers it. After a second, it forwards instead.',
