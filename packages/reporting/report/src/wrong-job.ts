@@ -115,7 +115,8 @@ const describeResponse = ({ call, reply, harmed }: ShownAttempt): string =>
 /** In a narrow table, an error is below its row, and is not repeated for the next attempt. */
 function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNarrow: boolean, style: TextStyle): Row {
   const { call, reply, harmed } = attempt
-  const status = reply === null || reply.status === 0 ? 'no response' : String(reply.status)
+  const isLost = reply === null || reply.status === 0
+  const status = isLost ? 'no response' : String(reply.status)
   const detail = describeResponse(attempt)
   const isRepeated = before !== undefined && detail === describeResponse(before)
   const paint = harmed === null ? {} : { paint: style.red }
@@ -125,7 +126,7 @@ function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNa
       { text: `${(call.t / MICROS_PER_SECOND).toFixed(3)}s`, paint: style.dim },
       { text: call.node },
       { text: before === undefined ? `${call.method} ${call.path}` : `  attempt ${call.attempt}` },
-      { text: isNarrow ? status : `${status} ${detail}`.trimEnd(), ...paint },
+      { text: isNarrow || detail === '' ? status : `${status}${isLost ? ':' : ''} ${detail}`, ...paint },
     ],
     below: [isNarrow && !isRepeated ? detail : '', harmed?.failure ?? '']
       .filter((text) => text !== '')
