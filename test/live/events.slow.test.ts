@@ -1,29 +1,26 @@
-/** The real `vault events subscribe` and the real Vault Proxy get event notifications from a live cluster. */
+/** The real `vault events subscribe` and the real Vault Proxy get event notifications from `fourtwelve serve`. */
 
-import { spawn } from 'node:child_process'
+import type { HistoryRecord } from '@fourtwelve/protocol'
+import { execFile, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { startCluster } from 'fourtwelve'
+import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { lacks } from '../skip.ts'
+import { serve, TOKEN_HEADER as headers } from './serve-events.ts'
 
 const VAULT2 = process.env['VAULT2'] ?? 'vault2'
 const PATIENT = { timeout: 30_000, interval: 50 }
 const SECRET = '/v1/secret/data/app'
 
-async function start(options: Parameters<typeof startCluster>[0]) {
-  const cluster = await startCluster({ standbys: 1, lag: '0ms', config: { version: '1.20.0+ent' }, ...options })
+async function start(...flags: readonly string[]) {
+  const cluster = await serve('--standbys=1', '--set=version=1.20.0+ent', ...flags)
   const home = mkdtempSync(join(tmpdir(), 'fourtwelve-events-'))
-  onTestFinished(async () => {
-    await cluster.stop()
-    rmSync(home, { recursive: true, force: true })
-  })
-  const headers = { 'X-Vault-Token': cluster.token }
-  const write = (color: string) =>
-    fetch(cluster.address('n0') + SECRET, { method: 'POST', headers, body: JSON.stringify({ data: { color } }) })
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }))
+  const write = (color: string) => cluster.send('POST', 'secret/data/app', { data: { color } })
   const run = (program: string, words: readonly string[], env: Record<string, string> = {}): (() => string) => {
     const child = spawn(program, words, { env: { PATH: process.env['PATH'], HOME: home, ...env } })
     let output = ''
@@ -31,14 +28,28 @@ async function start(options: Parameters<typeof startCluster>[0]) {
     onTestFinished(() => void child.kill('SIGKILL'))
     return () => output
   }
-  return { cluster, home, headers, write, run }
+  return { cluster, home, write, run }
+}
+
+/** Returns the status and the consistency headers of each read of the secret in a history. */
+function listReads(history: string): readonly string[] {
+  const records = history
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as HistoryRecord)
+  const statuses = new Map(records.flatMap((record) => (record.kind === 'reply' ? [[record.id, record.status]] : [])))
+  return records.flatMap((call) => {
+    if (call.kind !== 'call' || call.method !== 'GET' || `/v1/${call.path}` !== SECRET) return []
+    const forward = call.forward === 'forward' ? ' X-Vault-Forward' : ''
+    return [`${statuses.get(call.id)}${forward}${call.index.length > 0 ? ' X-Vault-Index' : ''}`]
+  })
 }
 
 describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event notifications', () => {
   test('`vault events subscribe` prints a write on the active node, a standby and the load balancer', async () => {
-    const { cluster, write, run } = await start({ balancer: 'worst-case' })
+    const { cluster, write, run } = await start('--balancer=worst-case')
     const outputs = [cluster.address('n0'), cluster.address('n1'), cluster.url].map((address) =>
-      run('vault', ['events', 'subscribe', 'kv*'], { VAULT_ADDR: address, VAULT_TOKEN: cluster.token }),
+      run('vault', ['events', 'subscribe', 'kv*'], { VAULT_ADDR: address, VAULT_TOKEN: 'root' }),
     )
     // The command does not report that it has subscribed, so the write is repeated.
     const printed = expect.stringMatching(/"data_path":"secret\/data\/app".*"vault_index":.*"kv-v2\/data-write"/)
@@ -47,19 +58,41 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       .toEqual([printed, printed, printed])
   })
 
+  test.each(['--tls', '--one-port', '--tls --one-port'])(
+    '`vault events subscribe` prints a write with %s',
+    async (flags) => {
+      const { cluster, run } = await start('--balancer=worst-case', ...flags.split(' '))
+      const env = (address: string) => ({ VAULT_ADDR: address, VAULT_TOKEN: 'root', VAULT_CACERT: cluster.caFile })
+      const outputs = [cluster.address('n1'), cluster.url].map((address) =>
+        run('vault', ['events', 'subscribe', 'kv*'], env(address)),
+      )
+      const writeAndListen = async (): Promise<string[]> => {
+        await promisify(execFile)('vault', ['kv', 'put', 'secret/app', 'a=b'], {
+          env: { ...process.env, ...env(cluster.url) },
+        })
+        return outputs.map((output) => output())
+      }
+      const printed = expect.stringContaining('"kv-v2/data-write"')
+      await expect.poll(writeAndListen, PATIENT).toEqual([printed, printed])
+    },
+  )
+
   test.each([
-    { proxy: '1.19.0', forwarding: false, cached: 'old' },
-    { proxy: '1.19.0', forwarding: true, cached: 'new' },
-    { proxy: '2.0.1', forwarding: false, cached: 'new' },
-    { proxy: '2.0.1', forwarding: true, cached: 'new' },
-  ])('Proxy $proxy with forwarding $forwarding caches the $cached secret', async ({ proxy, forwarding, cached }) => {
-    const { cluster, home, headers, write, run } = await start({
-      replication: { allow_forwarding_via_header: forwarding, best_effort_wal_wait_duration: '10ms' },
-    })
+    { proxy: '1.19.0', forwarding: false, reads: ['400 X-Vault-Forward', '200'], cached: 'old' },
+    { proxy: '1.19.0', forwarding: true, reads: ['200 X-Vault-Forward'], cached: 'new' },
+    { proxy: '2.0.1', forwarding: false, reads: ['412 X-Vault-Index', '200 X-Vault-Index'], cached: 'new' },
+    { proxy: '2.0.1', forwarding: true, reads: ['412 X-Vault-Index', '200 X-Vault-Index'], cached: 'new' },
+  ])('Proxy $proxy with forwarding $forwarding caches the $cached secret', async (row) => {
+    const { proxy, forwarding, reads, cached } = row
+    const { cluster, home, write, run } = await start(
+      `--set=replication.allow_forwarding_via_header=${forwarding}`,
+      '--set=replication.best_effort_wal_wait_duration=10ms',
+    )
+    const readStandby = () => fetch(cluster.address('n1') + SECRET, { headers }).then((reply) => reply.text())
     await write('old')
-    await cluster.waitUntilApplied('all')
+    await expect.poll(readStandby, PATIENT).toContain('"old"')
     const socketPath = join(home, 'socket')
-    writeFileSync(join(home, 'token'), cluster.token)
+    writeFileSync(join(home, 'token'), 'root')
     writeFileSync(
       join(home, 'proxy.hcl'),
       `vault { address = "${cluster.address('n1')}" }
@@ -88,11 +121,13 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
     await expect.poll(read, PATIENT).toContain('"old"')
 
     // The standby stays behind until it has answered the Proxy's read with a 412, or until that read is over.
-    await cluster.hold('n1', { rejections: 1 })
+    const earlier = listReads(await cluster.control('history')).length
+    await cluster.control('hold', { link: 'n1', rejections: 1 })
     await write('new')
     await expect.poll(() => sendMarker('after'), PATIENT).toBe(true)
-    await cluster.release('n1')
-    await cluster.waitUntilApplied('all')
+    await expect.poll(async () => listReads(await cluster.control('history')).slice(earlier), PATIENT).toEqual(reads)
+    await cluster.control('release', { link: 'n1' })
+    await expect.poll(readStandby, PATIENT).toContain('"new"')
     expect(await read()).toContain(`"${cached}"`)
   })
 })

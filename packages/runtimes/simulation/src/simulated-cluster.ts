@@ -158,6 +158,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       serviceTime: options.serviceTime,
       flushTime: delayOf(`flush ${id}`, options.flush),
       recorder,
+      notify: options.notify,
       send: (to, message) => links.send(id, to, message),
       reply(request, value) {
         requests.end(request, { kind: 'reply', value })

@@ -30,7 +30,7 @@ import { createGateTimer, type GateTimer } from './gate-timer.ts'
 import type { Kernel } from './kernel.ts'
 import type { SimulationRecorder } from './recorder.ts'
 import { createServiceQueue, serviceTimeOf } from './service-queue.ts'
-import type { ServiceTimes } from './simulation-options.ts'
+import type { ServiceTimes, SimulationOptions } from './simulation-options.ts'
 
 /** Simulated time 0 on the clocks of the nodes: 2026-01-01T00:00:00Z. */
 export const RUN_START: Micros = micros(1_767_225_600_000_000)
@@ -69,6 +69,7 @@ export interface NodeDeps {
   readonly recorder: SimulationRecorder
   readonly send: (to: NodeId, message: PeerMessage) => void
   readonly reply: (id: RequestId, reply: ServedReply) => void
+  readonly notify?: SimulationOptions['notify']
   readonly rejectRequest: (id: RequestId) => void
   /** For a forwarded request or RPC of a standby. */
   readonly rejectCall: (from: NodeId, call: number) => void
@@ -161,8 +162,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
         // A simulation writes no files.
         return
       case 'notify':
-        // A simulated client has no WebSocket.
-        return
+        return deps.notify?.(effect)
       case 'wake':
         return wake(effect.at)
       case 'continue':

@@ -2,6 +2,7 @@
 
 import type { Distribution, LagPlan, Topology } from '@fourtwelve/runtime-contract'
 import type { CryptoPort, HistoryRecord, Micros, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
+import type { Effect } from '@fourtwelve/vault-node'
 import type { RandomStream } from './random-streams.ts'
 
 export interface SimulationOptions {
@@ -27,6 +28,8 @@ export interface SimulationOptions {
   /** Creates the cryptography of the cluster. */
   readonly crypto: (random: RandomStream) => CryptoPort
   readonly observe: (record: HistoryRecord) => void
+  /** Receives what a node sends to its subscribers of event notifications, at the moment when the node sends it. */
+  readonly notify?: ((effect: Extract<Effect, { readonly kind: 'notify' }>) => void) | undefined
 }
 
 export interface ServiceTimes {

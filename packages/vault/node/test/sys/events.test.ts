@@ -1,7 +1,5 @@
-import type { JsonObject } from '@fourtwelve/protocol'
-import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { dataIn, errorsIn, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
+import { errorsIn, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
 
 const WEBSOCKET = { isWebSocket: true, query: { json: 'true' } } as const
 const PATH = 'sys/events/subscribe/kv*'
@@ -36,29 +34,13 @@ test('the Community edition has no such path, and a filter is not simulated', ()
   expect(errorsIn(filtered)).toContain('not simulated: sys/events with a filter')
 })
 
-test('an event follows the commit of its write, and a read with its index never misses the write', () => {
-  const actions = fc.array(fc.constantFrom('write', 'write', 'settle', 'step-down'), { maxLength: 12 })
-  fc.assert(
-    fc.property(actions, (plan) => {
-      const group = new NodeGroup({ standbys: 2, config: withConfig({}, {}, { version: '1.20.0+ent' }) })
-      for (const node of [0, 1, 2]) expect(group.ask(node, 'GET', PATH, WEBSOCKET).reply.status).toBe(101)
-      for (const action of ['write', 'settle', ...plan, 'settle']) {
-        const active = group.activeOrdinal ?? 0
-        if (action === 'write') group.begin(active, group.request('POST', 'secret/data/a', { json: { data: {} } }))
-        else if (action === 'settle') group.settle()
-        else group.happen(active, { kind: 'step-down' })
-        for (const { vault_index = '' } of listMetadata(group))
-          expect(Number(atob(vault_index).split(':')[2])).toBeLessThanOrEqual(group.committedThrough)
-      }
-      expect(listMetadata(group).length).toBeGreaterThanOrEqual(3)
-      for (const { vault_index = '', current_version } of listMetadata(group))
-        for (const node of [0, 1, 2]) {
-          const read = group.ask(node, 'GET', 'secret/data/a', { index: [vault_index] })
-          if (read.reply.status === 412) continue
-          const { version } = dataIn(read)['metadata'] as JsonObject
-          expect(version).toBeGreaterThanOrEqual(Number(current_version))
-        }
-    }),
-    { numRuns: 25 },
-  )
+test('a node limits its subscribers, and the namespaces of each', () => {
+  const group = new NodeGroup()
+  const subscribe = (patterns: number): number => {
+    const namespaces = Array.from({ length: patterns }, (_, at) => `team${at}`)
+    return group.ask(0, 'GET', PATH, { ...WEBSOCKET, query: { json: 'true', namespaces } }).reply.status
+  }
+  expect([subscribe(101), subscribe(100)]).toEqual([400, 101])
+  expect(new Set(Array.from({ length: 999 }, () => subscribe(0)))).toEqual(new Set([101]))
+  expect(subscribe(0)).toBe(503)
 })
