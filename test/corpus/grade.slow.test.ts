@@ -6,13 +6,18 @@ import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
 import { gradeClient, hasFlag, type Grade } from './grade-client.ts'
 import { IS_UPDATE, isTrial, readResults, storeResult, type CorpusClient } from './results.ts'
 
-// A grade mostly waits for its client's retries.
-vi.setConfig({ maxConcurrency: 12, testTimeout: 1_200_000 })
+// A grade mostly waits for its client's retries, but under load it can miss a client that hammers.
+vi.setConfig({ maxConcurrency: 4, testTimeout: 1_200_000 })
 
 const MODES = hasFlag('--strict') ? (['grade', 'strict'] as const) : (['grade'] as const)
 type Mode = (typeof MODES)[number]
 
 const listFlags = (mode: Mode): readonly string[] => (mode === 'strict' ? ['--strict'] : [])
+
+const UNTIMED_TRIALS = ['new-token', 'step-down', 'crash', 'lost-response', 'redirect']
+/** These bugs show only if the client's waits, or the trial's, have the right length. */
+const TIMED_BUGS = ['spins-on-5xx', 'full-jitter', 'quick-failover-only', 'never-resets-retries', 'restarts-after-412']
+const isUntimed = ({ name, output }: CorpusClient): boolean => output !== 'daemon' && !TIMED_BUGS.includes(name)
 
 /** Runs all trials, unless a trial that has failed this client before fails it again. */
 async function measure(mode: Mode, client: CorpusClient): Promise<Grade> {
@@ -30,19 +35,23 @@ describe.concurrent.each(MODES)('%s', (mode) => {
   if (IS_UPDATE) {
     test.each(CLIENTS)('measures $name', async (client) => {
       const { result, reasons } = await measure(mode, client)
-      expect(result, reasons).not.toBe('baseline')
+      // Every client passes without faults, so only an overloaded machine gives an inconclusive result.
+      expect(result, reasons).not.toBeOneOf(['baseline', 'inconclusive'])
       storeResult(mode, client.name, result)
     })
     return
   }
 
+  // Load changes a client's waits, so CI samples only the bugs that a single error reveals.
   const found = BUGS.filter(({ name }) => isTrial(stored[name]))
-  test.each(sampleRows(20, found))('finds $name', async (bug) => {
+  const untimed = found.filter((bug) => UNTIMED_TRIALS.includes(stored[bug.name] ?? '') && isUntimed(bug))
+  const timed = found.filter((bug) => !untimed.includes(bug))
+  test.each([...sampleRows(30, untimed), ...leaveRowsToLong(timed)])('finds $name', async (bug) => {
     expect((await measure(mode, bug)).result).toSatisfy(isTrial)
   })
 
   // A correct client needs all trials, which take about a minute.
-  test.each(leaveRowsToLong(CORRECT.filter(({ name }) => stored[name] === 'pass')))('passes $name', async (client) => {
+  test.each(leaveRowsToLong(CORRECT))('passes $name', async (client) => {
     expect(await gradeClient(client, listFlags(mode))).toEqual({ result: 'pass', reasons: '' })
   })
 })

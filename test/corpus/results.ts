@@ -5,7 +5,7 @@ import { CLIENTS } from './clients/index.js'
 
 export type CorpusClient = (typeof CLIENTS)[number]
 
-/** `grade` and `strict` store "pass", "inconclusive" or a trial that failed. */
+/** `grade` and `strict` store "pass" or a trial that failed. */
 interface Results {
   readonly grade: string
   readonly strict: string

@@ -25,13 +25,12 @@ if (IS_UPDATE) {
 } else {
   const stored = readResults('simulate')
   const found = BUGS.filter(({ name }) => stored[name] === 'fail')
-  const passed = CORRECT.filter(({ name }) => stored[name] === 'pass')
 
   test.each(sampleRows(10, found))('finds $name', async (bug) => {
     expect(await findsBug(bug)).toBe(true)
   })
 
-  test.each(sampleRows(16, passed))('passes $name', async (client) => {
+  test.each(sampleRows(16, CORRECT))('passes $name', async (client) => {
     expect(await findFalseFailure(client, SEEDS_IF_CORRECT)).toBeNull()
   })
 }
