@@ -1,6 +1,8 @@
 /** `compare`, with few mitigations and jobs. */
 
 import type { ComparisonJson } from '@fourtwelve/report'
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { command, type Ended } from './memory-io.ts'
 
@@ -10,6 +12,9 @@ const json = ({ code, out, err }: Ended): ComparisonJson => {
   expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/^comparing .+\n$/) })
   return JSON.parse(out) as ComparisonJson
 }
+
+const CODE = /(?<=\(tested\s[^)]*\):\n)(?:(?!For \S+, in ).+\n)+/g
+const countLinesBesidesCode = (out: string): number => out.replaceAll(CODE, '').trimEnd().split('\n').length
 
 const WORKLOAD = `
 topology: { standbys: 1 }
@@ -75,8 +80,16 @@ describe('compare', () => {
     '--client hvac,go --can-change jobs',
   ])('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
     const { out } = await compare(...flags.split(' '), '--runs', '1', '--set', 'duration=2s')
-    const code = /(?<=\(tested\s[^)]*\):\n)(?:(?!For \S+, in ).+\n)+/g
-    expect(out.replaceAll(code, '').trimEnd().split('\n').length, out).toBeLessThanOrEqual(30)
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
+    expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
+  })
+
+  it('fits an imported audit log into 30 lines besides the code', async () => {
+    const log = gunzipSync(readFileSync(new URL('../../../test/releases/de84f95/audit.log.gz', import.meta.url)))
+    const imported = await command(['import', 'audit.log'], { files: { 'audit.log': String(log) } })
+    const argv = 'compare mine.yaml --jobs 1 --lag 1.5s --runs 1 --set duration=2s'.split(' ')
+    const { out } = await command(argv, { files: { 'mine.yaml': imported.out }, env: { COLUMNS: '80' } })
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
   })
 

@@ -60,7 +60,10 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
         isVerbose ? wrap(JOB_TERMS + assumed) : [],
       ],
       warnings: [...listNotes(sweep), ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`])],
-      hints: isVerbose ? [] : ['--verbose adds the share of failed jobs at each point, and the assumptions'],
+      hints: [
+        ...(isVerbose ? [] : ['--verbose adds the share of failed jobs at each point, and the assumptions']),
+        'the command compare recommends a mitigation, and prints how to apply it',
+      ],
       verdict: wrap(verdict).map(style.bold),
     },
     style,

@@ -229,12 +229,15 @@ function Headline({ state }: { readonly state: Playground }): JSX.Element {
   )
 }
 
-/** It has its own lines, because `compare` chooses among more mitigations than the table has. */
+/**
+ * The recommendation has its own configuration, because `compare` chooses among more mitigations than the table has.
+ * It folds when the reader chooses a mitigation, so that the details of that one come into view.
+ */
 function Recommendation({ state }: { readonly state: Playground }): JSX.Element {
   const advice = state.advice.value
   if (typeof advice === 'string') return <p class="advice">{advice}</p>
   return (
-    <details class="advice" open>
+    <details class="advice" open={state.answer.value === 'none'}>
       <summary class={advice.isSafe ? 'ok' : 'old'}>{advice.headline}</summary>
       <AdviceBody advice={advice} />
     </details>

@@ -1,0 +1,16 @@
+/** The sentences in the JSON of `compare` are those of the releases, although people get newer words. */
+
+import { comparisonJson } from '@fourtwelve/report'
+import { expect, test } from 'vitest'
+import { compare } from '../../comparison/test/play.ts'
+
+test('the recommendation keeps its released sentences', async () => {
+  const { workload: scenario, ...comparison } = await compare('job', { only: 'active-only', duration: '1s' })
+  const setup = { scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' } as const
+  const text = comparisonJson({ ...comparison, ...setup }).recommendation?.text
+  expect(text).toMatch(/fails or reads an old value.*\(try --flow hand-over\).*reads that standbys now serve to other/)
+  expect(text).toContain('Standbys then fail the health check, so do not use that check to decide which machines')
+  expect(text).toMatch(
+    / s\. No safe choice here keeps reads on the standbys\. If this lag is a guess, .*CPU and network\.$/,
+  )
+})
