@@ -1,6 +1,6 @@
 /** `fourtwelve explain [TEXT|FILE|-]...` */
 
-import { conclude, explain, Explainer, formatExplanation, isEmpty } from '@fourtwelve/explain'
+import { conclude, explain, Explainer, formatExplanation, isEmpty, listMessages } from '@fourtwelve/explain'
 import { explainMistake } from '@fourtwelve/files'
 import { exactJson, formatScreen, PLAIN, textWidth, wrapLines } from '@fourtwelve/text'
 import type { Command } from 'commander'
@@ -66,7 +66,10 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
       const findings = wrapLines(text || describeNothing(streamed), textWidth(io.stdout))
         .split('\n')
         .map((line) => (text !== '' && /^\S/.test(line) ? style.bold(line) : line))
-      const screen = formatScreen({ subject: [], results: [findings], ...conclude(shown) }, style)
+      const screen = formatScreen(
+        { subject: [], results: [findings, listMessages(shown, style)], ...conclude(shown) },
+        style,
+      )
       io.stdout.write(json === true ? `${exactJson(explanation)}\n` : screen)
       finish(isEmpty(explanation) ? EXIT.inconclusive : EXIT.pass)
     })

@@ -32,14 +32,16 @@ type Row = readonly [label: string, text: string]
 const ITEMS_SHOWN_MAX = 3
 
 export function describeImport(imported: Imported, { output, isVerbose }: ImportView, style: TextStyle): string {
-  const { files, dialect, lagCount, clients, log } = imported
+  const { files, dialect, lagCount, clients, log, config } = imported
+  const ignored = config !== null && config.ignored.length > 0 ? 'the ignored settings' : null
+  const details = log === null ? ignored : 'the clients and all details'
   const names = files.length > ITEMS_SHOWN_MAX ? count(files.length, 'file') : joinWords(files.map(({ name }) => name))
   const subject = `Imported ${names} for ${DIALECTS[dialect].product} (dialect: ${dialect})`
   const hints = [
     output === null
       ? 'add --output mine.yaml, and find a fix: npx fourtwelve compare mine.yaml'
       : `find a fix: npx fourtwelve compare ${shellQuote(output)}`,
-    ...(isVerbose ? [] : [`--verbose adds ${log === null ? 'the ignored settings' : 'the clients and all details'}`]),
+    ...(isVerbose || details === null ? [] : [`--verbose adds ${details}`]),
   ]
   const jobs = log === null ? 'example jobs' : `${count(clients.length, 'client')} for ${count(log.jobs, 'job')}`
   const wrap = (text: string): Section => wrapText(text, textWidth(style))

@@ -106,7 +106,9 @@ export function checkText(report: CheckReport, style: TextStyle, { showsFile, is
     ...namedLines('not-exercised', invariants, style),
     ...skippedLines(skipped, isVerbose, style),
     '',
-    ...(skipped.length > 0 && !isVerbose ? [formatHint('--verbose says why those cases could not be judged', style), ''] : []),
+    ...(skipped.length > 0 && !isVerbose
+      ? [formatHint('--verbose says why those cases could not be judged', style), '']
+      : []),
     ...formatVerdict(STATUSES[verdict], describeVerdict(report), style),
     '',
   ].join('\n')

@@ -1,7 +1,43 @@
 /** The end of an explanation: what to do next, and whether lag is the cause. */
 
-import { countOutOf, type Screen } from '@fourtwelve/text'
+import {
+  countOutOf,
+  formatLabeled,
+  textWidth,
+  truncate,
+  type Screen,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
 import type { Explanation } from './explain.ts'
+import type { LagRole } from './known-error.ts'
+import { formatTimes } from './paragraph.ts'
+
+/** The list of messages is this short, so that it fits on the last screen with the hints and the verdict. */
+const LISTED_MAX = 10
+const LABELS: Readonly<Record<LagRole, string>> = { yes: 'lag', possibly: 'maybe lag', no: 'not lag' }
+/** Leaves room for the label and its indentation. */
+const LABEL_WIDTH = 13
+
+/** Lists several errors again, those of lag first, because their paragraphs have scrolled away by the verdict. */
+export function listMessages({ errors }: Explanation, style: TextStyle): Section {
+  if (errors.length < 2) return []
+  const rows = (['yes', 'possibly', 'no'] as const).flatMap((role) =>
+    errors
+      .filter(({ lag }) => lag === role)
+      .map(({ quotes: [quote], status, status_only, count }) => {
+        const times = formatTimes(count)
+        const name = status_only || quote === undefined ? `status ${status}` : quote
+        return [LABELS[role], truncate(name, textWidth(style, LABEL_WIDTH + times.length)) + times] as const
+      }),
+  )
+  const more = rows.length - LISTED_MAX
+  return [
+    style.bold('Summary'),
+    ...formatLabeled(rows.slice(0, LISTED_MAX), style),
+    ...(more > 0 ? [`  and ${more} more above`] : []),
+  ]
+}
 
 export const conclude = (explanation: Explanation): Pick<Screen, 'hints' | 'verdict'> => ({
   hints: listHints(explanation),

@@ -100,11 +100,13 @@ const RETRY_WORDS: Readonly<Record<Exclude<RetryAdvice, 'none'>, string>> = {
 const describeFinding = (
   { meaning, lag, lag_reason, retry, retry_reason, scenario }: Finding,
   causes: readonly string[] = [],
+  fixes: readonly string[] = [],
 ): Paragraph => [
   `  ${meaning}`,
   ...causes.map((cause) => `  - ${cause}`),
   `  Lag?    ${LAG_WORDS[lag]} ${lag_reason}`,
   ...(retry === 'none' ? [] : [`  Retry?  ${RETRY_WORDS[retry]} ${retry_reason}`]),
+  ...fixes,
   ...(scenario === null ? [] : [`  $ npx fourtwelve run ${scenario}`]),
 ]
 
@@ -125,8 +127,7 @@ function describeError(error: ExplainedError): Paragraph {
     ...(retry === 'none' && isResponse ? [ONLY_LOGGED] : []),
     ...(from_vault ? [] : ['  Nothing in the text shows that this is about Vault. The rest holds only if it is.']),
     ...(status_only && name !== PROXY_UNAVAILABLE.name ? [STATUS_ONLY] : []),
-    ...describeFinding(error, causes),
-    ...(name === 'index-not-present' ? [FIX_412] : []),
+    ...describeFinding(error, causes, name === 'index-not-present' ? [FIX_412] : []),
     `  Manual: ${page}`,
   ]
 }

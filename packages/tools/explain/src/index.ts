@@ -1,6 +1,6 @@
 /** What an error, a token, an index header or the status of a node means. Pure. */
 
-export { conclude } from './conclude.ts'
+export { conclude, listMessages } from './conclude.ts'
 export { findAndDecodeIndex, findAndDecodeToken } from './decode-in-text.ts'
 export { decodeIndex } from './decode-index.ts'
 export { decodeToken } from './decode-token.ts'

@@ -1,7 +1,8 @@
 /** The errors of Vault Proxy about its event stream, and the last lines of an explanation. */
 
+import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
-import { conclude, explain } from '../dist/index.js'
+import { conclude, explain, listMessages } from '../dist/index.js'
 
 /** Vault Proxy 1.19.0 logged this line. */
 const LOGGED =
@@ -11,6 +12,16 @@ test('a Proxy without its event stream can return stale secrets, which is no lag
   const explanation = explain(LOGGED)
   expect(explanation.errors[0]).toMatchObject({ name: 'event-stream-failed', lag: 'no', from_vault: true })
   expect(explanation.errors[0]?.meaning).toContain('stale secrets')
+})
+
+test('several errors are listed again, with those of lag first', () => {
+  const behind = 'Vault: required index state not present\n'
+  expect(listMessages(explain(behind), PLAIN)).toEqual([])
+  expect(listMessages(explain(`Vault is sealed\n${behind}${behind}`), PLAIN)).toEqual([
+    'Summary',
+    '  lag      required index state not present (2 times)',
+    '  not lag  Vault is sealed',
+  ])
 })
 
 test('a 412 ends with the next commands and the cause', () => {

@@ -366,7 +366,9 @@ test('import ends with the lag errors, and keeps them in its JSON and the scenar
     log: { lag_errors: 10, lag_error_kinds: [{ client: 'reader', error: 'invalid request', certain: true }] },
     scenario: expect.stringContaining('- { client: reader, request: GET totp/code/*, errors: 10, requests: 30'),
   })
-  expect(await run('merged', '-o', 'mine.yaml')).toMatch(/pass\s+each\s+node's\s+log[^]*\nLag has likely caused 10 errors/)
+  expect(await run('merged', '-o', 'mine.yaml')).toMatch(
+    /pass\s+each\s+node's\s+log[^]*\nLag has likely caused 10 errors/,
+  )
   expect(JSON.parse(await run('merged', '--json'))).toMatchObject({
     log: { lag_errors: null, likely_lag_errors: 10 },
     scenario: expect.stringContaining('certain: false'),

@@ -83,7 +83,7 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   if (savedAs !== null)
     steps.push({
       purpose: 'Or make a scenario of it, with your audit log and configuration',
-      label: 'or use your own jobs',
+      label: 'or simulate your own jobs',
       command: join('npx', 'fourtwelve', 'import', 'audit.log', `${product}.hcl`, savedAs, '--output', 'mine.yaml'),
     })
   return steps
