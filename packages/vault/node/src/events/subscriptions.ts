@@ -45,9 +45,15 @@ export function confirmSubscription(turn: Turn, id: RequestId): void {
   if (subscription !== undefined) respondWith(turn, subscription.request, { kind: 'plain', status: 101, body: null })
 }
 
-/** A peer that has just connected may have restarted, and so may have forgotten that this node has subscribers. */
+/**
+ * Sends `want-events` to a peer again. The peer may have restarted, and a link that breaks loses messages, even after
+ * this end of it has reconnected.
+ */
 export function repeatWantEvents(turn: Turn, peer: NodeId): void {
-  if (turn.node.events.subscriptions.size > 0) sendToPeer(turn, peer, { kind: 'want-events', id: NO_REQUEST })
+  const { subscriptions, unconfirmed } = turn.node.events
+  if (subscriptions.size === 0) return
+  sendToPeer(turn, peer, { kind: 'want-events', id: NO_REQUEST })
+  for (const [id, awaited] of unconfirmed) if (awaited === peer) sendToPeer(turn, peer, { kind: 'want-events', id })
 }
 
 export function sendToPeer({ node, effects }: Turn, to: NodeId, message: EventMessage): void {
@@ -80,6 +86,7 @@ export function checkSubscriptionsIfDue(turn: Turn): void {
   for (const [id, awaited] of events.unconfirmed)
     if (awaited !== node.active || !isConnected(node, awaited)) confirmSubscription(turn, id)
   for (const subscription of events.subscriptions.values()) checkSubscription(turn, subscription)
+  for (const peer of node.raft.peers.keys()) repeatWantEvents(turn, peer)
 }
 
 /** Returns the ACL of the subscription's token. If the subscription may not continue, ends it and returns null. */
