@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { groupBy } from './effects/difference.ts'
 import type { Exchange } from './gateway/exchanges.ts'
+import type { Ending } from './trials/trial.ts'
 import { runCheck, type Until } from './until-command.ts'
 
 const INTERVAL_MS = 100
@@ -11,6 +12,8 @@ const INTERVAL_MS = 100
 export class AlwaysWatch {
   hasSucceeded = false
   isBroken = false
+  /** The command of `--until` has removed a result that this command had no chance to see. */
+  #mayHaveMissedResult = false
   #isArmed = false
   #isOver = false
   #queue: Promise<unknown> = Promise.resolve()
@@ -44,8 +47,16 @@ export class AlwaysWatch {
     return this.#enqueue(async () => {
       const isMet = await checkUntil()
       if (isMet) this.#isArmed = false
+      if (isMet && !this.hasSucceeded) this.#mayHaveMissedResult = !(await checkUntil())
       return isMet
     })
+  }
+
+  /** `usual` is the state at the end of the baseline. */
+  conclude(usual: Ending['always']): Ending['always'] {
+    if (this.isBroken) return 'broken'
+    if (this.hasSucceeded) return 'held'
+    return usual === 'held' && !this.#mayHaveMissedResult ? 'missed' : 'unmet'
   }
 
   #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {

@@ -29,6 +29,7 @@ export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played
       verdict.reason === NO_STANDBY || verdict.reason.startsWith(TOO_FEW_STANDBYS) || (run?.breakdown ?? null) !== null
     return isPrevented ? partly(verdict.reason) : { coverage: 'not-applicable', untested: null }
   }
+  if (run?.recording.hasBodies === false) return partly('Its data was too large to compare.')
   if ((name === 'step-down' || name === 'crash') && !stage.isRealFailover) return partly(ONLY_QUICK_FAILOVER)
   return FULL
 }

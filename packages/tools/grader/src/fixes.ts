@@ -25,7 +25,10 @@ const HEADINGS: Headings = {
     title: 'Retry only the request that got the 412',
     note: 'Each repeated write returns a newer index, which a lagging standby lacks in turn.',
   },
-  'repeated-login': { title: 'Do not repeat a login after a 400 or a 403', note: null },
+  'repeated-login': {
+    title: 'Do not repeat a login after a 400 or a 403',
+    note: 'By default, the fifth attempt locks a user or an AppRole for 15 minutes.',
+  },
   'different-effect': {
     title: 'Leave the same result after a retry as without one',
     note: 'Use the response of the retry, and do not repeat a step that has succeeded.',

@@ -42,7 +42,7 @@ export interface GradeOptions extends SummaryOptions {
   /** The trials besides `baseline`. */
   readonly only: readonly TrialName[]
   readonly timeoutMs: number
-  /** How many requests meet the fault of a trial. */
+  /** How many requests a trial injects its fault into. */
   readonly positionsMax: number
   readonly onTrial: (trial: TrialName, done: number, all: number) => void
   readonly interrupted: Promise<unknown>

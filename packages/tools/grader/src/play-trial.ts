@@ -65,7 +65,7 @@ export async function playTrial(
     if (found.has(position) || !isChosen.has(position)) return found.get(position) ?? skip(position, BEYOND_LIMIT)
     if (failure !== undefined) return skip(position, 'The trial had failed before.')
     // How often a client polls can vary.
-    const reason = `It did not send ${nameRequest(usual.key, occurrence)}, which it had sent without faults.`
+    const reason = `It did not send ${nameRequest(usual.key, occurrence)} in this trial.`
     return { ...skip(position, reason), isUnaffected: occurrence > 1 }
   })
   const verdict = failure ?? concludeTrial(outcomes, plan)
@@ -90,6 +90,8 @@ interface Settlement {
 function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHopeless }: TrialPlan): Settlement {
   const without = (done: readonly Outcome[]): readonly Position[] =>
     batch.filter((each) => !done.some(({ position }) => position === each))
+  const hopeless = outcomes.filter((outcome) => outcome.isHopeless === true)
+  if (hopeless.length > 0) return { settled: hopeless, next: [without(hopeless)] }
   const badEnd = isHopeless === true ? null : describeBadEnd(ending)
   const affected = outcomes.filter(({ isUnaffected }) => isUnaffected !== true)
   const failed = affected.filter(({ result }) => result === 'fail')
@@ -101,7 +103,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
     return { settled: outcomes, next: without(outcomes).length < batch.length ? [without(outcomes)] : [] }
   const last = affected.at(-1)
   if (last === undefined) {
-    const reason = `${badEnd} The fault had not hit it yet, so the command may not be repeatable.`
+    const reason = `${badEnd} No fault had hit it: is it repeatable?`
     return { settled: [], next: [], unexplained: { result: 'fail', reason, met: [] } }
   }
   const request = nameRequest(last.position.usual.key, last.position.occurrence)
@@ -109,9 +111,12 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
     failed[0] ?? {
       ...last,
       result: 'fail',
-      reason: `${badEnd} Its retry of ${request} had got through.`,
+      reason: `${badEnd} It had retried ${request}.`,
       ...(ending.always === 'broken'
         ? { reason: `--always failed after an error of ${request}.`, cause: 'blanked-secret' }
+        : {}),
+      ...(ending.always === 'missed'
+        ? { reason: `--always failed after an error of ${request}.`, cause: 'different-effect' }
         : {}),
       isDoubtful: true,
     }

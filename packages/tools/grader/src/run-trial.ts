@@ -51,11 +51,15 @@ export interface Run {
   readonly durationMs: number
 }
 
-/** HAProxy and nginx answer in HTML if a node is down. */
-const BAD_GATEWAY: HttpResponse = {
-  status: 502,
+/** HAProxy and nginx answer in HTML if a node is down, or if no node is healthy. */
+const writeErrorPage = (status: number, title: string): HttpResponse => ({
+  status,
   headers: ['Content-Type', 'text/html'],
-  body: '<html><body><h1>502 Bad Gateway</h1></body></html>\n',
+  body: `<html><body><h1>${status} ${title}</h1></body></html>\n`,
+})
+const ERROR_PAGES = {
+  'bad-gateway': writeErrorPage(502, 'Bad Gateway'),
+  unavailable: writeErrorPage(503, 'Service Unavailable'),
 }
 
 /** Requests of a client in one run. */
@@ -133,8 +137,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           const response =
             fault === 'redirect'
               ? writeRedirect(setup.address, request, arrival.attempt)
-              : fault === 'bad-gateway'
-                ? BAD_GATEWAY
+              : fault === 'bad-gateway' || fault === 'unavailable'
+                ? ERROR_PAGES[fault]
                 : await forward(stage.backendOf(node ?? active), rewrite?.(request.body), request.target)
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
           const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
@@ -189,7 +193,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
     hasDied: until?.state === 'met' && setup.baseline !== null && ![null, 0, setup.baseline.code].includes(code),
     overrun: typeof outcome === 'string' && until?.state !== 'met' ? outcome : null,
     until: until?.state ?? null,
-    always: always && (always.isBroken ? 'broken' : always.hasSucceeded ? 'held' : 'unmet'),
+    always: always?.conclude(setup.baseline?.always ?? null) ?? null,
     exchanges: log.all,
     differences: [],
   }
@@ -200,5 +204,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const isComparable = breakdown === null && log.all.length > 0 && describeBadEnd(seen) === null
   const ending =
     isComparable && setup.compare !== null ? { ...seen, differences: await setup.compare(recording) } : seen
-  return { outcomes: run.judge(ending), breakdown, ending, recording, output, durationMs }
+  // Only the baselines are compared again, so the other runs give up their bodies.
+  const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: '' }
+  return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, durationMs }
 }

@@ -23,7 +23,8 @@ export function listWarnings(baseline: Run, trials: readonly Played[], hasVisibl
   const { exchanges, until, always } = baseline.ending
   const passed = trials.filter(({ verdict }) => verdict.result === 'pass')
   const isPass = passed.length > 0 && trials.every(({ verdict }) => verdict.result !== 'fail')
-  const warnings = baseline.recording.hasBodies ? [] : [TOO_LARGE]
+  const isCompared = [baseline, ...passed.map(({ run }) => run)].every((run) => run?.recording.hasBodies !== false)
+  const warnings = isCompared ? [] : [TOO_LARGE]
   if (always === 'unmet') warnings.push(NEVER_SATISFIED)
   if (until === null) return isPass && !hasVisibleEffect && always === null ? [...warnings, NO_EFFECT] : warnings
   const poll = passed

@@ -10,7 +10,7 @@ import { cleanEnvironment } from '../../../../test/clients/clients.ts'
 import { leaveToLong } from '../../../../test/long-tests.ts'
 import { IS_LONG } from '../../../../test/random-runs.ts'
 import { lacks } from '../../../../test/skip.ts'
-import { client, CONFIG, grade, startGrade } from './run-grade.ts'
+import { client, grade } from './run-grade.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -20,17 +20,14 @@ const CURL = 'curl --fail --silent --show-error -H "X-Vault-Token: $VAULT_TOKEN"
 const READ = '"$VAULT_ADDR/v1/secret/data/app"'
 
 describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT, () => {
-  test('whose last request alone lacks retries fails, and the output names that request', async () => {
+  test('whose last request alone lacks retries fails, and the reason names that request', async () => {
     const script = `set -e
       VAULT_TOKEN=$(curl -fsS --retry 3 -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci" | sed 's/.*"client_token":"//; s/".*//')
       ${CURL} --retry 3 ${READ}
       ${CURL} ${READ}`
-    const { code, out } = await startGrade(['--config', CONFIG, '--only', 'crash'], ['sh', '-c', script]).ended
-    expect(code).toBe(1)
-    expect(out).toMatch(/^crash +fail +It did not retry the 502 of GET secret\/data\/app #2\.$/m)
-    expect(out).toMatch(
-      /^POST auth\/userpass\/login\/ci +ok\nGET secret\/data\/app +ok\nGET secret\/data\/app #2 +FAIL$/m,
-    )
+    const { code, trials } = await grade(['--only', 'crash'], ['sh', '-c', script])
+    expect([code, trials['crash']?.reason]).toEqual([1, 'It did not retry the 502 of GET secret/data/app #2.'])
+    expect(trials['crash']?.positions.map(({ result }) => result)).toEqual(['pass', 'pass', 'fail'])
   })
 
   leaveToLong(() =>
@@ -88,11 +85,9 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT,
 
   leaveToLong(() =>
     test('is told what the root token and the quick failover have left untested', async () => {
-      const flags = ['--config', CONFIG, '--only', 'new-token,crash']
-      const { out } = await startGrade(flags, ['sh', '-c', `${CURL} --retry 1 ${READ}`]).ended
-      expect(out.split('\n\n')[0]?.replaceAll('\n', ' ')).toMatch(
-        /only a quick failover.*root token.*: its policies, new-token\./,
-      )
+      const { report, trials } = await grade(['--only', 'new-token,crash'], ['sh', '-c', `${CURL} --retry 1 ${READ}`])
+      expect([report.only_root_token, trials['new-token']?.coverage]).toEqual([true, 'not-applicable'])
+      expect(trials['crash']?.untested).toContain('Only a quick failover')
     }),
   )
 })

@@ -1,5 +1,8 @@
 /** `grade --strict`, its two trials, and the coverage of a pass. */
 
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { client, grade } from './run-grade.ts'
 
@@ -35,6 +38,37 @@ describe.concurrent('grade', { timeout: 120_000 }, () => {
     const untested = '1 of 3 requests were not tested: raise --positions.'
     expect((await grade(flags, words)).trials['step-down']).toMatchObject({ result: 'pass', untested })
     expect((await grade(['--strict', ...flags], words)).code).toBe(1)
+  })
+
+  test('--strict also gives a read a 503 and a broken connection', async () => {
+    const words = program(`if ((await send('app')).status !== 200) process.exit(1)`)
+    const { results } = await grade(['--strict', '--only', 'overload,lost-response'], words)
+    expect(results).toEqual({ baseline: 'pass', overload: 'fail', 'lost-response': 'fail' })
+  })
+
+  test('does not expect a client to repeat a request that has used up its token', async () => {
+    const words = program(`const body = '{"num_uses":1}'
+      const create = () => fetch(process.env.VAULT_ADDR + '/v1/auth/token/create', { headers, method: 'POST', body })
+      headers['X-Vault-Token'] = (await (await create().catch(create)).json()).auth.client_token
+      if (!(await send('app').catch(() => send('app'))).ok) process.exit(1)`)
+    const { code, trials } = await grade(['--strict', '--only', 'lost-response'], words)
+    expect([code, trials['lost-response']?.positions]).toMatchObject([
+      0,
+      [{ path: 'auth/token/create', result: 'pass' }],
+    ])
+  })
+
+  test('fails a client if --always succeeds only without faults', async ({ onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const file = join(folder, 'out')
+    const words = program(`const { writeFileSync } = await import('node:fs')
+      writeFileSync(${JSON.stringify(file)}, '')
+      const first = await send('app')
+      if (first.ok) writeFileSync(${JSON.stringify(file)}, await first.text())
+      else await retry('app')`)
+    const { trials } = await grade(['--only', 'step-down', '--always', `grep -q blue ${file}`], words)
+    expect(trials['step-down']?.reason).toBe('--always failed after an error of GET secret/data/app.')
   })
 
   test('--strict exits with 2 if a request could not be tested', async () => {

@@ -122,6 +122,7 @@ test.each([
     'PUT kv/a 200 {"pw":"abcdefgh"}, PUT kv/b 503, PUT kv/b 200 {"pw":"ijklmnop"}',
     'In kv/b, pw differs from pw in kv/a',
   ],
+  ['PUT key/rotate, PUT key/rotate', 'PUT key/rotate 503, PUT key/rotate', 'got through 1 time'],
   ['GET kv/a', 'GET kv/a 503, GET kv/a 403', 'Its retry of GET kv/a got a 403.'],
 ])('a client that sends %s, but under a fault %s, fails', async (baseline, trial, reason) => {
   expect(await judge(baseline, trial)).toEqual([expect.stringContaining(reason)])

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test, vi } from 'vitest'
 import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { startClient } from '../dist/client-process.js'
-import { client, CONFIG, grade, startGrade } from './run-grade.ts'
+import { client, grade, startGrade } from './run-grade.ts'
 
 const GOOD = { retries: 5, sendsIndex: true }
 const TIMEOUT = { timeout: 600_000 }
@@ -126,7 +126,7 @@ describe.concurrent('a client', TIMEOUT, () => {
       )
       expect(trials['new-token']?.reason).toContain('3 new tokens')
       expect(trials['long-lag']?.result).toBe('fail')
-      expect(trials['long-lag']?.reason).toContain('kept none until the lag was over')
+      expect(trials['long-lag']?.reason).toContain('and kept none')
       expect(report.longest_lag).toEqual({ ms: 0, at_least: false })
     }),
   )
@@ -159,11 +159,9 @@ describe.concurrent('a client', TIMEOUT, () => {
   })
 
   test('that survives a quick crash with one retry fails a real one', async () => {
-    const flags = ['--config', CONFIG, '--markdown', '--only', 'crash', '--failover', 'real']
-    const { code, out } = await startGrade(flags, client({ retries: 1 })).ended
-    expect(code).toBe(1)
-    expect(out).toContain('| crash | fail | It gave up after 1 retry')
-    expect(out).toContain('Failover timing: real.')
+    const { code, report, trials } = await grade(['--only', 'crash', '--failover', 'real'], client({ retries: 1 }))
+    expect([code, report.failover]).toEqual([1, 'real'])
+    expect(trials['crash']?.reason).toContain('It gave up after 1 retry')
   })
 
   test('that cannot be started is bad input, and leaves no report', async () => {

@@ -17,6 +17,9 @@ const isReading = ({ exchange, status }: Transfer): boolean =>
 const listFields = ({ sent }: Transfer): readonly string[] =>
   isJsonObject(sent) ? Object.keys(sent).filter((field) => field !== 'options') : []
 
+/** Each rotation adds a version of a key, so a later one does not make up for a failed one. */
+const isRotation = (transfer: Transfer): boolean => isExecuted(transfer) && transfer.path.endsWith('/rotate')
+
 /**
  * Finds the failed requests to one path that no later request makes up for. Vault merges the writes to a role or a
  * configuration, so later writes must set each of the `constantFields` that the failed one would have set.
@@ -68,7 +71,7 @@ export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnor
       return [{ kind: 'answer', place, text, ignore, unanswered }]
     }
     if (dropped.length > 0) return describe(`${request} did not get through in the end.`, null)
-    const counts = usual.map((transfers) => transfers.filter(isReading).length)
+    const counts = usual.map((transfers) => transfers.filter((each) => isReading(each) || isRotation(each)).length)
     const least = Math.min(...counts)
     if (isDaemon || least === 0) return []
     const answers = sent.filter(isDone).length

@@ -14,6 +14,8 @@ interface StoredText {
 const RANDOM_LENGTH_MIN = 8
 
 export function compareCopies(comparison: Comparison): readonly Difference[] {
+  // A daemon may be ended between the writes of two copies.
+  if (comparison.isDaemon) return []
   const usual = comparison.baselines.map((run) => indexTexts(run, comparison))
   const listUsualValues = (place: string): readonly string[] => usual.map((texts) => texts.get(place)?.value ?? '')
   const random = [...indexTexts(comparison.trial, comparison)].filter(([place]) => looksRandom(listUsualValues(place)))

@@ -34,7 +34,7 @@ export const badLogin: Trial = ({ positions, baselineMs }) => ({
   share: 'few',
   isOnePerRun: true,
   isHopeless: true,
-  whyUnmet: 'It did not log in with a password, a secret ID or a JWT.',
+  whyUnmet: 'It sent no password, secret ID or JWT.',
   start: (run) => Promise.resolve(startRun(run, WATCHED_MS + baselineMs)),
 })
 
@@ -77,13 +77,12 @@ function judgeLogins(
   { code, until, exchanges }: Ending,
 ): Pick<Verdict, 'result' | 'reason'> {
   const sent = `It sent the rejected login ${most === 1 ? 'once' : count(most, 'time')}`
-  if (most >= LOCKING_LOGINS)
-    return { result: 'fail', reason: `${sent}, which by default locks a user or an AppRole for 15 minutes.` }
+  if (most >= LOCKING_LOGINS) return { result: 'fail', reason: `${sent}: a lockout.` }
   // A daemon need not exit to give up, nor need a client that has turned to other requests.
   const hasGoneOn = until !== null || exchanges.findLast(({ kind }) => kind !== 'status') !== met.at(-1)
   if (code !== null || (hasGoneOn && most === 1)) return { result: 'pass', reason: `${sent}.` }
   return {
     result: 'fail',
-    reason: `${sent}, and had not given up when it was ended. The fifth attempt locks a user or an AppRole.`,
+    reason: `${sent}, and kept on.`,
   }
 }

@@ -37,7 +37,7 @@ const createTrial =
 export const isForwarded = ({ served }: Exchange): boolean => served.forwarded !== null && served.forwarded !== 'always'
 
 const describeForwarding = ({ stage }: TrialContext): string =>
-  `The standby forwarded its request, so it got no ${stage.dialect.behind.status}.`
+  `It was forwarded, so it got no ${stage.dialect.behind.status}.`
 
 /** The standby stays held, so that every target can meet it. A retry after the fault goes to the active node. */
 const startLag =
@@ -86,10 +86,11 @@ export const isRefusedBy = (standby: NodeId, { served, status, position }: Excha
 /** OpenBao forwards a token that a standby lacks, so only an index can make it refuse. */
 function describeNeed({ stage: { dialect } }: TrialContext): Pick<Lag, 'needsLog' | 'whyUnmet'> {
   const includesToken = dialect.name === 'vault'
-  const unmet = includesToken ? 'It used no new service token, and sent' : 'It sent'
   return {
     needsLog: ({ hasNewToken, hasIndex }, hasWritten) => (includesToken && hasNewToken) || (hasIndex && hasWritten),
-    whyUnmet: `${unmet} no X-Vault-Index after a write, so it got no ${dialect.behind.status}.`,
+    whyUnmet: includesToken
+      ? 'It sent no new service token or X-Vault-Index.'
+      : 'It sent no X-Vault-Index after a write.',
   }
 }
 
@@ -179,7 +180,5 @@ export const stuckStandby: Trial = (context) => {
 function describeBackoff(attempts: readonly Exchange[], hasExited: boolean): string {
   if (attempts.length > 1)
     return `It sent ${describeRetries(attempts)}, and ${hasExited ? 'gave' : 'had not given'} up.`
-  return hasExited
-    ? 'It gave up without a retry, so it did not hammer the standby.'
-    : `It sent no retry within ${formatWait(STUCK_MS)}, and was ended.`
+  return hasExited ? 'It gave up without a retry.' : `It sent no retry within ${formatWait(STUCK_MS)}, and was ended.`
 }

@@ -1,16 +1,28 @@
-/** The trial `lost-response`: Vault executes a write, but the connection breaks before the response. */
+/** The trial `lost-response`: Vault executes a request, but the connection breaks before the response. */
 
-import { createSurvivalRun } from './survival.ts'
-import type { Trial } from './trial.ts'
+import type { Exchange } from '../gateway/exchanges.ts'
+import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
+import type { Outcome, Trial } from './trial.ts'
 
 /** These requests use up their own token, so no client can repeat them. */
 const SINGLE_USE = /(?:^|\/)(?:sys\/wrapping\/(?:unwrap|rewrap)|auth\/token\/revoke-self)$/
 
-export const lostResponse: Trial = (context) => ({
-  exposed: context.positions.filter(
-    ({ usual }) => (usual.served.lastWritten > 0 || usual.createsToken) && !SINGLE_USE.test(usual.path),
-  ),
-  share: 'all',
-  whyUnmet: 'It sent no write that can be repeated.',
-  start: (run) => Promise.resolve(createSurvivalRun(context, run, { inject: (send) => send({ fault: 'lose' }) })),
-})
+/** A secret ID or a token can have a limited number of uses, and the lost request may have been the last of them. */
+function excuseUsedCredential(outcome: Outcome, { position, met, attempts: [first, retry] }: Hit): Outcome {
+  if (retry === undefined || retry.token !== first.token || retry.status === position.usual.status) return outcome
+  if (retry.status !== 403 && !(retry.kind === 'login' && retry.status === 400)) return outcome
+  const reason = `${first.key} used up its credential.`
+  return { position, result: 'not-exercised', reason, met, isUnaffected: true, isHopeless: true }
+}
+
+export const lostResponse: Trial = (context) => {
+  const canHit = ({ served, createsToken, path }: Exchange): boolean =>
+    (context.isStrict || served.lastWritten > 0 || createsToken) && !SINGLE_USE.test(path)
+  const inject: Fault['inject'] = (send) => send({ fault: 'lose' })
+  return {
+    exposed: context.positions.filter(({ usual }) => canHit(usual)),
+    share: 'all',
+    whyUnmet: 'It sent no write that can be repeated.',
+    start: (run) => Promise.resolve(createSurvivalRun(context, run, { inject, amend: excuseUsedCredential })),
+  }
+}

@@ -12,8 +12,7 @@ import { NO_STANDBY } from './verdicts.ts'
 const STALE_MS = 1_000
 
 const UNMET = 'It read nothing that it had written.'
-const UNMET_AFTER_TOKEN =
-  'It got a new token between its write and its read, and a standby that has caught up with that token has the write, too.'
+const UNMET_AFTER_TOKEN = 'It got a new token between its write and its read.'
 
 /** Some requests only read although their method is POST, such as `transit/encrypt`. */
 const isReading = ({ kind, served, status }: Exchange): boolean =>
@@ -74,7 +73,10 @@ function startRun(context: TrialContext, run: RunContext, standby: NodeId): Tria
       return {
         ...outcome,
         cause: 'no-index',
-        reason: `It wrote ${write.path}, and ${request} then returned what was there before.`,
+        reason:
+          write.path === read.path
+            ? `${request} returned a stale value.`
+            : `${request} missed its write to ${write.path}.`,
       }
     },
   })

@@ -22,13 +22,15 @@ interface Pushback {
 const createTrial =
   ({ status, whyUnmet, canHit, impose }: Pushback): Trial =>
   (context) => ({
-    exposed: context.positions.filter(({ usual }) => canHit(usual)),
+    exposed: context.positions.filter(({ usual }) => context.isStrict || canHit(usual)),
     share: 'all',
     whyUnmet,
     start: (run) =>
       Promise.resolve(
         createSurvivalRun(context, run, {
-          async inject(send) {
+          async inject(send, { position }) {
+            // Vault's overload spares reads, but a load balancer without a healthy node returns 503 for them, too.
+            if (position !== null && !canHit(position.usual)) return send({ fault: 'unavailable' })
             await impose(context.stage, true)
             const exchange = await send()
             await impose(context.stage, false)
@@ -49,7 +51,7 @@ export const rateLimit: Trial = createTrial({
 
 export const overload: Trial = createTrial({
   status: 503,
-  whyUnmet: 'It stored nothing, and an overloaded Vault rejects only writes.',
+  whyUnmet: 'It stored nothing, so it got no 503.',
   canHit: ({ served }) => served.lastWritten > 0,
   impose: (stage, isOn) => stage.setCondition(stage.first, isOn ? 'overloaded' : 'normal'),
 })

@@ -86,7 +86,7 @@ function judgeHit(hit: Hit, ending: Ending): Outcome {
       ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
       : conclude(
           'not-exercised',
-          `It was done before it repeated ${request}, which it may send in the background.${ending.until === null ? ' To grade a daemon, add --until.' : ''}`,
+          `It was done before it repeated ${request}.${ending.until === null ? ' For a daemon, add --until.' : ''}`,
         )
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
   const tried =
@@ -94,7 +94,8 @@ function judgeHit(hit: Hit, ending: Ending): Outcome {
       ? `It did not retry the ${status === 0 ? 'broken connection' : status} of ${request}.`
       : `It gave up after ${describeRetries(attempts)}, at ${request}.`
   if (hasSucceeded) return conclude('fail', `${tried} ${ignored}`)
-  const ended = ending.hasDied || ending.always === 'broken' ? `${tried} ${badEnd}` : tried
+  const ended =
+    ending.hasDied || ending.always === 'broken' || ending.always === 'missed' ? `${tried} ${badEnd}` : tried
   const reason = ending.overrun === null ? ended : `${ending.overrun} ${request} had not got through.`
   return { ...conclude('fail', reason), isDoubtful: true }
 }

@@ -50,7 +50,7 @@ interface Destination {
   /** Default: the active node. */
   readonly node?: NodeId
   /** With `lose`, the connection breaks after the node has answered. With the others, no node gets the request. */
-  readonly fault?: 'lose' | 'redirect' | 'bad-gateway'
+  readonly fault?: 'lose' | 'redirect' | 'bad-gateway' | 'unavailable'
   /** Changes the body of the request. */
   readonly rewrite?: (body: Buffer) => Buffer
   /** Tells whether a response that looks like Vault's answer is wrong, so that the client must ask again. */
@@ -69,8 +69,8 @@ export interface Ending {
   readonly overrun: string | null
   /** Null without `--until`. `stale`: its command succeeded before the client had an answer. */
   readonly until: 'met' | 'unmet' | 'stale' | null
-  /** Null without `--always`. `broken`: its command failed after it had succeeded. */
-  readonly always: 'held' | 'broken' | 'unmet' | null
+  /** Null without `--always`. `broken`: it failed after a success. `missed`: it succeeded only without faults. */
+  readonly always: 'held' | 'broken' | 'missed' | 'unmet' | null
   readonly exchanges: readonly Exchange[]
   /** How the effects differ from those of the baselines. They are compared only if the client has succeeded. */
   readonly differences: readonly Difference[]
@@ -91,6 +91,8 @@ export interface Outcome extends Verdict {
   readonly position: Position
   /** The fault turned out not to concern this request, so the trial can be passed without it. */
   readonly isUnaffected?: boolean
+  /** No client could have survived the fault at this request, so the run says nothing about the others. */
+  readonly isHopeless?: boolean
   /** The failure may come from the faults that the client has met earlier in the same run. */
   readonly isDoubtful?: boolean
 }

@@ -17,7 +17,7 @@ export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries
 export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending): string | null {
   if (always === 'broken') return '--always failed after it had succeeded.'
   if (hasDied) return `It exited with ${code} after --until had succeeded.`
-  if (until === null ? code === 0 : until === 'met') return null
+  if (until === null ? code === 0 : until === 'met') return always === 'missed' ? '--always never succeeded.' : null
   if (code === null) return overrun ?? 'It was ended.'
   return `It exited with ${code}${until === null ? '' : ' before --until succeeded'}.`
 }
@@ -26,7 +26,7 @@ export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending
 export function describeHammering(met: readonly Exchange[]): string | null {
   const hasty = met.find(isHammering)
   if (hasty === undefined) return null
-  return `It hammered ${hasty.key}: ${countRetries(hasty.attempt - 1)} with ${formatWait(hasty.waitedMs)} of waits in all.`
+  return `It hammered ${hasty.key}: ${countRetries(hasty.attempt - 1)} in ${formatWait(hasty.waitedMs)}.`
 }
 
 const countRetries = (retries: number): string => (retries === 1 ? '1 retry' : `${retries} retries`)
@@ -42,5 +42,5 @@ export const countNewTokens = (attempts: readonly Exchange[]): number =>
 export function noteLogins(attempts: readonly Exchange[]): string {
   const tokens = countNewTokens(attempts)
   if (tokens < 2 || attempts[0]?.isBehind !== true) return ''
-  return ` But it used ${count(tokens, 'new token')}, and under a steady lag each would get a ${attempts[0].status}.`
+  return ` But it used ${count(tokens, 'new token')}.`
 }
