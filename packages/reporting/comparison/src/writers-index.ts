@@ -13,7 +13,7 @@ const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
 
 /** docs/mitigations.md#writers-index has the sources. */
 export const INDEX_FROM_EVENTS =
-  "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index, and so does a Secrets Operator newer than 1.5.0."
+  "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. A Secrets Operator after 1.5.0 may, too (not run)."
 
 const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'
 const nameIndex = (handOver: string): string => `index of ${handOver}`
