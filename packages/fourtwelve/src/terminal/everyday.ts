@@ -1,4 +1,4 @@
-/** Lists the options or subcommands that `-h` shows. A command that is not listed has so few that `-h` shows them all. */
+/** Lists the options or subcommands that `-h` shows. For a command that is not listed, `-h` shows them all. */
 export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   fourtwelve: ['compare', 'explain', 'probe', 'import', 'init', 'run', 'fuzz', 'bench', 'grade', 'exec', 'serve'],
   'fourtwelve compare': ['--lag', '--client', '--can-change', '--platform', '--dialect', '--verbose'],

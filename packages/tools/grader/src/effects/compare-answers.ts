@@ -13,7 +13,7 @@ const isFailed = ({ exchange }: Transfer): boolean => isFailure(exchange) || isR
 const isReading = ({ exchange, status }: Transfer): boolean =>
   exchange.kind === 'read' || (status === 200 && exchange.served.lastWritten === 0 && !exchange.createsToken)
 
-/** Lists the fields that a write sets. The options of KV version 2 set nothing, and its secret is replaced as a whole. */
+/** Lists the fields that a write sets. In KV version 2, `data` is set as a whole, and `options` sets nothing. */
 const listFields = ({ sent }: Transfer): readonly string[] =>
   isJsonObject(sent) ? Object.keys(sent).filter((field) => field !== 'options') : []
 
