@@ -58,7 +58,7 @@ export interface Change {
   /** The servers that it is for. Default: Vault. */
   readonly dialects?: readonly DialectName[]
   /** The feature that the servers must have. It is absent if every version and edition will do. */
-  readonly needs?: Feature
+  readonly needs?: Feature | ((workload: Workload) => Feature)
   /** What to do, as an imperative for a sentence. */
   readonly phrase: string
   /** The clients that behave like this by default. */
@@ -141,11 +141,12 @@ export function tryChanges(mitigation: Mitigation, workload: Workload): Workload
   )
 }
 
-const listNeeds = ({ changes }: Mitigation): readonly Feature[] => changes.flatMap(({ needs }) => needs ?? [])
+const listNeeds = ({ changes }: Mitigation, workload: Workload): readonly Feature[] =>
+  changes.flatMap(({ needs }) => (typeof needs === 'function' ? needs(workload) : (needs ?? [])))
 
 /** Says why the servers' version or edition rules out a mitigation of their dialect. Null if it does not. */
 export const findLack = (mitigation: Mitigation, workload: Workload): string | null =>
-  isFor(mitigation, dialectOf(workload.server).name) ? explainLack(workload, listNeeds(mitigation)) : null
+  isFor(mitigation, dialectOf(workload.server).name) ? explainLack(workload, listNeeds(mitigation, workload)) : null
 
 export function tryMitigation(mitigation: Mitigation, workload: Workload): Workload | NotApplicable {
   const reason = findLack(mitigation, workload)
@@ -154,7 +155,7 @@ export function tryMitigation(mitigation: Mitigation, workload: Workload): Workl
 
 /** Names the oldest servers on which the mitigation works. Null if any will do, or if the user's version is known. */
 export const findRequirement = (mitigation: Mitigation, workload: Workload): string | null =>
-  describeRequirement(workload, listNeeds(mitigation))
+  describeRequirement(workload, listNeeds(mitigation, workload))
 
 /** Null if one of the changes does not apply. */
 export function applyMitigation(mitigation: Mitigation, workload: Workload): Workload | null {

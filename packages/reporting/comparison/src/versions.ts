@@ -87,7 +87,7 @@ export function explainLack(scenario: Scenario, features: readonly Feature[]): s
  * mitigation, so that feature is not named.
  */
 export function describeRequirement(scenario: Scenario, features: readonly Feature[]): string | null {
-  const newest = (['token-index', 'index'] as const).find((feature) => features.includes(feature))
+  const newest = (['event-index', 'token-index', 'index'] as const).find((feature) => features.includes(feature))
   if (newest === undefined || findVersion(scenario) !== null) return null
   return nameRequirement(dialectOf(scenario.server).name, newest)
 }

@@ -5,7 +5,6 @@ import { hasHandOver, type ClientLoad, type FlowRequest } from '@fourtwelve/scen
 import { EFFORT, type Change } from './mitigation.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { listPrograms } from './situation.ts'
-import { findVersion, predates } from './versions.ts'
 import { eachClient } from './workload-changes.ts'
 import type { Workload } from './workload.ts'
 
@@ -16,6 +15,7 @@ export const INDEX_FROM_EVENTS =
   "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. A Secrets Operator after 1.5.0 may, too (not run)."
 
 const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'
+const hasOperator = (workload: Workload): boolean => listPrograms(workload).includes('operator')
 const nameIndex = (handOver: string): string => `index of ${handOver}`
 
 function passIndex(client: ClientLoad, asksToForward: boolean): ClientLoad {
@@ -36,15 +36,11 @@ function passIndex(client: ClientLoad, asksToForward: boolean): ClientLoad {
   return { ...client, flow: client.flow.map(saveIndex).map(sendIndex) }
 }
 
-function hasIndexInEvents(workload: Workload): boolean {
-  const version = findVersion(workload)
-  return !isOpenBao(workload) && (version === null || !predates('vault', version, 'event-index'))
-}
-
 export const WRITERS_INDEX: Change = {
   dialects: DIALECT_NAMES,
   phrase: "pass the writer's index to the reader",
-  needs: 'index',
+  // The Secrets Operator learns the writer's index only from an event.
+  needs: (workload) => (hasOperator(workload) ? 'event-index' : 'index'),
   parts: ['jobs'],
   programs: ['hvac', 'curl', 'go', 'operator', 'spring', 'other'],
   effort: EFFORT.indexCode + EFFORT.retryCode,
@@ -59,13 +55,13 @@ export const WRITERS_INDEX: Change = {
     return `${send}, and retry a 412. ${INDEX_FROM_EVENTS} ${RETRIES.instructions?.(workload) ?? ''}`.trimEnd()
   },
   price(workload) {
-    if (listPrograms(workload).includes('operator'))
+    if (hasOperator(workload))
       return 'Secrets Operator 1.5.0 lacks this: check the changelog of a later release. The CSI provider is not covered.'
     return isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'
   },
   apply(workload) {
     if (!hasHandOver(workload.clients)) return { reason: "no job reads another job's write" }
-    if (listPrograms(workload).includes('operator') && !hasIndexInEvents(workload))
+    if (hasOperator(workload) && isOpenBao(workload))
       return { reason: 'the Secrets Operator needs the events of Vault Enterprise 1.20 or later' }
     const changed = eachClient(workload, (client) => passIndex(client, isOpenBao(workload)))
     return isOpenBao(workload) ? changed : RETRIES.apply(changed)

@@ -66,3 +66,15 @@ test('disable_standby_reads comes with a warning for the versions that lose it a
 test('HCP does not run OpenBao', () => {
   expect(() => load('job', { dialect: 'openbao', platform: 'hcp' })).toThrow('HCP runs Vault, not OpenBao')
 })
+
+test("the Secrets Operator gets the writer's index only from the events of Vault Enterprise 1.20", () => {
+  const mitigation = parseMitigation('writers-index')
+  const operator = (flags = {}) => load('hand-over', { client: 'operator', ...flags })
+  expect(findRequirement(mitigation, load('hand-over'))).toBe('Vault Enterprise 1.7 or later')
+  expect(findRequirement(mitigation, operator())).toBe('Vault Enterprise 1.20 or later')
+  expect(tryMitigation(mitigation, operator(vault('1.19.5+ent'))).reason).toBe(
+    'it needs Vault Enterprise 1.20 or later, not Vault 1.19.5+ent',
+  )
+  expect(tryMitigation(mitigation, operator(vault('1.20.0+ent'))).reason).toBeUndefined()
+  expect(tryMitigation(mitigation, operator(bao())).reason).toMatch(/needs the events of Vault Enterprise/)
+})
