@@ -14,8 +14,8 @@ const SUBSCRIBERS_MAX = 1_000
 const NAMESPACE_PATTERNS_MAX = 100
 
 const NO_WEBSOCKET =
-  'event notifications need a WebSocket, which grade and simulate do not carry: ' +
-  'connect a WebSocket client to a cluster of serve, exec or startCluster'
+  'event notifications need a WebSocket client, such as `vault events subscribe`. ' +
+  'serve, exec and startCluster carry WebSockets, but grade and simulate do not'
 
 export const EVENTS_SUBSCRIBE: PathSpec = {
   path: 'events/subscribe/:type*',
@@ -50,7 +50,7 @@ function findUnsupported(catalog: Catalog, http: VaultRequest, params: RequestCo
   if (!types.some((type) => matchesGlob([pattern], type))) return 'sys/events of other types than those of KV'
   if (queryValues(http, 'filter').some((filter) => filter.trim() !== '')) return 'sys/events with a filter'
   const isJson = weakBool('', queryValues(http, 'json')[0] ?? '')
-  return 'error' in isJson || isJson.value ? null : 'sys/events in the protobuf format'
+  return 'error' in isJson || isJson.value ? null : 'sys/events in the protobuf format (without json=true)'
 }
 
 const typePatternOf = (params: RequestContext['params']): string => (params['type'] ?? '').trim()
