@@ -28,7 +28,7 @@ export const EVENT_STREAM_FAILED: KnownError = {
     'Vault Proxy has no event stream, so it does not learn that a secret has changed. Its cache can return stale secrets.',
   causes: [
     'Status 403: the auto-auth token needs read on sys/events/subscribe/kv*, and list, subscribe and subscribe_event_types on the secrets.',
-    'Status 400, 404 or 426: the server is not Vault Enterprise 1.16 or later, or a load balancer does not pass WebSockets.',
+    'Status 400, 404 or 426: the server is OpenBao, the Community edition or older than 1.16, or a load balancer does not pass WebSockets.',
     'No status: the server cannot be reached, or the connection was closed, as in a failover. The Proxy tries again.',
   ],
   lag: ['no', 'A stale secret stays in the cache even when every standby has caught up.'],
