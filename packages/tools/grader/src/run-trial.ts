@@ -188,7 +188,9 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const [error] = errors
   if (error instanceof UserError) throw error
   const code = typeof outcome === 'number' ? outcome : null
+  const durationMs = now()
   const seen: Ending = {
+    durationMs,
     code,
     hasDied: until?.state === 'met' && setup.baseline !== null && ![null, 0, setup.baseline.code].includes(code),
     overrun: typeof outcome === 'string' && until?.state !== 'met' ? outcome : null,
@@ -199,7 +201,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   }
   const why = error instanceof Error ? error.message : String(error)
   const breakdown = errors.length === 0 ? null : `The fault could not be injected: ${why}.`
-  const durationMs = now()
   const recording = recorder.finish(client?.readPrinted() ?? '')
   const isComparable = breakdown === null && log.all.length > 0 && describeBadEnd(seen) === null
   const ending =

@@ -74,7 +74,16 @@ async function judge(lines: string, trial: string, end: Partial<Ending> = {}): P
     await run.handle(arrival, () => Promise.resolve(answer(log, arrival, line)))
   }
   const differences = await baselines.findDifferences(record(trial, log.all), () => Promise.resolve(runBaseline()))
-  const ending = { code: 0, hasDied: false, overrun: null, until: null, always: null, exchanges: log.all, differences }
+  const ending = {
+    durationMs: 0,
+    code: 0,
+    hasDied: false,
+    overrun: null,
+    until: null,
+    always: null,
+    exchanges: log.all,
+    differences,
+  }
   const reasons = run.judge({ ...ending, ...end }).flatMap(({ result, reason }) => (result === 'fail' ? [reason] : []))
   return reasons.length > 0 ? reasons : differences.map(({ text }) => text)
 }
@@ -138,6 +147,14 @@ test('a daemon may put a renewal off, but not die of it', async () => {
   expect(await judge(renewal, `${renewal} 502`, DAEMON)).toEqual([])
   expect(await judge(renewal, `${renewal} 502`, { ...DAEMON, code: 1, hasDied: true })).toEqual([
     `It did not retry the 502 of ${renewal}. It exited with 1 after --until had succeeded.`,
+  ])
+})
+
+test('a daemon that renews regularly must go on after a failed renewal', async () => {
+  const [renewal, watched] = ['PUT auth/token/renew-self', { ...DAEMON, durationMs: 20_000 }]
+  expect(await judge(renewal, `${renewal} 502`, watched)).toEqual([])
+  expect(await judge(`${renewal}, ${renewal}`, `${renewal} 502`, watched)).toEqual([
+    `It stopped renewing after an error of ${renewal}.`,
   ])
 })
 

@@ -3,7 +3,7 @@
  * Invariant: a request passes only if it has met the fault.
  */
 
-import { nameRequest } from '@fourtwelve/report'
+import { formatWait, nameRequest } from '@fourtwelve/report'
 import { isFailure, isRenewal, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, Outcome, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
 import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
@@ -31,7 +31,11 @@ export interface Fault {
   amend?(outcome: Outcome, hit: Hit): Outcome
 }
 
-export function createSurvivalRun(_: TrialContext, { targets, endAfter }: RunContext, fault: Fault): TrialRun {
+export function createSurvivalRun(
+  { positions }: TrialContext,
+  { targets, endAfter }: RunContext,
+  fault: Fault,
+): TrialRun {
   const hits = new Map<Position, Hit>()
   return {
     async handle(arrival, send) {
@@ -55,13 +59,36 @@ export function createSurvivalRun(_: TrialContext, { targets, endAfter }: RunCon
     },
     judge: (ending) =>
       Array.from(hits.values(), (hit) => {
-        const outcome = judgeHit(hit, ending)
+        const outcome = judgeHit(hit, ending, positions)
         return fault.amend?.(outcome, hit) ?? outcome
       }),
   }
 }
 
-function judgeHit(hit: Hit, ending: Ending): Outcome {
+/** A daemon that is still running so long after a failed renewal has had its time for a retry. */
+const RENEWAL_WATCHED_MS = 15_000
+/** A daemon has stopped renewing if it has left out so many of the renewals that it sends without faults. */
+const MISSED_RENEWALS = 3
+
+/** Judges a renewal that was neither repeated nor replaced by a login. */
+function judgeOpenRenewal(
+  request: string,
+  { key, answeredAt }: Exchange,
+  { until, code, durationMs }: Ending,
+  positions: readonly Position[],
+): [Outcome['result'], string] {
+  const watchedMs = durationMs - answeredAt
+  if (until === null) return ['not-exercised', `It was done before it repeated ${request}. For a daemon, add --until.`]
+  if (code !== null || watchedMs < RENEWAL_WATCHED_MS)
+    return ['not-exercised', `It was done before it repeated ${request}.`]
+  const [before, last] = positions.filter(({ usual }) => usual.key === key).slice(-2)
+  const intervalMs = before === undefined || last === undefined ? Infinity : last.usual.at - before.usual.at
+  return watchedMs > MISSED_RENEWALS * intervalMs
+    ? ['fail', `It stopped renewing after an error of ${request}.`]
+    : ['not-exercised', `It had not repeated ${request} after ${formatWait(watchedMs)}.`]
+}
+
+function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Outcome {
   const { position, attempts, met } = hit
   const [{ status, key, at }] = attempts
   const request = nameRequest(key, position.occurrence)
@@ -84,10 +111,7 @@ function judgeHit(hit: Hit, ending: Ending): Outcome {
   if (hasSucceeded && isRenewal(attempts[0]))
     return ending.exchanges.some((each) => each.at > at && each.kind === 'login' && each.createsToken)
       ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
-      : conclude(
-          'not-exercised',
-          `It was done before it repeated ${request}.${ending.until === null ? ' For a daemon, add --until.' : ''}`,
-        )
+      : conclude(...judgeOpenRenewal(request, attempts.at(-1) ?? attempts[0], ending, positions))
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
   const tried =
     attempts.length === 1

@@ -71,6 +71,7 @@ export interface Ending {
   readonly until: 'met' | 'unmet' | 'stale' | null
   /** Null without `--always`. `broken`: it failed after a success. `missed`: it succeeded only without faults. */
   readonly always: 'held' | 'broken' | 'missed' | 'unmet' | null
+  readonly durationMs: number
   readonly exchanges: readonly Exchange[]
   /** How the effects differ from those of the baselines. They are compared only if the client has succeeded. */
   readonly differences: readonly Difference[]
