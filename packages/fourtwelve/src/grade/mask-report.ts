@@ -22,6 +22,11 @@ function maskValues(text: string): string {
   })
 }
 
+function unquote(literal: string): string {
+  const value = tryJson(literal)
+  return typeof value === 'string' ? value : literal
+}
+
 /** A difference cuts a long value, so the whole value is taken from the outputs, up to the end of its word. */
 function listWholeValues(shown: string, outputs: readonly string[]): readonly string[] {
   if (!shown.endsWith('…')) return [shown]
@@ -58,9 +63,7 @@ export function maskReport(
   }))
   const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
   const outputs = report.trials.map(({ output }) => output)
-  const stored = shown
-    .flatMap((literal) => listWholeValues(String(tryJson(literal) ?? literal), outputs))
-    .map((secret) => ({ secret }))
+  const stored = shown.flatMap((literal) => listWholeValues(unquote(literal), outputs)).map((secret) => ({ secret }))
   const outputMask = createMask(command, [named, unnamed, stored])
   return {
     ...report,

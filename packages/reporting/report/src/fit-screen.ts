@@ -6,7 +6,7 @@ import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '
 const LINES_MAX = 23
 
 /** A section that can be shortened. */
-export interface FlexibleSection {
+interface FlexibleSection {
   /** The section with the lowest rank gets its lines first. */
   readonly rank: number
   /** Returns at most `room` lines, or none if that is too little. */

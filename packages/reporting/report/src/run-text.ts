@@ -108,7 +108,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
     explainTerms(tables.flat().join('\n'), style),
     [
       ...invariantLines(
-        evaluation.invariants.map(({ notes: _, ...invariant }) => invariant),
+        evaluation.invariants.map((invariant) => ({ ...invariant, notes: [] })),
         style,
       ),
       ...conditionLines(scenario, evaluation, style),

@@ -4,7 +4,7 @@ import type { CountName, JobOutcome, MetricName, Scenario } from '@fourtwelve/sc
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
-export type WrongOutcome = Exclude<JobOutcome, 'right'>
+type WrongOutcome = Exclude<JobOutcome, 'right'>
 
 export interface JobGroup {
   readonly client: string

@@ -47,7 +47,8 @@ test.each([
 ] as const)('after %s at %s %s, a read of %s is enough: %s', async (fault, method, path, read, isEnough) => {
   const run = simulate({ route: ['active'], given, faults: [{ fault, request: 1 }] }, async ({ url, token }) => {
     const headers = { 'X-Vault-Token': token }
-    await fetch(`${url}/v1/${path}`, { method, headers, body: '{"type":"approle"}' }).catch(() => null)
+    const write = { method, headers, body: '{"type":"approle"}' }
+    await fetch(`${url}/v1/${path}`, write).catch(() => null)
     await fetch(`${url}/v1/${read}`, { headers })
   })
   await (isEnough ? run : expect(run).rejects.toThrow('never succeeded'))

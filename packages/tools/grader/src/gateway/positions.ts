@@ -14,7 +14,7 @@ export function listPositions(baseline: readonly Exchange[]): readonly Position[
 }
 
 /** Two paths have the same shape if they can differ by a generated name alone. */
-export const findShape = (key: string): string => `${key.split('/', 1)[0]} ${key.split('/').length}`
+const findShape = (key: string): string => `${key.split('/', 1)[0]} ${key.split('/').length}`
 
 function groupPositions(positions: readonly Position[], name: (usual: Exchange) => string): Map<string, Position[]> {
   const groups = new Map<string, Position[]>()
