@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../long-tests.ts'
 import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
 import { gradeClient, hasFlag, type Grade } from './grade-client.ts'
-import { IS_UPDATE, isTrial, readResults, storeResult, type CorpusClient } from './results.ts'
+import { IS_UPDATE, isTrial, needsUpdate, readResults, storeResult, type CorpusClient } from './results.ts'
 
 // A grade mostly waits for its client's retries, but under load it can miss a client that hammers.
 vi.setConfig({ maxConcurrency: 4, testTimeout: 1_200_000 })
@@ -34,6 +34,7 @@ describe.concurrent.each(MODES)('%s', (mode) => {
 
   if (IS_UPDATE) {
     test.each(CLIENTS)('measures $name', async (client) => {
+      if (!needsUpdate(mode, client)) return
       const { result, reasons } = await measure(mode, client)
       // Every client passes without faults, so only an overloaded machine gives an inconclusive result.
       expect(result, reasons).not.toBeOneOf(['baseline', 'inconclusive'])

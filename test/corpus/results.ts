@@ -1,4 +1,7 @@
-/** The stored results of the corpus. With `UPDATE=1`, the slow tests measure every client and rewrite them. */
+/**
+ * The stored results of the corpus. With `UPDATE=1`, the slow tests measure every client and rewrite them.
+ * With `UPDATE=missing`, they measure only the clients that have no result.
+ */
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { CLIENTS } from './clients/index.js'
@@ -12,7 +15,8 @@ interface Results {
   readonly simulate: 'pass' | 'fail'
 }
 
-export const IS_UPDATE: boolean = process.env['UPDATE'] === '1'
+const UPDATE = process.env['UPDATE']
+export const IS_UPDATE: boolean = UPDATE === '1' || UPDATE === 'missing'
 
 export const isTrial = (result: string | undefined): result is string =>
   result !== undefined && result !== 'pass' && result !== 'inconclusive'
@@ -22,6 +26,9 @@ const fileOf = (tool: keyof Results): URL => new URL(`results/${tool}.json`, imp
 export function readResults<Tool extends keyof Results>(tool: Tool): Partial<Record<string, Results[Tool]>> {
   return JSON.parse(readFileSync(fileOf(tool), 'utf8')) as Record<string, Results[Tool]>
 }
+
+export const needsUpdate = (tool: keyof Results, { name }: CorpusClient): boolean =>
+  UPDATE !== 'missing' || !(name in readResults(tool))
 
 export function storeResult<Tool extends keyof Results>(tool: Tool, name: string, result: Results[Tool]): void {
   const all = { ...readResults(tool), [name]: result }

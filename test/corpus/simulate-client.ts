@@ -85,11 +85,16 @@ async function findFailure(client: CorpusClient, seed: number): Promise<string |
   return run.failed ? `${JSON.stringify(run.counterexample)}\n${String(run.errorInstance)}` : null
 }
 
-/** Stops as soon as too many seeds have missed the bug. */
+/** Stops as soon as the remaining seeds cannot change the result. */
 export async function findsBug(bug: CorpusClient): Promise<boolean> {
+  let finds = 0
   let misses = 0
-  for (const seed of SEEDS) if ((await findFailure(bug, seed)) === null && ++misses > MISSES_MAX) return false
-  return true
+  for (const seed of SEEDS) {
+    if ((await findFailure(bug, seed)) === null) misses++
+    else finds++
+    if (misses > MISSES_MAX || finds >= SEEDS.length - MISSES_MAX) break
+  }
+  return misses <= MISSES_MAX
 }
 
 /** Returns the first failure of a correct client with that many seeds, or null. */

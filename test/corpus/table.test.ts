@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
+import { BUGS, CORRECT } from './clients/index.js'
 import { MISSES } from './misses.ts'
-import { isTrial, readResults } from './results.ts'
+import { isTrial, readResults, type CorpusClient } from './results.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/bugs-found.md', import.meta.url))
 const TITLES = { grade: '`grade`', strict: '`grade --strict`', simulate: '`simulate`' }
@@ -13,13 +13,15 @@ type Tool = keyof typeof TITLES
 type Bug = (typeof BUGS)[number]
 
 const RESULTS = { grade: readResults('grade'), strict: readResults('strict'), simulate: readResults('simulate') }
-/** A tool gets its column when it has been measured on every client. */
-const TOOLS = (['grade', 'strict', 'simulate'] as const).filter((tool) =>
-  CLIENTS.every(({ name }) => name in RESULTS[tool]),
-)
+const TOOLS: readonly Tool[] = ['grade', 'strict', 'simulate']
 const HEADINGS = TOOLS.map((tool) => TITLES[tool])
 
 const isFound = (tool: Tool, { name }: Bug): boolean => isTrial(RESULTS[tool][name])
+const isMissed = (tool: Tool, { name }: Bug): boolean => RESULTS[tool][name] === 'pass'
+const NOT_MEASURED = 'not measured'
+
+const countUnmeasured = (tool: Tool, clients: readonly CorpusClient[]): number =>
+  clients.filter(({ name }) => !(name in RESULTS[tool])).length
 
 function formatTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   return [titles, titles.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('')
@@ -27,42 +29,51 @@ function formatTable(titles: readonly string[], rows: readonly (readonly string[
 
 function formatShare(tool: Tool, bugs: readonly Bug[]): string {
   const found = bugs.filter((bug) => isFound(tool, bug)).length
-  return `${found} of ${bugs.length} (${Math.floor((100 * found) / bugs.length)}%)`
+  const share = `${found} of ${bugs.length} (${Math.floor((100 * found) / bugs.length)}%)`
+  const unmeasured = countUnmeasured(tool, bugs)
+  return unmeasured === 0 ? share : `at least ${share}; ${unmeasured} ${NOT_MEASURED}`
+}
+
+function formatPassed(tool: Tool): string {
+  const unmeasured = countUnmeasured(tool, CORRECT)
+  if (unmeasured === CORRECT.length) return NOT_MEASURED
+  const passed = CORRECT.filter(({ name }) => RESULTS[tool][name] === 'pass').length
+  return `${passed} of ${CORRECT.length - unmeasured}${unmeasured === 0 ? '' : `; ${unmeasured} ${NOT_MEASURED}`}`
 }
 
 function formatTotals(): string {
   const visible = BUGS.filter(({ changes }) => changes !== 'file')
-  const countFailed = (tool: Tool): number => CORRECT.filter(({ name }) => RESULTS[tool][name] !== 'pass').length
   return formatTable(
     ['', ...HEADINGS],
     [
       ['Bugs found', ...TOOLS.map((tool) => formatShare(tool, BUGS))],
       ['Without the bugs that change only a file', ...TOOLS.map((tool) => formatShare(tool, visible))],
-      ['Correct clients that do not pass', ...TOOLS.map((tool) => `${countFailed(tool)} of ${CORRECT.length}`)],
+      ['Correct clients that pass', ...TOOLS.map(formatPassed)],
     ],
   )
 }
 
-/** The most thorough mode of `grade` needs a reason for a miss, and so does `simulate`. */
+/** A bug that `--strict` does not find needs a reason, and so does one that `simulate` misses. */
 function listReasons(bug: Bug): readonly (string | undefined)[] {
-  const isGraded = TOOLS.some((tool) => tool !== 'simulate' && isFound(tool, bug))
   const reasons = MISSES[bug.name]
-  const isMissedBySimulate = TOOLS.includes('simulate') && !isFound('simulate', bug)
-  return [...(isGraded ? [] : [reasons?.grade]), ...(isMissedBySimulate ? [reasons?.simulate] : [])]
+  const isMissedByGrade = !isFound('strict', bug) && (isMissed('strict', bug) || isMissed('grade', bug))
+  return [...(isMissedByGrade ? [reasons?.grade] : []), ...(isMissed('simulate', bug) ? [reasons?.simulate] : [])]
 }
 
 function formatBug(bug: Bug): readonly string[] {
   const { name, description, source, changes } = bug
   const origin = source.startsWith('https:') ? `[report](${source})` : source
   const cells = TOOLS.map((tool) => {
-    if (!isFound(tool, bug)) return '**missed**'
+    if (!isFound(tool, bug)) return isMissed(tool, bug) ? '**missed**' : NOT_MEASURED
     return tool === 'simulate' ? 'found' : `\`${RESULTS[tool][name]}\``
   })
   return [`\`${name}\`: ${description}`, origin, changes, ...cells, listReasons(bug).join(' ')]
 }
 
 function formatCorrect({ name, description }: (typeof CORRECT)[number]): readonly string[] {
-  const cells = TOOLS.map((tool) => RESULTS[tool][name]).map((result) => (result === 'pass' ? result : `**${result}**`))
+  const cells = TOOLS.map((tool) => RESULTS[tool][name] ?? NOT_MEASURED).map((result) =>
+    result === 'pass' || result === NOT_MEASURED ? result : `**${result}**`,
+  )
   return [`\`${name}\`: ${description}`, ...cells]
 }
 
