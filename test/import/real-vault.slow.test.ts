@@ -123,7 +123,7 @@ describe.for(['vault', 'bao'])('a real %s', { timeout: 180_000 }, (name) => {
     const played = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
     // A response of transit does not show which version of its key the node had.
     expect(played.text).toMatch(
-      /Inconclusive on .*: no response tells whether transit\/decrypt\/cards has an old value/,
+      /Inconclusive on .*: no response tells whether transit\/decrypt\/cards has a stale value/,
     )
     for (const client of ['App', 'payments', 'reader'])
       expect(played.text).toMatch(new RegExp(`${client} failed 0 of [1-9]`))

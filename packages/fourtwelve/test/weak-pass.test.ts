@@ -40,6 +40,23 @@ test('unchecked jobs show in a list and in JUnit, and fail with --strict', async
   expect(list.files.get('j.xml')).toContain('<skipped message="unchecked: 2 of 2 jobs failed')
   const strict = await command(['run', 'a.yaml', '--strict', '--junit', 'j.xml'], { files })
   expect([strict.code, strict.files.get('j.xml')]).toEqual([3, expect.stringContaining('<failure message="unchecked')])
+  expect(strict.files.get('j.xml')).toContain('Repeat with: npx fourtwelve run a.yaml --seed 1 --strict')
+  expect(strict.out).not.toContain('use --strict')
+})
+
+test('a 412 that a retry has overcome does not send a mistake in the file to compare', async () => {
+  const flow = `{ post: auth/token/create, node: n0, body: { policies: [default] }, save: { mine: auth.client_token } },
+    { get: secret/data/forbidden, token: mine }`
+  const { text } = await run(writeFile(flow, 'lag: 400ms', 'mitigation: go, routing: n1, '))
+  expect(text).toMatch(/requests [1-9] of \d+ got 412.* 403 /)
+  expect(text).not.toContain('find a fix')
+})
+
+test('the JUnit file of a search that passes has its warnings', async () => {
+  const files = writeFile('{ get: sys/mounts }')
+  const search = await command(['fuzz', 'a.yaml', '--seeds', '1..1', '--junit', 'j.xml'], { files })
+  expect(search.code).toBe(0)
+  expect(search.files.get('j.xml')).toContain('<skipped message="a uses only the root token')
 })
 
 test('failed jobs that a threshold allows are a pass, also with --strict', async () => {

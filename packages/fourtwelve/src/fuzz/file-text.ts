@@ -1,5 +1,6 @@
 /** Prints the result of `fuzz FILE`, and writes the scenario of its finding. */
 
+import { applyCurrentWording } from '@fourtwelve/report'
 import {
   JOB_TERMS,
   count,
@@ -35,8 +36,10 @@ export function printFileResult(
 ): ExitCode {
   const { finding, mutant, name, verdict } = result
   const written = finding === null ? null : writeFinding({ ...finding, invariant: name }, mutant, options.out, io)
-  const text = `${verdict === 'inconclusive' ? 'The search is inconclusive. ' : ''}${describeVerdict(result)}`
-  writeFuzzJunit(options.junit, name, verdict === 'pass' ? null : `${text}\n${written?.repro ?? result.command}`, io)
+  const text = `${verdict === 'inconclusive' ? 'The search is inconclusive. ' : ''}${applyCurrentWording(describeVerdict(result))}`
+  const warnings = [...fileWarnings, ...listWarnings(result)]
+  if (verdict === 'pass') writeFuzzJunit(options.junit, name, null, io, warnings)
+  else writeFuzzJunit(options.junit, name, `${text}\n${written?.repro ?? result.command}`, io)
   if (options.json === true) {
     for (const warning of fileWarnings) io.stderr.write(`warning: ${warning}\n`)
     // The file is not a part of the result, which must be the same on every machine.
@@ -55,7 +58,7 @@ export function printFileResult(
   const screen = {
     subject: describeRuns(result).flatMap(wrap),
     results: [place, options.verbose === true && result.jobs > 0 ? wrap(JOB_TERMS) : []],
-    warnings: [...fileWarnings, ...listWarnings(result)],
+    warnings,
     hints: [
       ...(written === null ? [] : [`see its requests: ${written.repro}`]),
       ...(verdict === 'pass' && result.faults.length === 0 ? ['--faults step-down,crash also tries failovers'] : []),

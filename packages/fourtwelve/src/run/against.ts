@@ -70,13 +70,13 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
     return await performAll(checked, interruption, io, (result, { simulated, run }, at) => {
-      const details = { isVerbose: options.verbose === true, wrongJobs: run.listWrongJobs() }
+      const isStrict = options.strict === true
+      const details = { isVerbose: options.verbose === true, isStrict, wrongJobs: run.listWrongJobs() }
       const text =
         options.json === true
           ? `${JSON.stringify(result)}\n`
           : writeResultText(result, simulated, textStyle(io.stdout, io.env), details)
       io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
-      const isStrict = options.strict === true
       const unchecked = findUncheckedJobs(result, simulated.scenario)
       suites.set(at, createSuite(result, unchecked === null ? [] : [createUncheckedCase(unchecked, isStrict)]))
       const isUnchecked = unchecked !== null && result.verdict === 'pass'

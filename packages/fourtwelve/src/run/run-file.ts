@@ -73,7 +73,12 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
   }
   const { set, mitigation } = options
   const command = reproCommand({ file, seed: loaded.scenario.seed, set, mitigation, live: options.live === true })
-  const repro = options.mutant === undefined ? command : `${command} --mutant ${options.mutant}`
+  const isStrict = options.strict === true
+  const repro = [
+    command,
+    ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
+    ...(isStrict ? ['--strict'] : []),
+  ].join(' ')
   try {
     const scenario = deps.mitigate(loaded.scenario)
     const first = await runOnce(scenario, deps)
@@ -96,7 +101,6 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
         }),
       )
     }
-    const isStrict = options.strict === true
     const code = isStrict && isUnchecked(report) ? EXIT.thresholdMissed : exitCodeOf(report.evaluation.verdict)
     return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict } }
   } catch (error) {
@@ -216,6 +220,7 @@ function print(
     isChanged: isChanged(options),
     ranTwice: options.twice === true && isRepeated,
     isVerbose: options.verbose === true,
+    isStrict: options.strict === true,
   }
   stdout.write(label === null ? runText(report, text) : runLine(report, { ...text, label }))
 }

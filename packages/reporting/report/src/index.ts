@@ -26,7 +26,7 @@ export { runLine, runText } from './run-text.ts'
 export { cutLines, fitItems, fitScreen } from './fit-screen.ts'
 export { judgeRun } from './run-verdict.ts'
 export {
-  CHECK_ALL_JOBS,
+  suggestCheck,
   describeUnchecked,
   isCountedBy,
   isUnchecked,
@@ -78,3 +78,4 @@ export { gradeText } from './grade/grade-text.ts'
 export { ownClientTable, type OwnClientTable } from './own-clients.ts'
 export { addOutdatedShares } from './comparison-rows.ts'
 export { describeUnreproduced, lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
+export { applyCurrentWording } from './released-wording.ts'

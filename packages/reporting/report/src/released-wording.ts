@@ -41,5 +41,5 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
 export const restoreReleasedWording = (text: string): string =>
   RELEASED_WORDING.reduce((changed, [current, released]) => changed.replaceAll(current, released), text)
 
-/** Rewords a text of a sweep's JSON for people. */
+/** Rewords a text for people that the JSON must keep as it was released. */
 export const applyCurrentWording = (text: string): string => text.replaceAll('an old value', 'a stale value')

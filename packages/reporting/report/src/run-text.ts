@@ -23,7 +23,7 @@ import type { RunReport } from './run-report.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
 import { countExpectations, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
 import { fitSteps, stepsTable } from './steps-table.ts'
-import { CHECK_ALL_JOBS } from './unchecked-jobs.ts'
+import { CHECK_ALL_JOBS, suggestCheck } from './unchecked-jobs.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { formatFirstJob, type WrongJob } from './wrong-job.ts'
 
@@ -43,6 +43,7 @@ export interface RunTextOptions {
   /** Whether a second run was identical. */
   readonly ranTwice?: boolean
   readonly isVerbose?: boolean
+  readonly isStrict?: boolean
 }
 
 const QUESTION_LINES_MAX = 2
@@ -140,12 +141,13 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const { scenario, run, evaluation } = report
   const counts = run.measurements.counts()
   const hasClients = scenario.clients.length > 0
-  // No mitigation helps against a mistake in the file, such as a wrong password.
-  const hasCause = counts.http_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
+  // No mitigation helps against a mistake in the file, such as a wrong password. A 412 that a retry has
+  // overcome is not the cause of a failure.
+  const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
   const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
     ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
-    [status === 'unchecked', `to fail, use --strict or ${CHECK_ALL_JOBS}`],
+    [status === 'unchecked', suggestCheck(options.isStrict === true)],
     [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
     [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
     [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],

@@ -101,3 +101,7 @@ export const describeUnchecked = (groups: readonly JobGroup[], scenario: Scenari
 
 /** The expectation with which a file checks all of its jobs. */
 export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
+
+/** Returns the hint for a run with unchecked jobs. A strict run has already failed because of them. */
+export const suggestCheck = (isStrict: boolean): string =>
+  isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `to fail, use --strict or ${CHECK_ALL_JOBS}`

@@ -240,7 +240,7 @@ describe.concurrent('run --against', () => {
       '{ post: secret/config, body: { max_versions: 2 } }, { get: secret/config }',
       'old_value_jobs: [count==0]',
       2,
-      'no response tells whether secret/config has an old value',
+      'no response tells whether secret/config has a stale value',
     ],
     [
       '{ post: cubbyhole/a, body: { v: 1 } }, { get: cubbyhole/a, token: bad, expect: 403 }',

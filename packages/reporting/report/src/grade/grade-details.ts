@@ -16,6 +16,7 @@ const INDENT = '  '
 /** A failure shows this many of the last lines of the client's output. A failed baseline has no other explanation. */
 const OUTPUT_LINES = 3
 const BASELINE_OUTPUT_LINES = 10
+const VERBOSE_BASELINE_OUTPUT_LINES = 15
 
 const choosePaints = (style: TextStyle): Readonly<Record<TrialResult, Paint>> => ({
   pass: style.green,
@@ -52,7 +53,12 @@ export function drawGrid(report: GradeReport, style: TextStyle): readonly string
 
 const COLUMNS = REQUEST_TITLES.map((title, at): Column => ({ title, align: at < 2 ? 'right' : 'left' }))
 
-export function explainFailure(trial: GradedTrial, sameFix: TrialName | null, style: TextStyle): readonly string[] {
+export function explainFailure(
+  trial: GradedTrial,
+  sameFix: TrialName | null,
+  style: TextStyle,
+  isVerbose: boolean,
+): readonly string[] {
   const { fix, output, repeat, name } = trial
   const width = textWidth(style, INDENT.length)
   const requests = selectRequests(trial)
@@ -67,7 +73,8 @@ export function explainFailure(trial: GradedTrial, sameFix: TrialName | null, st
   const rows = cells.map((row) => ({
     cells: row.map((text, at) => ({ text: at === 4 ? truncate(text, room) : text })),
   }))
-  const printed = quoteOutput(output, name === 'baseline' ? BASELINE_OUTPUT_LINES : OUTPUT_LINES, INDENT.length, style)
+  const baselineLines = isVerbose ? VERBOSE_BASELINE_OUTPUT_LINES : BASELINE_OUTPUT_LINES
+  const printed = quoteOutput(output, name === 'baseline' ? baselineLines : OUTPUT_LINES, INDENT.length, style)
   const lines = sameFix === null ? fix?.lines : null
   return [
     ...[

@@ -18,7 +18,7 @@ function listCases(report: GradeReport, trial: GradedTrial): readonly Case[] {
   const { name, result, reason, untested } = trial
   const seconds = trial.duration_ms / 1000
   if (listFailures(report).includes(trial)) {
-    const lines = [reason, ...explainFailure(trial, null, PLAIN), `  Failover timing: ${report.failover}`]
+    const lines = [reason, ...explainFailure(trial, null, PLAIN, true), `  Failover timing: ${report.failover}`]
     return [{ name, outcome: 'failed', seconds, message: lines.join('\n') }]
   }
   const message = `${describeResult(trial)}: ${untested ?? reason}`

@@ -44,7 +44,7 @@ export function gradeText(report: GradeReport, style: TextStyle, isVerbose: bool
   const isDetailed = isVerbose || report.trials.length <= 2 || isStopped(report)
   const wrap = (note: string): Section => wrapText(note, textWidth(style))
   const notes = (isVerbose ? listGradeNotes(report) : listLagNotes(report).slice(1)).flatMap(wrap)
-  const failures = isDetailed ? explainEachFailure(report, style) : explainCauses(report, style)
+  const failures = isDetailed ? explainEachFailure(report, style, isVerbose) : explainCauses(report, style)
   return formatScreen(
     {
       subject: [style.bold(truncate(`Grade of ${oneLine(report.command)}`, textWidth(style)))],
@@ -74,10 +74,10 @@ function markTrial({ result, coverage }: GradedTrial, style: TextStyle): string 
   return formatMark(coverage === 'partial' || result === 'not-exercised' ? 'unknown' : 'pass', style)
 }
 
-const explainEachFailure = (report: GradeReport, style: TextStyle): readonly Section[] =>
+const explainEachFailure = (report: GradeReport, style: TextStyle, isVerbose: boolean): readonly Section[] =>
   listFailures(report).map((trial) => [
     style.red(`${trial.name}:`),
-    ...explainFailure(trial, findSameFix(report, trial), style),
+    ...explainFailure(trial, findSameFix(report, trial), style, isVerbose),
   ])
 
 function explainCauses(report: GradeReport, style: TextStyle): readonly Section[] {

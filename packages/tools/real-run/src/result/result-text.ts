@@ -1,7 +1,7 @@
 /** Prints the result of a real cluster beside that of the simulation, as text and as JUnit cases. */
 
 import {
-  CHECK_ALL_JOBS,
+  applyCurrentWording,
   cutLines,
   describeUnchecked,
   fitItems,
@@ -11,6 +11,7 @@ import {
   isCountedBy,
   judgeRun,
   listWrongJobs,
+  suggestCheck,
   type Case,
   type JobGroup,
   type JunitSuite,
@@ -46,11 +47,17 @@ const STATUSES: Readonly<Record<Verdict, Status>> = {
   inconclusive: 'unknown',
 }
 
+interface ResultView {
+  readonly isVerbose: boolean
+  readonly isStrict: boolean
+  readonly wrongJobs: readonly WrongJob[]
+}
+
 export function writeResultText(
   result: AgainstResult,
   simulated: RunReport,
   style: TextStyle,
-  { isVerbose, wrongJobs }: { readonly isVerbose: boolean; readonly wrongJobs: readonly WrongJob[] },
+  { isVerbose, isStrict, wrongJobs }: ResultView,
 ): string {
   const { real, scenario, mitigation, remains } = result
   const { question } = simulated.scenario
@@ -63,12 +70,14 @@ export function writeResultText(
       ...(question !== null && isVerbose ? wrap(question) : []),
     ],
     warnings: result.caveat === null ? [] : [result.caveat],
-    hints: unchecked === null ? [] : [`to fail, use --strict or ${CHECK_ALL_JOBS}`],
+    hints: unchecked === null ? [] : [suggestCheck(isStrict)],
     verdict: [
-      ...wrap(`In the simulation: ${predicted.status === 'unchecked' ? predicted.text : explainVerdict(simulated)}`),
+      ...wrap(
+        `In the simulation: ${predicted.status === 'unchecked' ? predicted.text : applyCurrentWording(explainVerdict(simulated))}`,
+      ),
       ...formatVerdict(
         unchecked === null ? STATUSES[result.verdict] : 'unchecked',
-        `${result.verdict === 'inconclusive' ? 'Inconclusive on' : 'On'} ${result.server.name}: ${unchecked ?? result.reason}`,
+        `${result.verdict === 'inconclusive' ? 'Inconclusive on' : 'On'} ${result.server.name}: ${unchecked ?? applyCurrentWording(result.reason)}`,
         style,
       ),
     ],
