@@ -41,7 +41,9 @@ test('unchecked jobs show in a list and in JUnit, and fail with --strict', async
   const strict = await command(['run', 'a.yaml', '--strict', '--junit', 'j.xml'], { files })
   expect([strict.code, strict.files.get('j.xml')]).toEqual([3, expect.stringContaining('<failure message="unchecked')])
   expect(strict.files.get('j.xml')).toContain('Repeat with: npx fourtwelve run a.yaml --seed 1 --strict')
-  expect(strict.out).not.toContain('use --strict')
+  expect(strict.out).not.toContain('with --strict')
+  expect(strict.out).toMatch(/^FAIL {2}2 of 2 jobs failed/m)
+  expect((await command(['run', 'a.yaml', 'a.yaml', '--strict'], { files })).out).toMatch(/^FAIL {2}2 files/m)
 })
 
 test('a 412 that a retry has overcome does not send a mistake in the file to compare', async () => {

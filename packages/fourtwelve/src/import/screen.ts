@@ -53,7 +53,9 @@ export function describeImport(imported: Imported, { output, isVerbose }: Import
       ...listWarnings(imported, isVerbose).flatMap((warning) => formatWithCommand(warning, style)),
       ...hints.map((hint) => formatHint(hint, style)),
     ],
-    [`Wrote ${output ?? 'a scenario'} with ${jobs}.`, ...concludeHarm(imported)].flatMap(wrap).map(style.bold),
+    [`${output == null ? 'Printed a scenario' : `Wrote ${output}`} with ${jobs}.`, ...concludeHarm(imported)]
+      .flatMap(wrap)
+      .map(style.bold),
   ])
 }
 

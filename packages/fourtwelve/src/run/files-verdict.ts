@@ -13,7 +13,7 @@ export interface FileEnding {
 export function formatFilesVerdict(endings: readonly FileEnding[], time: string, style: TextStyle): string {
   const codes = endings.flatMap(({ code, isUnchecked }) => (isUnchecked === true ? [] : [code]))
   const unchecked = endings.length - codes.length
-  const worst = worstExitCode(codes)
+  const worst = worstExitCode(endings.map(({ code }) => code))
   const passed: Status = unchecked > 0 ? 'unchecked' : 'pass'
   const status = worst === EXIT.pass ? passed : worst === EXIT.inconclusive ? 'unknown' : 'fail'
   const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} with unchecked jobs that went wrong`]

@@ -61,7 +61,11 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const common = {
     warnings: listRunWarnings(report),
     hints: listHints(report, verdict, options),
-    verdict: formatVerdict(verdict.status, `${verdict.text}${ranTwice ? ' A second run was identical.' : ''}`, style),
+    verdict: formatVerdict(
+      options.isStrict === true && verdict.status === 'unchecked' ? 'fail' : verdict.status,
+      `${verdict.text}${ranTwice ? ' A second run was identical.' : ''}`,
+      style,
+    ),
   }
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const setup = wrap(describeRun(report, options.mitigation)).map(style.dim)

@@ -104,4 +104,4 @@ export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
 
 /** Returns the hint for a run with unchecked jobs. A strict run has already failed because of them. */
 export const suggestCheck = (isStrict: boolean): string =>
-  isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `to fail, use --strict or ${CHECK_ALL_JOBS}`
+  isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict, or ${CHECK_ALL_JOBS}`

@@ -77,6 +77,7 @@ test('failures with one cause share their advice and their code, and --verbose r
   const report = createReport(failures, { result: 'fail' })
   const text = gradeText(report, PLAIN)
   expect(text).toContain('1. Retry (3 trials)')
+  expect(text).toContain('This code is for all of these.')
   expect(text.match(/^retries = 5$/gm)).toHaveLength(1)
   expect(text).toMatch(/FAIL {2}The client fails 3 of 3 trials, for 1 reason\.\n$/)
   expect(gradeText(report, PLAIN, true).match(/Repeat: /g)).toHaveLength(3)

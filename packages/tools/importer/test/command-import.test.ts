@@ -77,7 +77,7 @@ test.each([[[]], [['--verbose']]])('the warnings are printed with the flags %j',
 test('without --output, the scenario is all that goes to standard output', async () => {
   const { out, err } = await command(['import', '-'], { input: files['audit.log'] })
   expect(out).toMatch(/^# Written by[^]*name: builder/)
-  expect(err).toContain('Wrote a scenario')
+  expect(err).toContain('Printed a scenario')
   const json = await command(['import', '-', '--json'], { input: files['audit.log'] })
   expect(JSON.parse(json.out)).toMatchObject({ clients: [{ name: 'builder', jobs: 20 }], scenario: out })
 })

@@ -82,7 +82,7 @@ const explainEachFailure = (report: GradeReport, style: TextStyle, isVerbose: bo
 
 function explainCauses(report: GradeReport, style: TextStyle): readonly Section[] {
   const groups = groupByCause(report)
-  return [...groups.map((group, at) => explainCause(group, at + 1, style)), ...listSnippets(groups, style)]
+  return [...groups.map((group, at) => explainCause(group, at + 1, style)), ...listSnippets(groups.flat(), style)]
 }
 
 function explainCause(trials: FailureGroup, number: number, style: TextStyle): Section {
@@ -115,15 +115,14 @@ function quoteRequests(trial: GradedTrial, width: number): Section {
   return rows.map(({ request, response }) => truncate(`${request.padEnd(requestWidth)}  ${response}`, width))
 }
 
-/** Lists each piece of code once, with the numbers of the causes that it fixes. Code is not indented, for Python. */
-function listSnippets(groups: readonly FailureGroup[], style: TextStyle): readonly Section[] {
-  const uses = groups.flatMap((trials, at) =>
-    trials.flatMap(({ fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, number: `${at + 1}` }])),
-  )
+/** Lists each piece of code once, and says which failures it fixes. Code is not indented, for Python. */
+function listSnippets(failures: readonly GradedTrial[], style: TextStyle): readonly Section[] {
+  const uses = failures.flatMap(({ name, fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, name }]))
   const snippets = new Map(uses.map((use) => [use.text, use]))
   return [...snippets.values()].map(({ where, tested, text }) => {
-    const numbers = new Set(uses.filter((use) => use.text === text).map(({ number }) => number))
-    const heading = `For ${joinWords([...numbers])}, in ${where} (tested ${tested}):`
+    const names = uses.filter((use) => use.text === text).map(({ name }) => name)
+    const fixed = names.length === failures.length ? 'all of these' : `only ${joinWords(names)}`
+    const heading = `This code is for ${fixed}. Put it in ${where} (tested ${tested}):`
     return [...wrapText(heading, textWidth(style)), '', ...text.split('\n')]
   })
 }
@@ -135,7 +134,7 @@ function listHints(report: GradeReport): readonly string[] {
     return report.strict ? [] : ['--strict also tests lost responses, redirects and every request']
   const hasProxyFix = failures.some(({ fix }) => fix?.by_proxy === true)
   return [
-    ...(hasProxyFix ? ['a Vault Proxy can do this for you: --verbose prints its configuration'] : []),
+    ...(hasProxyFix ? ['a Vault Proxy can retry for you: --verbose prints its configuration'] : []),
     ...(report.client === 'other' ? ['--client hvac (or go, curl, ...) prints code to paste'] : []),
     `--only ${first.name} shows one trial in full; --verbose shows all`,
   ]

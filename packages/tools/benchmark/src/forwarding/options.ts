@@ -13,7 +13,7 @@ export const DEFAULT_ROUNDS = 5
 export const addForwardingOptions = (command: Command): Command =>
   command
     .addOption(
-      new Option('--lags <list>', 'constant lags of the first read, separated by commas')
+      new Option('--lags <list>', 'lags at which a new token is read, separated by commas')
         .argParser(listOf(duration(LAG_MS_MAX)))
         .default([0, 10, 100, 1000], '0,10ms,100ms,1s'),
     )
@@ -23,8 +23,8 @@ export const addForwardingOptions = (command: Command): Command =>
       between(1, RATE_MAX),
       300,
     )
-    .option('--jobs <n>', 'jobs in each row of the first read', between(1, JOBS_MAX), 600)
-    .option('--standbys <n>', 'standbys of the first read', between(1, STANDBYS_MAX), 2)
+    .option('--jobs <n>', 'jobs for each lag and mitigation', between(1, JOBS_MAX), 600)
+    .option('--standbys <n>', 'number of standbys that those jobs read from', between(1, STANDBYS_MAX), 2)
     .addOption(
       new Option('--token-standbys <list>', 'standbys for service against batch tokens')
         .argParser(listOf(between(0, STANDBYS_MAX)))

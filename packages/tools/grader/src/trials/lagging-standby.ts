@@ -57,7 +57,7 @@ const startLag =
 export const newToken: Trial = createTrial({
   share: 'all',
   needsLog: ({ hasNewToken }) => hasNewToken,
-  whyUnmet: 'It used no new service token, so it got no 412.',
+  whyUnmet: 'It used no new token but root or batch tokens.',
   start: startLag((_, { isFirst, met }) => isFirst && met.length < 2),
 })
 
@@ -68,7 +68,7 @@ export const newToken: Trial = createTrial({
 export const unknownToken: Trial = createTrial({
   share: 'all',
   needsLog: ({ hasNewToken }) => hasNewToken,
-  whyUnmet: 'It used no new service token.',
+  whyUnmet: 'It used no new token but root or batch tokens.',
   start: (context, run, standby) =>
     createSurvivalRun(context, run, {
       inject: (send) => send({ node: standby, isWrong: (exchange) => isRefusedBy(standby, exchange) }),
