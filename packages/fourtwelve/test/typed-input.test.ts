@@ -94,7 +94,7 @@ test('a terminal gets our colors, and no control sequence of a scenario', async 
   const files = { 'a.yaml': CLEAN.replace('Café?', '"a\\e[31mb\\e]0;c\\a"') }
   const { out } = await command(['run', 'a.yaml'], { files, isTerminal: true })
   expect(out).toContain('a\\u001b[31mb\\u001b]0;c\\u0007')
-  expect(out).toContain('\u001B[1ma\u001B[22m')
+  expect(out).toContain('\u001B[1ma\\u001b[31mb\\u001b]0;c\\u0007\u001B[22m')
 })
 
 test('a long run says how far it is, and one that cannot end is refused', async () => {

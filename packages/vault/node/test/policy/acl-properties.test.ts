@@ -31,6 +31,7 @@ const rule = fc
     allowedParameters: names.includes('deny') ? null : allowed,
     deniedParameters: names.includes('deny') ? null : denied,
     requiredParameters: names.includes('deny') ? [] : required,
+    subscribeEventTypes: [],
     minWrappingTtl: null,
     maxWrappingTtl: null,
   }))
@@ -61,6 +62,7 @@ const ruleFor = (path: string, names: readonly Capability[]): Policy => ({
       allowedParameters: null,
       deniedParameters: null,
       requiredParameters: [],
+      subscribeEventTypes: [],
       minWrappingTtl: null,
       maxWrappingTtl: null,
     },
@@ -160,6 +162,7 @@ const unconditional = policies.map((given) =>
       allowedParameters: null,
       deniedParameters: null,
       requiredParameters: [],
+      subscribeEventTypes: [],
     })),
   })),
 )
