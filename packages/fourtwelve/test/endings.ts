@@ -206,6 +206,12 @@ export const ROWS: readonly Row[] = [
   { command: 'init out/a.yaml', files: ['a.yaml'], code: 0 },
   { command: 'schema', code: 0 },
   { command: 'help', code: 0 },
+  {
+    command: 'bench --only first --lags 50ms --rate 50 --standbys 1 --jobs $LENGTH --out results',
+    length: ['2', '600'],
+    code: 0,
+    untilBusy: (started) => until(started, () => started.output.err.includes('stage 2')),
+  },
 ]
 
 /** A signal to `serve` at a bad moment. One kind of signal is enough for these. */

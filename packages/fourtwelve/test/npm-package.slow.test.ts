@@ -56,7 +56,7 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
     ['npx fourtwelve --version', /^\d+\.\d+\.\d+$/],
     ['npx fourtwelve run scenarios/0*.yaml', /^PASS  9 files in /m],
     ['npx fourtwelve playground --out playground.html && grep -c "<html" playground.html', /^1$/m],
-    ['npx fourtwelve compare --lag 300ms --only go --runs 2 --jobs 2', /^go /m],
+    ['npx fourtwelve compare --lag 300ms --only go --runs 2 --jobs 2', /^\S go /m],
     ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^PASS  all invariants held$/m],
     [
       'npx fourtwelve bench --only first --lags 50ms --jobs 2 --rate 50 --standbys 1 && grep -c "<svg" fourtwelve-bench/*.svg',
@@ -207,7 +207,7 @@ test('needs fast-check only for anyConditions', async () => {
 
 test('loads mutants, although the bundle has renamed functions', async () => {
   const command = 'npx fourtwelve run scenarios/01*.yaml --mutant'
-  expect((await run(`${command} no-token-index-check`)).out).toContain('1 invariant violated')
+  expect((await run(`${command} no-token-index-check`)).out).toContain('valid-token-never-rejected violated')
   // Its function has another name in the bundle. The others are from the packages of clients and formats.
   for (const name of ['index-before-write', 'oldest-index-kept', 'mac-not-checked']) {
     const { code, out } = await run(`${command} ${name}`)
