@@ -77,7 +77,7 @@ function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
   const met =
     expectations === 0
       ? 'No invariant was violated.'
-      : `${countOutOf(expectations, expectations, 'expectation')} met, no invariant violated.`
+      : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
   if (wrong.length > 0)
     return `${describeJobGroups(wrong, report.scenario, createCountReader(report))}, which the file allows. ${met}`
   return jobs === 0 ? met : `${countOutOf(jobs, jobs, 'job')} succeeded. ${met}`

@@ -48,7 +48,7 @@ describe('runText', () => {
   it('prints the steps, the answer and last the verdict, and the other figures with --verbose', () => {
     const text = runText(handMadeRun(), { style: PLAIN, repro })
     expect(text).toMatch(/412 required #20, applied #16[^]*\nThe file says: 412 until/)
-    expect(lastLine(text)).toMatch(/^PASS {2}(\d) of \1 expectations met, no invariant violated\.$/)
+    expect(lastLine(text)).toMatch(/^PASS {2}(\d) of \1 expectations passed, no invariant violated\.$/)
     expect(text).not.toContain('fingerprint')
     expect(runText(handMadeRun(), plain)).toContain('seed 42, 11s simulated, 421 events, fingerprint a0d3495acb908e42')
   })
