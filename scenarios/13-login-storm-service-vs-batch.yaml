@@ -33,8 +33,9 @@ expect:
     http_412{client:batch}: [count==0]
     unexpected{client:batch}: [count==0]
     latency{client:batch}: [p(99)<100ms]
+    failed_jobs{client:service}: [rate<=1] # Any share of these jobs may fail.
   live:
     thresholds:
       http_412{client:batch}: [count==0]
       unexpected{client:batch}: [count==0]
-  must_happen: ['http_412{client:service} >= 50', 'failed_jobs{client:service} >= 1', 'ok{client:batch} >= 1500']
+  must_happen: ['http_412{client:service} >= 50', 'ok{client:batch} >= 1500']

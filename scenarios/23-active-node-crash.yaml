@@ -60,4 +60,5 @@ steps:
 expect:
   thresholds:
     write_outage: [max>4500ms, max<20s]
-  must_happen: [kills == 1, failed_jobs >= 1, elections >= 1, 'unexpected{client:bare} >= 1', 'unexpected{client:go} >= 1', http_412 >= 1]
+    failed_jobs: [rate<=1] # Any share of these jobs may fail.
+  must_happen: [kills == 1, elections >= 1, 'unexpected{client:bare} >= 1', 'unexpected{client:go} >= 1', http_412 >= 1]

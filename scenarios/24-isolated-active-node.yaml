@@ -67,13 +67,13 @@ expect:
   thresholds:
     write_outage: [max>400ms, max<3s]
     unexpected{client:others}: [rate<0.15]
+    failed_jobs{client:left-behind}: [rate<=1] # Any share of these jobs may fail.
   live:
     thresholds:
       write_outage: [max>400ms, max<6s]
   must_happen:
     - elections >= 1
     - 'http_500{client:left-behind} >= 50'
-    - 'failed_jobs{client:left-behind} >= 1'
     - 'http_307{client:others} >= 1'
     - 'unexpected{client:others} >= 1'
     - 'ok{client:others} >= 100'

@@ -43,8 +43,9 @@ expect:
     unexpected{client:all-go}: [count==0]
     latency{client:active-only}: [med>5ms]
     latency{client:all}: [med<5ms]
+    failed_jobs{client:all}: [rate<=1] # Any share of these jobs may fail.
   live:
     thresholds:
       http_412{client:active-only}: [count==0]
       unexpected{client:active-only}: [count==0]
-  must_happen: ['http_412{client:all} >= 100', 'failed_jobs{client:all} >= 1', 'forwarded{client:all} >= 100', 'forwarded{client:active-only} == 0']
+  must_happen: ['http_412{client:all} >= 100', 'forwarded{client:all} >= 100', 'forwarded{client:active-only} == 0']

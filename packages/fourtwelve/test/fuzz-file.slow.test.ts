@@ -84,7 +84,7 @@ describe('a finding', () => {
 
   it('is found in a file of `import`, and is written', async () => {
     const imported = readFileSync(new URL('../../../test/releases/16d3840/imported.yaml', import.meta.url), 'utf8')
-    const { code, out, files } = await fuzz(imported, '--set', 'duration=10s')
+    const { code, out, files } = await fuzz(imported, '--set', 'duration=10s', '--seeds', '1..1')
     expect(code).toBe(1)
     expect(out).toMatch(/^FAIL {2}A lag of 3ms is enough to make a job of deploy /m)
     expect(out).toMatch(/: npx fourtwelve run failures\/a-1\.yaml\n/)

@@ -15,7 +15,10 @@ const WORKLOADS = {
     load('job', { ...SHORT, client: 'hvac,go' }),
     load(acrossClusters(WRITE, READ), { duration: SHORT.duration }),
   ],
-  openbao: [load('write-and-read', { ...SHORT, dialect: 'openbao' })],
+  openbao: [
+    load('write-and-read', { ...SHORT, dialect: 'openbao' }),
+    load('hand-over', { ...SHORT, dialect: 'openbao' }),
+  ],
 }
 
 const CASES = Object.entries(MITIGATIONS).flatMap(([dialect, all]) => all.map((one) => [dialect, one.name, one]))
