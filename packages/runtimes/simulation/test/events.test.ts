@@ -32,7 +32,7 @@ const anyAction = fc.record({
     'isolate',
     'repair',
   ),
-  // The short pauses inject the next fault between the append of a write and its commit.
+  // After a pause of a few milliseconds, the next fault comes while a write is appended but not yet committed.
   pauseMs: fc.constantFrom(0, 1, 3, 8, 50, 3000),
 })
 const anyPlan = fc.record({

@@ -71,7 +71,7 @@ test.each([false, true])('the chart says how it was measured, and warns if isOve
 
 const STORED = readFileSync(new URL('../../../../bench/results/forwarding.json', import.meta.url), 'utf8')
 
-/** Returns the stored result, with every field whose name matches set to one value. */
+/** Returns the saved benchmark result, in which every field whose name matches `field` is set to `changed`. */
 const changeStored = (field: RegExp, changed: unknown): Required<Forwarding> =>
   JSON.parse(STORED, (key, value: unknown) => (field.test(key) ? changed : value))
 

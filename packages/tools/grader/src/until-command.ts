@@ -27,7 +27,7 @@ const AWAITED_MS_MAX = 12_000
 export interface UntilCompanion {
   /** Runs a check of `--until` while no check of `--always` runs. */
   readonly interleave: (check: () => Promise<boolean>) => Promise<boolean>
-  /** Whether a request is still awaited, this long after `--until` has succeeded. */
+  /** Whether to keep the daemon running for a poll or a renewal. `waitedMs` is the time since `--until` succeeded. */
   readonly isRequestDue: (waitedMs: number) => boolean
 }
 

@@ -69,7 +69,7 @@ export class WebSocketSubscriber implements Subscriber {
     const { WebSocketServer } = await import('ws')
     const server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: RECEIVED_BYTES_MAX })
     server.on('headers', (lines) => lines.push(...toPairs(headers).map(([name, value]) => `${name}: ${value}`)))
-    // Our server has no IncomingMessage, and `ws` reads only these fields of it.
+    // `ws` expects a request of node:http, which our server does not use. It reads only these fields.
     const request: Pick<IncomingMessage, 'method' | 'url' | 'headers'> = {
       method: this.#request.method,
       url: this.#request.target,

@@ -5,7 +5,10 @@ import { Latencies } from './latencies.ts'
 /** On a quiet machine, work that waits for no lag is done a few milliseconds after it was due. */
 const DELAY_MS_MAX = 20
 const TICK_MS = 10
-/** Creating a token wakes about five threads in turn, and a timer only one. So fewer late timers mean the same load. */
+/**
+ * The check for overload uses this percentile of the delays of timers. A request wakes about five threads in turn, and
+ * a timer wakes only one, so a load that delays many requests delays only a few timers.
+ */
 const TICK_PERCENTILE = 90
 
 export const OVERLOAD_WARNING: string =

@@ -32,7 +32,7 @@ interface Values {
 interface Tolerance {
   readonly allowsMore: boolean
   readonly allowsFewer: boolean
-  /** Whether a number may differ although it is equal in all baselines. */
+  /** Whether the field is a counter, such as a version, so that a trial may store another number than the baselines. */
   readonly isCounting: boolean
 }
 

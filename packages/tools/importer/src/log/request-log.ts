@@ -18,7 +18,7 @@ export const REQUESTS_MAX = 1_500_000
 
 /** Lists the rows of the log, sorted by time, for the search for lag errors. */
 export interface History {
-  /** Has every row, including those that standbys logged for requests that they then forwarded. */
+  /** Lists every row of the log, including those that a standby logged for a request that it then forwarded. */
   readonly all: Uint32Array
   /** Has one row for each request that a node has answered. */
   readonly answered: Uint32Array
