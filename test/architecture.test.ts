@@ -229,8 +229,10 @@ test('no file says by its name that it holds anything and everything', () => {
   expect(sources.filter(({ path }) => BANNED_NAMES.test(basename(path))).map(short)).toEqual([])
 })
 
-test(`no file is longer than ${FILE_LINES_MAX} lines`, () => {
-  expect(sources.filter(({ text }) => text.split('\n').length > FILE_LINES_MAX).map(short)).toEqual([])
+// Comments do not count, so that nobody shortens an explanation to stay below the limit.
+test(`no file is longer than ${FILE_LINES_MAX} lines without its comments`, () => {
+  const countLines = (text) => text.split('\n').filter((line) => !/^\s*(\/[/*]|\*[ /]|\*$)/.test(line)).length
+  expect(sources.filter(({ text }) => countLines(text) > FILE_LINES_MAX).map(short)).toEqual([])
 })
 
 test('no export of everything, nothing left to fix', () => {
