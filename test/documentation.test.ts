@@ -91,10 +91,10 @@ const faultRows = FAULT_NAMES.map((name) => {
     if (value === undefined) return code(key)
     return code(`${key}: ${typeof value === 'string' ? value : JSON.stringify(value)}`)
   })
-  return [code(name), on, given.join(', '), endedBy === null ? '' : code(endedBy), help]
+  return [code(name), help, on, given.join(', '), endedBy === null ? '' : code(endedBy), faultMethod(name)]
 })
 
-/** `cut(link?, { one_way })` */
+/** Returns the signature of the library's method for a fault, such as `cut(link?, { one_way })`. */
 function faultMethod(name: FaultName): string {
   const words = positionalKeys(name)
   const options = Object.keys(faultSpec(name).parameters).filter((key) => !words.includes(key))
@@ -285,11 +285,7 @@ const TABLES: Readonly<Record<string, Table>> = {
     ['Client preset', 'What it does'],
     ...Object.entries(CURRENT_PRESETS).map(([name, { help }]) => [code(name), help]),
   ],
-  faults: [['Fault', 'Target', 'Parameters', 'Ended by', 'What it does'], ...faultRows],
-  'fault methods': [
-    ['Method', 'What it does'],
-    ...FAULT_NAMES.map((name) => [faultMethod(name), faultSpec(name).help]),
-  ],
+  faults: [['Fault', 'What it does', 'Target', 'Parameters', 'Ended by', 'Method'], ...faultRows],
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
   paths: [['Path', 'Every node', 'Active node'], ...pathRows],
   'fields without effect': [['Path', 'Fields', 'Why', 'Warning'], ...MARKED_ROWS],
