@@ -214,14 +214,31 @@ async function writeCommandReference(): Promise<string> {
 }
 
 const fence = (text: string): string => `\`\`\`\n${text}\`\`\`\n`
-const resultText = (name: string): string => `${measuredOn(name)}\n\n${fence(tableText(results(name).sections))}`
+
+/**
+ * Formats a stored result for the manual. The targets are left out, because they are the project's own acceptance
+ * tests. The column that the benchmark calls "rival" is called "other".
+ */
+function formatWithoutTargets(sections: readonly Section[]): string {
+  const withoutTargets = sections.map(({ title, rows }) => ({
+    title: title.replace('Rival:', 'Compared with:'),
+    rows: rows.map(({ target: _, ...row }) => row),
+  }))
+  return tableText(withoutTargets).replace(/rival(?= +ratio$)/m, 'other')
+}
+
+const resultText = (name: string): string =>
+  `${measuredOn(name)}\n\n${fence(formatWithoutTargets(results(name).sections))}`
+
+/** Removes the second table of `formatOneRequest`, which only checks two figures of the first against their targets. */
+const removeTargetTable = (text: string): string => text.replace(/^\n +rival +ratio +target\n[^]*/m, '')
 
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
   'headline figures': writeHeadlineFigures(),
   commands: await writeCommandReference(),
   'first read': `${measuredOn('forwarding')}\n\n${fence(formatFirstRead(FORWARDING.firstRead))}`,
-  'one request': fence(formatOneRequest(FORWARDING.oneRequest)),
+  'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
   start: resultText('start'),
   live: resultText('live'),
