@@ -7,7 +7,7 @@ import { withLock } from './lock.js'
 import { listFiles, readIfBuilt, readSources, ROOT } from './sources.js'
 
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc')
-/** The command exits with this code for a mistake of its user. */
+/** The exit code for a failed compilation. It is the same code that `fourtwelve` uses for invalid input. */
 const EXIT_BAD_INPUT = 4
 const COMPILED_ENDING = /\.(js|d\.ts)(\.map)?$/
 
@@ -17,7 +17,9 @@ const locateBuildInfo = (folder) => join(folder, 'dist/.tsbuildinfo')
 const locateStamp = (folder) => join(folder, 'dist/.sources')
 
 /**
- * The stamp has the time of TypeScript's own record, because somebody may run `tsc` directly on other sources.
+ * Returns the content of the stamp file, which records the sources that a project was compiled from. Besides their
+ * checksum, the stamp has the modification time of `.tsbuildinfo`, so that it becomes invalid if somebody runs `tsc`
+ * directly on other sources.
  * @type {(folder: string, checksum: number) => string}
  */
 const formatStamp = (folder, checksum) =>
@@ -47,7 +49,8 @@ export async function compile(root, sources) {
       encoding: 'utf8',
     })
     if (status !== 0) throw new Error(`the source does not compile:\n${stdout}${stderr}`.trimEnd())
-    // If a project was edited since `sources` were read, its output may be of either text, so it gets no stamp.
+    // A project that was edited during the build may have been compiled from its old or its new sources. Its stamp is
+    // removed, so that the next command compiles it again.
     const current = readSources(root)
     for (const [project, checksum] of Object.entries(sources)) {
       const folder = join(root, project)
@@ -58,7 +61,8 @@ export async function compile(root, sources) {
 }
 
 /**
- * Compiles this clone. If that fails, the process ends, because `dist` would have stale code.
+ * Compiles this clone of the repository. If that fails, it prints the error and exits, because the code in `dist` would
+ * be out of date.
  * @type {(sources: import('./sources.js').Sources) => Promise<void>}
  */
 export async function compileOrExit(sources) {
@@ -74,10 +78,10 @@ export async function compileOrExit(sources) {
 function prepare(folder) {
   const [source, output] = [join(folder, 'src'), join(folder, 'dist')]
   mkdirSync(output, { recursive: true })
-  // TypeScript reads only the sources that are newer than its record, and a file that was moved into place may be
-  // older.
+  // Backdate `.tsbuildinfo`, so that TypeScript checks every source. It would otherwise skip sources that are older
+  // than that file, such as a file that was moved into place.
   if (existsSync(locateBuildInfo(folder))) utimesSync(locateBuildInfo(folder), 1, 1)
-  // TypeScript keeps the output of a deleted source, which other files could still import.
+  // Remove the output of deleted sources. TypeScript leaves it in place, where other files could still import it.
   const names = new Set(listFiles(source).map((file) => file.replace(/\.tsx?$/, '')))
   for (const file of listFiles(output))
     if (COMPILED_ENDING.test(file) && !names.has(file.replace(COMPILED_ENDING, ''))) rmSync(join(output, file))

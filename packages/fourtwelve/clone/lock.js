@@ -20,7 +20,8 @@ function tryLock(file) {
     if (!hasCode(error, 'EEXIST')) throw error
   }
   try {
-    // The signal 0 only checks that a process exists. The file is empty until its owner has written to it.
+    // Remove the lock if its owner has died. Signal 0 only checks that a process exists. An empty lock file counts as
+    // held, because its owner has not written its process ID yet.
     process.kill(Number(readIfBuilt(file)) || process.pid, 0)
   } catch (error) {
     if (hasCode(error, 'ESRCH')) rmSync(file, { force: true })

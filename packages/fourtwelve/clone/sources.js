@@ -1,8 +1,9 @@
 /**
- * Tells whether what a clone has built is made of its current sources. The files of this folder are JavaScript, because
- * they run before anything is compiled.
+ * Checks whether the build output in a clone of the repository matches its current sources. The files of this folder
+ * are JavaScript, because they run before anything is compiled.
  *
- * Sources are compared by their names and contents. Their times would miss a file that was deleted or moved into place.
+ * Sources are compared by name and content, because modification times would not reveal a file that was deleted or
+ * moved into place.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -12,11 +13,11 @@ import { crc32 } from 'node:zlib'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** Every project depends on these files. The last one lists the installed libraries. */
+/** The files that are part of the checksum of every TypeScript project. The last file lists the installed libraries. */
 const SHARED_FILES = ['package.json', 'tsconfig.json', 'node_modules/.package-lock.json']
-/** These files are beside the `src` folder of a project, and its part of the bundle depends on them. */
+/** The files outside a project's `src` folder that are part of its checksum, because they also affect the bundle. */
 const PROJECT_FILES = ['package.json', 'tsconfig.json', 'playground.json', 'bin/check-node.cjs']
-/** `npm run release` writes this file last, with the checksums of the sources in the bundle. */
+/** The file with the checksums of the sources that the bundle was built from. `npm run release` writes it last. */
 export const BUNDLED_SOURCES = 'release/.sources.json'
 
 /** @typedef {Record<string, number>} Sources The checksum of each TypeScript project, by its folder. */
@@ -65,7 +66,8 @@ export function readIfBuilt(path) {
 }
 
 /**
- * Formats the checksums of the projects that can be in the bundle. The benchmarks are not in it.
+ * Returns the checksums of the projects under `packages/` as JSON. The benchmarks are left out, because they are not in
+ * the bundle.
  * @type {(sources: Sources) => string}
  */
 export const formatBundled = (sources) =>

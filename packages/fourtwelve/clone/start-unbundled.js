@@ -1,4 +1,7 @@
-/** Compiles what has changed, and starts the command from `dist`. A debugger finds source maps only there. */
+/**
+ * Compiles the sources that have changed, and starts the command from `dist` instead of the bundle. Use this for
+ * debugging, because only `dist` has source maps.
+ */
 
 import module from 'node:module'
 import { join } from 'node:path'
@@ -10,7 +13,8 @@ if (process.stderr.isTTY && !isCompiled(ROOT, sources))
   process.stderr.write('fourtwelve: compiling the changed source. For quick starts, run `npm run release`.\n')
 await compileOrExit(sources)
 
-// Node.js 22.8 and later can keep compiled code. Its default directory is the temporary one, which others can write to.
+// Node.js 22.8 and later can cache compiled code. The cache is kept in `dist`, because its default place is the
+// temporary directory, which other users can write to.
 const cache = join(ROOT, 'packages/fourtwelve/dist/.compile-cache')
 const newer = /** @type {{ enableCompileCache?: (directory: string) => { directory?: string } }} */ (module)
 const kept = newer.enableCompileCache?.(cache).directory

@@ -1,4 +1,7 @@
-/** Starts the command in a clone: from the bundle if the bundle is made of the current sources, or else from `dist`. */
+/**
+ * Starts the command in a clone of the repository. It uses the bundle if the bundle was built from the current sources,
+ * and `dist` otherwise.
+ */
 
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -6,7 +9,7 @@ import { join } from 'node:path'
 import { isBundled, readIfBuilt, readSources, ROOT } from './sources.js'
 
 /**
- * The bundle reads its own copies of the scenarios. Editing a scenario updates its copy, and keeps the bundle in use.
+ * Updates the bundle's copies of the files in `scenarios/`, so that editing a scenario does not require a new bundle.
  */
 function updateScenarios() {
   const [originals, copies] = [join(ROOT, 'scenarios'), join(ROOT, 'release/scenarios')]

@@ -1,4 +1,7 @@
-/** All commands. Only the requested one is loaded, because loading all takes longer than most of them run. */
+/**
+ * Lists all commands of the CLI. Only the requested command is loaded, because loading all of them takes longer than
+ * most commands take to run.
+ */
 
 import type { Command } from 'commander'
 import { expandFirstArgument, type InputKind } from './inputs/file-patterns.ts'
@@ -9,12 +12,15 @@ type AddCommand = (program: Command, context: CommandContext) => void
 
 interface ListedCommand {
   readonly summary: string
-  /** What the first argument names, if the command reads it. Patterns in that argument are expanded. */
+  /**
+   * The kind of input that the command's first argument names. If this is set, wildcards such as `*.yaml` in that
+   * argument are expanded.
+   */
   readonly reads?: InputKind
   readonly load: () => Promise<AddCommand>
 }
 
-/** In the order of the help. */
+/** The commands, grouped and ordered as the help lists them. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> = {
   'Understand and fix a 412:': {
     explain: {
@@ -126,7 +132,10 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
   },
 }
 
-/** The other commands get only their name and summary, for the general help and for "Did you mean". */
+/**
+ * Registers all commands, but loads the code of only the command that `argv` requests. The other commands get just a
+ * name and a summary, which is enough for the general help and for "Did you mean" suggestions.
+ */
 export async function addCommands(program: Command, argv: readonly string[], context: CommandContext): Promise<void> {
   const requested = argv.find((word) => word !== 'help' && !word.startsWith('-'))
   for (const [group, commands] of Object.entries(GROUPS)) {

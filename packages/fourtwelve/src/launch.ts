@@ -1,8 +1,12 @@
-/** Runs the command of this process, in a clone and in the package. */
+/** Starts the CLI. Both a clone of the repository and the npm package use this entry point. */
 
-/** Returns the exit code. Threads find the directory of Node's compile cache by the environment. */
+/**
+ * Runs the command in `argv` and returns its exit code. `compileCache` is the directory of Node's compile cache, which
+ * is passed to worker threads in the variable `NODE_COMPILE_CACHE`.
+ */
 export async function launch(argv: readonly string[], compileCache?: string): Promise<number> {
-  // The programs that we start get the user's environment: with a compile cache, their coverage is imprecise.
+  // Copy the environment before adding `NODE_COMPILE_CACHE`. The user's programs get this copy, because a compile cache
+  // would make their code coverage imprecise.
   const env = { ...process.env }
   if (compileCache !== undefined) process.env['NODE_COMPILE_CACHE'] ??= compileCache
   const isServing = argv[0] === 'serve' && !argv.includes('--help') && !argv.includes('-h')
@@ -12,12 +16,15 @@ export async function launch(argv: readonly string[], compileCache?: string): Pr
     const { nodeIo } = await import('./terminal/process-io.ts')
     return await main(argv, { ...nodeIo(), env })
   } finally {
-    // After invalid options, nothing has used the thread.
+    // Stop the thread that was started in advance if `serve` never used it, as happens with invalid options.
     await endUnused?.()
   }
 }
 
-/** Every cluster has a node. Its thread loads its code while this one does. */
+/**
+ * Starts the worker thread for the first node of `serve` in advance, so that it loads its code in parallel with the
+ * main thread. Returns a function that stops the thread if it is still unused.
+ */
 async function startFirstThread(): Promise<() => Promise<void>> {
   const { endSpareThreads, prepareThreads } = await import('@fourtwelve/live/spare-threads')
   const { WORKER_ENTRY } = await import('@fourtwelve/test-cluster/worker-entry')

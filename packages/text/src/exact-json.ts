@@ -1,5 +1,8 @@
-/** Writes JSON that keeps large integers. */
+/** Serializes JSON without losing the precision of large integers. */
 
-/** One line, without its newline. Integers above 2^53-1 become strings, so that no reader rounds them. */
+/**
+ * Returns the value as one line of JSON, without a newline. Each `bigint` is written as a string, because JSON parsers
+ * round numbers above 2^53-1.
+ */
 export const exactJson = (value: unknown): string =>
   JSON.stringify(value, (_, inner: unknown) => (typeof inner === 'bigint' ? String(inner) : inner))

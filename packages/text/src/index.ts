@@ -1,4 +1,7 @@
-/** Text for users: errors, widths, colors and quoting. Tables are in `@fourtwelve/text/table`, which loads slowly. */
+/**
+ * Helpers for the text that users read: errors, wrapping, colors and quoting. Tables have a separate entry point,
+ * `@fourtwelve/text/table`, because their code is slow to load.
+ */
 
 export { showControlCharacters } from './control-characters.ts'
 export { systemError, UserError } from './errors.ts'

@@ -1,26 +1,32 @@
 /**
- * The layout that all commands print: what was run, the result, warnings and hints, and last the verdict.
- * The verdict comes last, because that is where the eye is when a command ends.
+ * Formats the layout that all commands print: what was run, the results, warnings and hints, and the verdict. The
+ * verdict comes last, because users look at the last line when a command ends.
  */
 
 import { count, oneLine, textWidth, wrapText, type Paint, type TextStyle } from './text.ts'
 
-/** `unchecked`: something failed that nobody asked to check. `unknown`: the command could not decide. */
+/**
+ * The result of a command or of one check. `unchecked` means that something failed, but the user did not ask to check
+ * for it. `unknown` means that the command could not decide between `pass` and `fail`.
+ */
 export type Status = 'pass' | 'fail' | 'unchecked' | 'unknown'
 
-/** Lines that belong together. Blank lines separate the sections of a screen. */
+/** A group of output lines that belong together. Sections are printed with a blank line between them. */
 export type Section = readonly string[]
 
 export interface Screen {
-  /** Says what was run, in a line or two. */
+  /** A line or two that say what was run. */
   readonly subject: Section
   /** The tables and lists that show the result. */
   readonly results: readonly Section[]
   /** Sentences that can change the reader's decision. They are printed with and without `--verbose`. */
   readonly warnings?: readonly string[]
-  /** What the reader can do next. A hint is never wrapped, so that a command in it can be copied. */
+  /** Suggestions for what the user can do next. A hint is never wrapped, so that a command in it can be copied. */
   readonly hints?: readonly string[]
-  /** The lines of `formatVerdict`, or the answer of a command that neither passes nor fails. */
+  /**
+   * The last lines of the output. They come from `formatVerdict`, or state the answer of a command that neither passes
+   * nor fails.
+   */
   readonly verdict: Section
 }
 
@@ -65,7 +71,10 @@ export const formatWarning = (text: string, style: TextStyle): Section =>
 
 export const formatHint = (text: string, style: TextStyle): string => `${style.dim('hint:')} ${oneLine(text)}`
 
-/** Formats an indented list of labels and their texts. Each further text of a label begins a new line. */
+/**
+ * Formats an indented two-column list, with labels on the left and their texts on the right. If a label has several
+ * texts, each text starts on a new line.
+ */
 export function formatLabeled(rows: readonly (readonly [string, ...string[]])[], style: TextStyle): Section {
   const width = Math.max(0, ...rows.map(([label]) => label.length))
   return rows.flatMap(([label, ...texts]) =>

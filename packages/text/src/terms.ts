@@ -1,4 +1,7 @@
-/** Explains our own words to readers who know only Vault. Each sentence fits on one line. */
+/**
+ * Sentences that commands print to define this project's terms for users who know only Vault. Each sentence fits on one
+ * line.
+ */
 
 export const JOB_TERM = "A job is one client's series of requests."
 

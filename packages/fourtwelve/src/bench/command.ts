@@ -1,4 +1,4 @@
-/** `fourtwelve bench` */
+/** Defines the command `fourtwelve bench`. */
 
 import {
   addForwardingOptions,

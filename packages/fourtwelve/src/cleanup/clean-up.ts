@@ -1,4 +1,7 @@
-/** Lists what other runs have left, asks, and removes it. */
+/**
+ * Implements `fourtwelve cleanup`: lists what earlier runs of `run --against` have left on a real cluster, asks for
+ * confirmation, and removes it.
+ */
 
 import {
   connect,

@@ -1,4 +1,4 @@
-/** `fourtwelve cleanup [ADDRESS...]` */
+/** Defines the command `fourtwelve cleanup [ADDRESS...]`. */
 
 import { CAUTIOUS_RATE } from '@fourtwelve/real-cluster'
 import type { Command } from 'commander'

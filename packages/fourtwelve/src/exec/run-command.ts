@@ -1,4 +1,4 @@
-/** Runs the command of `exec` on the user's terminal, and passes signals on to it. */
+/** Runs the user's command for `fourtwelve exec`, attached to the user's terminal, and forwards signals to it. */
 
 import { createMarker, trackProcessTree } from '@fourtwelve/grader/process-tree'
 import { systemError, UserError } from '@fourtwelve/text'
@@ -9,28 +9,36 @@ import { deliverSignals } from '../terminal/signals.ts'
 
 export type Words = readonly [file: string, ...rest: string[]]
 
-/** After a signal, the processes that outlive the command get this long to end, and Terraform to write its state. */
+/**
+ * How long the command's child processes may keep running after a signal has ended the command, before they are killed.
+ * This gives Terraform time to write its state.
+ */
 const SURVIVOR_MS_MAX = 5_000
 const POLL_INTERVAL_MS = 50
-/** A terminal sends these signals to the command as well as to us. */
+/** The signals that a terminal sends to both fourtwelve and the user's command, so they need no forwarding. */
 const TERMINAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGBREAK'])
 
 const isFromTerminal = (signal: NodeJS.Signals): boolean => TERMINAL_SIGNALS.has(signal) && process.stdin.isTTY
 
 export const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]
 
-/** Returns the exit code. After a signal, it first waits for the processes that the command has started. */
+/**
+ * Runs the command and returns its exit code. If a signal interrupts the command, this function also waits for the
+ * command's child processes to end.
+ */
 export async function runCommand(
   [file, ...rest]: Words,
   env: NodeJS.ProcessEnv,
   signal: Promise<NodeJS.Signals>,
 ): Promise<number> {
   const marker = createMarker()
-  // On Windows, `npx` and `mvn` are .cmd files, which the `spawn` of Node.js cannot start.
+  // This `spawn` comes from a library, because the `spawn` of Node.js cannot start .cmd files such as `npx` and `mvn`
+  // on Windows.
   const child = spawn(file, rest, { env: { ...env, [marker]: '1' }, stdio: 'inherit' })
   const tree = trackProcessTree(child, marker, false)
   const kill = (): void => tree.signal('SIGKILL')
-  // A second signal exits at once. The command must have ended before other listeners restore its files.
+  // A second signal makes fourtwelve exit at once. This listener runs first, so that the command is killed before other
+  // exit listeners restore the user's files.
   process.prependOnceListener('exit', kill)
   void signal.then((name) => {
     if (!isFromTerminal(name)) tree.signalCommand(name)
@@ -40,11 +48,12 @@ export async function runCommand(
       child.once('error', (error) => reject(new UserError(`${file} cannot be started: ${systemError(error)}`)))
       child.once('exit', (own, by) => resolve(own ?? codeOfSignal(by ?? 'SIGKILL')))
     })
-    // If Ctrl-C has ended the command, our own signal arrives at about the same time.
+    // If Ctrl-C ended the command, this process gets the same signal at about the same time. Wait for its delivery
+    // before checking for an interruption.
     await deliverSignals()
     const interruption = await Promise.race([signal, Promise.resolve(null)])
     if (interruption !== null) {
-      // A shell ends at a signal without passing it on.
+      // Signal the command's child processes too, because a shell exits on a signal without forwarding it.
       if (!isFromTerminal(interruption)) tree.signal(interruption)
       const end = performance.now() + SURVIVOR_MS_MAX
       while (tree.hasSurvivors() && performance.now() < end) await sleep(POLL_INTERVAL_MS)

@@ -1,4 +1,7 @@
-/** `exec --setup`: like `given`, it meets no lag, and every node has its data when the command starts. */
+/**
+ * Runs the command of `exec --setup`. Like the `given` data of a scenario, the setup is not affected by lag: it talks
+ * to the active node, and the user's main command starts after the standbys have caught up.
+ */
 
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from '@fourtwelve/grader'
 import { testControl, type RunningCluster } from '@fourtwelve/test-cluster'
@@ -6,10 +9,13 @@ import type { Io } from '../terminal/io.ts'
 import { say } from '../terminal/say.ts'
 
 const CATCH_UP_MINUTES_MAX = 5
-/** A longer wait gets a line that explains it. */
+/** How long to wait for the standbys to catch up before printing a message that explains the wait. */
 const SILENT_MS = 3_000
 
-/** Null: it was interrupted. Throws UserError if the command fails. */
+/**
+ * Runs the setup command against the active node, and waits until the standbys have applied its writes. Returns null if
+ * a signal interrupts it, and throws UserError if the setup command fails.
+ */
 export async function setUp(
   command: string,
   running: RunningCluster,

@@ -1,4 +1,7 @@
-/** The options of `fuzz` that bound the conditions of a file. */
+/**
+ * Defines the options `--lag`, `--faults` and `--outage` of `fuzz FILE`, which limit the random conditions that a
+ * scenario is run under.
+ */
 
 import type { Bounds } from '@fourtwelve/fuzzer'
 import {
@@ -30,7 +33,10 @@ export const createBoundOptions = (): readonly Option[] => [
   ),
 ]
 
-/** Throws UserError. */
+/**
+ * Returns the ranges and faults that the flags specify, with defaults for the missing ones. Throws UserError if
+ * `--outage` is zero or applies to none of the faults.
+ */
 export function readBounds({ lag, faults = [], outage }: BoundFlags): Bounds {
   if (outage !== undefined && faults.every((name) => name === 'step-down'))
     throw new UserError('--outage is for faults that last: add --faults crash, or remove it')

@@ -1,6 +1,6 @@
 /**
- * The result of `fuzz FILE`: what `--json` prints, `--save` writes and `merge` joins.
- * Invariant: with `--seeds`, the joined result of all shards is the result of one machine.
+ * Defines the result of `fuzz FILE`, which `--json` prints, `--save` writes and `merge` combines. With `--seeds`,
+ * merging the results of all shards gives the same result as running all seeds on one machine.
  */
 
 import { addFileTotals, type FileTotals } from '@fourtwelve/fuzzer'
@@ -11,16 +11,16 @@ import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
 export interface FileFinding {
   readonly seed: number
-  /** An invariant, a step or a threshold. */
+  /** The name of the check that failed, which is an invariant, the expectation of a step, or a threshold. */
   readonly expectation: string
   readonly sentence: string
   readonly lag_ms: number
   readonly faults: readonly (typeof PLANNED_FAULTS)[number][]
-  /** The text of the smallest scenario. */
+  /** The YAML text of the smallest failing scenario that shrinking has found. */
   readonly scenario: string
-  /** Runs for shrinking. */
+  /** The number of simulations that shrinking has run. */
   readonly tries: number
-  /** Whether a limit has ended the shrinking. */
+  /** Whether shrinking stopped at a limit, in which case a smaller failing scenario may exist. */
   readonly cut_short: boolean
 }
 
@@ -28,18 +28,18 @@ export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
   readonly version: 1
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
-  /** That of the scenario. */
+  /** The name of the scenario. */
   readonly name: string
   readonly mutant: string | null
   readonly lag: string
   readonly faults: readonly string[]
   readonly expectations: readonly string[]
-  /** The seeds of a shard are run in their order, so this number tells which are done. */
+  /** The number of seeds that have been run. A shard runs its seeds in order, so this number is enough to resume it. */
   readonly seeds_run: number
   readonly seeds_failed: number
-  /** The lowest ones. */
+  /** The lowest seeds that failed, in ascending order. At most `SEEDS_LISTED_MAX` are listed. */
   readonly failing_seeds: readonly number[]
-  /** Of the lowest seed that fails. */
+  /** The shrunk counterexample of the lowest seed that failed, or null if there is none. */
   readonly finding: FileFinding | null
 }
 
@@ -74,7 +74,7 @@ const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
   ...PART_FIELDS,
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
-  // It becomes a part of a file name.
+  // The name is restricted to safe characters, because it becomes part of a file name.
   name: z.string().regex(/^[\w-]+$/),
   mutant: z.string().nullable(),
   lag: z.string(),

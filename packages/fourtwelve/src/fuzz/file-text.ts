@@ -1,4 +1,4 @@
-/** Prints the result of `fuzz FILE`, and writes the scenario of its finding. */
+/** Prints the result of `fuzz FILE`, and writes the counterexample, if there is one, to a scenario file. */
 
 import { applyCurrentWording } from '@fourtwelve/report'
 import {
@@ -27,7 +27,10 @@ export interface PrintOptions {
 
 const STATUSES = { pass: 'pass', fail: 'fail', inconclusive: 'unknown' } as const
 
-/** `fileWarnings` say what in the file makes a pass mean less than it seems to. */
+/**
+ * Prints the result and returns the exit code. `fileWarnings` point out settings in the user's scenario that make a
+ * pass less meaningful, such as a lag that overrides the random one.
+ */
 export function printFileResult(
   result: FileResult,
   options: PrintOptions,
@@ -42,7 +45,8 @@ export function printFileResult(
   else writeFuzzJunit(options.junit, name, `${text}\n${written?.repro ?? result.command}`, io)
   if (options.json === true) {
     for (const warning of fileWarnings) io.stderr.write(`warning: ${warning}\n`)
-    // The file is not a part of the result, which must be the same on every machine.
+    // A failure to write the counterexample's file goes to stderr, because the JSON result must be the same on every
+    // machine.
     if (written?.problem != null) io.stderr.write(`${written.problem}\n`)
     io.stdout.write(`${JSON.stringify(result)}\n`)
     return EXIT[verdict]

@@ -1,4 +1,7 @@
-/** One thread of `fuzz FILE`: it plays seed after seed, or shrinks the scenario of one. */
+/**
+ * Implements a worker thread of `fuzz FILE`, which either simulates a series of seeds or shrinks the scenario of one
+ * failing seed.
+ */
 
 import { readTextFile } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
@@ -53,7 +56,10 @@ export function createPlayer(): Player {
   }
 }
 
-/** Throws UserError if a file that was valid as YAML is too large without its aliases. */
+/**
+ * Parses the user's scenario from its JSON form. Throws UserError if that fails, which can happen when a valid YAML
+ * file is too large once its aliases are expanded.
+ */
 export function parsePrepared(file: JsonObject, player: Player): Scenario {
   const scenario = player.parse(file)
   if (typeof scenario === 'string') throw new UserError(`the file cannot be fuzzed: ${scenario}`)

@@ -1,4 +1,4 @@
-/** `fourtwelve fuzz FILE`: plays a user's scenario under drawn conditions. */
+/** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
 
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
@@ -22,7 +22,10 @@ import { createPlayer, parsePrepared, type FileFound, type FileSeedRun, type Fil
 interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
   readonly set: readonly Setting[]
-  /** Without them, it runs from `seed` on until one fails, or `time` is over. */
+  /**
+   * The range of seeds to run. If it is absent, the search starts at `seed` and continues until a seed fails or `time`
+   * has passed.
+   */
   readonly seeds?: Seeds
   readonly seed: number
   readonly time: Micros
@@ -32,7 +35,10 @@ interface FileOptions extends PrintOptions {
   readonly mutant: string | null
 }
 
-/** Each seed has generated the same conditions since this release, so later releases can continue its saved parts. */
+/**
+ * The release since which each seed has generated the same conditions. Results that `--save` wrote in this release or a
+ * later one can therefore be resumed.
+ */
 const SEEDS_SINCE = '1.2.0'
 const PROGRESS_INTERVAL_MS = 250
 /** A seed that simulates more jobs than this takes several seconds or longer, so the user gets a warning. */
@@ -46,7 +52,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     kind: 'fuzz-file',
     version: 1,
     command: writeCommand(path, options),
-    // The parsed scenario has the values of traces instead of their paths, but its `given` has columns that these move.
+    // The digest must not depend on where files are. The parsed scenario suits that, because it has the values of lag
+    // traces instead of their paths. Its `given` is taken from the raw file, because the parsed form has source
+    // positions, which shift with the length of those paths.
     digest: digestOf({ ...scenario, given: file['given'] }, SEEDS_SINCE),
     shard,
     finished: false,
@@ -130,7 +138,10 @@ async function shrinkSeed(seed: number, task: Pick<FileTask, 'file' | 'bounds' |
   return finding
 }
 
-/** A `lag` step or fault of the file replaces the drawn lag, so a pass says nothing about the drawn one there. */
+/**
+ * Returns a warning if the scenario sets a lag in one of its steps or faults. That lag replaces the fuzzer's random
+ * lag, so a pass says nothing about other lags from that point on.
+ */
 function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
   const planned = [
     ...steps.flatMap((step) => (step.kind === 'fault' ? [step.fault] : [])),
@@ -143,7 +154,10 @@ function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
   ]
 }
 
-/** A request without `token` has the root token, which is easy to miss. */
+/**
+ * Returns a warning for each client that uses only the root token, which never gets a 412. This mistake is easy to
+ * make, because a request without `token` uses the root token.
+ */
 const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
   clients.flatMap(({ name, flow }) => {
     const kinds = flow.map(({ token }) => token.kind)

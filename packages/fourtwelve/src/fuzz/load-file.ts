@@ -1,4 +1,4 @@
-/** Loads the file of `fuzz FILE` as plain data, which threads can get and the fuzzer can change. */
+/** Loads the scenario of `fuzz FILE` as plain data, which can be sent to worker threads and modified by the fuzzer. */
 
 import { prepareFile } from '@fourtwelve/fuzzer'
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -10,13 +10,16 @@ import { loadScenario } from '../inputs/load-scenario.ts'
 import { readScenario } from '../inputs/shipped-scenarios.ts'
 import type { Io } from '../terminal/io.ts'
 
-/** Throws UserError. */
+/**
+ * Returns the scenario's content, and its name in a form that is safe in a file name. Throws UserError if the file
+ * cannot be read or is invalid.
+ */
 export function loadFile(
   path: string,
   set: readonly Setting[],
   io: Io,
 ): { readonly name: string; readonly file: JsonObject } {
-  // A pipe can be read only once.
+  // Read the file once and reuse its text, because the path may be a pipe.
   const read = readScenario(path, io.readText)
   const readText: ReadText = (other, limit) => (other === path ? read : io.readText(other, limit))
   const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
@@ -24,7 +27,8 @@ export function loadFile(
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   try {
-    // Only here do errors in `given` have their line in the file.
+    // Apply the `given` data once now, so that an error in it is reported with its line in the user's file. The worker
+    // threads do not have those line numbers.
     startRun({ ...scenario, crypto: 'fake' }, { warn, realCrypto: null })
   } catch (error) {
     throw error instanceof GivenError ? new UserError(error.message) : error
@@ -34,7 +38,10 @@ export function loadFile(
   return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file }
 }
 
-/** The smallest scenario is written to another directory. */
+/**
+ * Makes the paths of lag trace files absolute, so that they still work in the shrunk scenario, which is written to
+ * another directory.
+ */
 function resolveTraces(mapping: JsonObject, directory: string): JsonObject {
   const { dist, file } = mapping
   if (dist === 'trace' && typeof file === 'string') return { ...mapping, file: resolve(directory, file) }

@@ -5,22 +5,28 @@ import type { Shard } from '@fourtwelve/report'
 import { WHOLE } from '../shards/options.ts'
 
 interface Work<Run> {
-  /** Both are included. */
+  /** The range of seeds, including both `from` and `to`. */
   readonly seeds: { readonly from: number; readonly to: number }
   readonly shard: Shard | null
-  /** So many seeds of the shard have been run before. */
+  /** The number of this shard's seeds that an earlier run has finished. These seeds are skipped. */
   readonly done: number
   readonly jobs: number
-  /** After this time, no thread starts another seed, and a seed that takes much longer is stopped. */
+  /**
+   * The time limit, or null if there is none. After this time, no thread starts another seed, and a seed that runs much
+   * longer is stopped.
+   */
   readonly milliseconds: number | null
   start(plan: SeedPlan, onRun: (run: Run) => void): { readonly found: Promise<unknown>; stop(): Promise<void> }
-  /** It also gets the number of seeds of the shard. */
+  /**
+   * Receives the result of each seed in order, and decides whether to continue. `all` is the total number of seeds in
+   * the shard.
+   */
   onRun(run: Run, all: number): 'continue' | 'stop'
 }
 
 /**
- * A seed may run this long past the end of `--for`. The extra time also covers the start of the threads, so that a very
- * short `--for` still runs a seed.
+ * How long a seed may keep running after the time limit of `--for`. The extra time also covers the start of the
+ * threads, so that a very short `--for` still runs a seed.
  */
 const OVERTIME_SECONDS_MAX = 5
 /** This is the longest delay of `setTimeout`, about 25 days. With a longer delay, the timer fires at once. */
@@ -62,7 +68,8 @@ export async function runInOrder<Run extends { readonly seed: number }>(work: Wo
     clearTimeout(timer)
     await Promise.all(threads.map((thread) => thread.stop()))
   }
-  // When the time is over, some threads are ahead of the others, and what they have found counts.
+  // When the time limit ends the search, some results are still waiting for an earlier seed that never finished. Report
+  // them too, because they may contain a failure.
   if (milliseconds !== null) for (const run of [...waiting.values()].toSorted((a, b) => a.seed - b.seed)) pass(run)
   else if (passed !== all && !stopping.signal.aborted)
     throw new Error(`a thread ended before its last seed: ${passed} of ${all} ran`)

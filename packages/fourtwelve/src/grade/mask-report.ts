@@ -1,4 +1,7 @@
-/** Prepares a grade for the forms that go into tickets and CI (docs/grade-reference.md#secrets-in-reports). */
+/**
+ * Masks secrets in the reports of `grade` that users attach to tickets or publish in CI
+ * (docs/grade-reference.md#secrets-in-reports).
+ */
 
 import type { GradeReport } from '@fourtwelve/report'
 import type { ServeConfig } from '@fourtwelve/scenario'
@@ -6,13 +9,21 @@ import { tryJson } from '@fourtwelve/text'
 import { createMask, listSecrets } from './mask-secrets.ts'
 import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
-/** In a difference, only values stand in double quotes. */
+/**
+ * Matches a double-quoted string. In the text that describes a difference in stored data, only the values are quoted.
+ */
 const QUOTED = /"(?:\\.|[^"\\])*"/g
 const VALUE = new RegExp(String.raw`${QUOTED.source}|(?<= is | instead of )-?\d+(?:\.\d+)?`, 'g')
-/** A shorter value is hidden only if the name of its field is that of a secret. */
+/**
+ * The length from which a stored value is always masked. A shorter value is masked only if its field has a name such as
+ * `password`.
+ */
 const SECRET_LENGTH_MIN = 6
 
-/** Any value that a program stores in Vault may be a secret. An empty one stays, because it explains the failure. */
+/**
+ * Masks the values in the description of a difference in stored data, because anything that a program stores in Vault
+ * may be a secret. An empty value stays visible, because it explains the failure.
+ */
 function maskValues(text: string): string {
   const field = /, (.*?) is /.exec(text)?.[1] ?? ''
   const isSecretField = listSecrets({ [field]: 'value' }).length > 0
@@ -27,7 +38,10 @@ function unquote(literal: string): string {
   return typeof value === 'string' ? value : literal
 }
 
-/** A difference cuts a long value, so the whole value is taken from the outputs, up to the end of its word. */
+/**
+ * Returns the strings to mask for a value that the report shows. If the value was truncated with `…`, this function
+ * finds its beginning in the program's outputs, and extends each match to the next whitespace.
+ */
 function listWholeValues(shown: string, outputs: readonly string[]): readonly string[] {
   if (!shown.endsWith('…')) return [shown]
   const start = shown.slice(0, -1)
@@ -56,8 +70,9 @@ export function maskReport(
   // The shell's variable PWD is a directory, although its name looks like that of a password.
   const named = [given, variables, { ...env, PWD: undefined }]
   const { maskWords, maskText } = createMask(command, named)
-  // Any value of the setup or of a stored secret may be secret. Such a value may also be the name of a mount, so it is
-  // masked only in the command's output.
+  // Any variable from the setup and any field of a stored secret may be sensitive, whatever its name. These values are
+  // masked only in the command's output, because one of them may also be a mount name that the rest of the report must
+  // show.
   const unnamed = listSecrets([variables, given.secrets.map(({ fields }) => fields)], () => true).map((secret) => ({
     secret,
   }))
@@ -79,7 +94,8 @@ export function maskReport(
       })),
       positions: trial.positions.map((one) => ({ ...one, path: maskText(one.path), reason: maskText(one.reason) })),
       requests: trial.requests.map((one) => ({ ...one, path: maskText(one.path), error: maskText(one.error) })),
-      // The page embeds the whole report, so it must not get an output that it does not show.
+      // Drop the output of a trial that did not fail. The HTML page does not show it, but embeds the whole report in
+      // its source.
       output: trial.result === 'fail' ? outputMask.maskText(trial.output) : '',
       repeat: joinWords(maskWords(listRepeatWords(words, flags, trial.name))),
     })),

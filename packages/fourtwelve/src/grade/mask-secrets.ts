@@ -1,9 +1,12 @@
 /** Hides what looks like a secret in a command and in its output (docs/grade-reference.md#secrets-in-reports). */
 
-/** A shell and Markdown take it as it is. */
+/** The replacement for a secret. It has no characters that are special in a shell or in Markdown. */
 const MASK = 'REDACTED'
 
-/** The end of a name tells, so `--token-file` and `secret_path` are no secrets. */
+/**
+ * A pattern for the names of fields and flags that hold a secret. Only the end of a name counts, so `--token-file` and
+ * `secret_path` do not match.
+ */
 const PASSWORD = `(?:${[
   String.raw`(?<!by|com|sur|over)pass(?:word|wd|phrase|code)?`,
   String.raw`(?<![a-z])(?:pwd?|pin|otp)`,
@@ -11,7 +14,7 @@ const PASSWORD = `(?:${[
   // Vault has `client_tls_key`, `hmac_key`, `recovery_key` and many more.
   String.raw`(?<!public|ssh)[_-]key`,
   String.raw`[_-](?:token|secret)`,
-  // Terraform's variable for the token of a registry ends in the name of its host.
+  // Terraform reads a registry token from a variable that ends in the host name, such as `TF_TOKEN_app_terraform_io`.
   String.raw`tf_token_\w{1,253}`,
   // These are the other fields in which Vault takes or returns a secret.
   String.raw`secret[_-]?id|jwt|credentials?(?:_json)?|service_account_json|pem_bundle|keytab|plaintext|connection_string`,
@@ -22,16 +25,24 @@ const IS_FLAG = new RegExp(String.raw`^--?[\w-]*${NAME}$`, 'i')
 const ASSIGNMENT = new RegExp(String.raw`^([\w.-]*${NAME}=)(.+)$`, 'is')
 
 const QUOTED = String.raw`\\"[^"]+?\\"|"(?:\\.|[^"\\])+"|'[^']+'`
-/** In a word of a shell, a comma is part of the value. After a colon, it ends a value of JSON or YAML. */
+/**
+ * Matches the value in `name=value` or `--name value`, which may contain commas. `FIELD_VALUE` matches the value after
+ * a colon in JSON or YAML, where a comma ends it.
+ */
 const VALUE = String.raw`${QUOTED}|[^\s"'&;]+`
 const FIELD_VALUE = String.raw`${QUOTED}|[^\s"'&;,}]+`
-/** Each has two groups: what stays, and the secret after it. */
+/**
+ * The patterns that find secrets in a text. Each pattern has two groups: the text that stays, and the secret that
+ * follows it.
+ */
 const SECRETS: readonly RegExp[] = [
-  // A report has only the end of the output, so a private key can lack its first or its last line.
+  // These two patterns match a PEM private key even if its BEGIN or END line is missing, because a report keeps only
+  // the end of the output.
   String.raw`(-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?:\s|\\n)*)((?:(?!-----END )[^])+?)(?=(?:\s|\\n)*(?:-----END |$))`,
   String.raw`(^)((?:(?!-----BEGIN )[^])+?)(?=(?:\s|\\n)*-----END [A-Z ]*PRIVATE KEY)`,
   String.raw`(authorization["']?: *["']?(?:bearer|basic) +)(${VALUE})`,
-  // In `'bindpass=a b&c'`, the value ends at the quote, except in a script after `-c` or a form with more fields.
+  // In a quoted argument such as `'bindpass=a b&c'`, the secret extends to the closing quote. This rule does not apply
+  // to a script after `-c`, or to form data with more fields, such as `'password=a&user=b'`.
   ...['"', "'"].map(
     (quote) =>
       String.raw`((?<!-[a-z]{0,4}c )(?<=^|\s)${quote}[\w.-]{0,64}${NAME}=)(?![$"'\\])((?:(?!&\w+=)[^${quote}\n])+)(?=${quote})`,
@@ -41,7 +52,8 @@ const SECRETS: readonly RegExp[] = [
   String.raw`(${NAME}"? += +(?:${QUOTED}) -> )(${QUOTED})`,
   String.raw`(${NAME}"? += +|(?<=^|\n)[\w.-]{0,64}${NAME} {2,})(?!-----|[<(]sensitive)(${VALUE})`,
   String.raw`((?:unseal|recovery) key(?: \d+)?: *)(${VALUE})`,
-  // Errors are full of "token: " and "secret: ", so those two count only in quotes, or as a whole line of YAML.
+  // Error messages often contain "token: " and "secret: ". So before a colon, these two names mark a secret only if
+  // they are quoted, or if the name and value form a whole line of YAML.
   String.raw`((?:${PASSWORD}|${NAME}\\?["']) ?: *)(${FIELD_VALUE})`,
   String.raw`((?<=^|\n)[ -]{0,64}${NAME}: +)(${FIELD_VALUE})(?= *(?:\n|$))`,
   String.raw`((?<![\w-])--?[\w-]{0,64}${NAME} +)(?!--)(${VALUE})`,
@@ -50,10 +62,16 @@ const SECRETS: readonly RegExp[] = [
   String.raw`((?<![\w.]))(hv[sbr]\.[\w.-]{8,}|[sbr]\.[\w-]{24,}|eyJ[\w-]+\.[\w-]+\.[\w-]*)`,
 ].map((pattern) => new RegExp(pattern, 'gi'))
 
-/** In a script, `$VAULT_TOKEN` only names a secret. */
+/**
+ * Matches a reference to a shell variable, such as `$VAULT_TOKEN`. It is not masked, because it does not contain the
+ * secret itself.
+ */
 const IS_VARIABLE = /^\$\{?[A-Z_][A-Z\d_]*\}?$/
 const IS_SCRIPT_FLAG = /^-[a-z]*[ce]$/
-/** A shorter secret is hidden only where it is a whole argument, because it may be a word or a number elsewhere. */
+/**
+ * The length from which a known secret is masked wherever it appears. A shorter secret is masked only after its name or
+ * as a whole argument, because elsewhere it may be an ordinary word or number.
+ */
 const SEARCHED_LENGTH_MIN = 6
 
 export interface Mask {
@@ -61,7 +79,10 @@ export interface Mask {
   readonly maskText: (text: string) => string
 }
 
-/** The secrets that `command` and the cluster's `given` data name are also hidden where they stand without a name. */
+/**
+ * Creates functions that mask secrets. They also remember the secrets found in `command` and in `given`, and mask those
+ * values even where no name such as `password=` precedes them.
+ */
 export function createMask(command: readonly string[], given: unknown): Mask {
   const known = new Set(listSecrets(given))
   const hide = (value: string): string => {
@@ -81,7 +102,8 @@ export function createMask(command: readonly string[], given: unknown): Mask {
   }
   const maskWord = (word: string, before: string): string => {
     if (known.has(word) || (IS_FLAG.test(before) && !word.startsWith('--'))) return hide(word)
-    // A whole argument may have spaces in its value.
+    // In an argument such as `password=a b`, everything after `=` is the secret, including spaces. That does not apply
+    // to a script after `-c` or `-e`.
     const assigned = IS_SCRIPT_FLAG.test(before) ? null : ASSIGNMENT.exec(word)
     const login = before === '-u' || before === '--user' ? /^([^:]*:)(.+)$/s.exec(word) : null
     const [, name, value] = assigned ?? login ?? []
@@ -100,7 +122,7 @@ function listSpellings(secret: string): readonly string[] {
   return [
     secret,
     json,
-    // Go escapes the characters of HTML, and Python those outside ASCII.
+    // In JSON, Go escapes `<`, `>` and `&`, and Python escapes all characters outside ASCII.
     json.replaceAll(/[<>&]/g, escape),
     json.replaceAll(/[^ -~]/g, escape),
     encodeURIComponent(Buffer.from(secret).toString()),

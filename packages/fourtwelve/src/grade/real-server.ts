@@ -1,4 +1,7 @@
-/** `grade --real-server`: checks the flags that go with it, and puts the user's own server behind the gateway. */
+/**
+ * Implements `grade --real-server`: checks that the other flags are compatible, and starts the user's own `vault` or
+ * `bao` binary as the server that the client is tested against.
+ */
 
 import { inspectProgram, withRealStage, type ServerProgram } from '@fourtwelve/grader'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
@@ -12,7 +15,10 @@ import type { Io } from '../terminal/io.ts'
 import type { WithServer } from './grade-server.ts'
 import { planGrade, type GradeFlags } from './plan.ts'
 
-/** The program decides the dialect. Throws UserError for what cannot work with it. */
+/**
+ * Returns the plan for `grade` and a function that starts the server binary at `path`. The binary determines the
+ * dialect (Vault or OpenBao). Throws UserError if a flag names another dialect or needs more than one server.
+ */
 export async function planRealServer(
   path: string,
   flags: GradeFlags,
@@ -43,7 +49,8 @@ const runRealServer =
       const caFile = tls === null ? null : writeCertificate(tls.cert, undo)
       const nodes = nodesOfTopology(topology)
       const warn = (warning: string): void => io.stderr.write(`fourtwelve: ${warning}\n`)
-      // The key of the server is in a file, so it is not the one that clients trust.
+      // Choose the server's certificate separately from the gateway's. The server's private key is written to a file,
+      // so it should not be the key that clients trust.
       const ownTls = await chooseTls(flags, host, io.readText)
       const options = { program, allowsOutsideSystems, tls: ownTls, nodes, config, given, rootToken, warn }
       return await withRealStage(options, (stage) =>

@@ -1,4 +1,4 @@
-/** The errors that lag has caused, as `fourtwelve import` reports them. */
+/** Formats the part of the output of `fourtwelve import` that reports the errors that lag has caused. */
 
 import { describeShare } from '@fourtwelve/explain'
 import { describeHarmless, describeRequest, NOT_IN_LOG, type Imported, type LagCount } from '@fourtwelve/importer'
@@ -28,7 +28,10 @@ export const SILENT_HARM =
 export const HOW_TO_TELL =
   "To get a count, pass each node's log as a file of its own, or export its requests and responses with their host or pod."
 
-/** Returns paragraphs. The 412s of an access log come last, because no audit log has them. */
+/**
+ * Returns the paragraphs that describe the errors caused by lag. The 412s from a load balancer's access log get a
+ * separate last paragraph, because audit logs never contain 412s.
+ */
 export function describeLagErrors(imported: Imported, style: TextStyle): readonly (readonly string[])[] {
   const { lagCount, accessLog, dialect } = imported
   const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
@@ -80,7 +83,10 @@ function describeSilent(imported: Imported, style: TextStyle): readonly (readonl
   ]
 }
 
-/** Returns the field `silent_request_kinds` of `log` in the JSON. */
+/**
+ * Returns the JSON field `log.silent_request_kinds`. It lists the requests that a standby accepted right after a
+ * related write, which may have had no effect or returned stale data without any error.
+ */
 export const toSilentJson = ({ log, unsimulated }: Imported): readonly object[] =>
   (log?.lagErrors.silent ?? []).map((kind) => ({
     client: kind.role,
@@ -134,7 +140,7 @@ export function listKinds({ kinds }: LagCount, shownMax: number, style: TextStyl
   return [...textTable(COLUMNS, rows, { style }), ...(more > 0 ? [`${flag} has ${more} more.`] : [])]
 }
 
-/** Returns the fields of `log` in the JSON. */
+/** Returns the fields about errors caused by lag for the `log` object of the JSON output. */
 export const toLagErrorsJson = ({ certain, likely, kinds }: LagCount): object => ({
   lag_errors: certain,
   likely_lag_errors: likely,

@@ -21,14 +21,14 @@ import { countSilent, describeSilentRequests, HOW_TO_TELL, listKinds, SILENT_HAR
 import { describeDetails, describeLag, describeSettings } from './report.ts'
 
 export interface ImportView {
-  /** The file that got the scenario. It is null for standard output. */
+  /** The file that the scenario was written to, or null if it was printed to standard output. */
   readonly output: string | null
   readonly isVerbose: boolean
 }
 
 type Row = readonly [label: string, text: string]
 
-/** The default screen lists this many files, clients or kinds of requests. */
+/** The maximum number of files, hand-overs or kinds of requests that the summary lists by name. */
 const ITEMS_SHOWN_MAX = 3
 
 export function describeImport(imported: Imported, { output, isVerbose }: ImportView, style: TextStyle): string {
@@ -65,7 +65,9 @@ function formatWithCommand(warning: string, style: TextStyle): Section {
   return [...formatWarning(text, style), ...commands]
 }
 
-/** Lists what the logs show of the real cluster. */
+/**
+ * Returns the summary rows for what the logs show about the real cluster: errors caused by lag, stale reads and 412s.
+ */
 function listFindings({ log, lagCount, accessLog, dialect }: Imported): readonly Row[] {
   const { status } = DIALECTS[dialect].behind
   const ofAccessLog: Row | null = accessLog && [`${status}s`, `${describeShare(accessLog, status)} in the access log`]
@@ -97,7 +99,7 @@ function describeLagCount({ certain, likely, kinds }: LagCount, requests: number
   return parts.filter((part) => part !== false).join(', ')
 }
 
-/** Lists what the scenario contains. */
+/** Returns the summary rows for what the generated scenario contains, such as its requests, lag and server settings. */
 function listContents({ log, coverage, clients, lag, probe, config }: Imported): readonly Row[] {
   const rows: Row[] = []
   if (log !== null) {
@@ -123,7 +125,10 @@ const abridge = (items: readonly string[]): string =>
     ? `${items.slice(0, ITEMS_SHOWN_MAX).join(', ')} and ${items.length - ITEMS_SHOWN_MAX} more`
     : items.join(', ')
 
-/** Lists the warnings. The details of `--verbose` already contain those about the log's findings. */
+/**
+ * Returns the warnings to print. With `--verbose`, the warnings about what the log shows are left out, because the
+ * detailed sections already contain them.
+ */
 function listWarnings(imported: Imported, isVerbose: boolean): readonly string[] {
   const { lagCount, skippedLines, warnings } = imported
   const silent = countSilent(imported)
@@ -138,7 +143,10 @@ function listWarnings(imported: Imported, isVerbose: boolean): readonly string[]
   ].filter((warning) => warning !== false)
 }
 
-/** Says what harm the logs show. The result is empty if there is no log. */
+/**
+ * Returns the closing sentences, which say what harm from lag the logs show. The result is empty if no log was
+ * imported.
+ */
 function concludeHarm(imported: Imported): readonly string[] {
   const { log, lagCount, accessLog, dialect } = imported
   if (log === null && accessLog === null) return []

@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs'
 import { sep } from 'node:path'
 
 /**
- * What the first argument of a command names. A scenario may be a bundled one. With `files-or-text`, an argument may
- * also be a pasted error or token.
+ * The kind of input that the first argument of a command names. With `scenarios`, it may also name a scenario that
+ * ships with fourtwelve. With `files-or-text`, it may also be a pasted error or token.
  */
 export type InputKind = 'files' | 'scenarios' | 'files-or-text'
 
@@ -15,12 +15,18 @@ const PATTERN_LENGTH_MAX = 4_096
 const MATCHES_MAX = 100_000
 
 const WILDCARD = /[*?[]/
-/** A lone `*` in a pasted error, such as "Errors: * permission denied", must not become the files of the directory. */
+/**
+ * Matches an argument that looks like a file path. An argument that may be pasted text is expanded only if it matches,
+ * so that the `*` in "Errors: * permission denied" is not replaced with file names.
+ */
 const LOOKS_LIKE_PATH = /^[^\s./\\]*[./\\]\S*$|^.*\*\.\w+$/
-/** The library gives these characters a meaning that they do not have in a pattern of a POSIX shell. */
+/**
+ * Matches the characters that must be escaped, because the glob library treats them as special but a POSIX shell's
+ * patterns do not.
+ */
 const LITERAL_IN_SHELL = /[(){}|]|^!/g
 
-/** Makes the command, and its subcommands, expand their first argument before they run. */
+/** Makes the command and its subcommands expand wildcards in their first argument before they run. */
 export function expandFirstArgument(command: Command, kind: InputKind): void {
   command.hook('preAction', async (_, { processedArgs }) => {
     const given: unknown = processedArgs[0]
@@ -54,7 +60,10 @@ async function expandArgument(word: string, kind: InputKind): Promise<readonly s
   return files.length === 0 ? [word] : files
 }
 
-/** Returns the matching files. Each begins with the directory as the pattern spells it, such as `../logs/`. */
+/**
+ * Returns the files that match a wildcard pattern. Each path keeps the directory prefix exactly as the pattern spells
+ * it, such as `../logs/`.
+ */
 export async function matchFiles(pattern: string, separator: string = sep): Promise<readonly string[]> {
   const withSlashes = pattern.replaceAll(separator, '/')
   const directoryLength = withSlashes.lastIndexOf('/', withSlashes.search(WILDCARD)) + 1
@@ -64,9 +73,9 @@ export async function matchFiles(pattern: string, separator: string = sep): Prom
   return names.map((name) => pattern.slice(0, directoryLength) + name.replaceAll('/', separator))
 }
 
-/** Returns sorted paths relative to the directory. */
+/** Returns the sorted paths that match the pattern, relative to `directory`. */
 async function matchNames(pattern: string, directory: string): Promise<readonly string[]> {
-  // Most commands get no pattern, so they do not wait for the library to load.
+  // The glob library is loaded on demand, because most commands get no pattern and should not wait for it.
   const { globSync } = await import('tinyglobby')
   const names = globSync(pattern.replaceAll(LITERAL_IN_SHELL, '\\$&'), {
     cwd: directory,

@@ -1,4 +1,4 @@
-/** The flag `--platform`, which stands for the key `platform` of a workload. */
+/** Defines the flag `--platform`, which has the same effect as the key `platform` in a scenario file. */
 
 import { PLATFORMS } from '@fourtwelve/scenario'
 import { Option } from 'commander'

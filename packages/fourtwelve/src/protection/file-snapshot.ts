@@ -1,4 +1,7 @@
-/** Remembers files as they are, and puts them back. Everything is synchronous, so that it also works at an exit. */
+/**
+ * Takes snapshots of files and restores them. All functions are synchronous, so that they also work in an `exit`
+ * listener.
+ */
 
 import { UserError } from '@fourtwelve/text'
 import * as fs from 'node:fs'
@@ -9,19 +12,22 @@ export interface SavedFile {
   readonly bytes: Buffer
   readonly mode: number
   readonly modified: Date
-  /** The target, if the path is a symbolic link to the file. */
+  /** The target of the symbolic link if the path is a link, or null if it is a regular file. */
   readonly link: string | null
 }
 
-/** `link:TARGET` is a symbolic link whose target does not exist. */
+/**
+ * What a snapshot has for one path: a file, a directory, or `link:TARGET` for a symbolic link whose target does not
+ * exist.
+ */
 export type SavedEntry = SavedFile | 'directory' | `link:${string}`
 
-/** A snapshot has no entry for a path that did not exist. */
+/** Maps each path to what was there when the snapshot was taken. A path that did not exist has no entry. */
 export type FileSnapshot = ReadonlyMap<string, SavedEntry>
 
 const SNAPSHOT_BYTES_MAX = 1_024 * 2 ** 20
 
-/** Throws UserError if the files are too large together. */
+/** Reads the given paths into memory. Throws UserError if the total size of the files exceeds `SNAPSHOT_BYTES_MAX`. */
 export function takeSnapshot(paths: readonly string[]): FileSnapshot {
   const snapshot = new Map<string, SavedEntry>()
   let bytes = 0
@@ -39,7 +45,10 @@ export function takeSnapshot(paths: readonly string[]): FileSnapshot {
   return snapshot
 }
 
-/** Returns null if the file cannot be read, in which case Terraform and Vault cannot use it either. */
+/**
+ * Reads a file with its metadata. Returns null if it is unreadable, in which case Terraform and Vault cannot use it
+ * either. Throws UserError if it is larger than `bytesMax`.
+ */
 function readFile(path: string, bytesMax: number): SavedFile | null {
   try {
     const { mode, mtime, size } = fs.statSync(path)
@@ -71,7 +80,10 @@ export const listChanges = (before: FileSnapshot, after: FileSnapshot): readonly
 const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
   typeof a === 'object' && typeof b === 'object' ? a.link === b.link && a.bytes.equals(b.bytes) : a === b
 
-/** Makes the path what it was, or removes it if it had no entry. Throws an error of the file system. */
+/**
+ * Restores the path to its entry in a snapshot, or removes it if `entry` is undefined. File system errors are thrown to
+ * the caller.
+ */
 export function restoreEntry(path: string, entry: SavedEntry | undefined): void {
   if (entry === undefined) {
     if (findKind(path) !== 'directory') fs.rmSync(path, { force: true })
@@ -80,7 +92,8 @@ export function restoreEntry(path: string, entry: SavedEntry | undefined): void 
   }
   fs.mkdirSync(entry === 'directory' ? path : dirname(path), { recursive: true })
   if (entry === 'directory') return
-  // `vault login` replaces a symbolic link with a file, whereas Terraform writes through the link.
+  // Restore the symbolic link as well as the content, because `vault login` replaces a link with a regular file,
+  // whereas Terraform writes through the link.
   const link = typeof entry === 'string' ? entry.slice('link:'.length) : entry.link
   if (readLink(path) !== link) {
     fs.rmSync(path, { force: true })

@@ -1,4 +1,4 @@
-/** The part of the user's environment that a command of `exec` or `grade` inherits. */
+/** Adjusts the user's environment variables for a command that `exec` or `grade` runs. */
 
 import type { Environment } from './user-commands.ts'
 import { disableTokenHelpers } from './vault-files.ts'
@@ -12,12 +12,13 @@ export const inheritEnvironment = (env: Environment): Environment => ({
 })
 
 /**
- * Returns the variables that keep requests to this machine away from the user's HTTP proxy. The proxy itself stays,
- * because a command may need it to download something.
+ * Returns `no_proxy` and `NO_PROXY` with the loopback hosts added, so that requests to the local cluster bypass the
+ * user's HTTP proxy. The proxy stays set, because the command may need it for downloads.
  */
 function bypassProxies(env: Environment): Environment {
   if (!Object.entries(env).some(([name, value]) => /(?<!^no)_proxy$/i.test(name) && Boolean(value))) return {}
-  // Programs differ in which spelling they prefer, and `*` means all hosts only if it stands alone.
+  // Both `no_proxy` and `NO_PROXY` are set, because programs differ in which one they read. A value of `*` is left as
+  // it is, because it means all hosts only if it stands alone.
   const extend = (hosts: string = ''): string =>
     hosts === '*' ? hosts : [hosts || [], LOOPBACK_HOSTS].flat().join(',')
   return {

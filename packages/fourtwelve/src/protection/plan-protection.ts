@@ -10,15 +10,21 @@ import { findKind, listNamedPaths, listProgramCalls, type Environment, type User
 
 export interface ProtectionPlan {
   readonly search: StateSearch
-  /** The configurations in which a command, or a script that mentions Terraform, may change resources. */
+  /**
+   * The Terraform directories whose resources may be changed, either by the user's command itself or by a script that
+   * mentions Terraform.
+   */
   readonly changedDirectories: readonly string[]
   readonly warnings: readonly string[]
 }
 
-/** An error is printed after `fourtwelve: `, and must still fit into 80 columns. */
+/** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
 const MESSAGE_COLUMNS = 68
 
-/** Throws UserError for a command that would change a remote state, unless `allowsRemoteState` is set. */
+/**
+ * Works out which Terraform state the user's commands could change. Throws UserError if a command would change state in
+ * a remote backend, unless `allowsRemoteState` is set.
+ */
 export function planProtection(
   commands: readonly (UserCommand | undefined)[],
   allowsRemoteState: boolean,
@@ -42,7 +48,8 @@ export function planProtection(
   ]
   const search = startStateSearch(directories.map(resolveLinks), files, env['TF_DATA_DIR'] || '.terraform')
   if (!allowsRemoteState) for (const call of terraformCalls) refuseRemoteChange(call, search.configurations, cwd)
-  // A script that runs Terraform can compute its directory, so it may mean any configuration.
+  // A script that runs Terraform can compute its working directory, so every Terraform directory that was found may be
+  // affected.
   const runsTerraform = named.some(isTerraform)
   const suspected = runsTerraform ? search.configurations : configurations
   const warnings = [
@@ -58,13 +65,16 @@ export function planProtection(
 
 const resolveLinks = (path: string): string => (findKind(path) === 'directory' ? realpathSync(path) : path)
 
-/** Shows a path below the working directory without that directory. */
+/** Formats a path for a message: relative if it is inside the working directory, and unchanged otherwise. */
 export function showPath(path: string, cwd: string = process.cwd()): string {
   const below = relative(cwd, path)
   return below.startsWith('..') || isAbsolute(below) ? path : below || '.'
 }
 
-/** Returns the beginning of a sentence about the backend, or null if the state of the directory is local. */
+/**
+ * Returns a clause such as `infra keeps its Terraform state in the backend "s3"`, or null if the directory's state is
+ * local.
+ */
 function describeRemoteBackend(directory: string, cwd: string): string | null {
   const type = readBackend(directory)?.type ?? 'local'
   const place = directory === cwd ? 'this directory' : showPath(directory, cwd)
@@ -73,7 +83,8 @@ function describeRemoteBackend(directory: string, cwd: string): string | null {
 
 function refuseRemoteChange(call: TerraformCall, configurations: readonly string[], cwd: string): void {
   if (!call.changesState) return
-  // A directory without Terraform files is a wrong guess, as for `cd "$(pwd)/infra"`, so any other may be meant.
+  // If the directory has no Terraform files, it was probably parsed wrongly from a command such as `cd "$(pwd)/infra"`.
+  // In that case, check every Terraform directory that was found.
   const isKnown = readBackend(call.directory) !== null
   const candidates = isKnown ? [call.directory] : configurations
   const [backend] = candidates.flatMap((directory) => describeRemoteBackend(directory, cwd) ?? [])

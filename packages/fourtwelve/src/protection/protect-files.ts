@@ -15,12 +15,18 @@ import { listTokenFiles } from './vault-files.ts'
 export interface Protection {
   /** Remembers the Terraform state as it is now. Returns the function that restores it. */
   saveState(): () => void
-  /** Restores the files, and says what has happened to them. It is also called when the process exits. */
+  /**
+   * Restores the user's files, and prints what was restored or discarded. It also runs automatically when the process
+   * exits.
+   */
   end(): void
 }
 
 export interface ProtectionOptions {
-  /** False for `exec` without `--setup`, which leaves the new state in place. */
+  /**
+   * Whether the original Terraform state is restored at the end. It is false for `exec` without `--setup`, which leaves
+   * the new state in place.
+   */
   readonly restoresState: boolean
   readonly env: Environment
   /** Prints a message. A path that the user may want to copy comes separately, so that it is not wrapped. */
@@ -30,7 +36,10 @@ export interface ProtectionOptions {
 /** A message names at most this many files, and only counts the others. */
 const NAMED_FILES_MAX = 4
 
-/** Throws UserError if the files cannot be copied. */
+/**
+ * Saves copies of the token file and the local Terraform state, and returns the object that restores them. Throws
+ * UserError if the files cannot be copied.
+ */
 export function protectFiles(plan: ProtectionPlan, { restoresState, env, say }: ProtectionOptions): Protection {
   const copies = new SavedCopies(env)
   const tokenFiles = listTokenFiles(env)
@@ -50,7 +59,10 @@ export function protectFiles(plan: ProtectionPlan, { restoresState, env, say }: 
   let discards = 0
   let hasDiscardedResources = false
   let outsideResource: string | undefined
-  /** Copies those of `paths` that have changed since the last copy. */
+  /**
+   * Saves a copy of each file in `paths` that differs from the last saved state, so that restoring the file loses no
+   * data.
+   */
   function keepChanges(now: FileSnapshot, paths: readonly string[]): void {
     const changed = new Set(listChanges(lastKept, now))
     const files = paths.filter((path) => changed.has(path) && typeof now.get(path) === 'object')
@@ -63,7 +75,8 @@ export function protectFiles(plan: ProtectionPlan, { restoresState, env, say }: 
     copies.announceEnding()
     const now = takeSnapshot(listAllPaths())
     const changed = listChanges(original, now)
-    // The last of several runs restores a file, because the others may still be using what their commands wrote.
+    // If another fourtwelve process is protecting the same file, leave the restoring to the process that ends last. Its
+    // command may still be using the file.
     const shared = new Set(copies.listOtherRuns().flatMap((run) => (run.phase === 'running' ? run.restored : [])))
     const restored = changed.filter((path) => isRestored(path) && !shared.has(path))
     const postponed = changed.filter((path) => isRestored(path) && shared.has(path))
@@ -122,7 +135,10 @@ export function protectFiles(plan: ProtectionPlan, { restoresState, env, say }: 
   }
 }
 
-/** Restoring the state does not undo what Terraform has done to a database or a cloud. */
+/**
+ * Warns if the Terraform state has resources outside Vault, such as a database or a cloud resource. Restoring the state
+ * file cannot undo changes to such resources.
+ */
 function warnOfOutsideResources(
   files: FileSnapshot,
   directories: readonly string[],
@@ -141,7 +157,10 @@ function warnOfOutsideResources(
   }
 }
 
-/** Returns the files as they were before the other active runs, whose commands may have changed or removed them. */
+/**
+ * Returns the original content of the files. If another running fourtwelve process has saved a file, its copy is used,
+ * because that process's command may already have changed or removed the file.
+ */
 function readOriginals(paths: readonly string[], copies: SavedCopies): FileSnapshot {
   const wanted = new Set(paths)
   const readFromOtherRuns = (): (readonly [string, SavedFile])[] =>
@@ -151,7 +170,8 @@ function readOriginals(paths: readonly string[], copies: SavedCopies): FileSnaps
         return copy === null ? [] : [[path, copy] as const]
       }),
     )
-  // Another run can end or start while the files are read, so its copies are read both before and after them.
+  // Another fourtwelve process can start or end while the snapshot is taken, so its copies are read both before and
+  // after the snapshot.
   const earlier = readFromOtherRuns()
   const originals = new Map(takeSnapshot(paths))
   for (const [path, copy] of [...earlier, ...readFromOtherRuns()]) {
@@ -171,8 +191,9 @@ function readSavedFile(path: string): SavedFile | null {
 }
 
 /**
- * Nothing is restored here, because the user may have changed the files on purpose since the kill. The copies stay even
- * if no file has changed, because the command of the killed run may still be running.
+ * Warns about files that an earlier fourtwelve process did not restore because it was killed. The files are not
+ * restored here, because the user may have changed them on purpose since then. The saved copies are kept even if no
+ * file has changed, because that process's command may still be running.
  */
 function reportKilledRun({ directory, saved }: OtherRun, say: ProtectionOptions['say']): void {
   const changed = saved.filter((path) => {

@@ -1,8 +1,10 @@
 /**
- * Keeps copies of the user's files on disk, in one directory for each run (docs/your-files.md#where-the-copies-are).
- * Until a run has ended, its directory also has a lock and lists of its files. Through them, runs that overlap agree on
- * the original of a file, and a later run notices one that was killed.
- * Invariant: only the run that has made a copy removes it.
+ * Keeps copies of the user's files on disk, in one directory for each run of `exec` or `grade`
+ * (docs/your-files.md#where-the-copies-are). While a run is in progress, its directory also has a lock file and lists
+ * of the saved paths. These let overlapping runs agree on the original content of a file, and let a later run detect
+ * that an earlier run was killed.
+ *
+ * Invariant: a copy is removed only by the run that made it.
  */
 
 import { createDir, dirError } from '@fourtwelve/files'
@@ -16,11 +18,14 @@ import type { Environment } from './user-commands.ts'
 
 export interface OtherRun {
   readonly directory: string
-  /** A run that is `ending` has begun to restore its files, so no other run can leave a file to it any more. */
+  /**
+   * The state of the other fourtwelve process. `ending` means that it has begun to restore its files, so this process
+   * cannot rely on it to restore a file that both have saved.
+   */
   readonly phase: 'running' | 'ending' | 'killed'
-  /** The paths that have a copy in `ORIGINALS`. */
+  /** The paths of the user's files that the run has copied into its `ORIGINALS` folder. */
   readonly saved: readonly string[]
-  /** The saved paths that the run restores at its end. */
+  /** The subset of `saved` that the run will restore when it ends. */
   readonly restored: readonly string[]
 }
 
@@ -36,7 +41,7 @@ export class SavedCopies {
 
   constructor(env: Environment) {
     const stateHome = env['XDG_STATE_HOME'] || join(findHome(env), '.local', 'state')
-    // The home directory of a container is often read-only.
+    // Fall back to the temporary directory, because the home directory in a container is often read-only.
     const fallback = join(tmpdir(), `fourtwelve-${process.getuid?.() ?? 'user'}`)
     this.#stores = [join(stateHome, 'fourtwelve', 'saved'), join(fallback, 'saved')]
   }
@@ -52,7 +57,10 @@ export class SavedCopies {
     return this.#directory
   }
 
-  /** Writes the files of `snapshot` among `paths` below `name`. Throws UserError if that fails. */
+  /**
+   * Copies the files in `paths` from the snapshot into the subfolder `name` of this run's directory. Throws UserError
+   * if that fails.
+   */
   write(name: string, snapshot: FileSnapshot, paths: Iterable<string>): void {
     for (const path of paths) {
       const entry = snapshot.get(path)
@@ -67,7 +75,10 @@ export class SavedCopies {
     }
   }
 
-  /** Lists, for other runs, the originals of this run and those that it will restore. Throws UserError on failure. */
+  /**
+   * Takes the lock, and writes the lists that tell other fourtwelve processes which files this run has saved and which
+   * it will restore. Throws UserError if that fails.
+   */
   announce(saved: readonly string[], restored: readonly string[]): void {
     if (saved.length === 0) return
     const { directory } = this
@@ -97,7 +108,8 @@ export class SavedCopies {
     if (directory === null) return
     const lock = ownLocks.get(directory)
     ownLocks.delete(directory)
-    // The lists go before the lock is closed, so that no other run takes this one for killed.
+    // Remove the lists of paths before releasing the lock. Another run that saw the lists without a live lock would
+    // conclude that this run was killed.
     for (const name of [MARKERS.saved, MARKERS.restored]) fs.rmSync(join(directory, name), { force: true })
     if (lock !== undefined) fs.closeSync(lock)
     removeMarkers(directory)
@@ -118,10 +130,13 @@ export class SavedCopies {
 
 export const findHome = (env: Environment): string => env['HOME'] || homedir()
 
-/** A copy has the absolute path of its file below `folder`, on Windows without the colon of the drive. */
+/**
+ * Returns the path of the saved copy of a file, which is the file's absolute path appended to `folder`. On Windows, the
+ * colon after the drive letter is dropped.
+ */
 export const locateCopy = (folder: string, path: string): string => join(folder, path.replace(/^(\w):/, '$1'))
 
-/** Removes the marker files of a run, so that other runs no longer list it. The run's copies stay. */
+/** Removes the lock and the other marker files of a run, so that `listOtherRuns` skips it. The saved copies stay. */
 function removeMarkers(directory: string): void {
   for (const name of Object.values(MARKERS)) fs.rmSync(join(directory, name), { force: true })
 }
@@ -132,13 +147,14 @@ function readRun(directory: string): readonly OtherRun[] {
   try {
     const lock = join(directory, MARKERS.lock)
     const { uid } = fs.statSync(lock)
-    // Another user can create the store in the temporary directory first, and must not supply our originals.
+    // Ignore runs of other users. Another user could create this folder in the shared temporary directory, and plant
+    // files that would be restored as the originals.
     if (uid !== (process.getuid?.() ?? uid)) return []
     const isAlive = ownLocks.has(directory) || findLockHolder(lock) !== 'stale'
     const phase = !isAlive ? 'killed' : fs.existsSync(join(directory, MARKERS.ending)) ? 'ending' : 'running'
     return [{ directory, phase, saved: readPaths(MARKERS.saved), restored: readPaths(MARKERS.restored) }]
   } catch {
-    // The run has ended regularly, or has not started its command yet.
+    // The marker files are missing, so the run has ended normally or has not started its command yet.
     return []
   }
 }

@@ -6,29 +6,39 @@ import { CONFIGURATION_FILE, readBackend, readInitializedPaths } from './terrafo
 import { findKind } from './user-commands.ts'
 
 export interface StateSearch {
-  /** Lists the paths that hold state now, or would hold it. Each call searches the same places. */
+  /** Lists the paths where Terraform state exists now or could be created. Every call searches the same directories. */
   listPaths(): readonly string[]
-  /** The directories with Terraform files that the first search has found. */
+  /** The directories that contained Terraform files when the search was started. */
   readonly configurations: readonly string[]
   /** How many levels of subdirectories are searched, if there were too many to search all. Otherwise it is null. */
   readonly levels: number | null
 }
 
-/** The search ends before the level of subdirectories that would exceed this number. */
+/**
+ * The maximum number of directories to search. The search goes level by level, and stops before the level that would
+ * exceed this number.
+ */
 export const DIRECTORIES_MAX: number = 20_000
-/** Matches `terraform.tfstate`, `prod.tfstate.backup`, `terraform.tfstate.1700000000.backup` and the lock's file. */
+/**
+ * Matches the names of Terraform's state, backup and lock files, such as `terraform.tfstate`, `prod.tfstate.backup`,
+ * `terraform.tfstate.1700000000.backup` and `.terraform.tfstate.lock.info`.
+ */
 export const STATE_FILE: RegExp = /\.tfstate(?:(?:\.\d+)?\.backup|\.lock\.info)?$/
 const WORKSPACES = 'terraform.tfstate.d'
 const SKIPPED: ReadonlySet<string> = new Set(['.git', '.terraform', 'node_modules', 'site-packages', '__pycache__'])
 
-/** Searches `roots` with their subdirectories. `dataDirectory` is `.terraform`, or the value of `TF_DATA_DIR`. */
+/**
+ * Searches `roots` and their subdirectories for Terraform state. `named` has additional state files that the user's
+ * commands name. `dataDirectory` is `.terraform`, or the value of `TF_DATA_DIR`.
+ */
 export function startStateSearch(
   roots: readonly string[],
   named: readonly string[],
   dataDirectory: string,
 ): StateSearch {
   const first = walk(roots, Infinity, DIRECTORIES_MAX)
-  // These paths are fixed now. A file that was found only later would be taken for a new one, and removed.
+  // The state paths that the backends configure are read only once, at the start. An existing file that was discovered
+  // only later would look as if the command had created it, and would be removed.
   const configured = first.configurations.flatMap((directory) => [
     join(directory, 'terraform.tfstate'),
     ...(readBackend(directory)?.paths ?? []),
@@ -79,7 +89,10 @@ function walk(roots: readonly string[], levelsMax: number, directoriesMax: numbe
   }
 }
 
-/** Whether a directory holds the copies of `saved-copies.ts`, which a search from the home directory must skip. */
+/**
+ * Returns whether the directory holds fourtwelve's own backups (see `saved-copies.ts`). A search that starts in the
+ * home directory must skip them.
+ */
 const isStoreOfCopies = (directory: string): boolean =>
   basename(directory) === 'saved' && basename(dirname(directory)).startsWith('fourtwelve')
 
@@ -97,7 +110,7 @@ function listEntries(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true })
   } catch {
-    // The user's command cannot change state in a directory that is missing or closed to the user.
+    // A missing or unreadable directory can be skipped, because the user's command cannot change state in it either.
     return []
   }
 }

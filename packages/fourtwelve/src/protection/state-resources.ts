@@ -4,17 +4,22 @@ import { isJsonObject } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
 import type { SavedEntry } from './file-snapshot.ts'
 
-/** Resources of these types exist only in Vault or in the state itself. */
+/**
+ * Matches the Terraform resource types that exist only in Vault or in the state file, so changing them affects no real
+ * infrastructure.
+ */
 const HARMLESS_TYPE = /^(?:vault|terraform|random|null|time|tls)_/
 
 /**
- * Whether a file is a state that may have resources. A state that OpenTofu has encrypted counts as having some. The
- * file of an initialized backend has none.
+ * Returns whether the file is a Terraform state that may contain resources. A state that OpenTofu has encrypted is
+ * assumed to contain some. The backend record in `.terraform/terraform.tfstate` contains none.
  */
 export const hasResources = (entry: SavedEntry | undefined): boolean =>
   typeof entry === 'object' && /"resources":\s*\[\s*\{|"encrypted_data"/.test(entry.bytes.toString('latin1'))
 
-/** Lists the resources that Terraform would change for real, such as `aws_db_instance.main`. */
+/**
+ * Lists the resources in a Terraform state that are real infrastructure outside Vault, such as `aws_db_instance.main`.
+ */
 export function listOutsideResources(entry: SavedEntry | undefined): readonly string[] {
   const state = typeof entry === 'object' ? tryJson(entry.bytes.toString()) : undefined
   const resources = state !== undefined && isJsonObject(state) ? state['resources'] : null

@@ -10,17 +10,23 @@ import { findKind } from './user-commands.ts'
 export interface Backend {
   /** The label of the `backend` block, such as `local` or `s3`, or `cloud` for a `cloud` block. */
   readonly type: string
-  /** The settings `path` and `workspace_dir`, by which a local backend moves its state. */
+  /** The values of the settings `path` and `workspace_dir`, which tell a local backend where to keep its state. */
   readonly paths: readonly string[]
 }
 
 export const CONFIGURATION_FILE: RegExp = /^[^.].*\.(?:tf|tofu)(?:\.json)?$/
 const OVERRIDE_FILE = /(?:^|_)override\.(?:tf|tofu)(?:\.json)?$/
 const DEFAULT_BACKEND: Backend = { type: 'local', paths: [] }
-/** A string is matched too, because `//` in a URL begins no comment. */
+/**
+ * Matches a string, a heredoc or a comment in HCL. Strings are matched so that the `//` of a URL in a string is not
+ * mistaken for a comment.
+ */
 const STRING_OR_COMMENT = /("(?:\\.|[^"\\\n])*")|<<-?(\w+)\r?\n[^]*?^\s*\2\b|\/\*[^]*?\*\/|(?:#|\/\/).*/gm
 
-/** Returns null if the directory has no Terraform files. */
+/**
+ * Returns the backend that the Terraform files in the directory configure, or null if the directory has no Terraform
+ * files.
+ */
 export function readBackend(directory: string): Backend | null {
   const names = listNames(directory).filter((name) => CONFIGURATION_FILE.test(name))
   if (names.length === 0) return null
@@ -34,7 +40,10 @@ export function readBackend(directory: string): Backend | null {
   return { type, paths: type === 'local' ? paths.map((path) => resolve(directory, path)) : [] }
 }
 
-/** Returns the local paths that `terraform init` has recorded, which include those of `-backend-config`. */
+/**
+ * Returns the state paths of a local backend as `terraform init` has recorded them, including paths that were passed
+ * with `-backend-config`.
+ */
 export function readInitializedPaths(directory: string, dataDirectory: string): readonly string[] {
   const recorded = listFields(tryJson(readText(join(dataDirectory, 'terraform.tfstate'))), 'backend')
   return recorded
@@ -75,7 +84,10 @@ const findJsonBackends = (text: string): readonly Backend[] =>
 const listJsonPaths = (settings: JsonValue): readonly string[] =>
   ['path', 'workspace_dir'].flatMap((name) => listFields(settings, name)).filter((path) => typeof path === 'string')
 
-/** Terraform's JSON syntax allows an array of objects wherever it allows one object. */
+/**
+ * Returns the field `name` of an object as a list, because Terraform's JSON syntax allows an array of objects wherever
+ * it allows one object.
+ */
 function listFields(value: JsonValue | undefined, name: string): readonly JsonValue[] {
   const field = value !== undefined && isJsonObject(value) ? value[name] : undefined
   return field === undefined ? [] : Array.isArray(field) ? field : [field]

@@ -6,14 +6,17 @@ import { nameProgram, type ProgramCall } from './user-commands.ts'
 export interface TerraformCall {
   /** The program and its subcommand, such as `tofu apply`. */
   readonly name: string
-  /** The directory of the configuration, after `-chdir`. */
+  /** The directory that Terraform works in, taking `-chdir` into account. */
   readonly directory: string
   readonly changesState: boolean
   readonly words: readonly string[]
 }
 
 const PROGRAM = /^(?:terraform|tofu)(?:[-_]?v?\d[\d.]*)?$/
-/** Each pattern is matched against the subcommand with its arguments. */
+/**
+ * The Terraform subcommands that change the state. Each pattern is matched against the subcommand followed by its
+ * arguments.
+ */
 const STATE_CHANGES: readonly RegExp[] = [
   /^(?:apply|destroy|import|refresh|taint|untaint|force-unlock)\b/,
   /^state (?:mv|move|rm|remove|push|replace-provider)\b/,
@@ -25,7 +28,10 @@ const SUBCOMMAND =
 
 export const isTerraform = (program: string): boolean => PROGRAM.test(nameProgram(program))
 
-/** The program may follow a wrapper, as in `timeout 60 tofu apply`. Returns null if the call is not of Terraform. */
+/**
+ * Finds a call of Terraform or OpenTofu in a command line, or returns null if there is none. The program may follow a
+ * wrapper, as in `timeout 60 tofu apply`.
+ */
 export function findTerraformCall({ words, directory }: ProgramCall): TerraformCall | null {
   for (const [at, word] of words.entries()) {
     if (!isTerraform(word)) continue

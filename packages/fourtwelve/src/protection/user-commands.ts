@@ -16,18 +16,24 @@ export interface ProgramCall {
   readonly directory: string
 }
 
-/** A larger file is not searched for the paths that a script names. */
+/** The size of the largest script that is searched for the paths it mentions. */
 const SCRIPT_BYTES_MAX = 2 ** 20
 const SHELL = /^(?:(?:ba|da|z|k)?sh|cmd|pwsh|powershell)$/
 const SCRIPT_FLAG = /^(?:-[a-z]*c|\/c|-command)$/i
 const ASSIGNMENT = /^(\w+)=(.*)$/s
-/** Matches what remains of a path after a variable or a command substitution at its beginning. */
+/**
+ * Matches a path that begins with a variable or follows a command substitution, and captures its literal part. For
+ * `$ROOT/infra`, that is `/infra`.
+ */
 const COMPUTED_PATH = /^(?:\$\{?\w+\}?)?(\/.+)$/g
-/** These commands of a shell start no program. */
+/** Shell built-ins that are ignored, because they start no program. */
 const BUILT_INS: ReadonlySet<string> = new Set(['export', 'set', 'echo', 'printf', ':', 'true'])
-/** In a shell, these words can precede a command. */
+/** Matches the shell keywords that can precede a command, such as `if` and `do`. */
 const KEYWORD = /^(?:if|then|elif|else|while|until|do|[{!])$/
-/** The programs that run the scripts of a file which the command does not name. */
+/**
+ * Maps each task runner to the file that it reads its scripts from. For example, `make` runs commands from `Makefile`,
+ * although the command line does not name that file.
+ */
 const TASK_FILES: readonly (readonly [program: RegExp, file: string])[] = [
   [/^g?make$/, 'Makefile'],
   [/^(?:npm|pnpm|yarn|bun)$/, 'package.json'],
@@ -35,7 +41,7 @@ const TASK_FILES: readonly (readonly [program: RegExp, file: string])[] = [
   [/^task$/, 'Taskfile.yml'],
 ]
 
-/** Returns `tofu` for `/usr/bin/tofu` and for `tofu.exe`. */
+/** Returns the name of a program without its directory and `.exe`, such as `tofu` for `/usr/bin/tofu` or `tofu.exe`. */
 export const nameProgram = (word: string): string => basename(word).replace(/\.exe$/i, '')
 
 /** Lists the programs that a command starts itself, including those in the script of `sh -c`. */
@@ -52,7 +58,8 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
     while (KEYWORD.test(words[0] ?? '')) words.shift()
     const [first, ...rest] = words.filter((word) => !ASSIGNMENT.test(word))
     const scriptAt = words.findIndex((word, at) => SCRIPT_FLAG.test(word) && words.slice(0, at).some(isShell)) + 1
-    // The words after the directory are the targets of redirections, as in `pushd infra > /dev/null`.
+    // The directory of `cd` or `pushd` is the first word that is not an option. Later words are the targets of
+    // redirections, as in `pushd infra > /dev/null`.
     const target = rest.find((word) => !/^(?:-|\/d$)/i.test(word)) ?? '~'
     if (first === 'pushd') pushedDirectories.push(directory)
     if (first === 'cd' || first === 'pushd') directory = resolve(directory, expandHome(target, env))
@@ -88,20 +95,20 @@ function splitWords(line: string): readonly (string | { readonly op: string })[]
       return 'op' in entry && !/[<>]/.test(entry.op) ? [{ op: entry.op }] : []
     })
   } catch {
-    // The parser refuses some expansions that a shell accepts.
+    // Fall back to splitting at whitespace, because the parser rejects some expansions that a shell accepts.
     return line.trim().split(/\s+/)
   }
 }
 
-/** Replaces `${NAME}` and `${NAME:-default}`. */
+/** Replaces `${NAME}` and `${NAME:-default}` in a word with the value of the environment variable. */
 const expandVariables = (word: string, env: Environment): string =>
   word.replaceAll(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name: string, fallback?: string) => env[name] ?? fallback ?? '')
 
 const expandHome = (path: string, env: Environment): string => path.replace(/^~(?=\/|$)/, () => env['HOME'] ?? '~')
 
 /**
- * Lists every path that a call may refer to: its directory, its words, and the words of the scripts that it names. The
- * list has too many rather than too few, so most of these paths do not exist.
+ * Lists every path that a program call may refer to: its working directory, its arguments, and the words in the scripts
+ * that it names. Every word is treated as a possible path, so most of the results do not exist.
  */
 export function listNamedPaths({ words, directory }: ProgramCall, env: Environment): readonly string[] {
   const taskFiles = TASK_FILES.flatMap(([program, file]) =>
@@ -113,7 +120,8 @@ export function listNamedPaths({ words, directory }: ProgramCall, env: Environme
     listWordsOfScript(script).flatMap((word) => [
       resolve(directory, expandHome(word, env)),
       join(dirname(script), word),
-      // In `cd $ROOT/infra` or `cd "$(dirname "$0")/infra"`, the computed part is usually one of these directories.
+      // For `cd $ROOT/infra` or `cd "$(dirname "$0")/infra"`, guess the computed prefix. It is usually the working
+      // directory, the script's directory, or the parent of the script's directory.
       ...Array.from(word.matchAll(COMPUTED_PATH), ([, rest = '']) =>
         [directory, dirname(script), dirname(dirname(script))].map((base) => join(base, rest)),
       ).flat(),
@@ -123,13 +131,17 @@ export function listNamedPaths({ words, directory }: ProgramCall, env: Environme
 }
 
 function listWordsOfScript(path: string): readonly string[] {
-  // Reading a pipe or a device would take its content away from the command.
+  // Read only regular files, because reading a pipe or a device would consume input that is meant for the user's
+  // command.
   const read = findKind(path) === 'file' ? readTextFile(path, SCRIPT_BYTES_MAX) : { error: 'not a file' }
   if ('error' in read || read.text.includes('\0')) return []
   return [...new Set(['.', ...read.text.split(/[\s"'`=;&|(),]+/)])]
 }
 
-/** Follows symbolic links. Returns null for anything else, and for a text that is no valid path. */
+/**
+ * Returns whether the path is a file or a directory, following symbolic links. Returns null if it is neither, does not
+ * exist, or is not a valid path.
+ */
 export function findKind(path: string): 'file' | 'directory' | null {
   try {
     const found = statSync(path, { throwIfNoEntry: false, bigint: true })

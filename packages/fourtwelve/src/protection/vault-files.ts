@@ -7,7 +7,7 @@ import { findHome } from './saved-copies.ts'
 import { findKind, type Environment } from './user-commands.ts'
 
 export function listTokenFiles(env: Environment): readonly string[] {
-  // Only OpenBao has a variable for the file, and it accepts both names.
+  // Only OpenBao lets a variable move the token file, and it accepts the variable with either prefix.
   const moved = [env['BAO_TOKEN_PATH'], env['VAULT_TOKEN_PATH']].flatMap((path) => (path ? [resolve(path)] : []))
   return [join(findHome(env), '.vault-token'), ...moved]
 }

@@ -1,11 +1,14 @@
-/** The last line of a run of several files. */
+/** Formats the summary line that ends the output when `run` is given several files. */
 
 import { count, formatVerdict, type Status, type TextStyle } from '@fourtwelve/text'
 import { EXIT, summarize, worstExitCode, type ExitCode } from '../terminal/exit-codes.ts'
 
 export interface FileEnding {
   readonly code: ExitCode
-  /** Whether jobs went wrong that the file does not check, and nothing else did. */
+  /**
+   * Whether the file passed although some jobs failed or read a stale value, because it has no threshold that checks
+   * for that.
+   */
   readonly isUnchecked?: boolean
 }
 

@@ -4,7 +4,10 @@ import { MITIGATION_NAMES, listParts, parseMitigation, tryMitigation, type Mitig
 import { closestMatch, type Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 
-/** Throws UserError. */
+/**
+ * Returns the mitigation with the given name. Throws UserError if the name is invalid, suggesting a similar name if
+ * there is one.
+ */
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
   if (!('error' in parsed)) return parsed
@@ -14,7 +17,10 @@ export function readMitigation(name: string): Mitigation {
   )
 }
 
-/** Returns the scenario with the mitigation, and throws UserError if that would leave a part of it unused. */
+/**
+ * Returns the scenario with the mitigation applied. Throws UserError if the mitigation does not fully apply, for
+ * example if it changes clients and the scenario has none.
+ */
 export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scenario {
   const needsClients = listParts(mitigation).some((part) => part !== 'servers')
   const changed =

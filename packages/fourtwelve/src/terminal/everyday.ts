@@ -1,4 +1,7 @@
-/** Lists the options or subcommands that `-h` shows. For a command that is not listed, `-h` shows them all. */
+/**
+ * Maps each command to the commonly used options or subcommands that its short help (`-h`) shows. For a command that is
+ * not listed, `-h` shows all of them.
+ */
 export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   fourtwelve: ['compare', 'explain', 'probe', 'import', 'init', 'run', 'fuzz', 'bench', 'grade', 'exec', 'serve'],
   'fourtwelve compare': ['--lag', '--client', '--can-change', '--platform', '--dialect', '--verbose'],

@@ -1,10 +1,12 @@
 /**
- * The files that commands write.
+ * Writes the result files of commands.
  *
  * Invariants:
- * - A file is whole or absent, however the command ends: nothing is at its path before `close`, or an earlier file.
- * - An earlier file keeps its links, mode and owner. Where a new file cannot have those, it is written in place.
- * - A device, a pipe or our own standard output gets its content as it comes.
+ * - A file is never left half-written, however the command ends. Until `close`, its path has the earlier file or
+ * nothing.
+ * - A file that is replaced keeps its links, mode and owner. If a new file cannot preserve those, the existing file is
+ * overwritten in place.
+ * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 
 import { createDir, dirError, STAT_OPTIONS } from '@fourtwelve/files'
@@ -32,12 +34,21 @@ import { dirname, join, sep } from 'node:path'
 import type { TextSink } from './io.ts'
 import { holdSignals } from './signals.ts'
 
-/** Writes are buffered, because a history has millions of short lines. In UTF-16 units or bytes. */
+/**
+ * The size of the write buffer, in UTF-16 units for text and in bytes otherwise. Writes are buffered, because a history
+ * file has millions of short lines.
+ */
 const BUFFER_LENGTH = 65_536
-/** A larger result waits on the disk. */
+/**
+ * The maximum amount of content that is held in memory until the file is closed. Anything more goes to a temporary
+ * file.
+ */
 const IN_MEMORY_BYTES_MAX = 4 * 2 ** 20
 
-/** A disk that fills up takes a part of the bytes, and reports its error only for the rest. */
+/**
+ * Writes all bytes to a file descriptor. The loop is needed because a nearly full disk accepts part of a write, and
+ * reports the error only at the next write.
+ */
 export function writeAll(file: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at)
 }
@@ -84,7 +95,7 @@ export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSi
     write(part) {
       if (failure !== null) throw failure
       if (typeof part === 'string') {
-        // Keep the order of text and bytes.
+        // Text and bytes have separate buffers, so flush the bytes first to keep the order of the writes.
         if (parts.length > 0) flush()
         buffer += part
       } else {
@@ -102,7 +113,10 @@ export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSi
   }
 }
 
-/** Throws now if the path cannot be written, so that no long run is in vain. */
+/**
+ * Prepares to write to the path. It throws right away if the path is not writable, so that the user does not find out
+ * only after a long run.
+ */
 function openTarget(path: string, flags: 'w' | 'wx'): Target {
   const directory = dirname(path)
   const requireDirectory = (problem: string | null): void => {
@@ -116,7 +130,8 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
     return holdContent(path, flags, directory)
   }
   const stream = existing?.isFile() === true ? STREAMS.find((file) => isSameFile(file, existing)) : undefined
-  // Opening it again would erase what the command has printed.
+  // If stdout or stderr is redirected to this file, write to that descriptor. Opening the file again would erase what
+  // the command has printed.
   if (stream !== undefined)
     return { put: (bytes) => writeAll(stream, bytes), complete: () => undefined, release: () => undefined }
   if (existing?.isFile() === true && flags === 'w') {
@@ -124,12 +139,13 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
     const real = dirname(realpathSync(path))
     return holdContent(path, flags, dirError(real) === null ? real : tmpdir())
   }
-  // This fails with the right error for all that is no device and no pipe.
+  // A device or a pipe is opened directly. For any other path that gets here, such as a directory, `openSync` throws
+  // the appropriate error.
   const file = openSync(path, flags)
   return { put: (bytes) => writeAll(file, bytes), complete: () => undefined, release: () => closeSync(file) }
 }
 
-/** Standard output and standard error. */
+/** The file descriptors of standard output and standard error. */
 const STREAMS: readonly number[] = [1, 2]
 
 function isSameFile(file: number, { dev, ino }: BigIntStats): boolean {
@@ -137,7 +153,10 @@ function isSameFile(file: number, { dev, ino }: BigIntStats): boolean {
   return open.dev === dev && open.ino === ino
 }
 
-/** Returns false if a new file cannot take the place of the earlier one, as with the mount of a container. */
+/**
+ * Replaces an existing file atomically, by writing a temporary file and renaming it. Returns false if that is
+ * impossible, for example if the file has other hard links or is mounted into a container.
+ */
 function replaceFile(path: string, fill: (file: number) => void): boolean {
   const earlier = statSync(path, { ...STAT_OPTIONS, throwIfNoEntry: false })
   if (earlier?.nlink !== 1n) return false
@@ -190,7 +209,8 @@ function holdContent(path: string, flags: 'w' | 'wx', directory: string): Target
           closeSync(file)
         }
       } catch (error) {
-        // A link may be the system's, such as /dev/stdout.
+        // Discard the partial content. A symbolic link is not deleted, because it may be a system link such as
+        // /dev/stdout, so its target is emptied instead.
         if (lstatSync(path).isFile()) rmSync(path)
         else truncateSync(path)
         throw error
@@ -202,7 +222,10 @@ function holdContent(path: string, flags: 'w' | 'wx', directory: string): Target
   }
 }
 
-/** The system frees a file without a name when the process ends, even after SIGKILL. */
+/**
+ * Opens a temporary file and unlinks it at once, so that the operating system frees it when the process ends, even
+ * after SIGKILL.
+ */
 function openNameless(directory: string): number {
   const path = join(directory, `.fourtwelve-${crypto.randomUUID()}`)
   const file = openSync(path, 'wx+', 0o600)

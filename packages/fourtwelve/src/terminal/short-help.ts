@@ -1,4 +1,7 @@
-/** `-h` prints one screen with examples and the everyday options. `--help` prints everything. */
+/**
+ * Implements the short help. `-h` prints one screen with examples and the commonly used options, whereas `--help`
+ * prints everything.
+ */
 
 import { Command, Help, type AddHelpTextPosition, type HelpContext, type Option } from 'commander'
 import { EVERYDAY } from './everyday.ts'
@@ -8,7 +11,9 @@ const EXAMPLE_LENGTH_MAX = 80
 
 type HelpText = Parameters<Command['addHelpText']>[1]
 
-/** A command of commander whose `-h` is shorter than its `--help`. Its subcommands are of the same class. */
+/**
+ * A Commander command whose `-h` prints a shorter help than `--help`. Its subcommands are created with the same class.
+ */
 export class CommandWithShortHelp extends Command {
   private readonly examples: string[] = []
 
@@ -22,7 +27,10 @@ export class CommandWithShortHelp extends Command {
     return super.addHelpText(position, text)
   }
 
-  /** Commander also prints the help as an error when a subcommand is missing, and the short one is enough then. */
+  /**
+   * Prints the short help for `-h`, and the full help otherwise. The short help is also used when Commander prints the
+   * help as an error because a subcommand is missing.
+   */
   override outputHelp(context?: HelpContext | ((text: string) => string)): void {
     const isError = typeof context === 'object' && context.error
     if (!isError && (!this.args.includes('-h') || this.args.includes('--help'))) {

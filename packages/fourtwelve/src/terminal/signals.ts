@@ -1,30 +1,51 @@
 /**
- * The signals that end a command.
- * Invariant: no command listens while it computes for long in the main thread, where Node would not call a listener.
- * The signal itself ends such a command, which has nothing on the disk until its result is complete (result-file.ts).
+ * Handles the signals that end a command.
+ *
+ * Invariant: a command has no signal listener while it does a long computation in the main thread, because Node.js
+ * could not call the listener then. The signal's default action ends such a command. That is safe, because result files
+ * are written only when they are complete (see result-file.ts).
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { EXIT } from './exit-codes.ts'
 import type { Io } from './io.ts'
 
-/** Ctrl-\ sends SIGQUIT. Windows has no such signal, but sends SIGBREAK for Ctrl-Break. */
+/**
+ * The signals that stop a command. Ctrl-\ sends SIGQUIT, which Windows lacks. Windows sends SIGBREAK for Ctrl-Break
+ * instead.
+ */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', process.platform === 'win32' ? 'SIGBREAK' : 'SIGQUIT'] as const
 
-/** Read at the start, because it is another process after the parent has ended. */
+/**
+ * The ID of the parent process at startup. `process.ppid` changes when the parent ends, so comparing the two detects
+ * that.
+ */
 const PARENT = process.ppid
 const PARENT_CHECK_MS = 200
 
-/** Whether npx or npm has started this command. They end at a signal, and do not wait until the command has. */
+/**
+ * Returns whether npx or npm started this command. Both exit on a signal without waiting for the command, so the
+ * command has to notice when its parent is gone.
+ */
 const isStartedByNpm = (): boolean => process.env['npm_lifecycle_script']?.includes('fourtwelve') === true
 
-/** A terminal and its shell may both forward one Ctrl-C. Signals within this time count as one. */
+/**
+ * Signals that arrive within this time count as one signal, because a terminal and its shell may both forward the same
+ * Ctrl-C.
+ */
 const SAME_SIGNAL_MS = 1_000
 
-/** Ends a command with the code 130, after the `finally` blocks on its way have cleaned up. */
+/**
+ * The error that is thrown when a signal interrupts a command. It lets `finally` blocks clean up, and the process then
+ * exits with code 130.
+ */
 export class InterruptedError extends Error {}
 
-/** Does what `Io.untilSignal` describes. Returns the function that stops listening. */
+/**
+ * Calls `stop` when a signal arrives, or when the npx or npm that started this process has ended. Another signal more
+ * than a second later exits the process at once, unless `mayExit` returns false. Returns a function that stops
+ * listening.
+ */
 export function listenForSignals(stop: (signal: NodeJS.Signals) => void, mayExit = (): boolean => true): () => void {
   let first: number | null = null
   const removeListeners = addListeners((signal) => {
@@ -55,14 +76,20 @@ function addListeners(listener: (signal: NodeJS.Signals) => void): () => void {
   }
 }
 
-/** Rejects at the signal. The caller must then stop the work. */
+/**
+ * Returns a promise that settles like `work`, but rejects with InterruptedError as soon as `signal` is aborted. It does
+ * not cancel `work`, so the caller must do that.
+ */
 export const unlessInterrupted = <Result>(signal: AbortSignal | undefined, work: Promise<Result>): Promise<Result> =>
   new Promise((resolve, reject) => {
     signal?.addEventListener('abort', () => reject(new InterruptedError()))
     work.then(resolve, reject)
   })
 
-/** For a command whose work is in threads that need no clean-up. */
+/**
+ * Makes the process call `before` and exit as soon as a signal arrives. Use this for a command whose work runs in
+ * threads that need no cleanup.
+ */
 export function exitAtSignal(io: Io, before: () => void): void {
   io.watchSignals?.().addEventListener('abort', () => {
     before()
@@ -70,7 +97,10 @@ export function exitAtSignal(io: Io, before: () => void): void {
   })
 }
 
-/** Keeps a signal from ending the process until `deliverSignals` would resolve. */
+/**
+ * Defers signals until the current synchronous work, such as writing a file, is done. A signal that arrives in the
+ * meantime takes effect afterwards.
+ */
 export function holdSignals(): void {
   const release = addListeners((signal) => {
     release()
@@ -79,7 +109,10 @@ export function holdSignals(): void {
   void deliverSignals().then(release)
 }
 
-/** Node looks for signals once in each turn of its event loop, and the current turn may be past that point. */
+/**
+ * Waits until the listeners of all pending signals have run. That takes two turns of the event loop, because Node.js
+ * checks for signals once per turn, and the current turn may be past that check.
+ */
 export async function deliverSignals(): Promise<void> {
   await nextTurn()
   await nextTurn()

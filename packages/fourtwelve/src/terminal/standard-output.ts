@@ -11,19 +11,26 @@ import { Writable } from 'node:stream'
 import type { Io } from './io.ts'
 import { writeAll } from './result-file.ts'
 
-/** The reader has all that it wants, as in `fourtwelve run ... | head`. A socket reports that as ECONNRESET. */
+/**
+ * Returns whether the error means that the reader has closed the output, as in `fourtwelve run ... | head`. A pipe
+ * reports that as EPIPE, and a socket as ECONNRESET.
+ */
 const isClosedByReader = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'EPIPE' || error.code === 'ECONNRESET')
 
 /**
- * A test that calls `main` can replace `write` to capture the output. The replacement must get all text, also if the
- * descriptor is a file, and may never call a callback.
+ * Returns whether the stream's `write` method has been replaced, as by a test that calls `main` and captures its
+ * output. The replacement must get all text, even if the stream is a file, and it cannot be relied on to call a
+ * callback.
  */
 const isCaptured = (stream: NodeJS.WriteStream): boolean => stream.write !== Writable.prototype.write
 
 const ignoreError = (): void => undefined
 
-/** Adds one listener, however often `main` is called in the process. */
+/**
+ * Keeps errors of the stream from crashing the process. The listener is added only once, even if `main` is called many
+ * times in one process.
+ */
 export function ignoreErrorsOf(stream: NodeJS.WriteStream): void {
   if (!(stream instanceof Writable) || stream.listeners('error').includes(ignoreError)) return
   stream.on('error', ignoreError)
@@ -36,7 +43,8 @@ interface StandardOutput {
 
 export function openStandardOutput(): StandardOutput {
   const { stdout } = process
-  // Node's stream for a file takes a partial write for a whole one. A worker thread has no descriptor.
+  // If stdout is a file, write to its descriptor directly, because Node's stream treats a partial write as complete. In
+  // a worker thread, stdout has no descriptor.
   const isFile = Number.isInteger(stdout.fd) && fstatSync(stdout.fd, STAT_OPTIONS).isFile()
   let failure: unknown = null
   let isReported = false
@@ -58,14 +66,16 @@ export function openStandardOutput(): StandardOutput {
         if (isCaptured(stdout)) stdout.write(text)
         else if (isFile) return writeAll(stdout.fd, Buffer.from(text))
         else writeToStream(text)
-        // Until the callback runs, the stream would keep all further text in memory.
+        // Check for an error now instead of waiting for the callback. Until the callback runs, a failed stream would
+        // buffer all further text in memory.
         failure = stdout.errored ?? null
       } catch (error) {
         failure = error
       }
     },
     async flush() {
-      // A replacement of `write` may have passed its text on to the stream.
+      // If a replaced `write` method has passed text on to the stream, queue an empty write, whose callback signals
+      // when that text is out.
       if (pending === 0 && stdout.writableLength > 0) writeToStream('')
       if (pending > 0) await new Promise<void>((resolve) => (onWritten = resolve))
       if (failure === null) return 'open'

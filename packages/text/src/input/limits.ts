@@ -3,22 +3,35 @@
  * kind of file, they bound the time and the memory that reading any text takes.
  */
 
-/** The YAML composer is recursive, and a stack overflow would crash the process. */
+/**
+ * The maximum nesting depth of YAML. The YAML library is recursive, so deeper input could overflow the stack and crash
+ * the process.
+ */
 export const YAML_DEPTH_MAX = 64
-/** The values in one YAML document, after its aliases are expanded. */
+/** The maximum number of values in one YAML document, counted after its aliases are expanded. */
 export const YAML_VALUES_MAX = 100_000
-/** The values in all YAML documents of one file, after their aliases are expanded. */
+/** The maximum number of values in all YAML documents of one file, counted after their aliases are expanded. */
 export const YAML_FILE_VALUES_MAX = 1_000_000
 /**
- * The number of documents is limited, because an empty one has four characters but is much slower to read than a value.
+ * The maximum number of YAML documents in one file. Documents need their own limit, because an empty document takes
+ * only four characters but is much slower to parse than a value.
  */
 export const YAML_DOCUMENTS_MAX = 50_000
-/** The characters in all keys and values of one file, after its aliases are expanded. */
+/** The maximum number of characters in all keys and values of one YAML file, counted after its aliases are expanded. */
 export const YAML_EXPANDED_LENGTH_MAX = 67_108_864
-/** The parser keeps an object for each word, mark, run of spaces and line of a document. A value has about eight. */
+/**
+ * The maximum number of lexer tokens in one YAML document. This bounds the parser's memory, because it keeps an object
+ * for each word, punctuation mark, run of spaces and line. A typical value takes about eight tokens.
+ */
 export const YAML_TOKENS_MAX = 1_000_000
 
-/** An audit entry contains the body of a request, which may itself have 500 levels. */
+/**
+ * The maximum nesting depth of JSON. The limit is this high because an audit log entry contains the body of a request,
+ * which may itself be nested 500 levels deep.
+ */
 export const JSON_DEPTH_MAX = 1_000
-/** JSON takes a tenth of the memory of YAML for each value, and the largest part of a sweep has over a million. */
+/**
+ * The maximum number of values in one JSON text. The limit is higher than for YAML, because a JSON value takes a tenth
+ * of the memory, and the largest result file of a `sweep` shard has over a million values.
+ */
 export const JSON_VALUES_MAX = 5_000_000

@@ -1,4 +1,7 @@
-/** What the readers of YAML and JSON return. It equals `JsonValue`, which belongs to a package above this one. */
+/**
+ * A value that the YAML and JSON readers return. This type duplicates `JsonValue`, which cannot be imported here
+ * because its package is in a higher layer.
+ */
 
 export type PlainValue = null | boolean | number | string | readonly PlainValue[] | PlainObject
 interface PlainObject {

@@ -4,11 +4,11 @@ import { JSON_DEPTH_MAX, JSON_VALUES_MAX } from './limits.ts'
 import type { PlainValue } from './plain-value.ts'
 
 interface JsonProblem {
-  /** The message never quotes the text, which may contain a credential. */
+  /** The error message. It never quotes the input, which may contain a credential. */
   readonly error: string
-  /** Whether the text exceeds a limit. It is false if the problem is that the text is not JSON. */
+  /** True if the input exceeds a limit on size or depth, and false if the input is not valid JSON. */
   readonly exceedsLimit: boolean
-  /** The line number counts from 1. It is null if the parser names no position. */
+  /** The line of the problem, counted from 1, or null if the parser reports no position. */
   readonly line: number | null
 }
 
@@ -27,7 +27,7 @@ export function readJson(text: string): { readonly value: PlainValue } | JsonPro
   }
 }
 
-/** Reads a text that may be anything. Returns undefined unless the text is JSON within the limits. */
+/** Parses a text that may or may not be JSON. Returns undefined if the text is not JSON or exceeds a limit. */
 export function tryJson(text: string): PlainValue | undefined {
   if (findExcess(text) !== null) return undefined
   try {
@@ -37,7 +37,10 @@ export function tryJson(text: string): PlainValue | undefined {
   }
 }
 
-/** Checks the limits before parsing, because `JSON.parse` aborts the process when the heap is full. */
+/**
+ * Returns the limit on depth or size that the text exceeds, or null if it exceeds none. This check must run before
+ * parsing, because `JSON.parse` aborts the process when the heap is full.
+ */
 function findExcess(text: string): JsonProblem | null {
   if (isSurelyWithinLimits(text)) return null
   let depth = 0
@@ -59,7 +62,10 @@ function findExcess(text: string): JsonProblem | null {
   return null
 }
 
-/** Checks the limits cheaply, so that the millions of short lines of a log need no scan of each character. */
+/**
+ * Returns true if the text is too short, or has too few brackets, to exceed a limit. This shortcut avoids scanning each
+ * character of the millions of short lines in a log.
+ */
 function isSurelyWithinLimits(text: string): boolean {
   if (text.length >= JSON_VALUES_MAX) return false
   return text.length <= JSON_DEPTH_MAX || countIn(text, '{') + countIn(text, '[') <= JSON_DEPTH_MAX

@@ -26,17 +26,23 @@ import {
 
 export interface YamlDocument {
   readonly document: Document.Parsed
-  /** The node that each alias refers to. It lacks an alias without an anchor, and is empty after a syntax error. */
+  /**
+   * Maps each alias to the node that it refers to. An alias whose anchor does not exist has no entry, and the map is
+   * empty if the document has a syntax error.
+   */
   readonly targets: ReadonlyMap<Alias, unknown>
 }
 
 export interface YamlExcess {
-  /** Names the limit. It never quotes the text, which may contain a credential. */
+  /** A message that names the exceeded limit. It never quotes the input, which may contain a credential. */
   readonly excess: string
   readonly offset: number
 }
 
-/** What the documents of one file have used so far. YAML in a string of other YAML counts toward the same file. */
+/**
+ * Counts how much of each limit the documents of one file have used so far. YAML that is embedded in a string of
+ * another YAML document counts toward the limits of the same file.
+ */
 export interface YamlUsage {
   documents: number
   values: number
@@ -44,8 +50,8 @@ export interface YamlUsage {
 }
 
 /**
- * The number of errors is limited, because each takes a kilobyte for its stack trace, and two characters of a text can
- * cause one.
+ * The maximum number of syntax errors that the parser records. Each error takes a kilobyte for its stack trace, and two
+ * characters of input are enough to cause one.
  */
 const ERRORS_MAX = 1_000
 
@@ -58,13 +64,16 @@ class ExcessError extends Error {
   }
 }
 
-/** Yields one document after the other, and ends after the first excess. Duplicate keys are left to the caller. */
+/**
+ * Yields the YAML documents in the text one by one. If a limit is exceeded, it yields a `YamlExcess` and stops. The
+ * caller must check for duplicate keys.
+ */
 export function* readYamlDocuments(
   text: string,
   options: ParseOptions & DocumentOptions & SchemaOptions = {},
   usage: YamlUsage = { documents: 0, values: 0, characters: 0 },
 ): Generator<YamlDocument | YamlExcess, undefined> {
-  // The composer would take quadratic time to look for duplicate keys.
+  // The library's check for duplicate keys is turned off, because it takes quadratic time.
   const composer = new Composer({ ...options, uniqueKeys: false })
   limitErrors(composer)
   try {
@@ -105,7 +114,7 @@ function* parseTokens(text: string): Generator<CST.Token> {
     tokens += countLines(lexeme)
     if (tokens > YAML_TOKENS_MAX)
       throw new ExcessError(`more than ${YAML_TOKENS_MAX} words, marks and lines in one document`, parser.offset - 1)
-    // Besides the collections, the stack holds the document and the current value.
+    // The parser's stack holds the open collections plus two more items: the document and the current value.
     if (parser.stack.length > YAML_DEPTH_MAX + 2)
       throw new ExcessError(`nested deeper than ${YAML_DEPTH_MAX} levels`, parser.offset - 1)
   }
@@ -119,14 +128,20 @@ function countLines(lexeme: string): number {
   return lines
 }
 
-/** Visits each node as often as aliases repeat it, and throws as soon as that exceeds a limit. */
+/**
+ * Returns the node that each alias in the document refers to. It also counts values as if all aliases were expanded,
+ * and throws as soon as a limit is exceeded.
+ */
 function resolveAliases(document: Document.Parsed, usage: YamlUsage): ReadonlyMap<Alias, unknown> {
   const anchors = new Map<string, unknown>()
   const targets = new Map<Alias, unknown>()
   const open = new Set<unknown>()
   let values = 0
 
-  /** `outer` is the outermost alias that has led to the node, or null at the node's own place in the text. */
+  /**
+   * Counts a node and its children toward the limits. `outer` is the outermost alias through which the node was
+   * reached, or null if the node is visited at the place where it is written.
+   */
   function visit(node: unknown, depth: number, outer: Alias | null, isKey: boolean = false): void {
     if (isPair(node)) {
       visit(node.key, depth, outer, true)

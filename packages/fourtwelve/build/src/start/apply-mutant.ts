@@ -1,4 +1,8 @@
-/** In the package, this takes the place of the mutants' `apply-mutant.ts`. `list-mutants.ts` writes its table. */
+/**
+ * Activates a mutant (a deliberately injected bug) in the bundled npm package. The bundler substitutes this file for
+ * the `apply-mutant.ts` of the mutants package, and `list-mutants.ts` writes the table that says where each mutant's
+ * target function is in the bundle.
+ */
 
 import type { Mutant } from '@fourtwelve/mutants'
 import { replaceFunction } from '@fourtwelve/mutants/mutant-text'
