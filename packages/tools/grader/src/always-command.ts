@@ -1,4 +1,7 @@
-/** Runs the command of `--always`, which must succeed throughout a run once it has (docs/grade.md#daemons). */
+/**
+ * Runs the shell command of `--always` repeatedly while a daemon is graded. Once the command has succeeded, it must
+ * keep succeeding until the run ends (docs/grade.md#daemons).
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { groupBy } from './effects/difference.ts'
@@ -8,11 +11,14 @@ import { runCheck, type Until } from './until-command.ts'
 
 const INTERVAL_MS = 100
 
-/** For one run. Its methods throw UserError if a shell does not find the command. */
+/**
+ * Watches the `--always` command during one run of the client. The methods throw UserError if the shell cannot find the
+ * command.
+ */
 export class AlwaysWatch {
   hasSucceeded = false
   isBroken = false
-  /** The command of `--until` has removed a result that this command had no chance to see. */
+  /** Whether the `--until` command removed the daemon's result before the `--always` command could see that result. */
   #mayHaveMissedResult = false
   #isArmed = false
   #isOver = false
@@ -25,7 +31,10 @@ export class AlwaysWatch {
     this.#ended = ended.then(() => null).finally(() => (this.#isOver = true))
   }
 
-  /** Checks until the run ends. What an earlier run has left does not count before `hasBegun` returns true. */
+  /**
+   * Runs the `--always` command at intervals until the run ends. The checks start only when `hasBegun` returns true, so
+   * that a result left by an earlier run does not count as a success.
+   */
   async follow(hasBegun: () => boolean): Promise<void> {
     for (; !this.#isOver; await sleep(INTERVAL_MS)) if (hasBegun()) await this.check()
   }
@@ -34,7 +43,7 @@ export class AlwaysWatch {
     return this.#enqueue(async () => {
       if (this.isBroken || this.#isOver) return
       const run = (): Promise<boolean> => runCheck('--always', this.#always, this.#ended)
-      // A failure is checked again, because a file that is rewritten in place is empty for a moment.
+      // A failed check is repeated once, because a file that is rewritten in place is empty for a moment.
       const isSatisfied = (await run()) || (this.#isArmed && (await run()))
       this.isBroken = this.#isArmed && !isSatisfied && !this.#isOver
       this.#isArmed ||= isSatisfied
@@ -42,7 +51,10 @@ export class AlwaysWatch {
     })
   }
 
-  /** The command of `--until` may remove the result when it succeeds, so `--always` must then succeed anew. */
+  /**
+   * Runs a check of `--until` between two checks of `--always`, and returns its result. A successful `--until` command
+   * may remove the daemon's result, so `--always` is then allowed to fail until it has succeeded again.
+   */
   interleave(checkUntil: () => Promise<boolean>): Promise<boolean> {
     return this.#enqueue(async () => {
       const isMet = await checkUntil()
@@ -52,7 +64,10 @@ export class AlwaysWatch {
     })
   }
 
-  /** `usual` is the state at the end of the baseline. */
+  /**
+   * Returns the final state of `--always` for this run. `usual` is its final state in the baseline (the run without
+   * faults).
+   */
   conclude(usual: Ending['always']): Ending['always'] {
     if (this.isBroken) return 'broken'
     if (this.hasSucceeded) return 'held'
@@ -66,10 +81,16 @@ export class AlwaysWatch {
   }
 }
 
-/** `--until` may remove the result of the first poll, so only the third finds a result that it can blank. */
+/**
+ * The number of times that a daemon must read a secret before `--always` can catch it blanking the secret. `--until`
+ * may remove the result of the first read, the second read restores it, and a fault in the third can blank it.
+ */
 const POLLS_NEEDED = 3
 
-/** Whether a secret was polled. Clients also repeat reads below `sys/` and `auth/` while they start. */
+/**
+ * Returns whether the client has read the same secret at least `POLLS_NEEDED` times. Reads below `sys/` and `auth/` do
+ * not count, because clients repeat them while they start.
+ */
 export function hasPolled(exchanges: readonly Exchange[]): boolean {
   const reads = exchanges.filter(({ kind, path }) => kind === 'read' && !/^(?:sys|auth)\//.test(path))
   return [...groupBy(reads, ({ key }) => key).values()].some(({ length }) => length >= POLLS_NEEDED)

@@ -1,8 +1,9 @@
 /**
- * Runs the graded command once.
- * Invariant: when `stop` has resolved, or this process has exited, the command has ended, with its process group and
- * the descendants that it still had. On Linux, so has every daemon whose environment shows the marker of this run.
- * Windows has no groups, so a process that has outlived the command stays there.
+ * Starts the graded command or a shell command as a child process, collects its output, and stops it.
+ *
+ * Invariant: when `stop` has resolved, or this process has exited, the command has ended, and so have its process group
+ * and the descendants that it still had. On Linux, every daemon that inherited this run's marker (an environment
+ * variable) has ended too. Windows has no process groups, so a process that outlives the command keeps running there.
  */
 
 import { systemError, UserError } from '@fourtwelve/text'
@@ -16,22 +17,31 @@ import { killIfOrphaned } from './watchdog.ts'
 export type Words = readonly [file: string, ...rest: string[]]
 
 export interface ClientProcess {
-  /** Its exit code, or 128 + the signal that ended it. Rejects with UserError if it cannot be started. */
+  /**
+   * Resolves with the command's exit code, or with 128 + the number of the signal that ended it. Rejects with UserError
+   * if the command cannot be started.
+   */
   readonly exited: Promise<number>
-  /** Whether it still runs, or a daemon that it has started. Only on Linux can a daemon be ruled out. */
+  /**
+   * Returns whether the command, or a daemon that it started, is still running. Only Linux lets us find daemons, so on
+   * other systems a command that exited with 0 is assumed to have left one running.
+   */
   isAlive(): boolean
-  /** The command lines of all its processes. Empty except on Linux. */
+  /** Returns the command line of each running process of the command. The list is empty except on Linux. */
   listProcesses(): readonly (readonly string[])[]
-  /** Returns the end of what it has printed. */
+  /** Stops the command and the processes that it started, and returns the end of its output. */
   stop(): Promise<string>
-  /** Returns much more of what it has printed than `stop`, to search it for secrets. */
+  /**
+   * Returns the command's output, to be searched for secrets. It keeps millions of characters, far more than `stop`
+   * returns.
+   */
   readPrinted(): string
 }
 
-/** Characters of a client's output that are kept. */
+/** The number of characters at the end of a client's output that are kept for the report. */
 const OUTPUT_LENGTH_MAX = 2_000
 const PRINTED_LENGTH_MAX = 4_000_000
-/** Between SIGTERM and SIGKILL, so that a client can remove its lock files. */
+/** The time between SIGTERM and SIGKILL, in which a client can remove its lock files. */
 const GRACE_MS = 1_000
 const POLL_INTERVAL_MS = 20
 const IS_WINDOWS = process.platform === 'win32'
@@ -42,7 +52,7 @@ export const startShell = (command: string, env: NodeJS.ProcessEnv): ClientProce
 
 function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boolean): ClientProcess {
   const marker = createMarker()
-  // In a process group of its own, one signal reaches its children, too.
+  // The command gets a process group of its own, so that one signal reaches its children too.
   const child = spawn(file, rest, {
     env: { ...env, [marker]: '1' },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -51,7 +61,8 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   })
   let output = ''
   const streams = [child.stdout, child.stderr]
-  // Each stream is kept apart, so that a line of one cannot split a secret in the other.
+  // stdout and stderr are collected separately, so that output on one cannot land in the middle of a secret on the
+  // other.
   const printed = streams.map(() => ({ text: '' }))
   for (const [at, kept] of printed.entries())
     streams[at]?.setEncoding('utf8').on('data', (text: string) => {
@@ -63,7 +74,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
   const tree = trackProcessTree(child, marker, true)
   const kill = (): void => tree.signal('SIGKILL')
-  // The command must have ended before other listeners restore or remove its files.
+  // This listener goes first, because the command must be dead before other exit listeners restore or remove its files.
   process.prependOnceListener('exit', kill)
   const stopWatching = killIfOrphaned(child.pid)
   return {
@@ -83,7 +94,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
       }
       process.off('exit', kill)
       stopWatching()
-      // A daemon that was not found may still have the pipes open.
+      // Close the pipes ourselves, because a daemon that we could not find may still hold them open.
       for (const stream of streams) stream?.destroy()
       return stripVTControlCharacters(output).replaceAll('\r\n', '\n').trim()
     },

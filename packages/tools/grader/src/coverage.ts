@@ -1,4 +1,4 @@
-/** Works out how much of a program a trial has tested (docs/grade-reference.md#coverage). */
+/** Works out whether a trial tested a program fully, partly or not at all (docs/grade-reference.md#coverage). */
 
 import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import type { Stage } from './gateway/stage.ts'
@@ -11,7 +11,10 @@ export type Coverage = Pick<GradedTrial, 'coverage' | 'untested'>
 const FULL: Coverage = { coverage: 'full', untested: null }
 const partly = (untested: string): Coverage => ({ coverage: 'partial', untested })
 
-/** Finds a request that was chosen for a fault, but that the program has left out or has not waited for. */
+/**
+ * Finds a request that was chosen for a fault but could not be tested, because the program did not send it or ended
+ * before retrying it. Requests beyond the limit of `--positions` do not count.
+ */
 export const findLeftOut = (outcomes: Played['outcomes']): Played['outcomes'][number] | undefined =>
   outcomes.find(({ result, reason }) => result === 'not-exercised' && reason !== BEYOND_LIMIT)
 
@@ -21,7 +24,7 @@ export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played
   const leftOut = findLeftOut(outcomes)
   if (leftOut !== undefined)
     return partly(`${nameRequest(leftOut.position.usual.key, leftOut.position.occurrence)} could not be tested.`)
-  // The trial stuck-standby needs only one request, because no request gets past that standby.
+  // `stuck-standby` is fully tested with one request, because the client never gets past a standby that is stuck.
   if (untested.length > 0 && name !== 'stuck-standby')
     return partly(`${untested.length} of ${outcomes.length} requests were not tested: raise --positions.`)
   if (verdict.result === 'not-exercised') {

@@ -1,4 +1,7 @@
-/** Finds the lines of `compare` that make a client pass a trial. */
+/**
+ * Finds the cause of a failed trial, and the advice and code snippet that fix it. Most snippets are the ones that
+ * `compare` prints.
+ */
 
 import { CLIENT_LINES, PROGRAMS, type ProgramName, type Trouble } from '@fourtwelve/client'
 import { writeSidecarLines } from '@fourtwelve/comparison'
@@ -64,7 +67,9 @@ export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: Di
 interface Remedy {
   readonly advice: string
   readonly trouble: Trouble | null
-  /** Whether a Vault Proxy does it for a client that has no lines. */
+  /**
+   * Whether a Vault Proxy can provide this fix. If so, a Proxy is recommended when there is no snippet for the client.
+   */
   readonly isDoneByProxy: boolean
 }
 
@@ -111,7 +116,10 @@ const REMEDIES: Remedies = {
   },
 }
 
-/** `bao agent` and `bao proxy` keep no index, so no advice leads to them. */
+/**
+ * Creates a remedy for OpenBao. It never recommends a proxy, because `bao agent` and `bao proxy` do not track the
+ * index.
+ */
 const advise = (advice: string, trouble: Trouble | null = null): Remedy => ({ advice, trouble, isDoneByProxy: false })
 
 const OPENBAO_REMEDIES: Remedies = {
@@ -137,7 +145,12 @@ const OPENBAO_REMEDIES: Remedies = {
   redirect: REMEDIES.redirect,
 }
 
-/** `failed`: all trials that the client has failed. Vault's lines for own writes retry, too, and replace others. */
+/**
+ * Returns the advice and the snippet that fix a failed trial, or null for `baseline`.
+ *
+ * `failed` lists all trials that the client has failed. On Vault, if it includes `own-write`, the snippet that sends
+ * X-Vault-Index is also used for the other trials, because that snippet retries as well.
+ */
 export function findFix(
   trial: TrialName,
   cause: FailureCause,
@@ -150,7 +163,8 @@ export function findFix(
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
   const heading = { cause, by_proxy: false, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
   if (trial === 'redirect') return { ...heading, advice, lines: client === 'go' ? GO_REDIRECTS : null }
-  // More retries and a Proxy cannot correct what a program does with its responses.
+  // These causes are bugs in the program's own logic, which neither more retries nor a Proxy can fix, so there is no
+  // snippet.
   if (cause === 'different-effect' || cause === 'repeated-write' || cause === 'new-index-per-retry')
     return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
   const { lines, best, fixes = [], baoFixes, proxyFix } = PROGRAMS[client]

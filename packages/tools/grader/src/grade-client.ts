@@ -1,6 +1,7 @@
 /**
- * Runs the trials one after the other, on a server that is reset before each run. The client talks to a gateway in
- * front of the nodes, which lets the current trial see each request before a node does.
+ * Grades a client by running the trials one after another, and resets the server before each run. The client sends its
+ * requests to a gateway in front of the nodes, so that the current trial can inject a fault before a node sees the
+ * request.
  */
 
 import { createProxy, type ProxyOptions } from '@fourtwelve/http'
@@ -22,37 +23,49 @@ import { listWarnings } from './warnings.ts'
 
 export interface GradeOptions extends SummaryOptions {
   readonly tls: ProxyOptions['tls']
-  /** Of the gateway; 0 for any free one. */
+  /** The port that the gateway listens on, or 0 for any free port. */
   readonly port: number
-  /** Returns the environment of a command, with the root token. It is called before the setup and each run. */
+  /**
+   * Returns the environment variables that point a command at `address`, including the root token. It is called before
+   * the setup and before each run.
+   */
   readonly prepareEnvironment: (address: string) => NodeJS.ProcessEnv
   /** Whether the client gets the root token. */
   readonly hasToken: boolean
-  /** The shell commands of `--setup` and `--until`. */
+  /** The shell command of `--setup`, or null if there is none. */
   readonly setup: string | null
   readonly until: string | null
-  /** The shell command of `--always`. */
+  /** The shell command of `--always`, or null if there is none. */
   readonly always: string | null
-  /** The fields and paths of `--ignore-field`. */
+  /** The fields and paths that `--ignore-field` excludes when the effects of runs are compared. */
   readonly ignoredFields: readonly string[]
   readonly onSetup: (variables: Setup['variables']) => void
   readonly warn: (warning: string) => void
-  /** Remembers the program's local state after the setup. Returns the function that restores it before a run. */
+  /**
+   * Saves the program's local files, such as Terraform state, after the setup. Returns a function that restores them,
+   * which is called before each run.
+   */
   readonly saveLocalState: () => () => void
-  /** The trials besides `baseline`. */
+  /** The trials to run in addition to `baseline`, which always runs. */
   readonly only: readonly TrialName[]
   readonly timeoutMs: number
-  /** How many requests a trial injects its fault into. */
+  /** The maximum number of requests that a trial injects its fault into (`--positions`). */
   readonly positionsMax: number
   readonly onTrial: (trial: TrialName, done: number, all: number) => void
   readonly interrupted: Promise<unknown>
 }
 
 const HOST = '127.0.0.1'
-/** `--strict` watches a daemon for seconds and has no limit on requests, so it tests only the first of equal ones. */
+/**
+ * With `--strict`, the maximum number of a daemon's requests with the same method and path that are tested. `--strict`
+ * watches a daemon for seconds and has no other limit, so it would otherwise test every poll.
+ */
 const STRICT_POLLS_MAX = 5
 const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
-/** A setup sets these for the client. `--until` keeps the root token, and its way around the trials. */
+/**
+ * Matches the variables for Vault's address and token. If the setup sets them, only the client gets the new values. The
+ * commands of `--until` and `--always` keep the root token and an address that bypasses the faults.
+ */
 const ACCESS = /^(?:VAULT|BAO)_(?:ADDR|TOKEN)$/
 
 type RunOnce = (
@@ -60,19 +73,24 @@ type RunOnce = (
   aim: Pick<RunSetup, 'baseline' | 'positions' | 'targets' | 'compare'>,
 ) => Promise<Run>
 
-/** Null: it was interrupted. Throws UserError if the port is in use, the setup fails, or the client cannot start. */
+/**
+ * Runs the setup and the trials, and returns the grades, or null if grading was interrupted. Throws UserError if the
+ * port is in use, the setup fails, or the client cannot start.
+ */
 export async function gradeClient(options: GradeOptions): Promise<Grades | null> {
   const { stage, tls, words, isStrict, timeoutMs, interrupted } = options
   const passOn: ProxyOptions['handle'] = async (_, forward) =>
     forward(stage.backendOf((await stage.findActive()) ?? stage.first))
   let setupRequests = 0
   let handle: ProxyOptions['handle'] = (request, forward, peer) => {
-    // A script may wait for our cluster to be healthy, and then configure another one.
+    // Health checks do not count as setup requests: a script may wait for our cluster, and then configure another by
+    // mistake.
     if (!request.target.startsWith('/v1/sys/health')) setupRequests += 1
     return passOn(request, forward, peer)
   }
   const gateway = createProxy({ tls, handle: (request, forward, peer) => handle(request, forward, peer) })
-  // The requests of `--until` are not the client's, so they take another way.
+  // The commands of `--until` and `--always` use a second proxy, so that their requests get no faults and are not
+  // graded.
   const bypass = createProxy({ tls, handle: passOn })
   const listen = async (server: typeof gateway, port: number): Promise<string> => {
     const found = await server.listen(port, HOST).catch((error: unknown) => {
@@ -133,7 +151,8 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
   const first = await runBaseline()
   if (isInterrupted) return null
   const isWorking = judgeBaseline(first, words).result === 'pass'
-  // The trials aim at the requests of the second run, because they also find what an earlier run has left.
+  // The second run without faults supplies the requests that the trials target. Like every trial, and unlike the first
+  // run, it starts with whatever files an earlier run has left.
   const baseline = isWorking ? await repeatBaseline() : first
   if (isInterrupted) return null
   const pollsMax = options.until !== null && options.isStrict ? STRICT_POLLS_MAX : Infinity

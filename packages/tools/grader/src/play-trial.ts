@@ -1,7 +1,9 @@
 /**
- * Plays a trial in as few runs of the client as possible. In the first, every chosen request meets the fault. A client
- * may have one budget of retries for its whole job, so a failure after other faults is confirmed in a run without them.
- * Invariant: a trial is passed only if each chosen request has got through in a run that succeeded.
+ * Carries out one trial with as few runs of the client as possible. The first run injects the fault into every chosen
+ * request. A client may have a single retry budget for all its work, so if a request fails after earlier faults in the
+ * same run, it is tested again in a run without those faults.
+ *
+ * Invariant: a trial passes only if each chosen request got through in a run that succeeded.
  */
 
 import { nameRequest } from '@fourtwelve/report'
@@ -14,21 +16,27 @@ import { describeBadEnd } from './trials/verdicts.ts'
 
 export interface Played {
   readonly verdict: Verdict
-  /** The run that shows the verdict best. Null if none was needed. */
+  /** The run of the client that best illustrates the verdict, or null if the trial did not have to run the client. */
   readonly run: Run | null
-  /** One for each request that the fault can hit, in the order of the baseline. */
+  /** The outcome of each request that the fault can affect, in the order in which the baseline sent them. */
   readonly outcomes: readonly Outcome[]
   readonly durationMs: number
 }
 
-/** After a failure, further runs only fill the grid. None begins when the trial has taken so long. */
+/**
+ * The time limit for a trial that has already failed: no further run starts once the trial has taken this long. Such
+ * runs cannot change the verdict, and only add the results of the remaining requests to the report.
+ */
 const FILLING_MS_MAX = 3_000
 const SLOW_SHARE = 4
 export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
 
 const skip = (position: Position, reason: string): Outcome => ({ position, result: 'not-exercised', reason, met: [] })
 
-/** `runOnce` returns null if grading must stop, and so does this function. */
+/**
+ * Carries out a trial, and returns its result. `runOnce` runs the client with the fault injected into the given
+ * requests. If `runOnce` returns null, grading must stop, and this function returns null too.
+ */
 export async function playTrial(
   plan: TrialPlan,
   limit: number,
@@ -37,7 +45,8 @@ export async function playTrial(
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
   const chosen = choosePositions(plan.exposed, shares[plan.share])
-  // Each run leaves only batches that are smaller than its own, so there are fewer than two runs for each request.
+  // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
+  // own, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [chosen]
   const found = new Map<Position, Outcome>()
   const runs = new Map<Verdict, Run>()
@@ -64,7 +73,7 @@ export async function playTrial(
     const { usual, occurrence } = position
     if (found.has(position) || !isChosen.has(position)) return found.get(position) ?? skip(position, BEYOND_LIMIT)
     if (failure !== undefined) return skip(position, 'The trial had failed before.')
-    // How often a client polls can vary.
+    // A missing second or later occurrence of a request is excused, because the number of a client's polls can vary.
     const reason = `It did not send ${nameRequest(usual.key, occurrence)} in this trial.`
     return { ...skip(position, reason), isUnaffected: occurrence > 1 }
   })
@@ -81,9 +90,9 @@ export async function playTrial(
 
 interface Settlement {
   readonly settled: readonly Outcome[]
-  /** The batches that must be played next. */
+  /** The groups of requests that still have to be tested. Each group gets one run of the client. */
   readonly next: readonly (readonly Position[])[]
-  /** A failure of the client that no fault explains. */
+  /** The verdict if the client failed although no fault had affected any of its requests. */
   readonly unexplained?: Verdict
 }
 
@@ -125,7 +134,8 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   const survived = earlier.flatMap(({ position, isUnaffected }) => (isUnaffected === true ? [] : [position]))
   if (culprit.isDoubtful === true && survived.length > 0)
     return { settled: earlier, next: [without(earlier), survived] }
-  // Of requests that were waiting side by side, any may have ended the client.
+  // Several requests had faults at the same time, and any of them may have made the client fail. Test the suspect
+  // alone.
   if (culprit.isDoubtful === true && affected.length > 1)
     return { settled: [], next: [[culprit.position], without([culprit])] }
   return { settled: [...earlier, culprit], next: [without([...earlier, culprit])] }
@@ -133,7 +143,11 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
 
 const DIFFERENT = { data: 'it left other data', answer: 'it left out a request', output: 'it lost a secret' } as const
 
-/** Halves the batch until one fault alone causes the difference. Returns null if no fault has hit the client. */
+/**
+ * Finds out by bisection which fault made a run's effects differ from the baseline's. If faults hit several requests,
+ * it returns two halves to run next. If a fault hit only one, that request fails. Returns null if no fault hit the
+ * client.
+ */
 function blameDifference(affected: readonly Outcome[], batch: readonly Position[], ending: Ending): Settlement | null {
   const [[first], [difference]] = [affected, ending.differences]
   if (first === undefined || difference === undefined) return null

@@ -1,6 +1,6 @@
 /**
- * Finds and ends the processes that a command has started. They are its descendants and, on Linux, every process whose
- * environment has the command's marker, which a daemon still has after it has lost its parent.
+ * Finds and ends the processes that a command has started. These are its descendants and, on Linux, every process that
+ * inherited the command's marker, a unique environment variable. A daemon keeps the marker after its parent has exited.
  */
 
 import { spawnSync, type ChildProcess } from 'node:child_process'
@@ -8,20 +8,29 @@ import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 
 export interface ProcessTree {
-  /** Sends the signal to the command, or to its group. Windows has no signals, so there the whole tree is killed. */
+  /**
+   * Sends the signal to the command, or to its process group if it has its own. Windows has no signals, so there the
+   * command and all its descendants are killed.
+   */
   signalCommand(name: NodeJS.Signals): void
-  /** Sends the signal to the command and to all that it has started. */
+  /** Sends the signal to the command and to every process that it has started. */
   signal(name: NodeJS.Signals): void
   /** Returns whether a process that the command has started is known to be running. */
   hasSurvivors(): boolean
-  /** Returns the command lines of all its processes, which only Linux shows. */
+  /** Returns the command line of each running process of the command. The list is empty except on Linux. */
   listCommandLines(): readonly (readonly string[])[]
 }
 
-/** The name of the variable is unique, not its value, so that a command also inherits the marker of an outer run. */
+/**
+ * Returns a unique name for an environment variable that marks the processes of one run. The name is unique, rather
+ * than the value, so that a nested run does not overwrite the marker of the outer run.
+ */
 export const createMarker = (): string => `FOURTWELVE_TRIAL_${randomUUID().replaceAll('-', '')}`
 
-/** `child` must have the variable `marker`. `leadsGroup` says whether it was started in a process group of its own. */
+/**
+ * Tracks the processes that `child` starts. `child` must have been started with the environment variable named
+ * `marker`. `leadsGroup` says whether it was started in a process group of its own.
+ */
 export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup: boolean): ProcessTree {
   const { pid } = child
   // Descendants are remembered, because they cannot be found again after their parent has ended.
@@ -30,7 +39,7 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
     if (pid === undefined) return
     const isRunning = child.exitCode === null && child.signalCode === null
     if (process.platform === 'win32') {
-      // `child.kill` would end only the cmd.exe that runs a script such as `npm.cmd`.
+      // Use `taskkill`, because `child.kill` would end only the cmd.exe that runs a script such as `npm.cmd`.
       if (isRunning) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
       return
     }
@@ -52,7 +61,7 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
   }
 }
 
-/** Returns false if the process has ended already. */
+/** Sends a signal to a process. Returns false if that fails, usually because the process has already ended. */
 export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(pid, signal)
@@ -61,7 +70,10 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/** Finds the children that have a process group of their own, such as those of `timeout` and `setsid`. */
+/**
+ * Lists all descendants of the process `root`. This also finds those that have left its process group, as the children
+ * of `timeout` and `setsid` do.
+ */
 function listDescendants(root: number): readonly number[] {
   const parents = listParents()
   const found = [root]
@@ -69,23 +81,32 @@ function listDescendants(root: number): readonly number[] {
   return found.slice(1)
 }
 
-/** Finds the daemons, which have neither the command's group nor a parent that leads to it. */
+/**
+ * Lists the processes that have the environment variable `marker`, on Linux only. This finds daemons, which are neither
+ * in the command's process group nor among its descendants.
+ */
 function listMarked(marker: string): readonly number[] {
   if (process.platform !== 'linux') return []
   return readProcesses('environ').flatMap(([pid, text]) => (`\0${text}`.includes(`\0${marker}=`) ? [pid] : []))
 }
 
-/** Each process with its parent. Small containers have no `ps`, and macOS has no `/proc`. */
+/**
+ * Lists every process with its parent. It reads `/proc` on Linux, because small containers have no `ps`, and runs `ps`
+ * elsewhere, because macOS has no `/proc`.
+ */
 function listParents(): readonly (readonly [pid: number, parent: number])[] {
   if (process.platform !== 'linux') {
     const { stdout, status } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' })
     return status === 0 ? Array.from(stdout.matchAll(/(\d+) +(\d+)/g), ([, pid, of]) => [Number(pid), Number(of)]) : []
   }
-  // The name of the program, in parentheses, may contain anything. The state and the parent follow it.
+  // `stat` reads `pid (name) state parent ...`. The name may contain any character, so parse from the last `)`.
   return readProcesses('stat').map(([pid, stat]) => [pid, Number(stat.slice(stat.lastIndexOf(')')).split(' ')[2])])
 }
 
-/** A file in `/proc` of each process, unless that has ended or belongs to another user. */
+/**
+ * Reads `/proc/PID/<file>` for every process. Skips a process whose file cannot be read, because the process has ended
+ * or belongs to another user.
+ */
 function readProcesses(file: 'stat' | 'environ'): readonly (readonly [pid: number, text: string])[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

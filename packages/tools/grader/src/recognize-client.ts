@@ -1,10 +1,17 @@
-/** Tells which program has sent a request. Invariant: where the evidence is only a guess, the program is `other`. */
+/**
+ * Recognizes which known client program or library has sent a request.
+ *
+ * Invariant: if the evidence is not conclusive, the result is `other`.
+ */
 
 import { recognizeUserAgent, selectPrograms, type ProgramName } from '@fourtwelve/client'
 import { basename } from 'node:path'
 import type { Arrival } from './gateway/exchanges.ts'
 
-/** `words` is the graded command, and `output` is what it has printed. */
+/**
+ * Returns the name of the client that sent a request, judging by its User-Agent and the running processes. `words` is
+ * the graded command line, and `output` is what that command has printed.
+ */
 export function recognizeClient(
   { userAgent, processes }: Pick<Arrival, 'userAgent' | 'processes'>,
   words: readonly string[],
@@ -15,14 +22,18 @@ export function recognizeClient(
   const [framework] = selectPrograms(({ signs }) => signs?.userAgent.test(userAgent) && signs.text.test(evidence))
   const program = framework ?? recognizeUserAgent(userAgent) ?? 'other'
   if (program !== 'go') return program
-  // Every program in Go has the same User-Agent. An Agent or a Proxy has settings of its own.
+  // All Go programs send the same User-Agent, so look at the process names. An Agent or a Proxy counts as `other`,
+  // because it has its own retry settings.
   const named = running.map(([file = '', verb = '']) => ({ name: basename(file, '.exe'), verb }))
   if (named.some(({ verb }) => verb === 'agent' || verb === 'proxy')) return 'other'
   const [command] = selectPrograms(({ commands }) => named.some(({ name }) => commands?.includes(name)))
   return command ?? (named.some(({ name, verb }) => name === 'go' && /^(?:run|test)$/.test(verb)) ? 'go' : 'other')
 }
 
-/** Where the processes cannot be listed, any word but the last may begin a command, also in the script of `sh -c`. */
+/**
+ * Guesses the running commands from the graded command line, on systems where processes cannot be listed. Returns each
+ * pair of adjacent words as a possible program and its first argument, including the words in a `sh -c` script.
+ */
 function listCommands(words: readonly string[]): readonly (readonly string[])[] {
   const all = words.flatMap((word) => word.split(/[\s;&|()=]+/))
   return all.slice(0, Math.max(1, all.length - 1)).map((_, at) => all.slice(at, at + 2))

@@ -1,6 +1,7 @@
 /**
- * Runs the client once, and passes its requests through a trial.
- * Invariant: one request is handled at a time, so that no result depends on which of two nodes answers first.
+ * Runs the client once, and lets a trial decide how each of its requests is handled.
+ *
+ * Invariant: requests are handled one at a time, so that no result depends on which of two nodes responds first.
  */
 
 import type { HttpResponse, ProxyOptions } from '@fourtwelve/http'
@@ -21,29 +22,35 @@ import { UntilWatch, type Until, type UntilCompanion } from './until-command.ts'
 
 export interface RunSetup {
   readonly stage: Stage
-  /** The address of the gateway. */
+  /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
   readonly words: Words
   readonly env: NodeJS.ProcessEnv
   readonly until: Until | null
   readonly always: Until | null
-  /** Compares the effects of a successful run with those of the baselines. Null if they do not matter. */
+  /**
+   * Compares the effects of a successful run with those of the runs without faults. It is null if this run's effects
+   * are not checked.
+   */
   readonly compare: ((recording: Recording) => Promise<readonly Difference[]>) | null
   readonly isStrict: boolean
   readonly timeoutMs: number
-  /** How the run without faults has ended. Null in that run. */
+  /** How the baseline (the run without faults) ended, or null if this run is a baseline itself. */
   readonly baseline: Ending | null
   readonly positions: readonly Position[]
   readonly targets: readonly Position[]
-  /** Sets the function that gets the requests to VAULT_ADDR. */
+  /** Installs the handler for the requests that arrive at the gateway. */
   readonly receive: (handle: ProxyOptions['handle']) => void
-  /** Ends the client at once. */
+  /** Resolves when the user interrupts grading. The client is then stopped at once. */
   readonly interrupted: Promise<unknown>
 }
 
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** Why the fault could not be injected. A client can cause it, for example by sealing the cluster. */
+  /**
+   * The reason why the fault could not be injected, or null if there was no problem. The client can cause this, for
+   * example by sealing the cluster.
+   */
   readonly breakdown: string | null
   readonly ending: Ending
   readonly recording: Recording
@@ -51,7 +58,7 @@ export interface Run {
   readonly durationMs: number
 }
 
-/** HAProxy and nginx answer in HTML if a node is down, or if no node is healthy. */
+/** Creates an HTML error page like those that HAProxy and nginx return when a node is down or no node is healthy. */
 const writeErrorPage = (status: number, title: string): HttpResponse => ({
   status,
   headers: ['Content-Type', 'text/html'],
@@ -62,20 +69,29 @@ const ERROR_PAGES = {
   unavailable: writeErrorPage(503, 'Service Unavailable'),
 }
 
-/** Requests of a client in one run. */
+/** The maximum number of requests in one run. The grader stops a client that sends more. */
 const REQUESTS_MAX = 100_000
-/** How long the first of several equal requests waits for the others, so that they are not taken for its retries. */
+/**
+ * How long the gateway delays the first request to a path that the client requests several times. This lets parallel
+ * requests arrive before the first one fails, so that they are not mistaken for its retries.
+ */
 const GATHER_MS = 250
-/** With `--strict`, a baseline waits so long for a daemon's first renewal. */
+/** With `--strict`, how long a run without faults waits for a daemon's first renewal after `--until` has succeeded. */
 const RENEWAL_MS_MAX = 5_000
 
-/** Throws UserError if the client or the command of `--until` cannot be started. */
+/**
+ * Runs the client once under the trial that `start` sets up, and returns what happened. Throws UserError if the client
+ * or the command of `--until` or `--always` cannot be started.
+ */
 export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Promise<Run> {
   const { stage, positions, timeoutMs } = setup
   const targets = new Set(setup.targets)
   const timers: NodeJS.Timeout[] = []
   let isOver = false
-  /** The client is about to be ended, so it could not repeat a request that fails now. */
+  /**
+   * Whether the client is about to be stopped. New requests are then left unanswered, because the client would have no
+   * time to retry them after a fault.
+   */
   let isClosing = false
   let end: (overrun: string | null) => void = () => undefined
   const ended = new Promise<string | null>((resolve) => (end = resolve)).finally(() => (isOver = true))
@@ -120,19 +136,21 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         const described = { ...log.describe(request, at), hasCertificate: Boolean(peer.certificate) }
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
         if (described.position !== null) awaited.delete(described.position)
-        // A secret that was blanked after an error is still blank when the next request arrives.
+        // Check `--always` before responding: if the client blanked its secret after an error, the secret is still
+        // blank now.
         if (log.all.length > 0) await always?.check()
-        // The sender is waiting for its response, so it is among these processes.
+        // List the client's processes now, while the one that sent the request is sure to be running.
         const isListed = isTarget || log.all.length === 0
         const arrival = isListed ? { ...described, processes: client?.listProcesses() ?? [] } : described
-        // The waits for each fault must not add up to a timeout.
+        // Restart the timeouts at each new fault, so that the client's waits for many faults do not add up to a
+        // timeout.
         if (isTarget) {
           timeout.refresh()
           until?.extend()
         }
         if (repeated.delete(arrival.key)) await sleep(GATHER_MS)
         const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
-          // Like a load balancer, it stays with the former active node until there is a new one.
+          // During an election, keep sending to the former active node, as a load balancer does.
           if (node === undefined) active = (await stage.findActive()) ?? active
           const response =
             fault === 'redirect'
@@ -173,7 +191,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         errors.push(error)
         end(null)
       })
-    // Awaiting both reports a daemon that cannot be started.
+    // With `--until`, also await `client.exited`, because it rejects if the daemon cannot be started.
     const exited = watched === null ? client.exited : Promise.race([watched, client.exited.then(() => watched)])
     outcome = await Promise.race([exited, ended])
     isClosing = true
@@ -205,7 +223,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const isComparable = breakdown === null && log.all.length > 0 && describeBadEnd(seen) === null
   const ending =
     isComparable && setup.compare !== null ? { ...seen, differences: await setup.compare(recording) } : seen
-  // Only the baselines are compared again, so the other runs give up their bodies.
+  // Drop the recorded bodies and output to save memory, unless this is a baseline, which later runs are compared with.
   const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: '' }
   return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, durationMs }
 }

@@ -10,7 +10,7 @@ import { createPrivateDirectory } from './watchdog.ts'
 
 export interface Setup {
   readonly variables: Readonly<Record<string, string>>
-  /** Ends what the command has left running, such as a server that the program needs. */
+  /** Stops the processes that the setup command has left running, such as a server that the program needs. */
   stop(): Promise<unknown>
 }
 
@@ -18,11 +18,14 @@ export const IDLE_SETUP_WARNING: string =
   'warning: --setup sent no request to VAULT_ADDR. If it has an address of its own, as a provider block of Terraform can, it has changed that server instead.'
 
 const SETUP_MINUTES_MAX = 30
-/** Linux starts no program that has a longer variable. */
+/** The maximum size of an environment variable. Linux refuses to start a program if a variable exceeds 128 KiB. */
 const VARIABLE_BYTES_MAX = 131_000
 const NOT_FOUND_CODES: ReadonlySet<number> = new Set([126, 127])
 
-/** Null: it was interrupted. Throws UserError if the command fails, or leaves a line that cannot be read. */
+/**
+ * Runs the setup command, and returns the variables that it wrote to $FOURTWELVE_ENV, or null if it was interrupted.
+ * Throws UserError if the command fails, or writes a line that cannot be parsed.
+ */
 export async function runSetup(
   command: string,
   env: NodeJS.ProcessEnv,
@@ -54,10 +57,16 @@ function describeFailure(code: number | 'overdue', output: string): string {
   return `--setup ${ending}.${hint}${output === '' ? '' : ` Its output ended with:\n${output}`}`
 }
 
-/** `terraform output` and `jq` print a text in quotes, and the `echo` of Windows adds a space. */
+/**
+ * Removes the spaces and quotes around a value. `terraform output` and `jq` print strings in quotes, and `echo` on
+ * Windows appends a space.
+ */
 const unquote = (value: string): string => value.trim().replace(/^(["'])((?:(?!\1).)*)\1$/s, '$2')
 
-/** Errors show no line, because it may be a secret. */
+/**
+ * Parses the contents of $FOURTWELVE_ENV into variables. An error gives the number of a bad line but not its text,
+ * because the line may contain a secret.
+ */
 export function parseVariables(text: string): Readonly<Record<string, string>> {
   const lines = text.split(/\r\n?|\n/)
   const variables = new Map<string, string>()

@@ -1,8 +1,11 @@
-/** The code and configuration that only `grade` prints. test/clients/strict.slow.test.ts runs them. */
+/** The code and configuration snippets that only `grade` prints. test/clients/strict.slow.test.ts runs them. */
 
 import type { Snippet } from '@fourtwelve/client'
 
-/** Go's HTTP client then follows the redirects, before Vault's client can take the second one for a success. */
+/**
+ * The fix for a Go client that fails the `redirect` trial. It makes Go's HTTP client follow all redirects, because
+ * Vault's Go client follows only the first and treats a second 307 as a success.
+ */
 export const GO_REDIRECTS: Snippet = {
   where: 'Go, between cfg := api.DefaultConfig() and api.NewClient(cfg)',
   text: `// import "errors" and "net/http"
@@ -16,7 +19,10 @@ cfg.HttpClient.CheckRedirect = func(r *http.Request,
   tested: 'with the Go client 1.23',
 }
 
-/** A Proxy ends the client's TLS connection, so it must show the certificate to Vault itself. */
+/**
+ * The Vault Proxy configuration for a program that logs in with a TLS certificate. The program's connection ends at the
+ * Proxy, so the Proxy has to present the certificate to Vault itself.
+ */
 export const CERTIFICATE_PROXY: Snippet = {
   where: 'proxy.hcl, with VAULT_ADDR=http://127.0.0.1:8100 for the program',
   text: `vault {

@@ -1,4 +1,4 @@
-/** Turns the trials that were played into the report. */
+/** Builds the report of `grade` from the results of the trials. */
 
 import type { ProgramName } from '@fourtwelve/client'
 import type { GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
@@ -14,15 +14,18 @@ export interface SummaryOptions {
   readonly stage: Stage
   readonly words: Words
   readonly isStrict: boolean
-  /** Null: recognize it. */
+  /** The client that `--client` names, or null if the grader should recognize the client from its requests. */
   readonly client: ProgramName | null
-  /** Returns the command that repeats a trial. */
+  /** Returns the command line with which the user can run one trial again. */
   readonly repeat: (trial: TrialName) => string
 }
 
 export type Grades = Omit<GradeReport, 'version' | 'command'>
 
-/** `stoppedAt`: the trial after which the client could not be graded further. */
+/**
+ * Builds the report from the results of the trials. `stoppedAt` is the trial at which grading had to stop, which makes
+ * the report inconclusive, or null if all trials ran.
+ */
 export function summarize(
   played: ReadonlyMap<TrialName, Played>,
   stoppedAt: TrialName | null,
@@ -32,7 +35,10 @@ export function summarize(
   const baseline = played.get('baseline')?.run ?? null
   const requests = baseline?.ending.exchanges ?? []
   const failed = [...played].flatMap(([name, { verdict }]) => (verdict.result === 'fail' ? [name] : []))
-  /** A script can call several programs, so a fix is for the one whose request has failed. */
+  /**
+   * Returns the program that sent the first request that a trial's fault hit. A script can call several programs, and
+   * the suggested fix must be for the one that failed.
+   */
   const findSender = (name: TrialName): ProgramName => {
     const { verdict, run } = played.get(name) ?? {}
     const request = verdict?.met[0] ?? run?.ending.exchanges[0]
@@ -53,7 +59,7 @@ export function summarize(
   }
   const trials = Array.from(played, ([name, one]): GradedTrial => {
     const { verdict } = one
-    // A trial whose fault can hit no request is not run, because that run would only repeat the baseline.
+    // Show the baseline's run for a trial that was not run because its fault could not affect any request.
     const run = one.run ?? baseline
     const waits = listWaits(one)
     return {

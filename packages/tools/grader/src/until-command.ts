@@ -1,6 +1,8 @@
 /**
- * Runs the command of `--until`, which tells when a daemon has done its work (docs/grade.md#daemons).
- * Invariant: its success counts only if it has failed in the same run, before the daemon got its first answer.
+ * Runs the shell command of `--until`, which succeeds when a daemon has done its work (docs/grade.md#daemons).
+ *
+ * Invariant: a success of the command counts only if the command failed earlier in the same run, before the daemon got
+ * its first response.
  */
 
 import { UserError } from '@fourtwelve/text'
@@ -16,22 +18,31 @@ export interface Until {
 
 const NOT_FOUND_CODE = 127
 const INTERVAL_MS = 100
-/** A daemon that has done its work goes on for a moment, because it may renew its token only then. */
+/** How long a daemon keeps running after it has done its work, because it may only then renew its token. */
 const LINGER_MS = 500
-/** How long it has to repeat a request that has failed, from then or from a later fault. */
+/**
+ * The longest time that a daemon gets to retry a failed request after it has done its work. Each later fault restarts
+ * this time.
+ */
 const LINGER_MS_MAX = 20_000
-/** With `--always` or `--strict`, a daemon is watched so long for its next poll or its renewal. */
+/** With `--always` or `--strict`, the longest time that the grader waits for a daemon's next poll or renewal. */
 const AWAITED_MS_MAX = 12_000
 
-/** What `--always` and `--strict` add to the watch. */
+/** The hooks with which `--always` and `--strict` change how `UntilWatch` watches a daemon. */
 export interface UntilCompanion {
-  /** Runs a check of `--until` while no check of `--always` runs. */
+  /** Runs a check of `--until`, and makes sure that no check of `--always` runs at the same time. */
   readonly interleave: (check: () => Promise<boolean>) => Promise<boolean>
-  /** Whether to keep the daemon running for a poll or a renewal. `waitedMs` is the time since `--until` succeeded. */
+  /**
+   * Returns whether the daemon should be kept running because a poll or a renewal is still expected. `waitedMs` is the
+   * time since `--until` succeeded.
+   */
   readonly isRequestDue: (waitedMs: number) => boolean
 }
 
-/** For one run. Its methods throw UserError if a shell does not find the command. */
+/**
+ * Watches the `--until` command during one run of a daemon. The methods throw UserError if the shell cannot find the
+ * command.
+ */
 export class UntilWatch {
   state: NonNullable<Ending['until']> = 'unmet'
   #wasSatisfied = false
@@ -51,18 +62,24 @@ export class UntilWatch {
     this.#wasSatisfied = await this.#check()
   }
 
-  /** The daemon may remove what satisfies the command, but it must do so before its first request. */
+  /**
+   * Sets the state to `stale` if the `--until` command succeeded before the daemon started, and still succeeds at the
+   * daemon's first request. The second check gives the daemon a chance to remove an old result when it starts.
+   */
   async checkBeforeAnswer(): Promise<void> {
     if (this.#wasSatisfied && (await this.#check())) this.state = 'stale'
     this.#wasSatisfied = false
   }
 
-  /** Gives the daemon its whole time for a retry again. */
+  /** Restarts the time that the daemon has to retry a failed request or to send its next poll. */
   extend(): void {
     this.#extendedAt = performance.now()
   }
 
-  /** Resolves with the daemon's exit code, or with null when it is to be ended. */
+  /**
+   * Watches the daemon until `--until` has succeeded and the daemon has had time to retry its failed requests. Resolves
+   * with the daemon's exit code if it has exited, or with null if the caller should stop it.
+   */
   async follow(daemon: ClientProcess, log: ExchangeLog): Promise<number | null> {
     const isRunning = (): boolean => !this.#isOver && daemon.isAlive()
     for (let isLast = false; !isLast && this.state === 'unmet';) {
@@ -76,7 +93,8 @@ export class UntilWatch {
     while (isRunning() && isAwaiting(performance.now())) await sleep(INTERVAL_MS)
     this.extend()
     for (let end = performance.now() + LINGER_MS; isRunning(); await sleep(INTERVAL_MS)) {
-      // No wait may come between this look and the end, or a request could fail unnoticed.
+      // Do not await anything between this check and the return, or a request could fail in between without being
+      // noticed.
       if (log.isUnsettled()) end = Math.min(this.#extendedAt + LINGER_MS_MAX, performance.now() + LINGER_MS)
       if (performance.now() >= end) break
     }
@@ -89,7 +107,10 @@ export class UntilWatch {
   }
 }
 
-/** Returns whether the command succeeds before the run has ended. Throws UserError if a shell does not find it. */
+/**
+ * Runs the shell command of `flag` once, and returns whether it exits with 0 before `ended` resolves. Throws UserError
+ * if the shell cannot find the command.
+ */
 export async function runCheck(flag: string, { command, env }: Until, ended: Promise<null>): Promise<boolean> {
   const shell = startShell(command, env)
   const code = await Promise.race([shell.exited, ended])

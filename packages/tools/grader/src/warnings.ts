@@ -1,4 +1,4 @@
-/** Says what the trials could not see of a program. */
+/** Produces the warnings about what the trials could not check, such as a renewal that the program never sent. */
 
 import { truncate } from '@fourtwelve/text'
 import { hasPolled } from './always-command.ts'
@@ -13,9 +13,14 @@ const NO_RENEWAL = 'No renewal was seen, so none was tested. Use a short TTL, an
 const NO_POLL = 'It polled too rarely for --always to see a failed poll. Let it poll every 5 s or faster.'
 const NEVER_SATISFIED = '--always never succeeded without faults, so it checked nothing.'
 const TOO_LARGE = `It sent and received more than ${RECORDED_MEGABYTES_MAX} MB, so its data was not compared.`
-/** A daemon that the baseline does not see polling may still poll at any longer interval than this. */
+/**
+ * The polling interval that is assumed for a path that a daemon read only once without faults. The daemon may still
+ * poll that path, at any interval longer than this.
+ */
 const UNSEEN_POLL_MS = 500
-/** A retry that comes after this share of the interval of polls cannot be told from a poll. */
+/**
+ * The fraction of a daemon's polling interval after which a retry cannot be distinguished from its next regular poll.
+ */
 const POLL_SHARE = 0.8
 const KEY_LENGTH_MAX = 40
 

@@ -1,7 +1,7 @@
 /**
- * Cleans up when this process cannot, as after SIGKILL. A second process, the watchdog, reads the current list of
- * process groups and temporary directories from a pipe. When the pipe closes, it kills the groups and removes the
- * directories, which can contain secrets.
+ * Cleans up after this process if it dies without doing so, as after SIGKILL. A second process, the watchdog, reads the
+ * current list of process groups and temporary directories from a pipe. When the pipe closes, the watchdog kills the
+ * groups and removes the directories, which can contain secrets.
  */
 
 import { removeOnExit } from '@fourtwelve/files'
@@ -12,7 +12,10 @@ import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** Each line of the input is the whole list: numbers are arguments for `process.kill`, and strings are directories. */
+/**
+ * The source code of the watchdog process. Each line of its input is a JSON array that replaces the previous one:
+ * numbers are process IDs for `process.kill`, and strings are directories to remove.
+ */
 const WATCHDOG_PROGRAM = `
 let watched = []
 require('node:readline').createInterface({ input: process.stdin })
@@ -25,13 +28,16 @@ require('node:readline').createInterface({ input: process.stdin })
 const watched = new Set<number | string>()
 let watchdog: ChildProcess | undefined
 
-/** Has the process group that `pid` leads killed if this process dies. Returns the function that cancels this. */
+/** Makes the watchdog kill the process group of `pid` if this process dies. Returns a function that cancels this. */
 export function killIfOrphaned(pid: number | undefined): () => void {
-  // On Windows, the system itself ends the children of a Node.js process that has died.
+  // Windows needs no watchdog for this, because the system ends the children of a Node.js process that has died.
   return pid === undefined || process.platform === 'win32' ? () => undefined : watch(-pid)
 }
 
-/** Creates a directory that only the user can read. It is removed however this process ends, or at once by `remove`. */
+/**
+ * Creates a temporary directory that only the user can read, and returns its path and a function that removes it. The
+ * directory is also removed when this process ends, even if it is killed.
+ */
 export function createPrivateDirectory(prefix: string): readonly [path: string, remove: () => void] {
   try {
     const path = mkdtempSync(join(tmpdir(), prefix))
@@ -57,18 +63,18 @@ function watch(item: number | string): () => void {
 }
 
 function startWatchdog(): ChildProcess {
-  // In a process group of its own, the watchdog also survives a signal to our whole group.
+  // The watchdog gets its own process group, so that it survives a signal that is sent to our whole group.
   const child = spawn(process.execPath, ['-e', WATCHDOG_PROGRAM], {
     env: { ...process.env, NODE_OPTIONS: undefined },
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
     windowsHide: true,
   })
-  // A run works without the watchdog, so its errors are ignored.
+  // Errors of the watchdog are ignored, because grading works without it.
   child.on('error', () => undefined).unref()
   child.stdin.on('error', () => undefined)
   if (child.stdin instanceof Socket) child.stdin.unref()
-  // At a regular exit, the other listeners clean up.
+  // At a normal exit the watchdog is not needed, because the other exit listeners clean up.
   process.once('exit', () => child.kill('SIGKILL'))
   return child
 }

@@ -1,4 +1,7 @@
-/** Keeps the runs without faults, and compares the effects of a trial's run with theirs (docs/grade.md#effects). */
+/**
+ * Keeps the recordings of the baselines (the runs without faults), and compares the effects of a run with faults
+ * against them (docs/grade.md#effects).
+ */
 
 import { compareAnswers } from './compare-answers.ts'
 import { compareCopies } from './compare-copies.ts'
@@ -10,19 +13,22 @@ import { listWritten } from './written-data.ts'
 
 export interface ComparisonOptions {
   readonly isDaemon: boolean
-  /** The fields and paths of `--ignore-field`. */
+  /** The fields and paths that `--ignore-field` excludes from the comparison. */
   readonly ignored: readonly string[]
 }
 
-/** Two baselines run first. The others confirm differences. */
+/**
+ * The maximum number of runs without faults. Two run before the trials, and the others run later to confirm a
+ * difference.
+ */
 const BASELINES_MAX = 8
-/** A report shows so many differences of one run. */
+/** The maximum number of differences that a report shows for one run. */
 const DIFFERENCES_MAX = 10
 
 export class Baselines {
   readonly #runs: Recording[]
   readonly #options: ComparisonOptions
-  /** The places of the differences that have outlasted a later baseline. */
+  /** The `place` of each difference that was still present after an extra baseline had been run to confirm it. */
   readonly #confirmed = new Set<string>()
 
   constructor(runs: readonly Recording[], options: ComparisonOptions) {
@@ -31,8 +37,11 @@ export class Baselines {
   }
 
   /**
-   * A timestamp can be equal in two baselines, so a new difference counts only if it outlasts a baseline after
-   * the trial. `runAgain` returns null if that run cannot be used.
+   * Returns the ways in which a trial's run differs from the baselines (the runs without faults).
+   *
+   * A value such as a timestamp can be equal in two baselines by chance, and then looks like a constant. So when a
+   * difference is first seen, `runAgain` runs one more baseline, and the difference counts only if it remains. If that
+   * baseline is unusable, `runAgain` returns null and no difference is reported.
    */
   async findDifferences(trial: Recording, runAgain: () => Promise<Recording | null>): Promise<readonly Difference[]> {
     const suspected = this.#compare(trial)
@@ -46,7 +55,10 @@ export class Baselines {
     return differences
   }
 
-  /** Whether the program changes data in Vault or prints a secret, so that a wrong result can be seen. */
+  /**
+   * Returns whether the program changes data in Vault or prints a secret in every run without faults. If it does
+   * neither, the grader cannot see whether its result is wrong.
+   */
   hasVisibleEffect(): boolean {
     const generalize = this.#createPathGeneralizer()
     return this.#runs.every(
@@ -75,13 +87,17 @@ export class Baselines {
 
   #createPathGeneralizer(): Comparison['generalize'] {
     const segments = this.#runs.map(({ transfers }) => transfers.flatMap(({ path }) => path.split('/')))
-    // A delete in KV version 2 changes the path with `data`, even if no request names that path.
+    // The segment `data` always counts as known, not as generated. A KV version 2 delete through `metadata/` is
+    // recorded under the `data/` path, even if no request used that path.
     const generalize = createGeneralizer(segments.map((words) => [...words, 'data']))
     return (path) => path.split('/').map(generalize).join('/')
   }
 }
 
-/** `parts` is a pattern that was split at each `*`, which stands for any text. */
+/**
+ * Returns whether `name` matches a pattern in which `*` stands for any text. The second argument is the pattern, split
+ * at each `*`.
+ */
 function matchesPattern(name: string, [first = '', ...rest]: readonly string[]): boolean {
   const last = rest.pop()
   if (last === undefined) return name === first

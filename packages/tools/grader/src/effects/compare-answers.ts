@@ -1,4 +1,7 @@
-/** Checks that each read of the baselines got a fresh answer in a trial, and that no failed request was dropped. */
+/**
+ * Checks that a run with faults got a fresh response to every read that the runs without faults make, and that the
+ * program did not give up on a failed request.
+ */
 
 import { isJsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
@@ -9,20 +12,28 @@ import { isExecuted, type Recording, type Transfer } from './recording.ts'
 const isRedirect = (status: number): boolean => status >= 300 && status < 400
 const isFailed = ({ exchange }: Transfer): boolean => isFailure(exchange) || isRedirect(exchange.status)
 
-/** Some requests only read although their method is POST, such as `transit/decrypt`. */
+/** Returns whether a request only reads. This includes a POST that stores nothing, such as `transit/decrypt`. */
 const isReading = ({ exchange, status }: Transfer): boolean =>
   exchange.kind === 'read' || (status === 200 && exchange.served.lastWritten === 0 && !exchange.createsToken)
 
-/** Lists the fields that a write sets. In KV version 2, `data` is set as a whole, and `options` sets nothing. */
+/**
+ * Lists the top-level fields that a write sets. For KV version 2 this is just `data`, because `options` stores nothing.
+ */
 const listFields = ({ sent }: Transfer): readonly string[] =>
   isJsonObject(sent) ? Object.keys(sent).filter((field) => field !== 'options') : []
 
-/** Each rotation adds a version of a key, so a later one does not make up for a failed one. */
+/**
+ * Returns whether a request rotated a key. Rotations are counted, because each adds a key version, so the program's
+ * next rotation does not replace one that failed.
+ */
 const isRotation = (transfer: Transfer): boolean => isExecuted(transfer) && transfer.path.endsWith('/rotate')
 
 /**
- * Finds the failed requests to one path that no later request makes up for. Vault merges the writes to a role or a
- * configuration, so later writes must set each of the `constantFields` that the failed one would have set.
+ * Returns the failed requests to one path that the program never made up for with a later successful request.
+ *
+ * Vault merges the writes to a role or a configuration, so a later write makes up for a failed one only if it sets the
+ * same fields. For example, a successful write of `policies` does not make up for a failed write of `ttl`. Only
+ * `constantFields`, the fields that every run without faults writes, are checked in this way.
  */
 function findDropped(
   sent: readonly Transfer[],
@@ -40,7 +51,7 @@ function findDropped(
 }
 
 export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnored }: Comparison): Difference[] {
-  // A program may make up for a failed write with another method, such as a PUT after a PATCH.
+  // All writes to a path form one group, because a program may retry with another method, such as a PUT after a PATCH.
   const nameGroup = ({ exchange, path }: Transfer): string =>
     `${exchange.kind === 'read' ? exchange.key.split(' ', 1)[0] : 'write'} ${generalize(path)}`
   const group = ({ transfers }: Recording): Map<string, Transfer[]> =>
@@ -54,7 +65,8 @@ export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnor
     const usual = usualGroups.map((each) => (each.get(place) ?? []).filter(({ exchange }) => isAnswered(exchange)))
     const [sample] = usual.flat()
     if (sample === undefined) return []
-    // A retry that has lost its body or its token is refused, which is no answer. A 404 may be a true one.
+    // An error counts as an answer only if it is a 404 or also occurs without faults. Any other error may mean that the
+    // retry lost its body or its token.
     const statuses = new Set([404, ...usual.flat().map(({ status }) => status)])
     const isDone = (transfer: Transfer): boolean =>
       (isExecuted(transfer) && !isReading(transfer)) ||
@@ -77,7 +89,8 @@ export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnor
     const answers = sent.filter(isDone).length
     const ignore = writeIgnoreFlag(generalize(sample.path))
     if (answers === 0) return describe(`${request} got no answer, but it gets one without faults.`, ignore)
-    // The next of several equal reads looks like a retry, so only the number of answers shows that one was dropped.
+    // If a program reads a path several times, its next read looks like a retry of a failed one. So a dropped read
+    // shows only in the number of answers, which is lower than without faults.
     const isShort = answers < least && sent.some(isFailed) && counts.every((each) => each === least)
     if (!isShort) return []
     return describe(

@@ -1,4 +1,7 @@
-/** Checks that the copies of one generated secret, which are equal in each baseline, are also equal in a trial. */
+/**
+ * Checks that a program which stores a generated secret in several places still stores the same value in all of them
+ * after a fault. Two fields count as copies if they are equal within every run without faults.
+ */
 
 import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { listLeaves, type Recording } from './recording.ts'
@@ -10,11 +13,11 @@ interface StoredText {
   readonly value: string
 }
 
-/** Shorter values can be equal by chance. */
+/** The minimum length of a value that is treated as a generated secret. Shorter values can be equal by chance. */
 const RANDOM_LENGTH_MIN = 8
 
 export function compareCopies(comparison: Comparison): readonly Difference[] {
-  // A daemon may be ended between the writes of two copies.
+  // Daemons are not checked, because the grader may stop one after it has written one copy but not the other.
   if (comparison.isDaemon) return []
   const usual = comparison.baselines.map((run) => indexTexts(run, comparison))
   const listUsualValues = (place: string): readonly string[] => usual.map((texts) => texts.get(place)?.value ?? '')
@@ -30,7 +33,10 @@ export function compareCopies(comparison: Comparison): readonly Difference[] {
   })
 }
 
-/** Finds the fields in which a run has left exactly one text, by their path and name. */
+/**
+ * Returns the strings that a run has stored in Vault, keyed by path and field name. A field with several strings, such
+ * as a list, is left out.
+ */
 function indexTexts(run: Recording, { generalize, isIgnored }: Comparison): ReadonlyMap<string, StoredText> {
   const texts = listWritten(run)
     .filter(({ kind, path }) => kind === 'stored' && !isIgnored(path))
@@ -48,8 +54,9 @@ function indexTexts(run: Recording, { generalize, isIgnored }: Comparison): Read
 }
 
 /**
- * Random values of two runs differ in most characters. Timestamps do not, and they are left out, because two of them
- * can be equal without faults and differ after a retry.
+ * Returns whether the values of one field, one from each run without faults, look randomly generated: they differ in
+ * most characters. Timestamps do not qualify, on purpose: two timestamps can be equal without faults and differ after a
+ * retry, although the program is correct.
  */
 function looksRandom([first = '', ...others]: readonly string[]): boolean {
   const countEqual = (other: string): number => first.split('').filter((letter, at) => letter === other[at]).length

@@ -1,4 +1,4 @@
-/** Compares what a trial has left in Vault with what the baselines have left. */
+/** Compares the data that a run with faults has left in Vault with the data that the runs without faults have left. */
 
 import { count } from '@fourtwelve/text'
 import { compareFields, type Side } from './compare-fields.ts'
@@ -6,7 +6,10 @@ import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } 
 import type { Recording } from './recording.ts'
 import { listWritten, type Written } from './written-data.ts'
 
-/** Paths that differ only by a generated name are compared as one group. */
+/**
+ * Returns the differences between the data that a trial's run and the baselines have left in Vault. Paths that differ
+ * only in a generated name, such as a random ID, are compared as one group.
+ */
 export function compareData(comparison: Comparison): readonly Difference[] {
   const { baselines, trial, generalize, isIgnored } = comparison
   const group = (run: Recording): Map<string, Written[]> => {
@@ -65,6 +68,9 @@ function comparePaths(pattern: string, usual: readonly Side[], found: Side, comp
   return null
 }
 
-/** A daemon runs longer in a trial, so a new write counts only if it replaces a secret that the daemon reads. */
+/**
+ * Returns whether the run has read `path`. A daemon runs longer in a trial and may write more, so an extra write by a
+ * daemon counts as a difference only at a path that the daemon also reads.
+ */
 const hasRead = ({ run }: Side, path: string): boolean =>
   run.transfers.some((transfer) => transfer.exchange.kind === 'read' && transfer.path === path)

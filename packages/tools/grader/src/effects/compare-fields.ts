@@ -1,6 +1,8 @@
 /**
- * Compares the fields at one path. A value that is equal in all baselines is constant, and a trial must write it, too.
- * Any other value is generated: it must keep its type, must not be empty, and must come from Vault if it did before.
+ * Compares the fields that a run with faults has written at one path with those of the baselines (the runs without
+ * faults). A value that is equal in all baselines is a constant, and the run must write the same value. Any other value
+ * is considered generated: it must keep its type, must not become empty, and must come from a Vault response if it did
+ * in the baselines.
  */
 
 import { count } from '@fourtwelve/text'
@@ -17,13 +19,16 @@ import { findOrigins, isVaultsCounter } from './origins.ts'
 import { listLeaves, type Leaf, type Recording, type Scalar } from './recording.ts'
 import type { Written } from './written-data.ts'
 
-/** What one run has left at the paths of one group. */
+/** One side of a comparison: a run, and the data that it has left at one group of similar paths. */
 export interface Side {
   readonly run: Recording
   readonly written: readonly Written[]
 }
 
-/** The values of one field in one run. There are several for a list, and for generated keys or paths. */
+/**
+ * The values that one run has written to one field. There are several if the field is a list, or if it occurs under
+ * several generated keys or paths.
+ */
 interface Values {
   readonly run: Recording
   readonly values: readonly Scalar[]
@@ -36,7 +41,7 @@ interface Tolerance {
   readonly isCounting: boolean
 }
 
-/** How programs write a missing value into a text. */
+/** Matches a blank string, and the words that programs print for a missing value, such as `null` or `<nil>`. */
 const EMPTY = /^\s*(?:null|nil|<nil>|none|undefined|NaN|<no value>)?\s*$/i
 
 export function compareFields(
@@ -77,7 +82,10 @@ export function compareFields(
   })
 }
 
-/** Returns the end of a sentence about the field, or null if the values are as expected. */
+/**
+ * Describes how a field's values differ from those of the baselines, as the end of a sentence such as `is missing`.
+ * Returns null if the values are as expected.
+ */
 function findProblem(expected: readonly Values[], actual: Values, tolerance: Tolerance): string | null {
   const lengths = expected.map(({ values }) => values.length)
   const [least, most] = [Math.min(...lengths), Math.max(...lengths)]
@@ -118,14 +126,17 @@ function findBadGenerated(expected: readonly Values[], actual: Values): string |
   return null
 }
 
-/** The origin is checked for so many values of one field, because each check searches all responses. */
+/**
+ * The maximum number of values of one field that are traced back to a Vault response. There is a limit because each
+ * trace searches all responses.
+ */
 const TRACED_VALUES_MAX = 100
 
 const nameType = (value: Scalar): string => (value === null ? 'null' : typeof value)
 const isEmpty = (value: Scalar): boolean => value === null || (typeof value === 'string' && EMPTY.test(value))
 const isNumeric = (value: Scalar): boolean => /^\d+(?:\.\d+)?$/.test(String(value))
 
-/** Removes each item of `removed` once. */
+/** Returns `values` without the items of `removed`, counting duplicates: [1, 1, 2] minus [1] is [1, 2]. */
 function subtract(values: readonly Scalar[], removed: readonly Scalar[]): Scalar[] {
   const counts = new Map<Scalar, number>()
   for (const value of removed) counts.set(value, (counts.get(value) ?? 0) + 1)

@@ -1,4 +1,7 @@
-/** A way in which the effects of a run differ from those of the baselines, and what all comparisons share. */
+/**
+ * Defines a difference between the effects of a run with faults and of the runs without faults, and the helpers that
+ * all comparisons share.
+ */
 
 import type { GradedDifference } from '@fourtwelve/report'
 import { shellQuote, showControlCharacters, truncate } from '@fourtwelve/text'
@@ -7,27 +10,33 @@ import type { Recording, Scalar } from './recording.ts'
 
 export interface Difference extends GradedDifference {
   readonly kind: 'data' | 'answer' | 'output'
-  /** Names the place of the difference. It is the same in every run that differs there. */
+  /** A key for where the difference is, such as a path and a field. Every run that differs there has the same key. */
   readonly place: string
-  /** The failed requests that the program has not made up for. */
+  /** The failed requests that the program never repeated successfully. */
   readonly unanswered?: readonly Exchange[]
 }
 
 export interface Comparison {
   readonly baselines: readonly Recording[]
   readonly trial: Recording
-  /** A daemon is ended at some point of its work, so it may have done more or less than in the baselines. */
+  /**
+   * Whether the program is a daemon. The grader stops a daemon in the middle of its work, so it may have done more or
+   * less than in the runs without faults.
+   */
   readonly isDaemon: boolean
-  /** Replaces the generated segments of a path with `*`. */
+  /** Replaces each segment of a path that varies between the runs without faults, such as a random ID, with `*`. */
   readonly generalize: (path: string) => string
-  /** Whether `--ignore-field` names this field or this path. */
+  /** Returns whether `--ignore-field` excludes this field name or path from the comparison. */
   readonly isIgnored: (name: string) => boolean
 }
 
 const NAME_LENGTH_MAX = 80
 const VALUE_LENGTH_MAX = 40
 
-/** Only values stand in double quotes, because reports find the secrets of a difference by them. */
+/**
+ * Formats a path or a field name for the text of a difference. Double quotes become single quotes, because reports
+ * treat text in double quotes as a value that may have to be redacted.
+ */
 export const showName = (name: string): string =>
   truncate(showControlCharacters(name), NAME_LENGTH_MAX).replaceAll('"', "'")
 
@@ -36,7 +45,10 @@ export const showValue = (value: Scalar): string =>
 
 export const writeIgnoreFlag = (name: string): string => `--ignore-field ${shellQuote(name)}`
 
-/** Returns a function that replaces each word with `*` that is missing from one of the baselines. */
+/**
+ * Takes the words (path segments or keys) of each run without faults, and returns a function that masks generated
+ * words. That function keeps a word that occurs in every run, and returns `*` for any other.
+ */
 export function createGeneralizer(baselines: readonly (readonly string[])[]): (word: string) => string {
   const vocabularies = baselines.map((words) => new Set(words))
   return (word) => (vocabularies.every((vocabulary) => vocabulary.has(word)) ? word : '*')

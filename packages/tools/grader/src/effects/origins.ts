@@ -1,16 +1,22 @@
-/** Finds out whether a value that a program writes has come from Vault. */
+/** Finds out whether a value that a program writes was copied from one of Vault's responses. */
 
 import type { JsonValue } from '@fourtwelve/protocol'
 import { isReceived, listLeaves, type Leaf, type Recording, type Scalar } from './recording.ts'
 
-/** A shorter text may be part of a generated value by chance. */
+/**
+ * The minimum length of a response value that is looked for in what a program writes. A shorter one could appear in a
+ * generated value by chance.
+ */
 const TRACED_LENGTH_MIN = 6
-/** Vault's numbers under these names change when a write is repeated, or when a retry takes time. */
+/**
+ * Matches the names of fields that hold a version or a TTL. Vault returns other numbers in these fields when a write is
+ * repeated or a retry takes time.
+ */
 const COUNTER = /version|revision|ttl|lease_duration|(?:^|[._])(?:cas|rev)$/i
 
 const cache = new WeakMap<Recording, readonly Leaf[]>()
 
-/** Lists the values that the program got from Vault, except for those that it had sent before. */
+/** Lists the values in the responses that the program received, except for strings that it had sent to Vault itself. */
 function listReceived(run: Recording): readonly Leaf[] {
   const known = cache.get(run)
   if (known !== undefined) return known
@@ -36,8 +42,9 @@ export function findOrigins(value: Scalar, run: Recording): readonly string[] {
 }
 
 /**
- * Whether the field holds a version or a TTL that the program has copied from Vault. Vault must have returned the
- * number before the program wrote it, because a counter of the program's own can equal the version of its write.
+ * Returns whether a field holds a version or a TTL that the program copied from a Vault response. Each value must
+ * appear in a response before it appears in a request. Otherwise it may be the program's own counter, which can happen
+ * to equal the version that Vault returns for the write.
  */
 export function isVaultsCounter(field: string, values: readonly Scalar[], { transfers }: Recording): boolean {
   if (!COUNTER.test(field)) return false

@@ -1,15 +1,17 @@
-/** Checks that a trial prints the secrets that all baselines print. */
+/** Checks that a program which prints a secret in every run without faults also prints it in a run with faults. */
 
 import { fieldOf } from '../gateway/exchanges.ts'
 import { showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { isReceived, listLeaves, type Leaf, type Recording, type Transfer } from './recording.ts'
 import { readData } from './written-data.ts'
 
-/** A shorter value may be in the output by chance. */
+/** The minimum length of a secret that is looked for in the output. A shorter value could appear there by chance. */
 const SECRET_LENGTH_MIN = 4
-/** The output is searched for so many different values of one run. */
+/** The maximum number of different values that one run's output is searched for. */
 const SEARCHED_SECRETS_MAX = 2_000
-/** The responses of these paths describe Vault, a token or the versions of a secret. */
+/**
+ * Matches the paths whose responses contain no secrets, only information about Vault, a token or a secret's versions.
+ */
 const WITHOUT_SECRETS =
   /(?:^|\/)(?:sys\/(?!wrapping\/unwrap|tools\/|policies\/password\/)|auth\/token\/(?:lookup|renew))|\/metadata\//
 
@@ -30,7 +32,10 @@ function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
   ]
 }
 
-/** Returns the secrets that a run has received, by path and field, because a value may be new in each run. */
+/**
+ * Returns the secrets that a run has received from Vault, and whether it printed each of them. They are keyed by path
+ * and field rather than by value, because a value may be new in each run.
+ */
 export function findSecrets(run: Recording, generalize: Comparison['generalize']): ReadonlyMap<string, Secret> {
   const secrets = new Map<string, Secret>()
   const searched = new Map<string, boolean>()

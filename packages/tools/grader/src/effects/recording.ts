@@ -4,22 +4,22 @@ import { readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwel
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { isAnswered, parseBody, type Exchange } from '../gateway/exchanges.ts'
 
-/** A request with its bodies. */
+/** One recorded request, with the body that the program sent and the body that Vault returned. */
 export interface Transfer {
   readonly exchange: Exchange
-  /** The path with its namespace, and without a slash at the end. */
+  /** The request's path, prefixed with its namespace and without a trailing slash. */
   readonly path: string
   readonly sent: JsonValue
-  /** Vault's status and body, even if they never reached the program. The status is 0 if Vault did not respond. */
+  /** The status that Vault returned, even if the response never reached the program, or 0 if Vault did not respond. */
   readonly status: number
   readonly returned: JsonValue
 }
 
 export interface Recording {
   readonly transfers: readonly Transfer[]
-  /** What the program has printed. */
+  /** The text that the program has printed to stdout and stderr. */
   readonly printed: string
-  /** False if the bodies were too large to keep. Values cannot be compared then. */
+  /** Whether all bodies were recorded. It is false if they were too large to keep, and values are then not compared. */
   readonly hasBodies: boolean
 }
 
@@ -52,19 +52,19 @@ export class Recorder {
   }
 }
 
-/** Vault reads JSON and forms. */
+/** Parses a request body as JSON, or else as a URL-encoded form, because Vault accepts both. */
 const parseRequestBody = (body: Buffer): JsonValue =>
   parseBody(body) ?? Object.fromEntries(new URLSearchParams(body.toString()))
 
 export const isExecuted = ({ status }: Transfer): boolean => status >= 200 && status < 300
 
-/** Whether the program has got a fresh and successful response. */
+/** Returns whether Vault executed the request and the program received a response that was not stale. */
 export const isReceived = (transfer: Transfer): boolean => isExecuted(transfer) && isAnswered(transfer.exchange)
 
 export type Scalar = string | number | boolean | null
 
 export interface Leaf {
-  /** The keys that lead to the value. The items of a list share their keys, because their order can vary. */
+  /** The object keys that lead to the value. List indexes are left out, because the order of a list can vary. */
   readonly keys: readonly string[]
   readonly value: Scalar
 }

@@ -1,6 +1,7 @@
 /**
- * Works out what a run has left in Vault, from the writes that Vault has executed. Nothing is read back, because a read
- * can have effects of its own in many engines, and because the program may have revoked the root token.
+ * Works out what data a run has left in Vault, from the recorded writes that Vault executed. The grader does not read
+ * the data back, because reads have side effects in many engines, and because the program may have revoked the root
+ * token.
  */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -8,33 +9,39 @@ import { isDeepStrictEqual } from 'node:util'
 import { fieldOf, isAnswered } from '../gateway/exchanges.ts'
 import { isExecuted, type Recording, type Transfer } from './recording.ts'
 
-/** What a run has left at one path. */
+/** The data that a run has left at one path in Vault. */
 export interface Written {
   readonly path: string
   /**
-   * A `stored` path keeps only its last body, as a secret does. A `called` path returns a result for each body, as
-   * `pki/issue` does, so all of its bodies count, in any order.
+   * What happened at the path. At a `stored` path, such as a secret, only the last body counts. A `called` path, such
+   * as `pki/issue`, returns a result for each request, so all bodies count, in any order. A `deleted` path has no
+   * bodies.
    */
   readonly kind: 'stored' | 'called' | 'deleted'
   readonly bodies: readonly JsonValue[]
-  /** Whether the data is as it was before the run, apart from tokens and leases. */
+  /** Whether the path ends up as it was before the run. Creating a token or a lease does not count as a change. */
   readonly isUnchanged: boolean
 }
 
 interface PathState {
   kind: Written['kind'] | null
   bodies: JsonValue[]
-  /** The data before the run: null if there was none, and undefined if the run does not show it. */
+  /**
+   * The data at the path before the run. It is null if there was none, and undefined if no read in the run revealed it.
+   */
   before: JsonValue | undefined
-  /** Whether the path had data before the run, as far as the run shows it. */
+  /** Whether the run's responses show that the path already had data before the run. */
   hasExisted: boolean
   hasTriedWrite: boolean
   hasChanged: boolean
-  /** The last version that the run has written to KV version 2. */
+  /** The version number that Vault returned for the run's last write to this path, if it is a KV version 2 secret. */
   version: JsonValue
 }
 
-/** A program may renew or give up its tokens and leases at any time. */
+/**
+ * Matches the paths that manage tokens, leases and response wrapping. Writes to these paths are not compared, because a
+ * program may renew or revoke its tokens and leases at any time.
+ */
 const UPKEEP = /(?:^|\/)(?:auth\/token\/(?:renew|revoke|lookup)|sys\/(?:leases|renew|revoke|wrapping)(?:\/|$))/
 const KV2_PATH = /^(.+?)\/(data|metadata|delete|undelete|destroy)\/(.+)$/
 const MOUNT_PATH = /^(.*?)sys\/(?:mounts|(auth))\/(.+)$/
@@ -72,7 +79,10 @@ function findState(states: Map<string, PathState>, path: string): PathState {
   return state
 }
 
-/** Returns the fields of a secret of either KV version, or the data of another engine. */
+/**
+ * Returns the `data` of a response. For a KV version 2 secret, returns the inner `data`, which holds the secret's
+ * fields.
+ */
 export function readData({ returned }: Transfer): JsonValue {
   const data = fieldOf(returned, 'data')
   return fieldOf(fieldOf(data, 'metadata'), 'version') === null ? data : fieldOf(data, 'data')
@@ -96,7 +106,8 @@ function noteWrite(states: Map<string, PathState>, transfer: Transfer): void {
   const versions = fieldOf(sent, 'versions')
   if (operation !== undefined && operation !== 'data' && Array.isArray(versions)) {
     const secret = findState(states, `${mount}/data/${name}`)
-    // The numbers of versions are not compared, because a repeated write changes them.
+    // Version numbers are not compared between runs, because a repeated write shifts them. What counts is whether the
+    // request deletes or restores the version that this run wrote last.
     if (versions.map(String).includes(JSON.stringify(secret.version)))
       secret.kind = operation === 'undelete' ? 'stored' : 'deleted'
     else Object.assign(state, { kind: 'called', hasChanged: true })
@@ -114,7 +125,7 @@ function noteWrite(states: Map<string, PathState>, transfer: Transfer): void {
     state.version = fieldOf(fieldOf(returned, 'data'), 'version')
     if (state.kind === null && state.before === undefined) state.hasExisted = Number(state.version) > 1
   }
-  // The option `cas` is left out, because it depends on how often the secret was written.
+  // For KV version 2, only `data` is kept. The option `cas` varies with how often the secret was written.
   const body = isKv2 ? fieldOf(sent, 'data') : sent
   state.bodies = [exchange.method === 'PATCH' ? mergePatch(state.bodies[0] ?? state.before ?? null, body) : body]
   state.kind = 'stored'
@@ -132,7 +143,10 @@ function noteDelete(states: Map<string, PathState>, path: string): void {
   for (const each of states.keys()) if (each.startsWith(prefix) || each.startsWith(`${path}/`)) states.delete(each)
 }
 
-/** Merges the top level of a patch. A null stays if the field that it removes is unknown, so that it is compared. */
+/**
+ * Applies the top level of a JSON merge patch to `target`. A null removes a field of `target`. If `target` does not
+ * have that field, the null is kept, so that the attempted removal is still compared between runs.
+ */
 function mergePatch(target: JsonValue, patch: JsonValue): JsonValue {
   if (!isJsonObject(target) || !isJsonObject(patch)) return patch
   const fields = Object.entries({ ...target, ...patch })

@@ -1,4 +1,7 @@
-/** The requests of the baseline are the positions at which a trial injects its fault. */
+/**
+ * Lists the positions at which a trial can inject its fault. A position is a request that the client sent in the
+ * baseline (the run without faults), other than a retry or a status check.
+ */
 
 import type { Exchange, Position } from './exchanges.ts'
 
@@ -13,7 +16,10 @@ export function listPositions(baseline: readonly Exchange[]): readonly Position[
     })
 }
 
-/** Two paths have the same shape if they can differ by a generated name alone. */
+/**
+ * Returns the shape of a request key: its method, its first path segment and its number of segments. Two requests with
+ * the same shape may differ only in a generated name.
+ */
 const findShape = (key: string): string => `${key.split('/', 1)[0]} ${key.split('/').length}`
 
 function groupPositions(positions: readonly Position[], name: (usual: Exchange) => string): Map<string, Position[]> {
@@ -27,8 +33,11 @@ function groupPositions(positions: readonly Position[], name: (usual: Exchange) 
 }
 
 /**
- * Returns a function that takes the key of each request that is no retry, and finds its position. A path that the
- * baseline lacks may have a generated name in it, so it stands for the next unseen one of the same shape.
+ * Returns a function that matches each new request of a run (not a retry) to the corresponding request of the baseline,
+ * or to null. The function takes the request's key, which is its method and path.
+ *
+ * A path that the baseline never used may contain a generated name. It is matched to the next unmatched baseline
+ * request with the same method, first segment and number of segments.
  */
 export function createLocator(positions: readonly Position[]): (key: string) => Position | null {
   const unseen = groupPositions(positions.toReversed(), ({ key }) => key)
@@ -48,7 +57,11 @@ export function createLocator(positions: readonly Position[]): (key: string) => 
   }
 }
 
-/** Prefers requests that are likely to come from different code: the first, the last, and one of each sort. */
+/**
+ * Chooses up to `limit` of the baseline's requests to inject a fault into. It prefers requests that probably come from
+ * different code in the client: the first, the last, and then one for each user agent and kind of request, each shape
+ * of path, and each path.
+ */
 export function choosePositions(positions: readonly Position[], limit: number): readonly Position[] {
   const pickFirsts = (name: (usual: Exchange) => string): readonly Position[] =>
     [...groupPositions(positions, name).values()].flatMap((group) => group.slice(0, 1))

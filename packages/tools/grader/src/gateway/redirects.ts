@@ -1,6 +1,6 @@
 /**
- * The gateway's own redirects. All of them lead back to the gateway, so each has another query parameter. Without it,
- * some HTTP libraries would see a redirect loop.
+ * Creates the 307 responses of the `redirect` trial. Each redirect leads back to the gateway at the same path, so it
+ * adds a query parameter with the number of the attempt. Otherwise some HTTP libraries would report a redirect loop.
  */
 
 import type { HttpRequest, HttpResponse } from '@fourtwelve/http'
@@ -12,7 +12,7 @@ export function writeRedirect(address: string, { target }: HttpRequest, attempt:
   return { status: 307, headers: ['Location', location], body: null }
 }
 
-/** Returns the request as it was before a redirect. */
+/** Returns the request without the query parameter that `writeRedirect` added to its URL. */
 export const removeRedirectMark = (request: HttpRequest): HttpRequest => ({
   ...request,
   target: request.target.replace(MARK, ''),

@@ -1,4 +1,7 @@
-/** A live cluster as the server behind the gateway. The trials use the nodes of its first cluster. */
+/**
+ * Implements `Stage`, the server that the trials run against, with a live cluster. If several clusters are running, the
+ * trials use only the first.
+ */
 
 import { activeNode, partOfCluster, type ClusterState } from '@fourtwelve/runtime-contract'
 import type { Backend } from '@fourtwelve/http'
@@ -9,10 +12,13 @@ import { parseBody } from './exchanges.ts'
 import { setRateLimit } from './rate-limit.ts'
 import type { Stage } from './stage.ts'
 
-/** Far more than a standby needs, also on a busy machine. */
+/** How long to wait for a standby to catch up. This is far more than a standby needs, even on a busy machine. */
 const CATCH_UP_MS_MAX = 30_000
 
-/** The cluster's root token must be a fixed one, and a restore must increment its epoch. */
+/**
+ * Wraps a running live cluster as the server that the trials use. The cluster must be configured with a fixed root
+ * token, and to increment its epoch when a backup is restored.
+ */
 export function createSimulatedStage(
   running: RunningCluster,
   isRealFailover: boolean,
@@ -21,13 +27,13 @@ export function createSimulatedStage(
   const [first] = running.active
   const cluster = clusterOf(first)
   const backendOf = (node: NodeId): Backend => ({ node, address: running.addresses[node] ?? '' })
-  // The nodes are on this machine, and their certificate is self-signed.
+  // Certificates are not verified, because the nodes run on this machine with a self-signed one.
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } })
   const urlOf = (path: string): string => `${backendOf(first).address}/v1/${path}`
   let sent = 0
 
   const administer = async (method: 'GET' | 'PUT' | 'DELETE', path: string, body?: JsonObject): Promise<JsonValue> => {
-    // A rate limit counts by address, so each request claims another one.
+    // Each request claims a new client address to avoid the rate limit, which is counted per address.
     const address = `2001:db8::${(++sent % 0x10000).toString(16)}`
     const headers = { 'X-Vault-Token': running.rootToken() ?? '', 'X-Fourtwelve-Client-Address': address }
     const text = body === undefined ? null : JSON.stringify(body)

@@ -1,4 +1,7 @@
-/** The server behind the gateway, as the trials use it. Its responses must have the debug headers of a live cluster. */
+/**
+ * Defines the server that a graded client's requests are passed to, and the operations with which trials inject faults
+ * into it. The server's responses must carry the debug headers of a live cluster.
+ */
 
 import type { Backend } from '@fourtwelve/http'
 import type { Dialect, NodeId } from '@fourtwelve/protocol'
@@ -6,24 +9,30 @@ import type { Dialect, NodeId } from '@fourtwelve/protocol'
 export interface Stage {
   readonly dialect: Dialect
   readonly isRealFailover: boolean
-  /** It outlasts a reset. */
+  /** The server's root token, which stays valid after a reset. */
   readonly rootToken: string | null
   /** The node that is active after a reset. */
   readonly first: NodeId
-  /** They do not lag unless they are held. */
+  /** The standby nodes. A standby lags only after `hold` was called for it. */
   readonly standbys: readonly NodeId[]
   backendOf(node: NodeId): Backend
-  /** Null during an election. */
+  /** Returns the active node, or null during an election. */
   findActive(): Promise<NodeId | null>
-  /** Remembers the current state, with its keys and tokens. */
+  /** Saves the server's current state, including its keys and tokens, as the state that `reset` returns to. */
   save(): Promise<void>
   /** Ends all faults, and returns to the saved state. */
   reset(): Promise<void>
-  /** The standby catches up with everything that was written so far, and applies nothing more until the next call. */
+  /**
+   * Lets the standby catch up with all writes so far, and then stops it from applying further writes. Calling this
+   * again lets it catch up once more.
+   */
   hold(standby: NodeId): Promise<void>
-  /** A `plain-standby` returns 500, and an `overloaded` node returns 503 for writes. */
+  /** Sets how a node responds. A `plain-standby` node returns 500, and an `overloaded` node returns 503 for writes. */
   setCondition(node: NodeId, condition: 'normal' | 'plain-standby' | 'overloaded'): Promise<void>
-  /** While the limit is reached, the active node returns 429. It must last for one request at least. */
+  /**
+   * Turns the rate limit on or off. After it is turned on, the active node must return 429 for at least the next
+   * request.
+   */
   setRateLimit(isReached: boolean): Promise<void>
   stepDown(node: NodeId): Promise<void>
   kill(node: NodeId): Promise<void>

@@ -1,4 +1,7 @@
-/** Tells whether a read depends on a write. A real server names no keys, but its answer shows it. */
+/**
+ * Detects a stale read on a real server by comparing responses, because a real server does not report which storage
+ * keys a read has used.
+ */
 
 import type { HttpResponse } from '@fourtwelve/http'
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -6,8 +9,10 @@ import { isDeepStrictEqual } from 'node:util'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 
 /**
- * `before` and `after` are answers of the current state, from before and after `old`. What differs between these two
- * is random or depends on the time, such as a ciphertext or a TTL, and does not count.
+ * Returns whether `old`, a response from an older copy of the storage, differs from the up-to-date response.
+ *
+ * `before` and `after` are two up-to-date responses to the same request, taken before and after `old`. Fields that
+ * differ between these two, such as a ciphertext or a TTL, are random or depend on the time, and are ignored.
  */
 export const isOutdated = (old: HttpResponse, before: HttpResponse, after: HttpResponse): boolean =>
   differs(readAnswer(old), readAnswer(before), readAnswer(after))

@@ -1,6 +1,6 @@
 /**
- * Engines that change systems outside of the server, such as a database or a cloud. A reset and a copy of the storage
- * know nothing of those changes.
+ * Handles the secrets engines that change systems outside the real server, such as a database or a cloud account.
+ * Resetting or copying the server's storage does not undo or copy those changes.
  */
 
 import { isJsonObject } from '@fourtwelve/protocol'
@@ -9,12 +9,15 @@ import { readText, type ServerApi } from './server-api.ts'
 import { startServer, type ServerSetup } from './server-process.ts'
 
 export interface OutsideMount {
-  /** It ends in `/`. */
+  /** The path of the mount, with a trailing slash. */
   readonly path: string
   readonly uuid: string
 }
 
-/** These keep everything in the server's storage. An unknown engine counts as one that does not. */
+/**
+ * Matches the engine types that keep all their state in the server's storage. Any other type, including an unknown one,
+ * is assumed to change outside systems.
+ */
 const SELF_CONTAINED = /^(?:kv(?:-v[12])?|generic|pki|ssh|totp|transit|cubbyhole|identity|system)$/
 
 export const changesOutsideSystems = (type: string): boolean => !SELF_CONTAINED.test(type)
@@ -31,7 +34,11 @@ export async function listOutsideLeases(api: ServerApi, token: string): Promise<
   return (await Promise.all(mounts.map(({ path }) => api.listAll('sys/leases/lookup/', path, token)))).flat()
 }
 
-/** It goes on after a failure, and names what is left, because no server will know of that lease afterwards. */
+/**
+ * Revokes the leases of all engines that change outside systems, except for the leases in `kept`. If a revocation
+ * fails, it warns with the lease's ID and continues. The user must then remove those credentials, because the server's
+ * record of the lease is about to be deleted.
+ */
 export async function revokeOutsideLeases(
   api: ServerApi,
   token: string,
@@ -51,8 +58,9 @@ export async function revokeOutsideLeases(
 }
 
 /**
- * Deletes the leases and the data of these mounts from a storage. A server on it then has nothing to revoke or to
- * rotate, and no credentials to do it with.
+ * Deletes the leases and the data of `mounts` from a storage directory, using a server in recovery mode. A server that
+ * is later started on this storage cannot touch the outside systems: it has nothing to revoke or rotate, and no
+ * credentials.
  */
 export async function emptyMounts(
   setup: ServerSetup,

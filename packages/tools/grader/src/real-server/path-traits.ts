@@ -1,4 +1,7 @@
-/** Looks up what the simulated node declares about a path, such as that it needs no token or is never forwarded. */
+/**
+ * Looks up how the simulated node treats an API path, such as whether it needs no token or is never forwarded, so that
+ * the same rules can be applied in front of a real server.
+ */
 
 import { listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
@@ -7,18 +10,27 @@ const TRAITS = ['nodeLocal', 'neverForward', 'alwaysForward', 'unauthenticated',
 
 export type PathTraits = Pick<ReturnType<typeof listApiPaths>[number]['spec'], (typeof TRAITS)[number]>
 
-/** A real server may have any auth method at any mount, so a login is recognized by the form of its path. */
+/** Matches a login path by its form alone, because a real server may have any auth method at any mount. */
 const LOGIN = /^auth\/.+\/login(?:\/|$)/
-/** `vault kv` may put a namespace in front of its preflight request. */
+/**
+ * The path of the preflight request of `vault kv`. It is matched anywhere in a path, because a namespace may precede
+ * it.
+ */
 const KV_PREFLIGHT = 'sys/internal/ui/mounts/'
 
-/** These mounts have the same path on every server. */
+/**
+ * The patterns and traits of the paths below `sys/`, `identity/` and `auth/token/`. Only these can be looked up,
+ * because only these mounts have the same path on every server.
+ */
 const FIXED_PATHS = listApiPaths(CATALOG)
   .filter(({ path }) => /^(?:sys|identity|auth\/token)\//.test(path))
   .filter(({ spec }) => TRAITS.some((trait) => spec[trait] !== undefined))
   .map(({ path, spec }) => ({ pattern: new RegExp(`^${path.replaceAll(/\/:\w+[*?]?/g, matchParameter)}$`), spec }))
 
-/** `/:name` is one segment, `/:name?` is an optional one, and `/:name*` is the rest of the path. */
+/**
+ * Returns the regular expression for a parameter in a path template. `/:name` matches one segment, `/:name?` an
+ * optional segment, and `/:name*` the rest of the path.
+ */
 function matchParameter(parameter: string): string {
   if (parameter.endsWith('*')) return '/.*'
   return parameter.endsWith('?') ? '(?:/[^/]+)?' : '/[^/]+'

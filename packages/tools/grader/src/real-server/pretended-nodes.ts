@@ -1,7 +1,9 @@
 /**
- * Lets one real server act as the nodes of a cluster. It adds what that server lacks: indexes, standbys that are
- * behind, and nodes that fail.
- * Invariant: every request reaches the real server before a second one, which only gets those that have stored nothing.
+ * Makes one real server look like the nodes of a cluster, by adding what a single server lacks: indexes, lagging
+ * standbys and failing nodes. Stale reads come from a second server, which runs on an older copy of the storage.
+ *
+ * Invariant: a request always goes to the main server first, and goes to a second server only if it stored nothing
+ * there.
  */
 
 import { debugHeaders, isRead, jsonResponse, readVaultHeaders, type HttpResponse } from '@fourtwelve/http'
@@ -39,16 +41,22 @@ const FAULTS = {
   overloaded: [503, 'overloaded, try again later'],
 } as const
 
-/** The indexes are the gateway's own, so Vault must not check them. OpenBao's active node only checks their form. */
+/**
+ * The consistency headers that are removed before a request is passed to a real Vault, because the gateway made up the
+ * indexes and Vault must not check them. OpenBao gets the headers, because its active node only checks their format.
+ */
 const VAULT_CLUSTER_HEADERS = ['x-vault-index', 'x-vault-inconsistent', 'x-vault-forward']
-/** The saved state counts as the first write. */
+/** The index after a reset, before the client has written anything. The saved state counts as write number 1. */
 const FIRST_INDEX = 1
 
-/** It lasts from one reset to the next. */
+/** The cluster nodes that the gateway imitates in front of one real server. Each reset creates a new instance. */
 export class PretendedNodes {
   active: NodeId
   readonly conditions: Map<NodeId, NodeCondition> = new Map()
-  /** Whether only reads have reached the server. Others can change what it has in memory, such as failed logins. */
+  /**
+   * Whether only reads have reached the server. Any other request may change the server's memory, such as its count of
+   * failed logins, without changing its storage, so the next reset must restart the server.
+   */
   hasOnlyRead = true
   readonly #servers: Servers
   readonly #config: ServerConfig
@@ -78,7 +86,10 @@ export class PretendedNodes {
     await Promise.all(Array.from(this.#holds.values(), ({ state }) => state.discard()))
   }
 
-  /** Null closes the connection. `path` is without `/v1/` and the query. */
+  /**
+   * Handles a request as `node` would. Returns the response, or null if the connection should be closed without one.
+   * `path` is the request's path without `/v1/` and without the query.
+   */
   async serve(node: NodeId, request: ServerRequest, path: string): Promise<HttpResponse | null> {
     const condition = this.conditions.get(node) ?? 'normal'
     if (condition === 'killed') return null
@@ -110,7 +121,8 @@ export class PretendedNodes {
       config: this.#config,
       cluster: this.#servers.clusterId as ClusterId,
       role: node === this.active ? 'active' : 'performance-standby',
-      // Indexes start again at each reset, so a node that is not held also accepts those of earlier runs.
+      // A node that is not held accepts any index. Indexes restart at each reset, so an index that the client kept from
+      // an earlier run can be higher than the current one.
       localIndex: walIndex(hold?.applied ?? Number.MAX_SAFE_INTEGER),
       signer: SIGNER,
       findTokenIndex: (token) => this.#tokenIndexes.get(token) ?? 0,
@@ -127,7 +139,8 @@ export class PretendedNodes {
     const second = await state.findServer(path)
     if (second === null) return this.#forwarded(current, node, 'always')
     const [old, hasWritten] = await sendWatched(second, request)
-    // A standby cannot store what it lacks, such as the key of `transit/encrypt`.
+    // The request wrote to the old copy, as `transit/encrypt` does when it creates a missing key. A standby cannot
+    // write, so undo the write and respond as if the request had been forwarded.
     if (hasWritten && !isRead(request.method)) return state.revert().then(() => this.#forwarded(current, node, 'write'))
     const lacked = this.#writes
       .map((written, at) => ({ written, index: FIRST_INDEX + at + 1 }))
@@ -138,11 +151,15 @@ export class PretendedNodes {
     return this.#mark(old, node, { applied: walIndex(applied), ...(keys.length === 0 ? {} : { keys }) })
   }
 
-  /** Its index is also its only key. */
+  /**
+   * Records a write and any token that it created, and returns the values for the debug headers. A real server does not
+   * report storage keys, so the write's index also serves as its only key.
+   */
   #noteWrite(path: string, { body }: HttpResponse): Partial<ServeInfo> {
     this.#writes.push(path)
     const answer = parseBody(body)
-    // A renewal returns a token, too. A batch token is not stored, so every node knows it.
+    // Remember the index only for new service tokens. A renewal returns an existing token, and a batch token is not
+    // stored, so every node accepts it.
     const tokens = path.includes('auth/token/renew')
       ? []
       : [fieldOf(fieldOf(answer, 'auth'), 'client_token'), fieldOf(fieldOf(answer, 'wrap_info'), 'token')]
@@ -159,7 +176,7 @@ export class PretendedNodes {
     })
   }
 
-  /** Adds X-Vault-Index, and the headers by which the trials learn what has happened. */
+  /** Adds X-Vault-Index to a response, and the debug headers from which the trials learn how the request was served. */
   #mark(response: HttpResponse, node: NodeId, known: Partial<ServeInfo>): HttpResponse {
     const served: ServeInfo = {
       node,
@@ -185,7 +202,10 @@ export class PretendedNodes {
   }
 }
 
-/** The signature of an index only has to reveal a client that has changed the value, so it needs no key. */
+/**
+ * Signs an index with a plain hash. No key is needed, because the signature only has to detect a client that altered
+ * the value.
+ */
 const SIGNER = { mac: (data: Uint8Array): Uint8Array => createHash('sha256').update(data).digest() }
 
 async function sendWatched(

@@ -1,4 +1,7 @@
-/** The user's own `vault` or `bao` as the server behind the gateway (docs/grade-real-server.md). */
+/**
+ * Implements `Stage`, the server that the trials run against, with the user's own `vault` or `bao` program
+ * (docs/grade-real-server.md).
+ */
 
 import { createProxy, jsonResponse, type HttpResponse } from '@fourtwelve/http'
 import {
@@ -22,7 +25,7 @@ import type { ServerSetup } from './server-process.ts'
 import { startServers, type Servers } from './servers.ts'
 
 export interface RealStageOptions extends Omit<ServerSetup, 'apiAddress'> {
-  /** The first one is active. */
+  /** The nodes that the gateway imitates. The first is the active node, and the others are standbys. */
   readonly nodes: readonly NodeId[]
   readonly config: ServerConfig
   readonly given: Given
@@ -32,7 +35,10 @@ export interface RealStageOptions extends Omit<ServerSetup, 'apiAddress'> {
 
 const HOST = '127.0.0.1'
 
-/** Stops all servers when `use` has ended. Throws UserError or GivenError if one does not start, or refuses `given`. */
+/**
+ * Starts a real server, calls `use` with it, and stops all servers when `use` has ended. Throws UserError if a server
+ * does not start, and GivenError if it rejects the data of `given`.
+ */
 export async function withRealStage<Result>(
   options: RealStageOptions,
   use: (stage: Stage) => Promise<Result>,
@@ -41,7 +47,10 @@ export async function withRealStage<Result>(
   const [first, ...standbys] = options.nodes
   if (first === undefined) throw new Error('a cluster must have a node')
   let serve: (node: NodeId, request: ServerRequest) => Promise<HttpResponse | null> = () => Promise.resolve(null)
-  /** A client would take these for a fault of the trial, so there must be no verdict after one. */
+  /**
+   * The grader's own errors while serving requests. They are rethrown later, because to the client they look like an
+   * injected fault, which would make the verdict meaningless.
+   */
   const errors: unknown[] = []
   const check = (): void => {
     if (errors.length > 0) throw errors[0]
@@ -62,7 +71,7 @@ export async function withRealStage<Result>(
     undo.push(() => nodes.close().finally(() => servers.stop()))
     const refusals = new Set<string>()
     serve = async (node, request) => {
-      // The server decodes it, too, and lists its mounts in that form.
+      // Decode the path as the server does, so that it can be compared with the mount paths that the server lists.
       const path = unescape(request.target.replace(/^\/v1\/|\?.*/g, ''))
       const refusal = await findRefusal(request, path, setup, servers)
       if (refusal === null) return nodes.serve(node, request, path)
@@ -130,14 +139,17 @@ async function writeGiven(
       })
       const body = parseBody(response?.body ?? null)
       reply = { ...reply, status: response?.status ?? reply.status, body: isJsonObject(body) ? body : null }
-      // A new mount of KV version 2 refuses requests for a moment.
+      // Retry while a new KV version 2 mount is upgrading its storage, because it rejects requests until then.
       return reply.status < 400 || !String(response?.body).includes('pgrading from non-versioned')
     })
     checkGivenReplies([request], [{ reply }]).forEach(warn)
   }
 }
 
-/** The quota is a real one, so the 429 has the headers that the server is configured to send. */
+/**
+ * Turns the rate limit on or off with a real quota, so that the 429 has the headers that the server is configured to
+ * send.
+ */
 const limitRate = ({ current: { api }, ownToken }: Servers, isReached: boolean): Promise<void> =>
   setRateLimit(isReached, {
     administer: (method, path, body) => api.ask(method, path, ownToken, body),

@@ -1,4 +1,6 @@
-/** The requests that must not reach a real server, because it would mislead or do harm. */
+/**
+ * Decides which requests must not be passed to a real server, because they would give a misleading result or do harm.
+ */
 
 import { isRead, readVaultHeaders } from '@fourtwelve/http'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
@@ -9,10 +11,13 @@ import type { Servers } from './servers.ts'
 
 const MOUNTING = /^(?<namespace>(?:[^/]+\/)*?)sys\/mounts\/(?!.*\/tune$)./
 const ROOT_ROTATION = /\/(?:rotate-root(?:\/|$)|config\/rotate\/?$)/
-/** A namespace may stand before it. */
+/** Matches a path below an auth mount, with or without a namespace in front. */
 const LOGIN_MOUNT = /(?:^|\/)auth\//
 
-/** Returns the reason, or null. `path` is without `/v1/` and the query. */
+/**
+ * Returns the reason why a request must not reach the real server, or null if it may. `path` is the request's path
+ * without `/v1/` and without the query.
+ */
 export async function findRefusal(
   { method, headers, body }: ServerRequest,
   path: string,

@@ -1,4 +1,7 @@
-/** Sends requests to one real server: those of a client as they are, and the grader's own as JSON. */
+/**
+ * Sends requests to one real server. The graded client's requests are passed on unchanged, and the grader's own
+ * requests are sent as JSON.
+ */
 
 import type { HttpRequest, HttpResponse } from '@fourtwelve/http'
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
@@ -7,15 +10,21 @@ import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 
 export type ServerRequest = Pick<HttpRequest, 'method' | 'target' | 'headers' | 'body'>
 
-/** Each connection has its own. */
+/** The headers that are not passed on between the client and the server, because each connection sets its own. */
 const HOP_HEADERS = ['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'date']
 const RESPONSE_MS_MAX = 60_000
 
-/** `headers`: alternating names and values. `names`: in lower case. */
+/**
+ * Returns `headers`, a flat list of alternating names and values, without the headers in `names`. `names` must be in
+ * lower case.
+ */
 export const omitHeaders = (headers: readonly string[], names: readonly string[]): string[] =>
   headers.filter((_, at) => !names.includes(headers[at - (at % 2)]?.toLowerCase() ?? ''))
 
-/** Of a list, such as the unseal keys, it returns the first. Empty if the field has no text. */
+/**
+ * Returns the string in the field `name` of a response body, or '' if there is none. If the field is a list, such as
+ * the unseal keys, returns its first item.
+ */
 export function readText(answer: JsonValue, name: string): string {
   const value = fieldOf(answer, name)
   const [text]: readonly JsonValue[] = Array.isArray(value) ? value : [value]
@@ -52,7 +61,10 @@ export class ServerApi {
     }
   }
 
-  /** No rate limit applies to it: that counts by address, so each request claims another one. */
+  /**
+   * Sends one of the grader's own requests. Each call claims a new client address to avoid rate limits, which are
+   * counted per address.
+   */
   call(method: string, path: string, token: string | null, body?: JsonObject): Promise<HttpResponse> {
     const address = `2001:db8::${(++this.#sent % 0x10000).toString(16)}`
     return this.send({
@@ -63,7 +75,9 @@ export class ServerApi {
     })
   }
 
-  /** Returns the body. Throws for an error other than 404. */
+  /**
+   * Sends one of the grader's own requests, and returns the parsed body. Throws for any error status other than 404.
+   */
   async ask(method: string, path: string, token: string | null = null, body?: JsonObject): Promise<JsonValue> {
     const { status, body: answer } = await this.call(method, path, token, body)
     if (status >= 400 && status !== 404)
@@ -71,7 +85,10 @@ export class ServerApi {
     return parseBody(answer)
   }
 
-  /** Returns the keys at any depth below `prefix`, which ends in `/`. `base` is the path that lists them. */
+  /**
+   * Lists all keys below `prefix` recursively. `prefix` must end in `/`, and `base` is the endpoint to list, such as
+   * `sys/raw/`.
+   */
   async listAll(base: string, prefix: string, token: string): Promise<readonly string[]> {
     const names = fieldOf(
       fieldOf(await this.ask('GET', `${base}${encodeURI(prefix)}?list=true`, token), 'data'),
@@ -88,5 +105,8 @@ export class ServerApi {
   }
 }
 
-/** As Go writes it, because a script may search the output of `curl -i` for a name. */
+/**
+ * Capitalizes a header name as Go does, such as `Content-Type`, because a script may search the output of `curl -i` for
+ * that spelling.
+ */
 const capitalize = (name: string): string => name.replaceAll(/\b[a-z]/g, (letter) => letter.toUpperCase())

@@ -1,5 +1,6 @@
 /**
- * Runs one real server on loopback, on a storage directory that it has for itself.
+ * Runs one real `vault` or `bao` server on the loopback address, with a storage directory of its own.
+ *
  * Invariant: when `stop` has resolved, or this process has exited, the server has ended.
  */
 
@@ -19,9 +20,12 @@ import type { ServerProgram } from './server-program.ts'
 
 export interface ServerProcess {
   readonly api: ServerApi
-  /** Repeats `probe` until it returns true. Throws UserError if the server ends, or takes too long. */
+  /** Repeats `probe` until it returns true. Throws UserError if the server exits first, or if the wait times out. */
   waitFor(probe: () => Promise<boolean>): Promise<void>
-  /** Returns a value that changes with each write. A method does not tell: some GETs write, and many POSTs do not. */
+  /**
+   * Returns a value that changes whenever the server writes to its storage. It is used to detect writes, because the
+   * HTTP method is not reliable: some GETs write, and many POSTs do not.
+   */
   readStorageVersion(): Promise<JsonValue>
   copyStorage(to: string): void
   stop(): Promise<void>
@@ -29,25 +33,31 @@ export interface ServerProcess {
 
 export interface ServerSetup {
   readonly program: ServerProgram
-  /** What the server gives as its address, as in the issuer of identity tokens. */
+  /** The server's `api_addr`: the address that it advertises, for example as the issuer of identity tokens. */
   readonly apiAddress: string
-  /** Vault takes a login by certificate only over TLS, even if the certificate comes in a header. */
+  /**
+   * The server's certificate and key, or null for plain HTTP. Vault accepts a certificate login only over TLS, even if
+   * the client's certificate is passed in a header.
+   */
   readonly tls: TlsFiles | null
-  /** Whether engines such as `database` may be enabled. */
+  /** Whether engines that change outside systems, such as `database`, may be enabled (`--allow-outside-systems`). */
   readonly allowsOutsideSystems: boolean
 }
 
 const HOST = '127.0.0.1'
-/** Far more than a server needs, also on a busy machine. */
+/** How long to wait for a server to become ready. This is far more than a server needs, even on a busy machine. */
 const START_MS_MAX = 60_000
-/** Another process can take a free port before the server does. */
+/** The number of attempts to start a server. A start can fail because another process takes the chosen port first. */
 const START_ATTEMPTS_MAX = 3
 const POLL_INTERVAL_MS = 10
-/** Characters of the server's log that an error shows. */
+/** The number of characters at the end of the server's log that an error message includes. */
 const LOG_LENGTH_MAX = 600
 const HAS_SIGNALS = process.platform !== 'win32'
 
-/** Resolves when it listens; it is still sealed. In recovery mode, it runs no engine and expires no lease. */
+/**
+ * Starts a server, and resolves when it is listening but still sealed. With `isRecovery`, the server starts in recovery
+ * mode, in which it runs no engines and expires no leases.
+ */
 export async function startServer(setup: ServerSetup, storage: string, isRecovery = false): Promise<ServerProcess> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -66,7 +76,7 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
   mkdirSync(storage, { recursive: true })
   writeFileSync(`${storage}.json`, JSON.stringify(describeServer(setup, storage, port, clusterPort)))
   if (tls !== null) writeFileSync(`${storage}.pem`, `${tls.cert}\n${tls.key}`, { mode: 0o600 })
-  // In a group of its own it outlives Ctrl+C, so that it can still revoke its leases.
+  // The server gets its own process group, so that it survives Ctrl+C and can still revoke its leases.
   const child = spawn(path, ['server', `-config=${storage}.json`, ...(isRecovery ? ['-recovery'] : [])], {
     env,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -78,7 +88,7 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
   const ended = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(
     () => (hasEnded = true),
   )
-  // The program may be a script of a version manager, so its whole group gets a signal.
+  // Signal the whole process group, because the program may be a version manager's script that starts the real server.
   const signal = (name: NodeJS.Signals): void => {
     if (child.pid !== undefined && !hasEnded) sendSignal(HAS_SIGNALS ? -child.pid : child.pid, name)
   }
@@ -104,7 +114,8 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
         ? describeFiles(storage)
         : fieldOf(parseBody((await api.call('GET', 'sys/leader', null)).body), 'raft_committed_index'),
     copyStorage(to) {
-      // The copy of a stopped server is what a crash would leave, and a server recovers from that.
+      // Pause the server during the copy. The copy then looks like the storage after a crash, which a server can
+      // recover from.
       if (HAS_SIGNALS) signal('SIGSTOP')
       try {
         cpSync(storage, to, { recursive: true })
@@ -121,7 +132,7 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
   return orStop(server, () => server.waitFor(() => api.ask('GET', 'sys/seal-status').then(() => true)))
 }
 
-/** Returns the server after `prepare`, and stops it if that fails. */
+/** Runs `prepare`, and returns the server. If `prepare` fails, stops the server and rethrows the error. */
 export async function orStop(server: ServerProcess, prepare: () => Promise<unknown>): Promise<ServerProcess> {
   try {
     await prepare()
@@ -161,7 +172,10 @@ function describeServer(
   }
 }
 
-/** Vault counts its clients and requests there, at times of its own. */
+/**
+ * The storage directory in which Vault counts clients and requests. It is ignored when detecting writes, because Vault
+ * updates it in the background.
+ */
 const COUNTERS = join('sys', 'counters')
 
 const describeFiles = (storage: string): string =>

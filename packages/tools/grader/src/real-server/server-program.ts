@@ -1,4 +1,4 @@
-/** Finds out what the program of `--real-server` is, and in which environment it may run. */
+/** Identifies the program that `--real-server` names, and prepares a safe environment for running it. */
 
 import { systemError, UserError } from '@fourtwelve/text'
 import type { DialectName } from '@fourtwelve/protocol'
@@ -6,10 +6,13 @@ import { spawnSync } from 'node:child_process'
 
 export interface ServerProgram {
   readonly path: string
-  /** `Vault v1.19.0` */
+  /** The product and its version, such as `Vault v1.19.0`. */
   readonly name: string
   readonly dialect: DialectName
-  /** Vault without Enterprise: it has no namespaces, and it starts faster on file storage, which the others lack. */
+  /**
+   * Whether the program is Vault Community, which has no namespaces. It is run on file storage, which starts faster
+   * than Raft but which Vault Enterprise and OpenBao do not support.
+   */
   readonly isCommunity: boolean
   readonly env: NodeJS.ProcessEnv
 }
@@ -17,10 +20,14 @@ export interface ServerProgram {
 const VERSION_MS_MAX = 30_000
 const VERSION = /^(?<product>Vault|OpenBao) v?\d\S*/
 
-/** Variables such as VAULT_RAFT_PATH and VAULT_SEAL_TYPE would lead the server to the data or the seal of another. */
+/**
+ * Returns whether the server inherits an environment variable. `VAULT_*` and `BAO_*` are dropped, except for the
+ * license, because variables such as VAULT_RAFT_PATH and VAULT_SEAL_TYPE could point it at another server's data or
+ * seal.
+ */
 const isInherited = (name: string): boolean => !/^(?:VAULT|BAO)_/.test(name) || name.startsWith('VAULT_LICENSE')
 
-/** Throws UserError unless it is Vault or OpenBao. */
+/** Runs `<path> version` to identify the program. Throws UserError unless it is Vault or OpenBao. */
 export function inspectProgram(path: string, userEnv: NodeJS.ProcessEnv): ServerProgram {
   const fix = 'name the program vault or bao'
   if (/^https?:\/\//.test(path))

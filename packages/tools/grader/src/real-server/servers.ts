@@ -1,6 +1,6 @@
 /**
- * The real servers of one run of `grade`, in a temporary directory: the one that all requests reach, and second ones
- * that answer from an older copy of its storage.
+ * Manages the real servers of one `grade` command, in a temporary directory. The main server gets all requests. Further
+ * servers run on older copies of its storage, and supply the stale responses of lagging standbys.
  */
 
 import { UserError } from '@fourtwelve/text'
@@ -13,21 +13,24 @@ import { orStop, startServer, unseal, type ServerProcess, type ServerSetup } fro
 
 export interface Servers {
   readonly clusterId: string
-  /** A root token that the client does not know, and so cannot revoke. */
+  /** The grader's own root token. The client does not know this token, and so cannot revoke it. */
   readonly ownToken: string
   readonly current: ServerProcess
-  /** Makes the present state the one that each reset returns to. */
+  /** Saves the current state as the one that `reset` returns to. */
   keep(): Promise<void>
   reset(): Promise<void>
   copy(): Promise<OldState>
   stop(): Promise<void>
 }
 
-/** The storage at one moment. */
+/** A copy of the main server's storage at one moment, from which a lagging standby's responses are served. */
 export interface OldState {
-  /** Returns its server, which starts at the first call. Null if the mount of the path was left out. */
+  /**
+   * Returns the server that runs on this copy, and starts it on the first call. Returns null if the copy cannot serve
+   * `path`, because the data and leases of engines that change outside systems are removed from it.
+   */
   findServer(path: string): Promise<ServerProcess | null>
-  /** Ends its server, so that the next one starts without what that has written. */
+  /** Stops the server that runs on this copy and discards its writes. The next server starts from the original copy. */
   revert(): Promise<void>
   discard(): Promise<void>
 }
@@ -53,7 +56,7 @@ export async function startServers(
       throw new UserError(`${setup.program.name} refuses this --root-token, so choose another: ${error.message}`)
     })
     await api.ask('PUT', 'sys/mounts/secret', ownToken, { type: 'kv', options: { version: '2' } })
-    // A new mount of version 2 refuses requests until it has upgraded its storage.
+    // Wait for the new KV version 2 mount, which rejects requests until it has upgraded its storage.
     await current.waitFor(() => api.ask('GET', 'secret/config', ownToken).then(() => true))
   })
 

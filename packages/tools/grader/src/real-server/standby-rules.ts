@@ -1,7 +1,9 @@
 /**
- * What a node does with a request before it looks at its data (docs/vault/requests.md#request-order,
- * docs/openbao.md#headers). A real server alone has no standby that could decide this.
- * Invariant: the decisions are those of the simulated node. `standby-rules.test.ts` sends the same requests to both.
+ * Decides whether a node rejects, forwards or serves a request, before it looks at its data
+ * (docs/vault/requests.md#request-order, docs/openbao.md#headers). The gateway has to decide this for a real server,
+ * because a single server has no standbys.
+ *
+ * Invariant: the decisions match those of the simulated node. `standby-rules.test.ts` sends the same requests to both.
  */
 
 import type { readVaultHeaders } from '@fourtwelve/http'
@@ -22,7 +24,7 @@ import { checkConsistencyHeaders } from '@fourtwelve/vault-node'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 import { findPathTraits, type PathTraits } from './path-traits.ts'
 
-/** What the gateway knows about the node that it pretends to be. */
+/** The state of a cluster node that the gateway imitates in front of a real server. */
 export interface PretendedNode {
   readonly config: ServerConfig
   readonly cluster: ClusterId
@@ -35,13 +37,16 @@ export interface PretendedNode {
 }
 
 export interface ReceivedRequest {
-  /** The path has no `/v1/` and no query. */
+  /** The request's path, without `/v1/` and without the query. */
   readonly path: string
   readonly headers: ReturnType<typeof readVaultHeaders>
   readonly body: Parameters<typeof parseBody>[0]
 }
 
-/** A refusal, or the reason to forward the request, or null if the node serves it from its own data. */
+/**
+ * What a node does with a request: an error response if it rejects the request, the reason if it forwards it, or null
+ * if it serves it from its own data.
+ */
 export type NodeDecision = VaultReply | ForwardCause | null
 
 const FORWARD = 'forward-active-node'
@@ -81,7 +86,8 @@ function decideAsOpenBao(node: PretendedNode, { headers }: ReceivedRequest, path
   const byHeaders = checkConsistencyHeaders(node, node.role, { index, ...inconsistentFields(inconsistent) })
   if (byHeaders?.kind === 'reject') return reject(byHeaders.status, byHeaders.error)
   if (byHeaders?.kind === 'forward') return byHeaders.cause
-  // A standby is held until the next request at least, so every wait of `await-state` ends with its fallback.
+  // An `await-state` wait always ends with its fallback here, because a held standby cannot catch up before the next
+  // request.
   if (byHeaders !== null) return byHeaders.fallback === FORWARD ? 'inconsistent-header' : dialectOf(node.config).behind
   if (node.role === 'active' || path.nodeLocal === true) return null
   if (path.alwaysForward === true) return 'always'
@@ -89,7 +95,10 @@ function decideAsOpenBao(node: PretendedNode, { headers }: ReceivedRequest, path
   return path.kvPreflight === true ? reject(403, 'permission denied') : 'unknown-token'
 }
 
-/** Whether the node has applied an index. The result is false for a malformed or forged index, or another cluster's. */
+/**
+ * Returns whether the node has applied the index in an X-Vault-Index value. Returns false if the value is malformed,
+ * forged, or from another cluster.
+ */
 function hasIndex({ signer, cluster, localIndex }: PretendedNode, value: string): boolean {
   const state = decodeIndexState(value)
   if (isIndexStateError(state) || !hasValidIndexMac(signer, state)) return false

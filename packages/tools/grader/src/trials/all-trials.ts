@@ -1,4 +1,7 @@
-/** Every trial with a fault by its name. `TRIALS` of @fourtwelve/report has their order, and says what they ask. */
+/**
+ * Maps the name of each trial, except `baseline`, to its implementation. `TRIALS` in @fourtwelve/report defines the
+ * order of the trials and describes what each one tests.
+ */
 
 import type { TrialName } from '@fourtwelve/report'
 import { badLogin } from './bad-login.ts'

@@ -1,28 +1,40 @@
-/** The trial `bad-login`: the node gets a wrong password, secret ID or JWT in place of the client's. */
+/**
+ * The trial `bad-login` replaces the password, secret ID or JWT in the client's login with a wrong one, and checks that
+ * the client does not keep retrying.
+ */
 
 import { isJsonObject } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { parseBody, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import type { Ending, RunContext, Trial, TrialRun, Verdict } from './trial.ts'
 
-/** Vault's default `lockout_threshold`. */
+/** The number of failed logins that locks a user out. This is Vault's default `lockout_threshold`. */
 const LOCKING_LOGINS = 5
-/** How long a client is watched after its first rejected login. Doubled waits from 1 s reach the fifth after 15 s. */
+/**
+ * How long a client is watched after its first rejected login. This is long enough for a client that waits 1 s and
+ * doubles each wait, whose fifth attempt comes after 15 s.
+ */
 const WATCHED_MS = 30_000
 
 const CREDENTIALS: readonly string[] = ['password', 'secret_id', 'jwt']
 const INVALID = 'made-invalid-by-fourtwelve'
 
-/** Vault reads JSON and forms. */
+/**
+ * Replaces the credentials in a login's body with invalid ones. The body may be JSON or a form, because Vault accepts
+ * both.
+ */
 function spoilCredentials(body: Buffer): Buffer {
   const json = parseBody(body)
   const fields = isJsonObject(json) ? Object.entries(json) : [...new URLSearchParams(body.toString())]
   const spoiled = fields.map(([name, value]) => [name, CREDENTIALS.includes(name) ? INVALID : value] as const)
-  // A body that begins like JSON is read as JSON, whatever its content type says.
+  // The result is always JSON. Vault parses a body that looks like JSON as JSON, whatever its Content-Type says.
   return Buffer.from(JSON.stringify(Object.fromEntries(spoiled)))
 }
 
-/** Vault counts the failures of each user and each role. A user is in the path, and a role in the body. */
+/**
+ * Returns a key for the user or role that a login is for, because Vault counts failed logins separately for each. A
+ * user's name is in the path, and a role is in the body.
+ */
 function nameAccount(path: string, body: Buffer): string {
   const json = parseBody(body)
   const fields = isJsonObject(json) ? json : Object.fromEntries(new URLSearchParams(body.toString()))
@@ -38,7 +50,9 @@ export const badLogin: Trial = ({ positions, baselineMs }) => ({
   start: (run) => Promise.resolve(startRun(run, WATCHED_MS + baselineMs)),
 })
 
-/** The credentials are wrong from the target on, in every login at its path. */
+/**
+ * Starts one run of `bad-login`. The targeted login, and every later login at the same path, gets wrong credentials.
+ */
 function startRun({ targets, endAfter }: RunContext, watchedMs: number): TrialRun {
   const met: Exchange[] = []
   const failures = new Map<string, number>()
@@ -78,7 +92,8 @@ function judgeLogins(
 ): Pick<Verdict, 'result' | 'reason'> {
   const sent = `It sent the rejected login ${most === 1 ? 'once' : count(most, 'time')}`
   if (most >= LOCKING_LOGINS) return { result: 'fail', reason: `${sent}: a lockout.` }
-  // A daemon need not exit to give up, nor need a client that has turned to other requests.
+  // A client that is still running may have given up on the login anyway: it is a daemon, or it has moved on to other
+  // requests.
   const hasGoneOn = until !== null || exchanges.findLast(({ kind }) => kind !== 'status') !== met.at(-1)
   if (code !== null || (hasGoneOn && most === 1)) return { result: 'pass', reason: `${sent}.` }
   return {

@@ -1,4 +1,7 @@
-/** The trials `step-down` and `crash`: each request fails once, because the active node changes. */
+/**
+ * The trials `step-down` and `crash` change the active node, and make each targeted request fail as it would during
+ * that failover.
+ */
 
 import { LONG_LAG_MS } from '@fourtwelve/report'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,10 +12,13 @@ import { createSurvivalRun, type Hit } from './survival.ts'
 import type { Outcome, Send, Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
-/** Far more than an election needs, also on a busy machine. */
+/** How long to wait for a new active node. This is far more than an election needs, even on a busy machine. */
 const ELECTION_MS_MAX = 30_000
 const POLL_INTERVAL_MS = 5
-/** A real crash takes 5 s or more. With `--strict`, the first request must outlast as much of it as of a long lag. */
+/**
+ * With `--strict`, how long the client must wait in total before the first request in `crash` gets through. A real
+ * crash causes errors for 5 s or more, but the trial only demands about as much patience as `long-lag` does.
+ */
 const CRASH_WAIT_MS = LONG_LAG_MS - 50
 
 export const TOO_FEW_STANDBYS = 'No other node can become active'
@@ -23,13 +29,19 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
   throw new Error(`no node has taken over from ${stage.first}`)
 }
 
-/** A single error cannot show whether a client that retries at once would ever wait. */
+/**
+ * Adds a note to a passed request that the client retried once without waiting. A single error cannot show whether the
+ * client would wait before further retries, so the note points to `--strict`.
+ */
 function noteMissingWait(outcome: Outcome, { met, attempts: [, retry] }: Hit): Outcome {
   if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || retry.waitMs >= WAIT_MS_MIN) return outcome
   return { ...outcome, reason: 'It retried without a wait: see --strict.' }
 }
 
-/** The active node changes once in a run. Later requests only get the response that such a change causes. */
+/**
+ * Creates a failover trial. The active node really changes only once per run, at the first targeted request. Later
+ * targeted requests just get the error that a failover would cause.
+ */
 const createTrial =
   (
     standbysNeeded: number,
@@ -49,7 +61,8 @@ const createTrial =
         return Promise.resolve(
           createSurvivalRun(context, run, {
             inject: (send) => failOver(stage, send, injected++ === 0, context.isStrict),
-            // With `--strict`, a quick failover lasts until the client has waited, so a client that spins fails.
+            // With `--strict`, retries keep failing in a quick failover until the client has waited long enough, so a
+            // client that retries without waiting fails the trial.
             isLasting: ({ waitedMs }, { isFirst }) =>
               context.isStrict && !stage.isRealFailover && waitedMs < (isFirst ? firstWaitMs : WAITED_MS),
             amend: noteMissingWait,
@@ -60,8 +73,8 @@ const createTrial =
   }
 
 /**
- * Between two active nodes, a node returns 500 `local node not active`. No request can be timed to hit that moment, so
- * the active node takes that role for one request, and then hands over.
+ * The trial `step-down`. While no node is active, Vault returns 500 `local node not active`. A request cannot be timed
+ * to hit that short moment, so the active node is made to return this error for one request, and then steps down.
  */
 export const stepDown: Trial = createTrial(1, WAITED_MS, async (stage, send, isFirst) => {
   const node = (await stage.findActive()) ?? stage.first
@@ -73,7 +86,10 @@ export const stepDown: Trial = createTrial(1, WAITED_MS, async (stage, send, isF
   return exchange
 })
 
-/** A quick failover elects the successor first, because a wait for a timeout would race with those of the client. */
+/**
+ * The trial `crash`, which kills the active node. In a quick failover, the node steps down before it is killed, because
+ * waiting for an election timeout would race with the client's own timeouts.
+ */
 export const crash: Trial = createTrial(2, CRASH_WAIT_MS, async (stage, send, isFirst, isStrict) => {
   const { first } = stage
   if (isFirst && !stage.isRealFailover) {

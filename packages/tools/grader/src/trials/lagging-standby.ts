@@ -1,4 +1,7 @@
-/** The trials in which a held standby says that it is behind: `new-token`, `long-lag` and `stuck-standby`. */
+/**
+ * The trials `new-token`, `long-lag` and `stuck-standby`. They send requests to a held standby (one that applies no
+ * writes), which rejects them because it is behind.
+ */
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
@@ -7,12 +10,18 @@ import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { Outcome, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
 import { countNewTokens, describeHammering, describeRetries, isHammering, NO_STANDBY } from './verdicts.ts'
 
-/** How long `stuck-standby` watches a client after its first refusal, besides the time that it needs without faults. */
+/**
+ * How long `stuck-standby` watches a client after the standby first rejects a request. The duration of the run without
+ * faults is added to this time.
+ */
 const STUCK_MS = 10_000
 
 interface Lag {
   readonly share: TrialPlan['share']
-  /** Tells whether a request can meet the standby. `hasWritten`: the client has stored something before it. */
+  /**
+   * Returns whether a lagging standby would reject the request, because it needs a new token or an index that the
+   * standby lacks. `hasWritten` says whether the client has written anything before this request.
+   */
   readonly needsLog: (arrival: Arrival, hasWritten: boolean) => boolean
   readonly whyUnmet: string
   readonly start: (context: TrialContext, run: RunContext, standby: NodeId) => TrialRun
@@ -39,7 +48,11 @@ export const isForwarded = ({ served }: Exchange): boolean => served.forwarded !
 const describeForwarding = ({ stage }: TrialContext): string =>
   `It was forwarded, so it got no ${stage.dialect.behind.status}.`
 
-/** The standby stays held, so that every target can meet it. A retry after the fault goes to the active node. */
+/**
+ * Returns a function that starts a run in which each targeted request goes to the held standby for as long as
+ * `isLasting` says. Later retries go to the active node. The standby is never released, so that it also rejects the
+ * next target.
+ */
 const startLag =
   (isLasting: Required<Fault>['isLasting'], amend: Required<Fault>['amend'] = (outcome) => outcome): Lag['start'] =>
   (context, run, standby) =>
@@ -53,7 +66,10 @@ const startLag =
           : amend(outcome, hit),
     })
 
-/** Only the first request gets two 412s, which keeps the trial short. `long-lag` asks more of the others. */
+/**
+ * The trial `new-token`, in which a standby returns 412 for each request with a new token. To keep the trial short,
+ * only the first request is rejected twice, and the others once. `long-lag` tests longer retries.
+ */
 export const newToken: Trial = createTrial({
   share: 'all',
   needsLog: ({ hasNewToken }) => hasNewToken,
@@ -62,8 +78,8 @@ export const newToken: Trial = createTrial({
 })
 
 /**
- * `new-token` on OpenBao. A standby forwards most requests with a token that it lacks, but answers some with 403: the
- * preflight of `bao kv`, and all of them with `disable_ssct_tokens = false`.
+ * The trial `new-token` for OpenBao. An OpenBao standby forwards most requests whose token it does not know yet, but
+ * returns 403 for the preflight request of `bao kv`, and for all of them if `disable_ssct_tokens = false`.
  */
 export const unknownToken: Trial = createTrial({
   share: 'all',
@@ -79,11 +95,18 @@ export const unknownToken: Trial = createTrial({
     }),
 })
 
-/** A standby that lacks a token, a policy or a mount returns an error for a request that has had none. */
+/**
+ * Returns whether the standby itself returned an error that the request does not get without faults. This happens when
+ * the standby lacks a new token, policy or mount.
+ */
 export const isRefusedBy = (standby: NodeId, { served, status, position }: Exchange): boolean =>
   served.servedBy === standby && status >= 400 && status !== position?.usual.status
 
-/** OpenBao forwards a token that a standby lacks, so only an index can make it refuse. */
+/**
+ * Returns the test for which requests a lagging standby rejects, and the reason to report if the client sends none. On
+ * Vault, a new token or an index causes a rejection. On OpenBao only an index does, because a request with an unknown
+ * token is forwarded.
+ */
 function describeNeed({ stage: { dialect } }: TrialContext): Pick<Lag, 'needsLog' | 'whyUnmet'> {
   const includesToken = dialect.name === 'vault'
   return {
@@ -103,10 +126,15 @@ export const longLag: Trial = (context) =>
       : startLag(({ at }, { attempts: [first] }) => at - first.answeredAt < LONG_LAG_MS, requireOneToken),
   })(context)
 
-/** With `--strict`, a lag begins again with each new index, until the request has been refused for this long. */
+/**
+ * With `--strict`, the longest total time for which `long-lag` rejects one request. A limit is needed because the lag
+ * starts over each time a retry carries a new index.
+ */
 const STEADY_LAG_MS_MAX = 4 * LONG_LAG_MS
 
-/** Returns how long the standby has refused the index of this attempt. */
+/**
+ * Returns the time since the standby first rejected the X-Vault-Index that this attempt carries, or 0 for a new index.
+ */
 function measureRefusal({ at, index }: Arrival, { met }: Hit): number {
   return at - (met.find((each) => each.index === index)?.answeredAt ?? at)
 }
@@ -119,7 +147,10 @@ function isLaggingSteadily(retry: Arrival, hit: Hit): boolean {
     : refusedMs < LONG_LAG_MS
 }
 
-/** A client that writes again before each retry needs a newer index each time, so a lagging standby never serves it. */
+/**
+ * Turns a pass into a failure if the client sent a newer X-Vault-Index with each retry until the trial's time limit. A
+ * client that repeats its write before each retry does this, and a standby with a constant lag would never serve it.
+ */
 function requireOneIndex(outcome: Outcome, hit: Hit): Outcome {
   const [last, lastRefused] = [hit.attempts.at(-1), hit.met.at(-1)]
   if (outcome.result !== 'pass' || last === undefined || lastRefused === undefined) return outcome
@@ -130,7 +161,11 @@ function requireOneIndex(outcome: Outcome, hit: Hit): Outcome {
   return { ...outcome, result: 'fail', reason, cause: 'new-index-per-retry' }
 }
 
-/** The trial ends the lag for all tokens at once. On a standby that keeps lagging, it begins again with each one. */
+/**
+ * Turns a pass into a failure if the client got through only by switching to new tokens, and kept none for the whole
+ * lag. The trial ends the lag for all tokens at once, but a standby with a constant lag would reject each new token in
+ * turn.
+ */
 function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
   const tokens = countNewTokens(attempts)
   const firstRejections = new Map(met.toReversed().map(({ token, answeredAt }) => [token, answeredAt]))
@@ -143,7 +178,10 @@ function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
   return { ...outcome, result: 'fail', reason, cause: 'new-token-per-retry' }
 }
 
-/** No request gets through here, so the client meets the standby with whatever it sends until it gives up. */
+/**
+ * The trial `stuck-standby`, in which a standby never catches up. Every request that needs a new token or an index is
+ * sent to that standby and rejected. The client passes unless it keeps retrying without waiting.
+ */
 export const stuckStandby: Trial = (context) => {
   const { needsLog, whyUnmet } = describeNeed(context)
   const start: Lag['start'] = (_, { targets, endAfter }, standby) => {
@@ -154,7 +192,8 @@ export const stuckStandby: Trial = (context) => {
         const isDue = !hasForwarded && ['read', 'write'].includes(arrival.kind) && needsLog(arrival, hasWritten)
         const exchange = await send(isDue ? { node: standby } : {})
         hasWritten ||= exchange.served.lastWritten > 0
-        // A held standby delays each write that it forwards, which is no part of this trial.
+        // If the standby forwards the client's requests, stop using it. A held standby delays each write that it
+        // forwards, and this trial does not test that delay.
         hasForwarded ||= isDue && met.length === 0 && isForwarded(exchange)
         if (!exchange.isBehind) return
         met.push(exchange)

@@ -1,13 +1,20 @@
-/** The trial `lost-response`: Vault executes a request, but the connection breaks before the response. */
+/**
+ * In the trial `lost-response`, Vault executes a request, but the connection breaks before the client gets the
+ * response.
+ */
 
 import type { Exchange } from '../gateway/exchanges.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { Outcome, Trial } from './trial.ts'
 
-/** These requests use up their own token, so no client can repeat them. */
+/** Matches the requests that use up their own token. The trial skips them, because no client could repeat them. */
 const SINGLE_USE = /(?:^|\/)(?:sys\/wrapping\/(?:unwrap|rewrap)|auth\/token\/revoke-self)$/
 
-/** A secret ID or a token can have a limited number of uses, and the lost request may have been the last of them. */
+/**
+ * Marks a request as not exercised, instead of failed, if its retry was rejected because its credential was used up. A
+ * secret ID or a token can have a limited number of uses, and the request whose response was lost may have taken the
+ * last.
+ */
 function excuseUsedCredential(outcome: Outcome, { position, met, attempts: [first, retry] }: Hit): Outcome {
   if (retry === undefined || retry.token !== first.token || retry.status === position.usual.status) return outcome
   if (retry.status !== 403 && !(retry.kind === 'login' && retry.status === 400)) return outcome

@@ -1,4 +1,7 @@
-/** The trial `own-write`: after a write, each read goes to a standby that lacks it (docs/412.md#stale-reads). */
+/**
+ * In the trial `own-write`, each read after a write goes to a standby that has not applied the write
+ * (docs/412.md#stale-reads).
+ */
 
 import { missesWrite, type NodeId } from '@fourtwelve/protocol'
 import { nameRequest } from '@fourtwelve/report'
@@ -8,13 +11,16 @@ import { createSurvivalRun } from './survival.ts'
 import type { RunContext, Trial, TrialContext, TrialRun } from './trial.ts'
 import { NO_STANDBY } from './verdicts.ts'
 
-/** A read stays stale so long, for a client that reads until it sees its write. */
+/**
+ * How long the retries of a stale read keep going to the lagging standby. After that, a client that reads until it sees
+ * its write gets the current value.
+ */
 const STALE_MS = 1_000
 
 const UNMET = 'It read nothing that it had written.'
 const UNMET_AFTER_TOKEN = 'It got a new token between its write and its read.'
 
-/** Some requests only read although their method is POST, such as `transit/encrypt`. */
+/** Returns whether a request only reads. This includes a POST that stores nothing, such as `transit/encrypt`. */
 const isReading = ({ kind, served, status }: Exchange): boolean =>
   served.lastWritten === 0 && (kind === 'read' || (kind === 'write' && status === 200))
 
@@ -41,9 +47,9 @@ export const ownWrite: Trial = (context) => {
 }
 
 function startRun(context: TrialContext, run: RunContext, standby: NodeId): TrialRun {
-  /** The writes that the standby lacks. */
+  /** The client's writes that the standby has not applied. */
   let writes: Exchange[] = []
-  /** The write that each stale read has missed. */
+  /** Maps the position of each stale read to the write that the read did not see. */
   const missed = new Map<Position | null, Exchange>()
   const isWrong = (read: Exchange): boolean => {
     const write = writes.findLast(({ answeredAt, served }) => answeredAt <= read.at && missesWrite(read.served, served))
@@ -51,14 +57,14 @@ function startRun(context: TrialContext, run: RunContext, standby: NodeId): Tria
     return write !== undefined || isRefusedBy(standby, read)
   }
   return createSurvivalRun(context, run, {
-    // A read that began before the write was acknowledged cannot miss it.
+    // Send the read to the standby only if it began after a write was acknowledged. An earlier read cannot be stale.
     inject: (send, { at }) => send(writes.some(({ answeredAt }) => answeredAt <= at) ? { node: standby, isWrong } : {}),
     isMet: (exchange) => exchange.isBehind || exchange.isWrong,
     isLasting: ({ at }, { attempts: [first] }) => !first.isBehind && at - first.answeredAt < STALE_MS,
     async observe(exchange) {
       if (isStored(exchange)) writes.push(exchange)
       if (!exchange.createsToken) return
-      // The standby must know every token, because a new one is the matter of other trials.
+      // Let the standby catch up after each new token, because other trials test new tokens.
       await context.stage.hold(standby)
       writes = []
     },

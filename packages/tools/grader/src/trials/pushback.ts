@@ -1,4 +1,7 @@
-/** The trials `rate-limit` and `overload`: the active node rejects each request until the client has waited. */
+/**
+ * In the trials `rate-limit` and `overload`, the active node rejects each targeted request until the client has waited
+ * long enough between its retries.
+ */
 
 import type { Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
@@ -7,8 +10,9 @@ import type { Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
 /**
- * A little less than a second, Vault's default interval of a quota. Only the client's own waits count, so that a slow
- * machine gives it no advantage.
+ * The total time that a client must wait between its retries before a rejected request gets through. It is a little
+ * less than 1 s, the default interval of a Vault quota. Only the client's own waits count, not the elapsed time, so
+ * that a slow machine does not help the client pass.
  */
 export const WAITED_MS = 950
 
@@ -29,7 +33,8 @@ const createTrial =
       Promise.resolve(
         createSurvivalRun(context, run, {
           async inject(send, { position }) {
-            // Vault's overload spares reads, but a load balancer without a healthy node returns 503 for them, too.
+            // An overloaded Vault still serves reads. With `--strict`, they get the 503 of a load balancer that has no
+            // healthy node.
             if (position !== null && !canHit(position.usual)) return send({ fault: 'unavailable' })
             await impose(context.stage, true)
             const exchange = await send()

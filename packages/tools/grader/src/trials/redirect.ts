@@ -1,10 +1,13 @@
-/** The trial `redirect`: each request gets two 307s in a row, as from standbys during a failover. */
+/** In the trial `redirect`, each request gets two 307s in a row, as it can from standbys during a failover. */
 
 import { createSurvivalRun } from './survival.ts'
 import type { Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
-/** The official Go client follows one redirect, and takes the second for a success. */
+/**
+ * The number of consecutive redirects for each request. Two are needed to catch the official Go client, which follows
+ * one redirect and treats the second as a success.
+ */
 const REDIRECTS = 2
 
 export const redirect: Trial = (context) => ({

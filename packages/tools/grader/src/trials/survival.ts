@@ -1,6 +1,8 @@
 /**
- * A run in which each target meets a fault, and the client must do its work all the same.
- * Invariant: a request passes only if it has met the fault.
+ * Implements the kind of run that most trials use: a fault is injected into each targeted request, and the client must
+ * complete its work anyway.
+ *
+ * Invariant: a request passes only if the fault really affected it.
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
@@ -8,26 +10,29 @@ import { isFailure, isRenewal, type Arrival, type Exchange, type Position } from
 import type { Ending, Outcome, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
 import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
 
-/** A target, and what has become of it. */
+/** A request that was targeted with a fault, and all of the client's attempts to send it. */
 export interface Hit {
   readonly position: Position
-  /** Whether it is the first target that is no renewal. Vault Agent repeats a renewal only after about 10 s. */
+  /**
+   * Whether this is the first targeted request of the run that is not a renewal. Some trials give that request a longer
+   * fault. Renewals are exempt, because Vault Agent retries them only after about 10 s.
+   */
   readonly isFirst: boolean
   readonly attempts: [Exchange, ...Exchange[]]
-  /** The attempts that the fault has failed. */
+  /** The attempts that failed because of the injected fault. */
   readonly met: Exchange[]
 }
 
 export interface Fault {
-  /** Sends one attempt into the fault. */
+  /** Sends one attempt of a request with the fault injected. */
   inject(send: Send, arrival: Arrival): Promise<Exchange>
-  /** Whether the fault has caused this response. Default: whether it is a failure. */
+  /** Returns whether the fault affected this response. By default, every failed response counts as affected. */
   isMet?(exchange: Exchange): boolean
-  /** Whether a retry meets the fault again. Default: no. */
+  /** Returns whether the fault is also injected into this retry. By default, only the first attempt gets the fault. */
   isLasting?(retry: Arrival, hit: Hit): boolean
-  /** Sees every exchange of the run. */
+  /** Is called after every response of the run, whether or not its request was targeted. */
   observe?(exchange: Exchange): Promise<void>
-  /** Applies the trial's own rules to the verdict on a request. */
+  /** Adjusts the standard verdict on one request according to the trial's own rules. */
   amend?(outcome: Outcome, hit: Hit): Outcome
 }
 
@@ -65,12 +70,17 @@ export function createSurvivalRun(
   }
 }
 
-/** A daemon that is still running so long after a failed renewal has had its time for a retry. */
+/** The minimum time that a daemon must be watched after a failed renewal before it can fail for not retrying it. */
 const RENEWAL_WATCHED_MS = 15_000
-/** A daemon has stopped renewing if it has left out so many of the renewals that it sends without faults. */
+/**
+ * The number of its usual renewal intervals that a daemon must let pass before it counts as having stopped renewing.
+ */
 const MISSED_RENEWALS = 3
 
-/** Judges a renewal that was neither repeated nor replaced by a login. */
+/**
+ * Returns the result and the reason for a failed renewal that the client neither repeated successfully nor replaced
+ * with a new login.
+ */
 function judgeOpenRenewal(
   request: string,
   { key, answeredAt }: Exchange,
@@ -100,7 +110,8 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Out
   const hasSucceeded = badEnd === null
   const ignored = `${ending.until === null ? 'It exited with 0' : '--until succeeded'} anyway.`
   const isDropped = ending.differences.some(({ unanswered }) => unanswered?.some((each) => met.includes(each)))
-  // A request that fails without faults, too, has got through when it fails in that way.
+  // Find the retry that got through. If the request also fails without faults, getting the same status counts as
+  // getting through.
   const retry = attempts.find(
     (each) => !met.includes(each) && (!isFailure(each) || each.status === position.usual.status),
   )

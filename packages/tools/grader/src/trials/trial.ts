@@ -1,4 +1,7 @@
-/** What a trial is: it decides what each request of the client meets, and judges the client afterwards. */
+/**
+ * Defines the interface of a trial. A trial decides which fault is injected into each of the client's requests, and
+ * judges the client after the run.
+ */
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { FailureCause, TrialResult } from '@fourtwelve/report'
@@ -6,94 +9,142 @@ import type { Difference } from '../effects/difference.ts'
 import type { Arrival, Exchange, Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 
-/** A sentence instead of a plan says why the trial cannot take place. */
+/**
+ * A function that plans a trial from the client's run without faults. If the trial cannot be run, it returns a sentence
+ * that says why instead of a plan.
+ */
 export type Trial = (context: TrialContext) => TrialPlan | string
 
 export interface TrialContext {
   readonly stage: Stage
-  /** What the client sent without faults. */
+  /** The requests that the client sent in the baseline (the run without faults). */
   readonly positions: readonly Position[]
   readonly baselineMs: number
   readonly isStrict: boolean
 }
 
 export interface TrialPlan {
-  /** The requests that the fault can hit. */
+  /** The baseline's requests that this trial's fault can affect. */
   readonly exposed: readonly Position[]
-  /** How many of them meet it: up to the limit, a quarter of that if each takes seconds, or the first. */
+  /**
+   * How many of the `exposed` requests get the fault. `all` means up to the limit of `--positions`. `few` means a
+   * quarter of that limit, for faults that take seconds each. `first` means only the first request.
+   */
   readonly share: 'all' | 'few' | 'first'
-  /** Whether each request needs a run of its own. */
+  /** Whether the client must be run separately for each request that gets the fault. */
   readonly isOnePerRun?: boolean
-  /** Whether the client may fail, because no request can get through. */
+  /**
+   * Whether the fault never ends, so that no client can finish its work. Exiting with an error then does not fail the
+   * trial.
+   */
   readonly isHopeless?: boolean
-  /** The reason if no request meets the fault. */
+  /** The reason that the report gives if the fault affects none of the client's requests. */
   readonly whyUnmet: string
-  /** Sets one run up, on a server that was reset. */
+  /** Prepares one run of the client. The server has just been reset when this is called. */
   start(context: RunContext): Promise<TrialRun>
 }
 
 export interface RunContext {
-  /** The requests that are to meet the fault in this run. */
+  /** The requests that the fault is injected into in this run. */
   readonly targets: ReadonlySet<Position>
-  /** Ends the client after this time, because the trial has seen enough then. The earliest time counts. */
+  /**
+   * Stops the client after `ms` milliseconds, for a trial that will have seen enough by then. If this is called several
+   * times, the earliest deadline applies.
+   */
   readonly endAfter: (ms: number) => void
 }
 
 export interface TrialRun {
-  /** Calls `send` once. It gets one request at a time, in the order of their arrival. */
+  /**
+   * Handles one of the client's requests, and must call `send` exactly once. Requests are passed in one at a time, in
+   * the order of their arrival.
+   */
   handle(arrival: Arrival, send: Send): Promise<unknown>
-  /** Returns an outcome for each target that has arrived, in the order of their arrival. */
+  /** Returns a verdict for each targeted request that the client sent, in the order of their arrival. */
   judge(ending: Ending): readonly Outcome[]
 }
 
 interface Destination {
-  /** Default: the active node. */
+  /** The node that gets the request. The default is the active node. */
   readonly node?: NodeId
-  /** With `lose`, the connection breaks after the node has answered. With the others, no node gets the request. */
+  /**
+   * The fault that the gateway injects. With `lose`, the node executes the request, but the client's connection breaks.
+   * With the others, the gateway itself returns a 307, 502 or 503, and no node gets the request.
+   */
   readonly fault?: 'lose' | 'redirect' | 'bad-gateway' | 'unavailable'
-  /** Changes the body of the request. */
+  /** Returns the body that the node gets in place of the client's. */
   readonly rewrite?: (body: Buffer) => Buffer
-  /** Tells whether a response that looks like Vault's answer is wrong, so that the client must ask again. */
+  /**
+   * Returns whether a response that looks normal is wrong, such as a stale read. A wrong response counts as a failure
+   * that the client must retry.
+   */
   readonly isWrong?: (exchange: Exchange) => boolean
 }
 
-/** The client gets the response as soon as the node has sent it. */
+/**
+ * Passes the client's request to a node, and returns the request with its response. The client gets the response at
+ * once, without waiting for the trial's handler to finish.
+ */
 export type Send = (to?: Destination) => Promise<Exchange>
 
 export interface Ending {
-  /** Null: the client was still running, and was ended. */
+  /** The client's exit code, or null if the client was still running and the grader stopped it. */
   readonly code: number | null
-  /** After `--until` had succeeded, the daemon exited with an error that it does not have without faults. */
+  /**
+   * Whether the daemon exited with an error after `--until` had succeeded. An exit code that the daemon also has
+   * without faults does not count.
+   */
   readonly hasDied: boolean
-  /** Why it was ended, as a sentence; null if it has exited, or if the trial has ended it. */
+  /**
+   * A sentence that says which limit, such as the timeout, made the grader stop the client. It is null if the client
+   * exited by itself, or if the trial stopped it on purpose.
+   */
   readonly overrun: string | null
-  /** Null without `--until`. `stale`: its command succeeded before the client had an answer. */
+  /**
+   * The result of the `--until` command, or null without that flag. `met` means that it succeeded, and `unmet` that it
+   * did not. `stale` means that it already succeeded before the client got any response, so it proves nothing.
+   */
   readonly until: 'met' | 'unmet' | 'stale' | null
-  /** Null without `--always`. `broken`: it failed after a success. `missed`: it succeeded only without faults. */
+  /**
+   * The result of the `--always` command, or null without that flag:
+   * - `held`: it succeeded and kept succeeding.
+   * - `broken`: it failed after it had succeeded.
+   * - `missed`: it never succeeded in this run, although it did without faults.
+   * - `unmet`: it never succeeded, but that does not count against the client.
+   */
   readonly always: 'held' | 'broken' | 'missed' | 'unmet' | null
   readonly durationMs: number
   readonly exchanges: readonly Exchange[]
-  /** How the effects differ from those of the baselines. They are compared only if the client has succeeded. */
+  /**
+   * The ways in which this run's effects differ from those of the runs without faults. The list is empty if the client
+   * failed, because only successful runs are compared.
+   */
   readonly differences: readonly Difference[]
 }
 
 export interface Verdict {
   readonly result: TrialResult
-  /** A sentence about the client. */
+  /** A sentence for the report that says what the client did, such as `It gave up without a retry.` */
   readonly reason: string
-  /** The requests that met the fault. */
+  /** The requests that the injected fault affected. */
   readonly met: readonly Exchange[]
   /** The cause of a failure, if it is not the usual one of the trial. */
   readonly cause?: FailureCause
 }
 
-/** The verdict on one request. */
+/** The verdict on how the client handled the fault at one request. */
 export interface Outcome extends Verdict {
   readonly position: Position
-  /** The fault turned out not to concern this request, so the trial can be passed without it. */
+  /** Whether the fault turned out to have no effect on this request. The trial can then pass without testing it. */
   readonly isUnaffected?: boolean
-  /** No client could have survived the fault at this request, so the run says nothing about the others. */
+  /**
+   * Whether no client could have survived the fault at this request. The run's other requests must then be tested again
+   * in a run without this fault.
+   */
   readonly isHopeless?: boolean
-  /** The failure may come from the faults that the client has met earlier in the same run. */
+  /**
+   * Whether this failure might have been caused by other faults in the same run, for example because they used up the
+   * client's retries.
+   */
   readonly isDoubtful?: boolean
 }

@@ -1,4 +1,4 @@
-/** The rules that several trials share. */
+/** The rules and sentences with which several trials judge a client. */
 
 import { formatWait } from '@fourtwelve/report'
 import { count } from '@fourtwelve/text'
@@ -8,12 +8,17 @@ import type { Ending } from './trial.ts'
 export const NO_STANDBY = 'The cluster has no standby: leave out --standbys 0.'
 export const ONLY_STATUS = 'It only asked for the status of a node.'
 
-/** A client hammers if it repeats a request so often without a wait. Doubling a wait of 1 ms stays below it. */
+/**
+ * The number of hasty retries of one request (retries after less than 90 ms) at which a client counts as hammering the
+ * server. A client that starts with a wait of 1 ms and doubles it stays below this number.
+ */
 const HASTY_RETRIES_MAX = 8
 
 export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries >= HASTY_RETRIES_MAX
 
-/** Null if the client has succeeded. */
+/**
+ * Returns a sentence that says how the client's run failed, such as `It exited with 1.`, or null if the run succeeded.
+ */
 export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending): string | null {
   if (always === 'broken') return '--always failed after it had succeeded.'
   if (hasDied) return `It exited with ${code} after --until had succeeded.`
@@ -22,7 +27,10 @@ export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending
   return `It exited with ${code}${until === null ? '' : ' before --until succeeded'}.`
 }
 
-/** Null unless the client has hammered. */
+/**
+ * Returns a sentence that describes how the client hammered the server (retried many times without waiting), or null if
+ * it did not.
+ */
 export function describeHammering(met: readonly Exchange[]): string | null {
   const hasty = met.find(isHammering)
   if (hasty === undefined) return null
@@ -31,14 +39,18 @@ export function describeHammering(met: readonly Exchange[]): string | null {
 
 const countRetries = (retries: number): string => (retries === 1 ? '1 retry' : `${retries} retries`)
 
-/** `2 retries in 3.4 s` */
+/** Describes the retries of one request and the total of their waits, such as `2 retries in 3.4 s`. */
 export const describeRetries = (attempts: readonly Exchange[]): string =>
   `${countRetries(attempts.length - 1)} in ${formatWait(attempts.at(-1)?.waitedMs ?? 0)}`
 
 export const countNewTokens = (attempts: readonly Exchange[]): number =>
   new Set(attempts.flatMap(({ token, hasNewToken }) => (hasNewToken ? [token] : []))).size
 
-/** A trial lets the standby catch up with everything. A real one that lags rejects each new token in turn. */
+/**
+ * Returns a note for the report if the client used several new tokens to get past a lagging standby, or '' otherwise.
+ * That works in a trial, where the lag ends for all tokens at once, but a real lagging standby would reject each new
+ * token in turn.
+ */
 export function noteLogins(attempts: readonly Exchange[]): string {
   const tokens = countNewTokens(attempts)
   if (tokens < 2 || attempts[0]?.isBehind !== true) return ''
