@@ -1,4 +1,4 @@
-/** Reads the user's files, writes a scenario, and plays it once to see that it works. */
+/** Reads the user's files, writes a scenario, and simulates it once to check that it works. */
 
 import { SAMPLES_MIN, type SavedProbe } from '@fourtwelve/probe'
 import { rehearse } from '@fourtwelve/comparison'
@@ -23,16 +23,19 @@ import { describeGaps, GUESSED_LAGS, writeScenario, type WrittenScenario } from 
 
 export interface Imported extends Sources, WrittenScenario {
   readonly files: readonly ReadFile[]
-  /** The scenario's settings. */
+  /** The settings under the scenario's key `server`. */
   readonly server: JsonObject
-  /** The lag of the scenario, if a probe has measured one. */
+  /** The lag in the scenario, or null if no probe has measured it. */
   readonly lag: SavedProbe['lag']
   readonly skippedLines: number
-  /** Each tells the user of something that the scenario lacks or assumes. */
+  /** The warnings for the user, each about something that the scenario lacks or assumes. */
   readonly warnings: readonly string[]
 }
 
-/** Throws UserError. */
+/**
+ * Turns the input files into a scenario with about `clientsMax` clients. `stated` is the dialect that the user chose,
+ * if any. Throws UserError if the files cannot be used.
+ */
 export async function importFiles(
   inputs: readonly Input[],
   clientsMax: number = CLIENTS_DEFAULT,
@@ -44,7 +47,7 @@ export async function importFiles(
     (text) => warnings.push(text),
     stated,
   )
-  // A standby that gets no request has an empty log.
+  // An empty file is taken to be the log of a standby that got no requests.
   if (log !== null) log.hasIdleStandbys = findsForwarding(probe) || files.some(({ kind }) => kind === 'empty')
   const workload =
     log === null ? createExampleWorkload(dialect) : findWorkload(log, clientsMax, findHolding(dialect, probe))
@@ -62,10 +65,16 @@ export async function importFiles(
   return { ...sources, ...written, files, lag, server: chooseServer(sources), skippedLines, warnings }
 }
 
-/** In milliseconds: the default of `best_effort_wal_wait_duration`. */
+/**
+ * The longest time for which a Vault standby delays the response to a forwarded write, in milliseconds. This is the
+ * default of `best_effort_wal_wait_duration`.
+ */
 const HOLDING_MAX = 2_000
 
-/** A standby of Vault answers a forwarded write only when it has applied it, which takes the lag. */
+/**
+ * Returns the milliseconds for which a standby delays the response to a forwarded write, or null for OpenBao, which
+ * does not delay it. A Vault standby waits until it has applied the write, so the delay is the lag, up to HOLDING_MAX.
+ */
 function findHolding(dialect: DialectName, probe: SavedProbe | null): Holding {
   if (dialect === 'openbao') return null
   return Math.min(HOLDING_MAX, findMedianLag(probe))
@@ -113,7 +122,10 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
   return [...candidates.filter((text) => text !== false), ...(config?.warnings ?? [])]
 }
 
-/** A job that fails without lag would make every mitigation look useless. */
+/**
+ * Parses the scenario and simulates it without lag. Returns a warning if it is invalid or a job fails, because such a
+ * failure would make every mitigation look useless.
+ */
 function checkScenario(text: string): readonly string[] {
   const parsed = parseScenario(text, { file: 'the scenario' })
   const explain = (problem: string): readonly string[] => [`Edit the scenario before you compare: ${problem}`]

@@ -1,4 +1,7 @@
-/** Looks for signs that the log of a node is missing. The active node's log alone has no stale read. */
+/**
+ * Looks for signs that the user has not passed the audit logs of all nodes. This matters because the active node's log
+ * alone shows no stale reads.
+ */
 
 import { count } from '@fourtwelve/text'
 import type { ReadFile } from './read-inputs.ts'
@@ -7,10 +10,13 @@ import type { Sources } from './scenario/sources.ts'
 import { countProbed } from './scenario/write-scenario.ts'
 
 const ROLES_NAMED_MAX = 3
-/** The logs of two nodes do not end at the same moment. */
+/**
+ * The number and share of forwarded requests that must lack the active node's entry before a log is reported as
+ * missing. A few such requests are normal, because the logs of two nodes do not end at the same moment.
+ */
 const FORWARDED_AWAY = { countMin: 3, shareMin: 0.1 }
 
-/** Returns one warning, or none. */
+/** Returns a list with one warning if the audit log of some node seems to be missing, and otherwise an empty list. */
 export function listMissingLogs(
   { log, dialect, probe, config }: Sources,
   files: readonly ReadFile[],

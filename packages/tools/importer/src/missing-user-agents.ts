@@ -1,11 +1,20 @@
-/** Warns of a log without the User-Agent. Vault logs that header since 1.19, and OpenBao only on request. */
+/**
+ * Warns if an audit log lacks the User-Agent header. Vault logs that header by default since 1.19, and OpenBao only if
+ * it is configured to.
+ */
 
 import { DIALECTS, type DialectName } from '@fourtwelve/protocol'
 
-/** The warning needs this share of entries without a User-Agent, because a few clients never send that header. */
+/**
+ * The share of entries that must lack a User-Agent before the warning is given. A lower share is normal, because some
+ * clients never send that header.
+ */
 const MISSING_SHARE_MIN = 0.25
 
-/** Returns one warning, or none. `missing` is the share of the entries that lack the header. */
+/**
+ * Returns a list with one warning if too many audit entries lack a User-Agent, and otherwise an empty list. `missing`
+ * is the share of the entries that lack it.
+ */
 export function checkUserAgents(missing: number, dialect: DialectName): readonly string[] {
   if (missing < MISSING_SHARE_MIN) return []
   const part = missing === 1 ? 'The log has' : `${Math.floor(100 * missing)}% of the log has`

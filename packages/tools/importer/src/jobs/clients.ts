@@ -1,4 +1,4 @@
-/** Chooses the kinds of jobs that become clients of a scenario, and how often each is played. */
+/** Chooses which groups of similar jobs become the clients of a scenario, and at what rate each client starts jobs. */
 
 import { count } from '@fourtwelve/text'
 import { isRead, isWrite } from '../log/operation.ts'
@@ -12,44 +12,62 @@ import { findWriters, type Group, type Writer } from './writers.ts'
 
 export const CLIENTS_DEFAULT = 10
 export const CLIENTS_MAX = 100
-/** Jobs that lag cannot hurt only add load, so a few clients are enough for them. */
+/**
+ * The share of the scenario's clients that is reserved for jobs that lag cannot hurt. Such jobs only add load, so a few
+ * clients are enough.
+ */
 const HARMLESS_SHARE = 0.2
-/** Each client gets this share of an average client's jobs at least, so that a comparison meets its failures. */
+/**
+ * The lowest rate of a client that lag can hurt, as a share of the average rate of such clients. Rarer jobs are raised
+ * to this rate, so that a short simulation runs enough of them to show their failures.
+ */
 const RARE_SHARE = 0.2
 const NAME_LENGTH_MAX = 48
 
 export interface Client {
   readonly name: string
   readonly kind: Kind
-  /** Similar kinds that have no client of their own. */
+  /** The similar groups of jobs that this client also represents, because they got no client of their own. */
   readonly others: readonly Kind[]
-  /** As the log has it, for the kind and the others. */
+  /** The rate and pattern at which the jobs of `kind` and `others` started in the log. */
   readonly arrival: Arrival
-  /** Jobs in a second, in the scenario. */
+  /** The number of jobs that the client starts per second in the scenario. */
   readonly rate: number
-  /** Why that is not the rate of the log. */
+  /**
+   * Whether `rate` was raised (for rare jobs) or lowered (for jobs that lag cannot hurt) from the logged rate. It is
+   * null if neither happened.
+   */
   readonly adjusted: 'raised' | 'lowered' | null
-  /** In milliseconds, for each step. The lists are equally long, and each position stands for some real jobs. */
+  /**
+   * For each step, a list of pauses before that step, in milliseconds. All lists have the same length, and the values
+   * at one index together make up one sample job.
+   */
   readonly pauses: readonly (readonly number[])[]
-  /** For how long those jobs had run when the write that they wait for was answered. */
+  /**
+   * For each sample job in `pauses`, the milliseconds for which it had been running when the write that it waits for
+   * was answered.
+   */
   readonly leads: readonly number[]
-  /** Set if its jobs wait for a write. */
+  /** The job and step that send the write that this client's jobs wait for, or null if they wait for none. */
   readonly writer: Writer | null
-  /** For the kind and the others. */
+  /** The numbers of reads and stale reads in the log, summed over the jobs of `kind` and `others`. */
   readonly observed: Observed
 }
 
 interface Choice {
-  /** In milliseconds, without the gaps. */
+  /** The duration of the log in milliseconds, not counting long gaps without requests. */
   readonly logTime: number
   readonly gaps: readonly Gap[]
-  /** How much busier than its average the log is at its peak. */
+  /** The ratio of the log's peak request rate to its average rate. The rates of all clients are multiplied by it. */
   readonly peakFactor: number
   readonly clientsMax: number
   readonly holding: Holding
 }
 
-/** Lag can hurt a job that uses a new token, or reads what was just written. */
+/**
+ * Whether lag can hurt these jobs: they use a new token, need something that was just written, or had stale reads in
+ * the log.
+ */
 const isExposed = ({ steps, traits, wait, observed }: Kind): boolean =>
   findLogin(steps) !== null ||
   traits.includes('uses-token') ||
@@ -87,7 +105,11 @@ export function createClient(
   }
 }
 
-/** `kinds` has the largest first. */
+/**
+ * Chooses the clients of the scenario and their rates. `kinds` are the groups of similar jobs, and must be sorted with
+ * the largest first. `addedWriters` are made-up clients for writes that a client waits for and no logged job can
+ * supply.
+ */
 export function chooseClients(
   kinds: readonly Kind[],
   { logTime, gaps, peakFactor, clientsMax, holding }: Choice,
@@ -106,7 +128,8 @@ export function chooseClients(
   const matters = ({ kind }: Group): boolean => isExposed(kind) || writing.has(kind)
   const sumRates = (clients: typeof measured): number => clients.reduce((sum, { rate }) => sum + rate, 0)
   const exposedRate = sumRates(measured.filter(matters))
-  // A comparison plays some hundred jobs. The polls of Agents must not crowd out those that can fail.
+  // Lower the total rate of the jobs that lag cannot hurt to at most that of the other jobs. A comparison simulates
+  // only a few hundred jobs, so polling Agents would otherwise crowd out the jobs that can fail.
   const thinning = exposedRate === 0 ? 1 : Math.min(1, exposedRate / sumRates(measured.filter((one) => !matters(one))))
   const rateMin = (RARE_SHARE * exposedRate) / measured.filter(matters).length
   const names = new Set<string>()
@@ -128,7 +151,10 @@ export function chooseClients(
   return { clients, addedWriters }
 }
 
-/** In milliseconds. A job that waits longer is safe at another lag. */
+/**
+ * The thresholds, in milliseconds, by which jobs are classified according to how soon they use a write or a new token.
+ * Jobs in different classes count as different, because they start to fail at different lags.
+ */
 const DELAY_CLASSES = [100, 1_000]
 
 function listFeatures({ steps, traits, program, isBatch, delays }: Kind): readonly string[] {
@@ -141,7 +167,11 @@ function listFeatures({ steps, traits, program, isBatch, delays }: Kind): readon
   return [start, `program ${program}`, ...[...traits, ...within].map((feature) => `${start} ${feature}`)]
 }
 
-/** Keeps the kinds that show something new, those that went wrong, then the largest. Others join the most similar. */
+/**
+ * Picks at most `placesMax` groups of jobs to become clients, and merges each remaining group into the most similar
+ * one. It first picks groups with a feature that no larger group has, then groups with stale reads, and then the
+ * largest.
+ */
 function gather(kinds: readonly Kind[], placesMax: number): readonly Group[] {
   const features = new Map(kinds.map((kind) => [kind, listFeatures(kind)]))
   const seen = new Set<string>()
@@ -158,7 +188,8 @@ function gather(kinds: readonly Kind[], placesMax: number): readonly Group[] {
     const distances = groups.map((group) => {
       const other = features.get(group.kind) ?? []
       const lacking = own.filter((feature) => !other.includes(feature)).length
-      // A job that a client does not cover is worse than one that it overstates.
+      // A feature that the client lacks counts three times as much as an extra one, because hiding a risk is worse than
+      // overstating it.
       const distance = 3 * lacking + other.filter((feature) => !own.includes(feature)).length
       return group.kind.role === kind.role ? distance : distance + 0.5
     })
@@ -198,7 +229,7 @@ const WORDS: Readonly<Partial<Record<Trait, string>>> = {
   revokes: 'revokes',
 }
 
-/** Returns a text such as `approle login, 1 write, 1 read, reads back, revokes`. */
+/** Returns a short description of what these jobs do, such as `approle login, 1 write, 1 read, reads back, revokes`. */
 export function describeJob({ steps, traits, isBatch }: Kind): string {
   const login = findLogin(steps)
   const actions = steps.flatMap(({ operation, expected }) => (expected === null ? operation.action : []))

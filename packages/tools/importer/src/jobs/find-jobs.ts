@@ -1,4 +1,4 @@
-/** Cuts the requests of a log into jobs, by following each token from the response that issued it. */
+/** Divides the requests of a log into jobs, by following each token from the response that issued it. */
 
 import { isLoginAttempt } from '../log/operation.ts'
 import { NO_TOKEN, type LoggedRequest, type RequestLog } from '../log/request-log.ts'
@@ -8,17 +8,31 @@ import { findLogin, type Job } from './job.ts'
 import { OldTokens } from './old-tokens.ts'
 import { NO_ROW, OpenJob } from './open-job.ts'
 
-/** After this many milliseconds, a token counts as old: what it does then is a job of its own. */
+/**
+ * The longest duration of a job, in milliseconds. After this time the job's token counts as old, and its later requests
+ * form new jobs.
+ */
 const JOB_TIME_MAX = 30_000
-/** Further children are jobs of their own, as are those of an old token. */
+/**
+ * The most child tokens that belong to one job. Each further child token starts a separate job, as does each child of
+ * an old token.
+ */
 const CHILDREN_MAX = 2
-/** The clocks of nodes differ, so a token may be used before it is issued, and its parent, too. */
+/**
+ * The most generations of parent tokens that are followed when a token appears to be used before it was issued. This
+ * happens when the clocks of the nodes differ, and the issuing request is then processed first.
+ */
 const ANCESTORS_MAX = 8
 
 export interface Findings {
-  /** Tokens that were issued while the log was written, but by no response in it. */
+  /**
+   * The number of tokens that were issued during the time of the log, but whose login or creation is not in the log.
+   */
   readonly missingLogins: number
-  /** The roles of which many new tokens are never used, as if their requests were in another log. */
+  /**
+   * The roles for which many new tokens are never used. This suggests that their requests are in the log of a node that
+   * is missing.
+   */
   readonly unusedTokens: readonly UnusedTokens[]
 }
 
@@ -28,7 +42,10 @@ interface UnusedTokens {
   unused: number
 }
 
-/** Some logins end a job, and those of the log's last milliseconds have not been used yet. */
+/**
+ * The limits for reporting a role's unused tokens. At least `countMin` tokens and `shareMin` of its logins must be
+ * unused, because some jobs do end with their login. Logins in the last `margin` milliseconds of the log are ignored.
+ */
 const UNUSED = { countMin: 5, shareMin: 0.2, margin: 1_000 }
 
 function findUnusedTokens(log: RequestLog, rows: Uint32Array): readonly UnusedTokens[] {
@@ -48,20 +65,25 @@ function findUnusedTokens(log: RequestLog, rows: Uint32Array): readonly UnusedTo
     .toSorted((a, b) => b.unused - a.unused)
 }
 
-/** Calls `onJob` for each job in the log. `rows` has the requests that did not fail. Both lists are sorted by time. */
+/**
+ * Calls `onJob` for each job in the log, and returns any signs that a node's log is missing. `rows` are the requests
+ * that did not fail, and `failedRows` are the others. Both lists must be sorted by time.
+ */
 export function findJobs(
   log: RequestLog,
   rows: Uint32Array,
   failedRows: Uint32Array,
   onJob: (job: Job) => void,
 ): Findings {
-  // A scenario has no quotas, so it leaves their errors out.
+  // Requests that a quota refused are left out, because a scenario has no quotas.
   const all = mergeByTime(
     log,
     rows,
     failedRows.filter((row) => log.at(row).refusal !== 'quota'),
   )
-  /** A token that is older may come from a time that the log does not cover. */
+  /**
+   * The time since which the log has no long gap. A token that was issued earlier is not reported as lacking its login.
+   */
   let start = log.at(rows[0] ?? 0).began
   let previous = start
   const births = new Map<number, number>()
@@ -71,7 +93,10 @@ export function findJobs(
     for (const token of [request.issued, request.wrapping]) if (token !== NO_TOKEN) births.set(token, row)
     if (request.operation.action === 'login') logins.set(request.caller.role, request)
   }
-  /** In the order in which they began. */
+  /**
+   * The jobs in the order in which they began. The first `closed` of them are finished, and the rest can still get
+   * requests.
+   */
   const open: OpenJob[] = []
   let closed = 0
   const jobOfToken = new Map<number, OpenJob>()
@@ -115,7 +140,10 @@ export function findJobs(
     if (request.refusal === null) adopt(job, request.issued)
     else if (refusedLogins.size < OPEN_JOBS_MAX) refusedLogins.set(request.path, job)
   }
-  /** The parent is old, and may create children for many jobs at once. */
+  /**
+   * Starts a separate job with a request that creates a child token. The parent is treated as an old token, which may
+   * create children for many jobs at once.
+   */
   const openChildJob = (request: LoggedRequest, child: number): void => {
     const job = openJob(request)
     adopt(job, NO_TOKEN)
@@ -191,7 +219,10 @@ function mergeByTime(log: RequestLog, first: Uint32Array, second: Uint32Array): 
   )
 }
 
-/** In place of a row: the token has had its job. */
+/** Replaces a token's row in `births` once the request that issued the token has been assigned to a job. */
 const BORN = -1
-/** More jobs within their time than any cluster starts. The oldest ends early. */
+/**
+ * The most jobs that can be open at once, which limits memory use. Beyond it, the oldest job is closed early. No real
+ * cluster is expected to start this many jobs within JOB_TIME_MAX.
+ */
 const OPEN_JOBS_MAX = 50_000

@@ -1,4 +1,7 @@
-/** The hand-overs that were found, as `import` reports them. */
+/**
+ * Describes the hand-overs in a log for the output of `import`. In a hand-over, one job needs what another job has just
+ * written.
+ */
 
 import { count } from '@fourtwelve/text'
 import type { Operation } from '../log/operation.ts'
@@ -8,21 +11,24 @@ import type { Kind } from './kinds.ts'
 import { Times } from './pauses.ts'
 
 export interface HandOver {
-  /** These two are roles. */
+  /** The role of the jobs that write. `reader` is the role of the jobs that need the write. */
   readonly writer: string
   readonly reader: string
-  /** The client that stands for the reader's jobs. */
+  /** The name of the scenario's client that represents the reading jobs. */
   readonly client: string
   readonly need: Need
-  /** The paths are examples. */
+  /** An example of the write. Like `read`, it comes from one job, and other jobs may use other paths. */
   readonly write: Operation
   readonly read: Operation
   readonly jobs: number
-  /** The median time from the response to the write until the reader goes on, in milliseconds. */
+  /** The median time from the response to the write until the reading job sends its next request, in milliseconds. */
   readonly gap: number
-  /** Whether the reader logs in only after the write. */
+  /** Whether the reading job logs in only after the write. */
   readonly logsInAfter: boolean
-  /** It is false if that client waits for no write. */
+  /**
+   * Whether the scenario simulates this dependency. It is false if the reading jobs were merged into a client that
+   * waits for no write.
+   */
   readonly isPlayed: boolean
 }
 
@@ -41,7 +47,8 @@ function describeKind(kind: Kind, client: Client): HandOver | null {
     delays.map(({ handOver }) => handOver),
     null,
   )
-  // The played pauses lack the time for which a standby has held the write's response back.
+  // Prefer the client's pauses in the scenario to the logged gaps, because the logged gaps include the time for which a
+  // standby delayed the response to the write.
   const waited = played === null ? gaps : Float64Array.from(client.pauses[wait.at] ?? gaps).toSorted()
   return {
     writer: played?.kind.role ?? writer,

@@ -1,4 +1,6 @@
-/** A job of an audit log: what one token and its children did within a short time. */
+/**
+ * Defines a job as found in an audit log: the requests that one token and its child tokens sent within a short time.
+ */
 
 import type { Caller } from '../log/caller.ts'
 import { isWrite, type Action, type Operation } from '../log/operation.ts'
@@ -7,32 +9,58 @@ import { NO_LINKS, type Link } from '../reads/links.ts'
 import type { Observed } from '../reads/observed.ts'
 import type { Need } from '../reads/prerequisites.ts'
 
-/** A login reads back a secret ID that was written just before its job. Its pause is the age of that ID. */
+/**
+ * The value of `readsBack` for a login whose secret ID was created just before the job began. The `pause` of that login
+ * is the age of the secret ID.
+ */
 export const BEFORE_JOB = -1
 
 export interface Step {
   readonly operation: Operation
-  /** 0 is the job's own token, and 1 the first child that it creates. */
+  /**
+   * The index of the token that sends the request: 0 for the job's own token, 1 for the first child token that the job
+   * creates, and so on.
+   */
   readonly token: number
-  /** Milliseconds since the response to the step before, or to the write that it waits for. NaN if that is unknown. */
+  /**
+   * The milliseconds between the previous step's response and this request, or NaN if unknown. If this step waits for
+   * another job's write, the pause starts at the response to that write.
+   */
   readonly pause: number
-  /** Whether that response was forwarded. A standby of Vault holds it back, which the pause then includes. */
+  /**
+   * Whether the pause follows a write that a standby forwarded. A Vault standby delays such a response until it has
+   * applied the write, and the logged pause includes that delay.
+   */
   readonly isHeld: boolean
-  /** The position of the step that wrote what this step reads, or BEFORE_JOB. */
+  /**
+   * The index of the earlier step of this job that wrote what this step needs, or null if there is none. It is
+   * BEFORE_JOB for a login with a new secret ID.
+   */
   readonly readsBack: number | null
-  /** Set if it needs what another job has just written. */
+  /**
+   * The dependency on another job, if this step needs something that the other job has just written. Otherwise null.
+   */
   readonly follows: Link | null
-  /** What the step needs from the step that it reads back, or from the job that it follows. */
+  /**
+   * The type of thing that this step needs from an earlier write of this job or another job, such as a secret or a
+   * token. It is null if the step depends on no write.
+   */
   readonly need: Need | null
-  /** Holds the refusal if the request was refused and the log does not point to lag as the cause. */
+  /**
+   * The error that the step is expected to get, because the logged request was refused and lag does not appear to be
+   * the cause. It is null if the step must succeed.
+   */
   readonly expected: Refusal | null
-  /** Whether the job has enabled the mount of this request, or has waited for it. */
+  /** Whether the request goes to a new mount, which this job enabled or waited for another job to enable. */
   readonly isOnNewMount: boolean
   /** Whether the token of the request is a wrapping token. */
   readonly hasWrappingToken: boolean
-  /** The links of the requests that need this write. */
+  /** The dependencies that this step's write satisfies, one for each group of later requests that need it. */
   readonly serves: readonly Link[]
-  /** For any other read, how often the log writes to its path. */
+  /**
+   * The number of writes in the whole log to the path that this step reads. It is set only for a read of the latest
+   * version that depends on no particular write, and is 0 otherwise.
+   */
   readonly pathWrites: number
 }
 
@@ -50,24 +78,33 @@ export const PLAIN_STEP: Omit<Step, 'operation'> = {
   pathWrites: 0,
 }
 
-/** The one write that a job is played to wait for. */
+/** Describes the write of another job that a job waits for in the scenario. A job can wait for only one write. */
 export interface Wait {
   readonly link: Link
-  /** The position of the step that waits. */
+  /** The index of the step that waits for the write. */
   readonly at: number
 }
 
 export interface Job {
-  /** In milliseconds since 1970. */
+  /** The time at which the job's first request began, in milliseconds since 1970. */
   readonly began: number
   readonly caller: Caller
-  /** Unless the first is a login, the job's token is old enough for every node to have it. */
+  /**
+   * The job's requests, in order. If the first step is not a login, the job uses a token that is old enough for every
+   * node to have it.
+   */
   readonly steps: readonly Step[]
   readonly wait: Wait | null
-  /** For how many milliseconds it had run when that write was answered. */
+  /**
+   * The milliseconds for which the job had already been running when the write in `wait` was answered. It is 0 if the
+   * job began after that write, or waits for none.
+   */
   readonly lead: number
   readonly observed: Observed
-  /** Whether the job may have given up: after a stale read, an error that lag has caused, or its login. */
+  /**
+   * Whether the job may have given up early, because its last request was a stale read, was refused when it should have
+   * succeeded, or was its login.
+   */
   readonly isCutShort: boolean
   /**
    * Counts the job's requests in the log for each name from `nameStep`, including retries and requests that did not
@@ -76,7 +113,10 @@ export interface Job {
   readonly requests: ReadonlyMap<string, number>
 }
 
-/** What decides whether lag can hurt a job, or which mitigation it can use. */
+/**
+ * A behavior of a job that determines whether lag can hurt the job, or which mitigations it can use. For example, a job
+ * that `renews` its token cannot use batch tokens.
+ */
 export type Trait =
   | 'uses-token'
   | 'renews'
@@ -113,7 +153,10 @@ const TRAIT_OF_NEED: Readonly<Partial<Record<Need, Trait>>> = {
   mount: 'new-mount',
 }
 
-/** Returns the traits of one step. A job with many steps takes another only for a trait that it does not have yet. */
+/**
+ * Returns the behaviors of a step that matter for lag, such as `writes` or `reads-back`. A step that is expected to
+ * fail has none.
+ */
 export function listStepTraits(step: Step): readonly Trait[] {
   if (step.expected !== null) return []
   const { variant, isWrapped } = step.operation

@@ -1,4 +1,7 @@
-/** Groups jobs into kinds: those of one role and program that lag can hurt in the same ways. */
+/**
+ * Groups similar jobs. A `Kind` is a group of jobs that have the same role and program, and that lag can hurt in the
+ * same ways.
+ */
 
 import type { ProgramName } from '@fourtwelve/client'
 import type { Link } from '../reads/links.ts'
@@ -7,23 +10,32 @@ import { findLogin, listTraits, PLAIN_STEP, type Job, type Step, type Trait, typ
 import { addDelays, createDelays, Times, type Delays } from './pauses.ts'
 import { addCount, nameStep, type RequestCounts } from './request-counts.ts'
 
-/** Jobs of further roles count as those of one. */
+/** The number of groups of jobs after which each further group gets the role `other`. This limits memory use. */
 const KINDS_MAX = 5_000
-/** Of each kind, as many orders of steps are told apart. */
+/** The most distinct sequences of steps that are tracked for one group of jobs. */
 const SHAPES_MAX = 32
-/** A kind with up to this share of another's jobs, and no trait of its own, has jobs that ended early. */
+/**
+ * The size, relative to another group of the same role, up to which a group of jobs is merged into that group if it
+ * does nothing that the other does not. Its jobs are assumed to be the same jobs, ended early.
+ */
 const CUT_SHORT_SHARE = 0.25
-/** A kind above CUT_SHORT_SHARE also counts as jobs that ended early if this share of its jobs may have given up. */
+/**
+ * If at least this share of a group's jobs may have given up early, the group can be merged into a group of complete
+ * jobs even if it is larger than CUT_SHORT_SHARE allows.
+ */
 const GIVEN_UP_SHARE = 0.75
 /**
- * An error that lag has not caused is added to the flow if at least `shareMin` of the jobs get it, although the typical
- * job does not. At most `stepsMax` such steps are added.
+ * The limits for adding steps for errors that lag did not cause and that the typical job does not get. An error is
+ * added to the flow if at least `shareMin` of the jobs get it. At most `stepsMax` such steps are added.
  */
 const EXPECTED_ERRORS = { shareMin: 0.1, stepsMax: 4 }
 
-/** Its `pathWrites` is the mean of all jobs, and `serves` has the links of all. */
+/**
+ * A step that represents the same step of many similar jobs. Its `pathWrites` is the mean over those jobs, and its
+ * `serves` is the union.
+ */
 export interface TypicalStep extends Step {
-  /** Whether other jobs have another path here. */
+  /** Whether the jobs use different paths in this step. */
   readonly varies: boolean
   /**
    * Whether the step was appended to the typical job, because only other jobs of the role send this request, or the
@@ -35,32 +47,38 @@ export interface TypicalStep extends Step {
 export interface Kind {
   readonly role: string
   readonly isBatch: boolean
-  /** In seconds. */
+  /** The TTL of the token that the jobs get from their login, in seconds, or 0 if it is unknown. */
   readonly ttl: number
   readonly program: ProgramName | null
   readonly traits: readonly Trait[]
-  /** When each job began, in no order. */
+  /** The start time of each job, in milliseconds since 1970. The list is not sorted. */
   readonly starts: readonly number[]
   readonly steps: readonly TypicalStep[]
   readonly wait: Wait | null
-  /** The pauses of the jobs that have these steps, without the late ones, and then their leads. */
+  /**
+   * The logged pauses of the jobs that have exactly the typical steps, with one column for each step that is not
+   * `isLate`. One more column at the end has the `lead` of those jobs.
+   */
   readonly columns: readonly Times[]
-  /** Those of all its jobs. */
+  /**
+   * The logged times between a write or a new token and its use, for all jobs of this group. Each group that was merged
+   * into this one adds an item.
+   */
   readonly delays: readonly Delays[]
   readonly observed: Observed
-  /** Counts the requests of all jobs of this kind, for each name from `nameStep`. */
+  /** The number of logged requests of all jobs in this group, for each name from `nameStep`. */
   readonly requests: ReadonlyMap<string, number>
 }
 
 interface Shape extends Pick<Kind, 'wait' | 'columns'> {
   readonly steps: { -readonly [Key in keyof TypicalStep]: TypicalStep[Key] }[]
   jobs: number
-  /** Counts the jobs that were not cut short. */
+  /** The number of jobs with these steps that show no sign of having given up early. */
   finished: number
 }
 
 interface Group extends Pick<Kind, 'role' | 'isBatch' | 'ttl' | 'program' | 'traits'> {
-  /** It is the same for the kinds of one role. */
+  /** A key made of the role, its login mount and its token type. Only groups with the same key can be merged. */
   readonly owner: string
   readonly link: Link | null
   starts: number[]
@@ -73,7 +91,7 @@ interface Group extends Pick<Kind, 'role' | 'isBatch' | 'ttl' | 'program' | 'tra
   readonly shapes: Map<string, Shape>
 }
 
-/** Returns a kind that is not from a log. */
+/** Creates a made-up group of jobs with the given steps. It has no logged jobs. */
 export const createKind = (role: string, steps: readonly Step[]): Kind => ({
   role,
   isBatch: false,
@@ -94,11 +112,12 @@ export class Kinds {
 
   add(job: Job): void {
     const { began, caller, steps, wait } = job
-    // A job whose login was refused belongs to the same owner as the jobs that could log in.
+    // A refused login also counts here, so that its job is grouped with the jobs of the role that could log in.
     const login = steps[0]?.operation.action === 'login' ? steps[0].operation : null
     const isUnwrapping = steps[0]?.hasWrappingToken === true
     const traits = listTraits(job)
-    // The vault command asks for the version of a KV mount first. Other programs with Go's User-Agent stay unknown.
+    // A program with Go's default User-Agent is assumed to be the Vault CLI if it asks for the version of a KV mount,
+    // as the CLI does before each KV request. Otherwise the program is unknown.
     const asksFirst = steps.some(({ operation }) => operation.action === 'preflight')
     const program = caller.program === 'bare-go' ? (asksFirst ? 'cli' : null) : caller.program
     const findOwner = (role: string): string =>
@@ -134,7 +153,10 @@ export class Kinds {
     addShape(group.shapes, job)
   }
 
-  /** Returns the largest first. */
+  /**
+   * Returns the groups of similar jobs, the largest first. Jobs that ended early are merged into the group of the
+   * complete jobs.
+   */
   list(): readonly Kind[] {
     const hasGivenUp = ({ cutShort, starts }: Group): boolean => cutShort >= GIVEN_UP_SHARE * starts.length
     const kept: Group[] = []
@@ -210,7 +232,10 @@ function listOtherErrors({ errors, requests, starts }: Group, typical: readonly 
     .map(([, { operation, expected }]) => ({ ...PLAIN_STEP, operation, expected, varies: false, isLate: true }))
 }
 
-/** A batch token cannot do these. */
+/**
+ * The requests that a batch token cannot send, each with the behavior that it represents. `addLateSteps` appends them
+ * to a job if older tokens of its role send them.
+ */
 const LATE_STEPS: readonly (readonly [Trait, Step['operation']])[] = [
   ['renews', { action: 'renew', namespace: '', engine: 'token', mount: 'auth/token', key: 'renew-self' }],
   ['children', { action: 'child', namespace: '', engine: 'token', mount: 'auth/token', key: 'create' }],
@@ -218,10 +243,17 @@ const LATE_STEPS: readonly (readonly [Trait, Step['operation']])[] = [
   ['cubbyhole', { action: 'update', namespace: '', engine: 'cubbyhole', mount: 'cubbyhole', key: 'example' }],
   ['revokes', { action: 'revoke', namespace: '', engine: 'token', mount: 'auth/token', key: 'revoke-self' }],
 ]
-/** In milliseconds. The real pause would hide how long a mitigation makes jobs wait. */
+/**
+ * The pause before the first step that `addLateSteps` appends, in milliseconds. The real pause can be many minutes,
+ * which would hide how much a mitigation slows the job down.
+ */
 const LATE_PAUSE = 5_000
 
-/** An Agent renews its token after many minutes. Without that step, `compare` would offer its role batch tokens. */
+/**
+ * Appends steps to the jobs that log in, for things that only older tokens of the same role do and that batch tokens
+ * cannot do. For example, an Agent renews its token many minutes after its login. Without that step, `compare` would
+ * wrongly offer batch tokens for the role.
+ */
 function addLateSteps(kinds: readonly Kind[]): readonly Kind[] {
   const kindsOfRole = new Map<string, Kind[]>()
   for (const kind of kinds) kindsOfRole.set(kind.role, [...(kindsOfRole.get(kind.role) ?? []), kind])

@@ -1,12 +1,18 @@
-/** Tells the jobs of an old token apart. Many of them may run at once, and nothing in the log marks them. */
+/**
+ * Divides the requests of a long-lived token into jobs. Many jobs may use the token at once, and nothing in the log
+ * marks where one ends, so the division is a heuristic.
+ */
 
 import { isDeletion, isWrite, maskKey, readTransitRequest, type Operation } from '../log/operation.ts'
 import type { LoggedRequest } from '../log/request-log.ts'
 import { STEPS_MAX, type OpenJob } from './open-job.ts'
 
-/** A job ends when it pauses for longer, in milliseconds, unless it then reads back. */
+/**
+ * The longest pause within a job of a long-lived token, in milliseconds. A later request starts a new job, unless it
+ * reads what the job wrote.
+ */
 const PAUSE_MAX = 1_000
-/** Of each token, and of each path that it writes, so many jobs can go on. */
+/** The most open jobs that are remembered for each token, and for each path that the token writes. */
 const JOBS_MAX = 32
 
 interface Writer {
@@ -14,17 +20,20 @@ interface Writer {
   isRead: boolean
 }
 
-/** Both numbers have 53 bits. */
+/**
+ * Combines the hashes of a token and a path into one map key. Each has 53 bits, so both are halved to keep the sum an
+ * exact integer.
+ */
 const combine = (token: number, path: number): number => Math.floor(token / 2) + Math.floor(path / 2)
 
 export class OldTokens {
-  /** By token, the earliest first. */
+  /** Maps each token to its open jobs, the earliest first. */
   readonly #jobs = new Map<number, OpenJob[]>()
-  /** By token and path. */
+  /** Maps each combination of a token and a path to the open jobs that wrote to that path with that token. */
   readonly #writers = new Map<number, Writer[]>()
   readonly #masks = new Map<Operation, string>()
 
-  /** Returns null if the request begins a job. */
+  /** Returns the open job that a request belongs to, or null if the request starts a new job. */
   findJob(request: LoggedRequest): OpenJob | null {
     const { token, path, began } = request
     const retried = this.#jobs.get(token)?.findLast((job) => job.isRetriedBy(request))
@@ -42,7 +51,10 @@ export class OldTokens {
     return writer.job
   }
 
-  /** A step that a job has taken already belongs to the next one. */
+  /**
+   * Whether a request can be the next step of a job. It cannot if it comes too late or overlaps the job's last request,
+   * or if it repeats one of the job's steps, which means that a new job has started.
+   */
   #continues(job: OpenJob, request: LoggedRequest): boolean {
     const { steps } = job
     if (request.began < job.ended || request.began - job.ended > PAUSE_MAX || steps.length >= STEPS_MAX) return false
@@ -50,7 +62,8 @@ export class OldTokens {
     if (steps.some(({ operation }) => this.#mask(operation) === mask)) return false
     if (steps.some(({ operation }) => areNewSiblings(operation, request.operation))) return false
     const { follows, serves } = job.describe(request)
-    // A read that follows a write begins a job, unless the vault command has only asked for the version of the mount.
+    // A read that depends on another job's write starts a new job, unless this job has so far only asked for the
+    // version of a KV mount, as the Vault CLI does before a read.
     if (follows !== null) return steps.every(({ operation }) => operation.action === 'preflight')
     return !steps.some((step) => step.serves.some((link) => serves.includes(link)))
   }
@@ -63,7 +76,7 @@ export class OldTokens {
     return mask
   }
 
-  /** The job has just got the request. */
+  /** Records that a request was just added to a job, so that `findJob` can assign later requests to the same job. */
   remember(job: OpenJob, { token, path, folders, operation, refusal }: LoggedRequest): void {
     if (job.steps.length === 1 && this.#jobs.get(token)?.includes(job) !== true) append(this.#jobs, token, job)
     if (refusal !== null || !isWrite(operation.action) || isDeletion(operation)) return
@@ -86,7 +99,7 @@ function areNewSiblings(a: Operation, b: Operation): boolean {
   return createsName(a) && createsName(b) && locate(a) === locate(b)
 }
 
-/** Transit logs the creation of a key as an update. */
+/** Whether an operation creates a secret or a key. Transit logs the creation of a key as an update. */
 const createsName = (operation: Operation): boolean =>
   operation.action === 'create' || (operation.action === 'update' && readTransitRequest(operation)?.verb === 'keys')
 

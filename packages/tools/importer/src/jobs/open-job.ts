@@ -1,4 +1,7 @@
-/** A job that still gets requests. */
+/**
+ * Builds a job from its requests while the log is being read. A job is open as long as more requests can be added to
+ * it.
+ */
 
 import type { Caller } from '../log/caller.ts'
 import { consultsPath, isDeletion, isKv, isWrite, needsWrite } from '../log/operation.ts'
@@ -10,10 +13,13 @@ import { readsShared, type WriteIndex } from '../reads/write-index.ts'
 import { BEFORE_JOB, listStepTraits, type Job, type Step } from './job.ts'
 import { addCount, nameStep, type RequestCounts } from './request-counts.ts'
 
-/** A job with as many steps takes only those that show something new. */
+/**
+ * The number of steps after which a job accepts only steps with a behavior that it does not have yet, such as its first
+ * revocation.
+ */
 export const STEPS_MAX = 12
 const TELLING_STEPS_MAX = 8
-/** In place of the position of a write. */
+/** Replaces the step index in `OpenJob.written` for a path that the job has deleted. */
 const DELETED = -2
 /** Marks a request that has no row in the log, such as a missing login that was copied from another login. */
 export const NO_ROW = -1
@@ -27,7 +33,7 @@ interface JobDeps {
 }
 
 interface Waiting extends Dependency {
-  /** The position of the step, and when it began. */
+  /** The index of the step that needs another job's write. `began` is the time at which that step's request began. */
   readonly at: number
   readonly began: number
 }
@@ -36,7 +42,10 @@ export class OpenJob {
   readonly began: number
   readonly steps: Step[] = []
   readonly tokens: number[] = []
-  /** By their path, and by that of their folder, the positions of its writes. */
+  /**
+   * Maps each path that the job has written, and each folder that it has changed, to the index of the step that last
+   * did so.
+   */
   readonly written: Map<number, number> = new Map()
   ended: number
   #caller: Caller
@@ -64,9 +73,10 @@ export class OpenJob {
     const at = this.written.get(path) ?? DELETED
     const written = this.steps[at]?.operation
     const dependency = this.#deps.links.findDependency(row)
-    // A check-and-set names the latest version, which another job may have written after this one.
+    // A check-and-set depends on the latest version. If another job wrote that version, this job's own write is
+    // irrelevant.
     const isOvertaken = operation.variant === 'cas' && dependency?.link.need === 'path'
-    // A standby that lacks a new secret finds nothing to delete.
+    // Deleting a new secret depends on its creation, because a standby that lacks the secret finds nothing to delete.
     if (written?.action === 'create' && isKv(operation) && isDeletion(operation)) return at
     if (written !== undefined && consultsPath(operation) && needsWrite(operation, written) && !isOvertaken) return at
     return dependency === null || dependency.link.need === 'path'
@@ -79,7 +89,7 @@ export class OpenJob {
     return [...this.#positions.keys()]
   }
 
-  /** Whether the request repeats the job's last one, which was refused. */
+  /** Whether a request is a retry of the job's last request, which was refused. */
   isRetriedBy(request: LoggedRequest): boolean {
     const refused = this.#refused
     if (refused?.path !== request.path || refused.method !== request.method) return false
@@ -89,7 +99,7 @@ export class OpenJob {
     return request.began >= refused.ended && request.began - refused.ended <= RETRY_TIME_MAX && before === now
   }
 
-  /** Returns the write of another job that the request needs. */
+  /** Returns the write of another job that a request needs, or null if it needs none or needs a write of this job. */
   findDependency(request: LoggedRequest): Dependency | null {
     return this.findWrite(request) === null ? this.#deps.links.findDependency(request.row) : null
   }
@@ -130,7 +140,10 @@ export class OpenJob {
     return listStepTraits(this.describe(request)).some((trait) => !known.includes(trait))
   }
 
-  /** A request that the job does not take still counts for what was observed. */
+  /**
+   * Adds a request to the job as a new step, or merges it into the last step if it is a retry. If the job has too many
+   * steps to accept the request, the request still counts in the totals of requests and stale reads.
+   */
   add(request: LoggedRequest): void {
     const { operation, began, ended, path, folders, caller, isForwarded, row, refusal } = request
     const observed = observeRead(request, this.#deps.writes)
@@ -154,15 +167,17 @@ export class OpenJob {
       for (const touched of [path, ...folders]) this.written.set(touched, at)
     this.ended = Number.isNaN(this.ended) ? ended : Math.max(this.ended, ended)
     this.#isHeld = isForwarded && isWrite(operation.action)
-    // One program may log in for another. The one that uses the token meets the 412.
-    // Terraform first looks the token up, and shows who it is only when it creates its child.
+    // The job's program is the first one that uses the token, because one program may log in for another, and only the
+    // user of the token can get a 412. Terraform is recognized one step later: it first looks up the token, and reveals
+    // itself only when it creates its child token.
     const isTerraform = caller.program === 'terraform' && this.steps[at - 1]?.operation.action === 'lookup'
     if (at === 1 || (at === 2 && isTerraform)) this.#caller = { ...this.#caller, program: caller.program }
   }
 
   finish(): Job {
     const { began, steps } = this
-    // A job that ends with its login may have got a 412, which is in no audit log.
+    // A job that ends with its login may have failed with a 412 on its next request, which an audit log does not
+    // record.
     const isCutShort = this.#endsStale || this.#refused !== null || steps.at(-1)?.operation.action === 'login'
     const job = { began, caller: this.#caller, steps, observed: this.#observed, isCutShort, requests: this.#requests }
     const setPause = (at: number, from: number, { write }: Waiting): void => {
@@ -175,7 +190,8 @@ export class OpenJob {
     const [first] = ofReads
     if (first === undefined)
       return { ...job, wait: ofLogin === undefined ? null : { link: ofLogin.link, at: 0 }, lead: 0 }
-    // A flow waits once. The latest write before its first such read is the one that a standby gets last.
+    // A flow can wait for only one write. Choose the latest write before the job's first dependent read, because a
+    // standby receives that write last.
     const need = ofReads.reduce((a, b) => (b.write.ended > a.write.ended && b.write.ended < first.began ? b : a))
     const lead = Math.max(0, need.write.ended - began)
     const at = lead === 0 ? 0 : first.at

@@ -1,19 +1,29 @@
 /**
- * Chooses the pauses that a client plays: a few rows with the distribution of all logged jobs. Short pauses are not the
- * worst case, because a standby of OpenBao forwards a token that is still new. All times are in milliseconds.
+ * Chooses the pauses of a simulated client: a few sample jobs, called rows, whose pauses have the same distribution as
+ * those of all logged jobs. Using only the shortest pauses would not give the worst case, because an OpenBao standby
+ * forwards the requests of a token that it does not have yet. All times are in milliseconds.
  */
 
 import { listTraits, type Job, type Step } from './job.ts'
 
-/** Each row stands for 2.5% of the jobs. */
+/** The most sample jobs whose pauses a client gets. With 40, each represents 2.5% of the logged jobs. */
 const ROWS_MAX = 40
-/** With so many times that no standby has lengthened, the others are not needed. */
+/**
+ * Defines when there are enough exact times to ignore the times that include a standby's delay of a forwarded write.
+ * There must be at least `countMin` exact times, and at least `shareMin` as many as delayed ones.
+ */
 const FREE_TIMES = { countMin: 3, shareMin: 0.1 }
 
-/** For how long a standby holds back the response to a write that it has forwarded. It is null if none does. */
+/**
+ * The milliseconds for which a standby delays the response to a write that it has forwarded, or null if the standbys do
+ * not delay it.
+ */
 export type Holding = number | null
 
-/** One time of each job. */
+/**
+ * Collects one duration from each of many jobs, such as the pause before their second step. A duration is marked as
+ * held if it includes a standby's delay of the response to a forwarded write.
+ */
 export class Times {
   readonly values: number[] = []
   readonly #held = new Set<number>()
@@ -27,7 +37,11 @@ export class Times {
     return this.#held.size
   }
 
-  /** Returns the known times of all, sorted, as the clients have waited. */
+  /**
+   * Merges several collections into one sorted list of the times that the clients themselves waited. Unknown times are
+   * dropped. Times that include a standby's delay are dropped if there are enough others, and are otherwise reduced by
+   * `holding`.
+   */
   static pool(all: readonly Times[], holding: Holding): Float64Array {
     const pick = (isHeld: boolean): number[] =>
       all.flatMap((times) => times.values.filter((value, at) => !Number.isNaN(value) && times.#held.has(at) === isHeld))
@@ -38,13 +52,20 @@ export class Times {
   }
 }
 
-/** The times in a job that decide whether the lag hits it, the most telling first. */
+/**
+ * The durations in a job that determine whether lag affects it, the most important first: from another job's write to
+ * its use (`handOver`), from the job's own write to its read (`readBack`), and from a new token to its first use
+ * (`firstUse`).
+ */
 export const DELAYS = ['handOver', 'readBack', 'firstUse'] as const
 type Delay = (typeof DELAYS)[number]
 
 type Flow = Pick<Job, 'steps' | 'wait'>
 
-/** Returns the positions of the pauses that make the delay, or none. Of several read-backs, the quickest counts. */
+/**
+ * Returns the indexes of the steps whose pauses add up to the given delay, or an empty list if the job has no such
+ * delay. If the job reads back several of its writes, the shortest delay is used.
+ */
 function findSpan(delay: Delay, flow: Flow, pauses: readonly number[]): readonly number[] {
   const { steps, wait } = flow
   if (delay === 'handOver') return wait === null ? [] : [wait.at]
@@ -72,13 +93,17 @@ export function addDelays(delays: Delays, job: Flow): void {
 }
 
 interface LoggedPauses extends Flow {
-  /** For each step, the pauses of the jobs that have just these steps. The last has the `lead` of those jobs. */
+  /**
+   * The logged pauses of the jobs that have exactly these steps, with one column for each step. One more column at the
+   * end has the `lead` of those jobs.
+   */
   readonly columns: readonly Times[]
 }
 
 /**
- * Returns rows with a pause for each step, and then the lead. `delays` are those of all jobs that the client stands
- * for, whatever their steps are.
+ * Returns the sample jobs of a client. Each is a row with the pause before each step, followed by the job's `lead`. The
+ * pauses are scaled to match `delays`, which come from all jobs that the client represents, even those with other
+ * steps.
  */
 export function drawRows(flow: LoggedPauses, delays: readonly Delays[], holding: Holding): readonly number[][] {
   const { steps, columns } = flow
@@ -108,11 +133,17 @@ export function drawRows(flow: LoggedPauses, delays: readonly Delays[], holding:
   return rows
 }
 
-/** The first is the least, so that a rare quick job is played, too. */
+/**
+ * Returns the `nth` of `count` evenly spaced quantiles of a sorted list. The first is always the minimum, so that the
+ * scenario includes the fastest job even if such jobs are rare.
+ */
 const findQuantile = (sorted: ArrayLike<number>, nth: number, count: number): number =>
   sorted[nth === 0 ? 0 : Math.floor(((nth + 0.5) * sorted.length) / count)] ?? 0
 
-/** Gives a sum of pauses the distribution of the times. The rows keep their order, so they stay like real jobs. */
+/**
+ * Scales the pauses that `findOwn` selects in each row, so that their sums have the same distribution as `times`. The
+ * row with the smallest sum gets the smallest time, and so on, so that the rows still resemble real jobs.
+ */
 function fitRows(rows: readonly number[][], findOwn: (row: number[]) => readonly number[], times: Float64Array): void {
   if (times.length === 0) return
   const ranked = rows.map((row) => ({ row, span: findOwn(row), sum: sumPauses(row, findOwn(row)) }))

@@ -11,7 +11,10 @@ const NAMES_MAX = 256
 
 type NamedStep = Pick<Step, 'operation' | 'expected' | 'isOnNewMount'>
 
-/** Returns a name that is the same for requests that differ only in the name of a secret, a key or a role. */
+/**
+ * Returns a name for what a step does. Requests that differ only in the name of a secret, a key or a role get the same
+ * name.
+ */
 export function nameStep({ operation, expected, isOnNewMount }: NamedStep): string {
   const { action, mount, key, variant = '', isWrapped = false } = operation
   if (expected !== null) return `refused ${expected} ${mount}`
@@ -22,7 +25,10 @@ export function nameStep({ operation, expected, isOnNewMount }: NamedStep): stri
   return `${category} ${isWrite(action) ? '' : action} ${variant} ${isWrapped} ${mount} ${verb}`
 }
 
-/** Returns `read`, `write` or `refused`. Requests of one category are similar enough to stand in for each other. */
+/**
+ * Returns the category of a name from `nameStep`: `read`, `write` or `refused`. A simulated request can replace a
+ * logged request of the same category.
+ */
 export const findCategory = (name: string): string => name.slice(0, name.indexOf(' '))
 
 export function addCount(counts: RequestCounts, name: string, requests: number): void {

@@ -1,20 +1,23 @@
-/** Finds the kind of job that makes the write for which another kind waits. */
+/** Finds, for each group of jobs that waits for a write, the group of jobs that sends that write. */
 
 import { canReach, isUnwrap, isWrite, type Operation } from '../log/operation.ts'
 import type { Link } from '../reads/links.ts'
 import { findLogin, PLAIN_STEP } from './job.ts'
 import { createKind, type Kind } from './kinds.ts'
 
-/** The kinds that one client plays. */
+/**
+ * The jobs that one client of the scenario represents: the group that gives it its flow (`kind`), and the similar
+ * groups that were merged into it (`others`).
+ */
 export interface Group {
   readonly kind: Kind
   readonly others: readonly Kind[]
 }
 
 export interface Writer {
-  /** It has no jobs if it is made up. */
+  /** The group of jobs that sends the write. A made-up writer has no logged jobs. */
   readonly kind: Kind
-  /** The position of the write. */
+  /** The index of the step that sends the write. */
   readonly at: number
 }
 
@@ -30,8 +33,9 @@ const usesUpWrite = ({ steps }: Kind): boolean =>
   )
 
 /**
- * Whether this kind of job must be the only reader of a write. The readers of one write share their `${session}`, so
- * only one of them can create a secret or a mount of its own.
+ * Whether at most one of these jobs may be started for each write that they wait for. This is so if a job uses up the
+ * write, or needs a secret or mount of its own. All jobs that wait for one write share a `${session}`, so their names
+ * would collide.
  */
 export const mustBeOnlyReader = (kind: Kind): boolean =>
   usesUpWrite(kind) ||
@@ -42,7 +46,10 @@ export const mustBeOnlyReader = (kind: Kind): boolean =>
       serves.some(({ need, read }) => need === 'mount' || read.variant === 'cas'),
   )
 
-/** Returns the writer of each group that waits. A writer that had no group of its own gets one. */
+/**
+ * Finds the writer for each chosen group of jobs that waits for a write, and makes one up if the log has no suitable
+ * writer. The returned groups also include the logged writers that had not been chosen.
+ */
 export function findWriters(
   chosen: readonly Group[],
   kinds: readonly Kind[],
@@ -89,7 +96,8 @@ function canServe({ kind, at }: Writer, reader: Kind, { read, write, need }: Lin
     const wrapped = isUnwrap(step.operation) && step.follows === kind.wait?.link ? step.follows.write : null
     return (wrapped?.engine ?? engine) === 'approle' && canReach(namespaceOf(kind), read.namespace)
   }
-  // A step stands for all requests in its position, and some of those may do something else.
+  // Check that the step really sends the needed write. A step represents the requests of many jobs at its index, and
+  // its operation may come from a job that did something else there.
   const isSame = action === write.action && engine === write.engine && key.split('/')[0] === write.key.split('/')[0]
   const isSeen = need !== 'path' ? isSame : read.action === 'list' ? action === 'create' : isWrite(action)
   return isSeen && [kind, reader].every((one) => canReach(namespaceOf(one), namespace))

@@ -1,52 +1,74 @@
 /**
- * Pairs the two entries of a forwarded request. A standby logs its attempt with an error or without a response, and the
- * active node then logs the twin, with another ID.
+ * Matches the two audit records of a forwarded request. The standby logs the request with an error or without a
+ * response, and this record is called the attempt. The active node then logs the same request under another ID, and
+ * that record is called the twin.
  */
 
 import { OUTCOME } from './outcome.ts'
 
 export interface Call {
   readonly row: number
-  /** It is the same for the requests of one sender to one path. */
+  /**
+   * A hash of the sender, the path, and whether the request is a read. The two records of a forwarded request share it.
+   */
   readonly call: number
-  /** The digest of the request's body is the same for requests with the same body. */
+  /** A hash of the request's body. */
   readonly body: number
   readonly node: number
-  /** The client's port, which a forwarded request keeps. It is 0 if the log lacks it. */
+  /**
+   * The client's TCP port, or 0 if the log lacks it. The standby and the active node log the same port for a request.
+   */
   readonly port: number
   readonly began: number
   readonly ended: number
-  /** The token in the response, or 0. */
+  /** A hash of the token that the response issued, or 0 if it issued none. */
   readonly issued: number
   readonly outcome: number
-  /** Whether its node says that it has executed a forwarded request. */
+  /** Whether the audit entry has `forwarded` or `forwarded_from`, which the active node sets on a forwarded request. */
   readonly isMarked: boolean
 }
 
-/** In milliseconds. A Go client retries after the first. The second is for an active node that stalls. */
+/**
+ * The longest time between the standby's and the active node's record of one forwarded request, in milliseconds.
+ * `usual` is the normal limit, because a later record may be a Go client's retry. `max` applies if the standby
+ * certainly forwarded the request, and allows for an active node that stalls.
+ */
 const FORWARDING_TIME = { usual: 1_000, max: 10_000 }
-/** The active node's entry comes first only if the clocks differ, so its distance counts as many times. */
+/**
+ * The factor by which an earlier record of the active node must be closer in time than a later one to be chosen as the
+ * match for a standby's record. The active node's record comes first only if the clocks of the nodes differ.
+ */
 const SKEW_WEIGHT = 4
-/** So many equal requests can be under way at once. */
+/**
+ * The most records that are searched in each direction for the active node's record of a forwarded request. This limits
+ * how many equal requests can be in flight at once and still be matched.
+ */
 const TWINS_MAX = 256
 
 const mayBeAttempt = ({ outcome, isMarked }: Call): boolean =>
   outcome === OUTCOME.forwarded ||
   (!isMarked && (outcome === OUTCOME.unanswered || outcome === OUTCOME.failedOrForwarded))
 
-/** A standby of OpenBao may log any error, such as `invalid request`, for a request that it then forwards. */
+/**
+ * Whether a failed request may in fact have been forwarded. An OpenBao standby may log any error, such as `invalid
+ * request`, for a request that it then forwards.
+ */
 const mayHideForwarding = ({ outcome, isMarked, port }: Call): boolean =>
   outcome >= OUTCOME.failedOrForwarded && !isMarked && port !== 0
 
 function isTwin(attempt: Call, other: Call, isLater: boolean): boolean {
   if (attempt.outcome < OUTCOME.failedOrForwarded) return !mayBeAttempt(other)
-  // A client that retries on another node has another connection, and another job has another body.
+  // Both records of a forwarded request have the same port and body. A retry on another node has another port, and a
+  // request of another job has another body.
   if (other.body !== attempt.body || other.port !== attempt.port) return false
   if (mayBeAttempt(attempt) && !mayBeAttempt(other)) return true
   return mayHideForwarding(attempt) && other.node !== attempt.node && (isLater || other.outcome === OUTCOME.succeeded)
 }
 
-/** `rows` are sorted by their call, then by time. Returns the row of the twin for that of each attempt. */
+/**
+ * Finds the forwarded requests that were logged twice, and returns a map from the standby's row to the active node's
+ * row for the same request. `rows` must be sorted by their `call` hash, and then by time.
+ */
 export function findAttempts(rows: Uint32Array, read: (row: number) => Call): ReadonlyMap<number, number> {
   const twins = new Map<number, number>()
   const joined = new Uint8Array(rows.length)
@@ -65,7 +87,8 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
   const issuers = new Map<number, number>()
   for (const [at, row] of rows.entries()) {
     const own = read(row)
-    // The standbys of fourtwelve 1.1 also log the response that they pass on, with the same new token.
+    // Two overlapping records that issue the same token are one request. In logs written by fourtwelve 1.1, a standby
+    // also logs the response that it passes on.
     const first = issuers.get(own.issued)
     if (first !== undefined && own.began <= read(first).ended) twins.set(row, first)
     else if (own.issued !== 0) issuers.set(own.issued, row)

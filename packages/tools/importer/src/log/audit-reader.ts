@@ -11,7 +11,7 @@ export class AuditReader {
   readonly #splitter: RecordSplitter
   readonly #checkTimes: () => void
 
-  /** `add` returns false for an entry without a time. */
+  /** Creates a reader that calls `add` for each audit entry. `add` must return false if the entry has no time. */
   constructor(name: string, add: (entry: JsonObject, host?: string) => boolean, warn: (text: string) => void) {
     const exportTimes = new ExportTimes()
     let entries = 0
@@ -36,7 +36,10 @@ export class AuditReader {
     this.#splitter.write(text)
   }
 
-  /** Throws UserError if the times of an export are too coarse. */
+  /**
+   * Finishes reading the file. Throws UserError if the file is an export whose timestamps are too coarse to order the
+   * requests.
+   */
   end(): void {
     this.#splitter.end()
     this.#checkTimes()

@@ -1,6 +1,9 @@
-/** Turns the texts of a log into numbers, which take less memory and show nothing. */
+/** Hashes the strings of a log to numbers, which take less memory and do not reveal the original text. */
 
-/** Returns 53 bits of two multiplicative hashes. Two of a million texts are equal in one of 18,000 logs. */
+/**
+ * Returns a 53-bit hash of a string, made of two multiplicative hashes. Among a million different strings, the chance
+ * of any collision is about 1 in 18,000.
+ */
 export function digest(text: string): number {
   let [high, low] = [0x81_1c_9d_c5, 0x2f_6b_4a_17]
   for (let at = 0; at < text.length; at += 1) {

@@ -1,10 +1,18 @@
-/** Judges the times that an export has in place of Vault's own. Coarse ones would hide stale reads. */
+/**
+ * Checks the timestamps that a log platform has added to exported audit entries that lack Vault's own `time`. Coarse
+ * timestamps would hide stale reads.
+ */
 
 import { count, UserError } from '@fourtwelve/text'
 
-/** Fewer times may be whole seconds or equal by chance. */
+/**
+ * The fewest timestamps for which an export is rejected as too coarse. Fewer may be whole seconds or equal by chance.
+ */
 const SAMPLE_MIN = 10
-/** A request and its response may share a millisecond. More entries for each time mean batches. */
+/**
+ * The highest average number of entries that may share one timestamp. A request and its response may share a
+ * millisecond, but a higher number means that the log platform stamped whole batches.
+ */
 const ENTRIES_FOR_A_TIME_MAX = 8
 
 export class ExportTimes {
@@ -20,7 +28,10 @@ export class ExportTimes {
     this.#hasFraction ||= /\.\d*[1-9]/.test(time)
   }
 
-  /** Throws UserError if most of the file's entries have times that cannot tell the order of requests. */
+  /**
+   * Warns if any audit entries use the export's timestamps instead of Vault's own. Throws UserError if at least half of
+   * the file's entries do, and those timestamps are too coarse to order the requests.
+   */
   check(name: string, allEntries: number, warn: (text: string) => void): void {
     if (this.#entries === 0) return
     const lack = `${name} has ${count(this.#entries, 'audit record')} without Vault's own time`

@@ -1,4 +1,4 @@
-/** What is known about one request of an audit log. */
+/** Defines what the importer knows about one request of an audit log. */
 
 import type { Caller } from './caller.ts'
 import type { Operation } from './operation.ts'
@@ -14,29 +14,38 @@ export interface LoggedRequest extends References {
   readonly ended: number
   readonly token: number
   /**
-   * The time at which the request's token was issued, rounded to whole seconds. It is NaN if the log lacks that time.
+   * The time at which the request's token was issued, in milliseconds since 1970, or NaN if the log lacks it. The log
+   * has this time only in whole seconds.
    */
   readonly tokenIssued: number
-  /** The token in the response. */
+  /** A hash of the token that the response issued, or NO_TOKEN if it issued none. */
   readonly issued: number
-  /** The wrapping token in the response. */
+  /** A hash of the wrapping token in the response, or NO_TOKEN if the response was not wrapped. */
   readonly wrapping: number
-  /** The digest of the path. The creation of a secret ID and the logins with it have the digest of that ID instead. */
+  /**
+   * A hash of the path that the request reads or writes. A request that creates a secret ID or logs in with it has a
+   * hash of the secret ID instead, so that the login looks like a read of what was written.
+   */
   readonly path: number
-  /** For a write, lists the `path` of each other read whose result it changes, such as the listing of its folder. */
+  /**
+   * The hashes of up to two other paths whose reads this write affects, such as the folder that lists a new secret.
+   * They can be compared with `path`.
+   */
   readonly folders: readonly number[]
   /** The KV version 2 version number in the response, or NOTHING_FOUND. It is NaN if the log does not show it. */
   readonly version: number
-  /** The version that a read asks for: LATEST, a number, or NaN if the log hides it. */
+  /** The KV version 2 version that a read asks for: LATEST, a version number, or NaN if the log hides it. */
   readonly wantedVersion: number
   /** Whether a standby has forwarded the request to the active node. */
   readonly isForwarded: boolean
   readonly operation: Operation
   readonly caller: Caller
   readonly method: Method
-  /** The refusal is null if the request was accepted. */
+  /** The error with which the request was refused, or null if it was accepted. */
   readonly refusal: Refusal | null
-  /** Names the cause of the refusal. It is null if the request was accepted. */
+  /**
+   * The cause of the refusal: certainly lag, probably lag, or something else. It is null if the request was accepted.
+   */
   readonly blame: LagBlame | 'other' | null
 }
 
@@ -48,14 +57,19 @@ export interface RequestDetails {
   /** Identifies the node by the file that contains the request, or by the host that a log export names. */
   readonly node: number
   readonly address: number
-  /** The client's port is 0 if the log lacks it. */
+  /** The client's TCP port, or 0 if the log lacks it. */
   readonly port: number
-  /** The digest of the sender, the path, and whether the request is a read. */
+  /**
+   * A hash of the sender, the path, and whether the request is a read. A retry has the same hash as the first attempt.
+   */
   readonly call: number
   readonly body: number
-  /** The digest of the token that the body names, or else of the mount and the last segment of the path. */
+  /**
+   * A hash of the name that the request refers to: the token in its body if there is one, and otherwise the mount and
+   * the last segment of the path. For example, `pki/roles/web` and `pki/issue/web` have the same name.
+   */
   readonly name: number
-  /** The outcome is one of the values of OUTCOME. */
+  /** How the request ended, as `readOutcome` returns it. See OUTCOME for the values. */
   readonly outcome: number
   /** Whether the node found the request's token. */
   readonly isTokenKnown: boolean

@@ -1,8 +1,11 @@
-/** Lets a row of numbers refer to a path or a role. */
+/** Assigns numbers to values such as paths and roles, so that a request can be stored as a row of numbers. */
 
 import { digest } from './digest.ts'
 
-/** Gives each distinct value a number. Past the limit, which only a hostile file reaches, all get the first. */
+/**
+ * Gives each distinct value a number, starting at 0. After `sizeMax` values, every new value gets the number 0, which
+ * limits the memory that a malicious file can use.
+ */
 export class Numbering<Value> {
   readonly #numbers = new Map<number, number>()
   readonly #values: Value[] = []

@@ -1,4 +1,4 @@
-/** Tells from an entry of an audit log what its request does, and where. */
+/** Reads from an audit entry what its request does, and on which namespace, mount and path. */
 
 import { asObject, asText, isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import { hideIds } from './safe-text.ts'
@@ -23,33 +23,43 @@ export interface Operation {
   readonly action: Action
   /** The path of the namespace. It is empty for the root namespace. */
   readonly namespace: string
-  /** The type of the mount, such as `kv` or `approle`. It is empty if the log does not tell. */
+  /** The type of the mount, such as `kv` or `approle`. It is empty if the log does not show the type. */
   readonly engine: string
   /** The mount within the namespace, such as `secret` or `auth/approle`. */
   readonly mount: string
   /** The path below the mount. */
   readonly key: string
-  /** Set for a request that a standby can refuse because of its own state, although the path alone does not show it. */
+  /**
+   * Marks a special form of the request that lag affects differently, such as a PATCH or a check-and-set. It is
+   * undefined for an ordinary request.
+   */
   readonly variant?: Variant | undefined
   /** Whether the client asked for a wrapped response. */
   readonly isWrapped?: boolean | undefined
 }
 
 /**
- * `patch` changes an existing secret. `cas-new` is a check-and-set that creates a secret, and `cas` one that names its
- * current version. `by-id` reads something by an ID, such as a serial number, in an engine that is not simulated.
- * `optional` is the check of a KV version by an Agent's template, which goes on if a standby refuses that check.
+ * A special form of a request that lag affects differently. `patch` changes an existing secret. `cas-new` is a
+ * check-and-set that creates a secret, and `cas` is a check-and-set that replaces the current version. `by-id` reads by
+ * an ID, such as a serial number, in an engine that is not simulated. `optional` is the KV version check of a Vault
+ * Agent template, which continues if a standby refuses the check.
  */
 type Variant = 'patch' | 'cas-new' | 'cas' | 'by-id' | 'optional'
 
 export const isRead = (action: Action): boolean => ['lookup', 'preflight', 'read', 'list'].includes(action)
 export const isWrite = (action: Action): boolean => action === 'create' || action === 'update'
 
-/** Older versions log no `mount_point`, and the oldest no `mount_type`. */
+/**
+ * Matches the part of a request path that is probably the mount. It is needed for older versions of Vault, which do not
+ * log `mount_point`.
+ */
 const GUESSED_MOUNT = /^auth\/.+?(?=\/(?:login|oidc\/callback)(?:\/|$))|^auth\/[^/]+|^[^/]*/
 const BUILT_IN: Readonly<Record<string, string>> = { 'auth/token': 'token', sys: 'system', cubbyhole: 'cubbyhole' }
 
-/** The texts of the result are still those of the log. */
+/**
+ * Returns what the request of an audit entry does, and where. The strings in the result are not sanitized, so they may
+ * still contain IDs and unsafe characters from the log.
+ */
 export function readOperation(entry: JsonObject): Operation {
   const request = asObject(entry['request'])
   const namespace = asText(asObject(request['namespace'])['path'])
@@ -66,7 +76,7 @@ export function readOperation(entry: JsonObject): Operation {
   const action = readAction(entry, engine, key)
   const variant = readVariant(entry, { action, namespace, engine, mount, key })
   const isWrapped = Number(request['wrap_ttl']) > 0 || isJsonObject(asObject(entry['response'])['wrap_info'])
-  // A standby that lacks the secret logs a check-and-set of a later version as a creation.
+  // A check-and-set of a later version is always an update, but a standby that lacks the secret logs it as `create`.
   return { action: variant === 'cas' ? 'update' : action, namespace, engine, mount, key, variant, isWrapped }
 }
 
@@ -79,50 +89,60 @@ function readVariant(entry: JsonObject, operation: Operation): Variant | undefin
   if (request['operation'] === 'patch') return 'patch'
   const cas = asObject(asObject(request['data'])['options'])['cas']
   if (cas == null) return undefined
-  // A version that was sent as text is hashed, so only the action tells whether it was 0.
+  // The log hashes a `cas` value that was sent as a string. In that case, only the action shows whether it was 0.
   return (Number.isNaN(Number(cas)) ? action === 'create' : Number(cas) === 0) ? 'cas-new' : 'cas'
 }
 
 /**
- * Whether an engine may store a write under an ID that only the hashed response shows, as PKI does with a certificate.
+ * Whether the operation's engine may store a write under an ID that it generates, as PKI does with the serial number of
+ * a certificate. The log hashes such an ID in the response, so the importer cannot see it.
  */
 const makesOwnIds = (operation: Operation): boolean =>
   !isKv(operation) && !['transit', 'cubbyhole', 'token', 'system'].includes(operation.engine)
 
-/** The stored path of everything that an engine keeps under IDs of its own. */
+/**
+ * The path that represents everything that an engine stores under generated IDs, such as all certificates of a PKI
+ * mount. Each read by ID is thus treated as depending on any write to the mount.
+ */
 const ANY_ID = '*'
 
 /** Whether the result of a request depends on what is stored at its path. */
 export const consultsPath = ({ action, variant }: Operation): boolean =>
   action === 'read' || action === 'list' || variant === 'patch' || variant === 'cas'
 
-/** A PATCH needs only the write that has created the secret, and other requests need the latest one. */
+/**
+ * Whether a request can depend on the given write to its path. A PATCH depends only on the write that created the
+ * secret, but any other request can depend on any write.
+ */
 export const needsWrite = ({ variant }: Operation, write: Operation): boolean =>
   variant !== 'patch' || write.action === 'create'
 
 export const isUnwrap = ({ engine, key }: Pick<Operation, 'engine' | 'key'>): boolean =>
   engine === 'system' && key === 'wrapping/unwrap'
 
-/** Returns the name of the policy that a request writes, or null. */
+/** Returns the name of the policy that a request writes, or null if it writes no policy. */
 export const findChangedPolicy = ({ action, engine, key }: Operation): string | null =>
   engine === 'system' && isWrite(action)
     ? (/^(?:policy|policies\/acl)\/(.+)/.exec(key)?.[1]?.toLowerCase() ?? null)
     : null
 
-/** Returns the path of the secrets engine or the auth method that a request enables, or null. */
+/** Returns the path of the secrets engine or auth method that a request enables, or null if it enables none. */
 export const findEnabledMount = ({ action, engine, key }: Operation): string | null =>
   engine === 'system' && isWrite(action) && !key.endsWith('/tune')
     ? (/^(?:mounts\/|(?=auth\/))(.+)/.exec(key)?.[1] ?? null)
     : null
 
-/** Most mounts have their type in their name. */
+/**
+ * Patterns that guess the type of a mount from its name, for logs without `mount_type`. Most mounts are named after
+ * their type.
+ */
 const TYPE_IN_NAME = {
   auth: /(?<![a-z])(?:approle|userpass|kubernetes|jwt|oidc|ldap|aws|azure|gcp|github|cert|okta|radius)(?![a-z])/,
   secret: /(?<![a-z])(?:kv|transit|transform|pki|ssh|totp|database|identity)(?![a-z])/,
 }
 const ONLY_IN_TRANSIT = /^(?:(?:encrypt|decrypt|rewrap|hmac|datakey\/\w+)\/[^/]+|keys\/[^/]+\/rotate)$/
 
-/** Returns the empty string if neither the name of the mount nor the request tells. */
+/** Guesses the type of a mount from its name and the request. Returns the empty string if neither gives a hint. */
 function guessEngine(request: JsonObject, mount: string, key: string): string {
   if (mount.startsWith('auth/')) {
     if ('role_id' in asObject(request['data']) || key.endsWith('/secret-id')) return 'approle'
@@ -132,17 +152,17 @@ function guessEngine(request: JsonObject, mount: string, key: string): string {
   return TYPE_IN_NAME.secret.exec(mount)?.[0] ?? (ONLY_IN_TRANSIT.test(key) ? 'transit' : '')
 }
 
-/** The start of a path of KV version 2. */
+/** Matches the prefix of a KV version 2 path below its mount, such as `data/` or `metadata/`, and the path `config`. */
 export const VERSIONED_KEY: RegExp =
   /^(?:data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)(?:\/|$)|^config$/
 
 export const isKv = ({ engine, mount }: Operation): boolean =>
   engine === 'kv' || engine === 'generic' || (engine === '' && !mount.startsWith('auth/'))
 
-/** Whether it reads or writes the data of a secret in KV version 2, whose responses have version numbers. */
+/** Whether an operation reads or writes the data of a KV version 2 secret. The response then has a version number. */
 export const isVersionedData = (operation: Operation): boolean => isKv(operation) && operation.key.startsWith('data/')
 
-/** Whether a later read may rightly find nothing. */
+/** Whether an operation deletes or destroys data, so that a later read may correctly find nothing. */
 export const isDeletion = (operation: Operation): boolean =>
   operation.action === 'delete' ||
   (isWrite(operation.action) && isKv(operation) && /^(?:delete|destroy)\//.test(operation.key))
@@ -150,28 +170,46 @@ export const isDeletion = (operation: Operation): boolean =>
 export const isUndeletion = (operation: Operation): boolean =>
   isWrite(operation.action) && isKv(operation) && operation.key.startsWith('undelete/')
 
-/** A word of at least six hexadecimal digits, or a long one in which letters follow digits, is a random name. */
+/**
+ * Matches a word that looks randomly generated: six or more hexadecimal digits, such as `3fa9c1`, or eight or more
+ * characters in which a letter follows a digit, such as `x7kq2mzp`.
+ */
 const RANDOM_WORD = /(?<![a-z\d])(?:(?=[a-f]*\d|[a-f]{8})[\da-f]{6,}|(?=[a-z]*\d+[a-z])[a-z\d]{8,})(?![a-z\d])/gi
 
-/** The paths of jobs that do the same differ in numbers, IDs and random names. */
+/**
+ * Replaces the numbers, IDs and random names in a path with `#`, so that the paths of jobs that do the same thing
+ * become equal. For example, `builds/42` becomes `builds/#`.
+ */
 export const maskKey = (key: string): string => key.replaceAll(RANDOM_WORD, '0').replaceAll(/(?:ID|\d)+/g, '#')
 
-/** Returns a path whose last name has the job's session in place of the number or ID at its end. */
+/**
+ * Returns a path that is unique to each simulated job, by appending `-${session}` and removing any number or ID at the
+ * end. For example, `builds/run-42` becomes `builds/run-${session}`.
+ */
 export function nameAfterSession(path: string): string {
   const stem = path.replaceAll(RANDOM_WORD, 'ID').replace(/(?<=[^/])(?:[-_.]?(?:\d+|ID))+$/, '')
   return `${stem}-\${session}`
 }
 
-/** The action of a refused login is `update`, because only a token in the response proves that it was a login. */
+/**
+ * Whether an operation is a login, successful or not. A refused login must be recognized by its path, because only a
+ * response with a token gets the action `login`.
+ */
 export const isLoginAttempt = ({ action, engine, mount, key }: Operation): boolean =>
   action === 'login' ||
   (engine !== 'token' && mount.startsWith('auth/') && /^(?:login|oidc\/callback)(?:\/|$)/.test(key))
 
-/** A job gets its secret ID from AppRole, or from a wrapping token. */
+/**
+ * Whether the response to an operation may contain a secret ID, because it creates one in AppRole or unwraps a
+ * response.
+ */
 export const canGiveSecretId = ({ engine, key }: Operation): boolean =>
   engine === 'approle' ? key.endsWith('secret-id') : isUnwrap({ engine, key })
 
-/** Returns the hash of the secret ID that a request gets or logs in with, or the empty string. */
+/**
+ * Returns the logged hash of the secret ID that a request receives or logs in with, or the empty string if there is
+ * none.
+ */
 export function readSecretId(entry: JsonObject, operation: Operation): string {
   const isLogin = isLoginAttempt(operation)
   if (!isLogin && !canGiveSecretId(operation)) return ''
@@ -182,13 +220,19 @@ const TRANSIT_KEY_PATH =
   /^(?:(encrypt|decrypt|rewrap|sign|verify|hmac|datakey)\/(?:(?<=datakey\/)(?:plaintext|wrapped)\/)?([^/]+)(?:\/[^/]+)?|keys\/([^/]+)(\/rotate)?)\/?$/
 
 export interface TransitRequest {
-  /** `keys` reads or creates the key. */
+  /**
+   * What the request does with the key, such as `encrypt` or `rotate`. The verb `keys` means that it reads or creates
+   * the key.
+   */
   readonly verb: string
-  /** That of the key. */
+  /** The name of the transit key. */
   readonly name: string
 }
 
-/** Returns null unless the request reads, creates, rotates or uses a key of transit. */
+/**
+ * Returns the verb and the key name of a request that reads, creates, rotates or uses a transit key, or null for any
+ * other request.
+ */
 export function readTransitRequest({ engine, key }: Operation): TransitRequest | null {
   const [, verb, used, managed, rotates] = (engine === 'transit' ? TRANSIT_KEY_PATH.exec(key) : null) ?? []
   const name = used ?? managed
@@ -196,8 +240,9 @@ export function readTransitRequest({ engine, key }: Operation): TransitRequest |
 }
 
 /**
- * Returns what a request writes or reads below its mount. Each use of a transit key reads that key, and the data and
- * the metadata of a secret are one. A folder ends with a slash, or is empty.
+ * Returns the path below the mount of the data that a request reads or writes, so that reads can be matched with
+ * writes. For example, `data/db` and `metadata/db` in KV both give `db`, and `encrypt/app` in transit gives `keys/app`.
+ * A listing gives its folder with a trailing slash, or the empty string for the top folder.
  */
 export function findStoredPath(operation: Operation): string {
   const transit = readTransitRequest(operation)
@@ -208,7 +253,8 @@ export function findStoredPath(operation: Operation): string {
 }
 
 /**
- * Returns up to two more stored paths that a write changes: the folders that list a new key, or the engine's own IDs.
+ * Returns up to two other paths whose reads a write affects. Creating a secret changes the listings of its folder and
+ * of the folder above. A write to an engine that generates IDs, such as PKI, also changes ANY_ID.
  */
 export function listAlsoChanged(operation: Operation): readonly string[] {
   const folder = operation.action === 'create' ? findFolder(findStoredPath(operation)) : null
@@ -218,7 +264,10 @@ export function listAlsoChanged(operation: Operation): readonly string[] {
 
 const findFolder = (path: string): string => path.slice(0, path.lastIndexOf('/', path.length - 2) + 1)
 
-/** These requests are sent with POST, but store nothing, so a standby handles them. */
+/**
+ * The paths of each engine that are requested with POST but store nothing. They count as reads, because a standby
+ * handles them itself.
+ */
 const ONLY_COMPUTING: Readonly<Record<string, RegExp>> = {
   transit: /^(?:encrypt|decrypt|rewrap|datakey|sign|verify|hmac|cmac|hash|random)\b/,
   transform: /^(?:encode|decode)\//,
@@ -248,12 +297,15 @@ function readAction(entry: JsonObject, engine: string, key: string): Action {
   if (engine !== 'system' && asText(asObject(response['secret'])['lease_id']) !== '') return 'lease'
   const operation = asText(request['operation'])
   if (operation === 'list' || operation === 'scan') return 'list'
-  // An encryption with a key that does not exist creates it.
+  // Encrypting with a transit key that does not exist creates the key, so that request is a write.
   if (engine === 'transit' && operation === 'create') return 'create'
   if (Object.hasOwn(ONLY_COMPUTING, engine) && ONLY_COMPUTING[engine]?.test(key) === true) return 'read'
   if (operation === 'create' || operation === 'delete') return operation
   return operation === 'update' || operation === 'patch' ? 'update' : 'read'
 }
 
-/** A token may reach other namespaces through a group, but one of a scenario has only its own and those below. */
+/**
+ * Whether a token of the namespace `own` can send requests to `namespace` in a scenario, which is true for its own
+ * namespace and those below it. A real token may also reach other namespaces through a group.
+ */
 export const canReach = (own: string, namespace: string): boolean => own === '' || `${namespace}/`.startsWith(`${own}/`)

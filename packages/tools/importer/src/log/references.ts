@@ -1,4 +1,6 @@
-/** Reads what a request refers to apart from its path: values from earlier responses, and the policies of its token. */
+/**
+ * Reads what a request depends on apart from its path: values from earlier responses, and the policies of its token.
+ */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 import { digest } from './digest.ts'
@@ -13,9 +15,12 @@ export const NO_VALUE = 0
 const POLICY_LISTS_MAX = 50_000
 
 export interface References {
-  /** The digest of the token, accessor or ciphertext in the body, or of the text of a policy that is written. */
+  /**
+   * A hash of the token, accessor or ciphertext in the request's body, or of the text of the policy that the request
+   * writes. It is NO_VALUE if the body has none of these.
+   */
   readonly named: number
-  /** The digest of the accessor or the ciphertext in the response. */
+  /** A hash of the accessor or the ciphertext in the response, or NO_VALUE if the response has neither. */
   readonly returned: number
   /** The policies of the request's token. */
   readonly policies: readonly string[]
@@ -30,7 +35,7 @@ function readNamed(body: JsonObject, operation: Operation): string {
   return engine === 'token' || engine === 'system' ? asText(body['token']) || asText(body['accessor']) : ''
 }
 
-/** Turns the references of an entry into three numbers, and back. */
+/** Encodes the fields of `References` as three cells of a row of numbers, and decodes the list of policies again. */
 export class ReferenceCells {
   readonly #policyLists = new Numbering<readonly string[]>(POLICY_LISTS_MAX)
 

@@ -1,6 +1,6 @@
 /**
- * Keeps the requests of audit logs as rows of numbers, so that files of any size and order fit in memory.
- * Invariant: of a token, only a number is kept, from which its hash cannot be restored.
+ * Stores the requests of audit logs as rows of numbers, so that large files in any order fit in memory. Invariant: a
+ * token is stored only as a number, from which the HMAC in the log cannot be restored.
  */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
@@ -13,29 +13,38 @@ import { COLUMN, RowCodec, WIDTH } from './row-codec.ts'
 export { NO_TOKEN } from './digest.ts'
 export type { LoggedRequest }
 
-/** When there are more, the later half of the time is dropped, so that the jobs that remain are whole. */
+/**
+ * The most requests that are kept in memory. When a log reaches this limit, the later half of its requests is dropped.
+ * Cutting by time, instead of sampling, keeps the remaining jobs complete.
+ */
 export const REQUESTS_MAX = 1_500_000
 
 /** Lists the rows of the log, sorted by time, for the search for lag errors. */
 export interface History {
   /** Lists every row of the log, including those that a standby logged for a request that it then forwarded. */
   readonly all: Uint32Array
-  /** Has one row for each request that a node has answered. */
+  /** Lists one row for each request, leaving out the rows that standbys logged for requests that they forwarded. */
   readonly answered: Uint32Array
   /** Maps the row that a standby logged for a forwarded request to the active node's row for the same request. */
   readonly twins: ReadonlyMap<number, number>
 }
 
 export interface Settled {
-  /** Those of the requests that did not fail, by their time. */
+  /** The rows of the requests that did not fail, sorted by time. */
   readonly rows: Uint32Array
-  /** The requests that failed, by their time. A read that found nothing is in `rows`. */
+  /**
+   * The rows of the requests that failed, sorted by time. A read that found nothing does not count as failed, and is in
+   * `rows`.
+   */
   readonly failedRows: Uint32Array
   readonly failures: Readonly<Partial<Record<Failure, number>>>
   readonly history: History
-  /** Requests that a standby and then the active node have logged. Each has one row. */
+  /** The number of forwarded requests that both a standby and the active node logged. Each counts as one request. */
   readonly forwarded: number
-  /** Requests that a standby has logged as forwarded, and no active node has. */
+  /**
+   * The number of requests that a standby logged as forwarded, but for which the logs have no record of the active
+   * node.
+   */
   readonly forwardedAway: number
 }
 
@@ -43,9 +52,15 @@ export class RequestLog {
   /** Whether other input files show that the standbys have answered nothing, so that no log of theirs is missing. */
   hasIdleStandbys = false
   readonly #rowsMax: number
-  /** The system provides its pages only when they are written to. */
+  /**
+   * The cells of all rows. The array is allocated at full size, which is cheap because the operating system provides
+   * memory pages only when they are written to.
+   */
   readonly #cells: Float64Array
-  /** A hash table from the ID of a request to its row, plus 1. A Map would take five times the memory. */
+  /**
+   * A hash table from the ID of a request to its row number plus 1, with 0 for an empty slot. A Map would take five
+   * times the memory.
+   */
   readonly #rowsById: Int32Array
   readonly #codec: RowCodec
   readonly #lagRows = new Map<number, LagBlame>()
@@ -67,7 +82,10 @@ export class RequestLog {
     return this.#cutOff !== Infinity
   }
 
-  /** Adds an entry, or returns false if it has no time. `node` is the same for all entries of one file or host. */
+  /**
+   * Adds an audit entry to the log. Returns false if the entry has no time. `node` identifies the node that wrote the
+   * entry, and must be the same for all entries of one file or host.
+   */
   add(entry: JsonObject, node: number = 0): boolean {
     const time = parseTime(asText(entry['time']))
     if (Number.isNaN(time)) return false
@@ -82,7 +100,7 @@ export class RequestLog {
     const row = (this.#rowsById[slot] ?? 0) - 1
     const began = isNew ? time : Math.min(time, this.#cell(row, COLUMN.began))
     const ended = isNew ? time : Math.max(time, this.#cell(row, COLUMN.ended))
-    // The node that executes a forwarded request sets these.
+    // The active node sets these two fields when it executes a forwarded request.
     const isMarked = entry['forwarded'] === true || asText(entry['forwarded_from']) !== ''
     const isForwarded = isMarked || (!isNew && this.#cell(row, COLUMN.isForwarded) === 1)
     this.#cells.set([id, began, ended, Number(isForwarded)], row * WIDTH)
@@ -92,7 +110,10 @@ export class RequestLog {
     return true
   }
 
-  /** Joins the two rows of each forwarded request. Call it once, after the last entry. */
+  /**
+   * Merges the standby's and the active node's row of each forwarded request, and returns the rows sorted by time. Call
+   * this method once, after the last entry was added.
+   */
   settle(): Settled {
     const all = Uint32Array.from({ length: this.#rows }, (_, row) => row)
     const byTime = (a: number, b: number): number => this.#cell(a, COLUMN.began) - this.#cell(b, COLUMN.began)
@@ -123,8 +144,8 @@ export class RequestLog {
   }
 
   /**
-   * Copies the caller to each refused login or unknown token from another entry with the same credential, because the
-   * entry of such a refusal names no role.
+   * Fills in the role of each request that was refused for a bad login or an unknown token, because the log names no
+   * role for such a request. The role is copied from a successful request with the same token or credentials.
    */
   #restoreCallers(rows: Uint32Array, failedRows: Uint32Array): void {
     const credentialOf = (row: number): number => this.#cell(row, COLUMN.token) || this.#cell(row, COLUMN.call)
@@ -188,7 +209,10 @@ export class RequestLog {
   }
 }
 
-/** `Date.parse` drops the microseconds, which order the requests of a fast client. */
+/**
+ * Parses a timestamp to milliseconds since 1970, with a fraction. `Date.parse` alone drops the microseconds, which are
+ * needed to order the requests of a fast client.
+ */
 function parseTime(text: string): number {
   return Date.parse(text) + Number(`0.${/\.\d{3}(\d+)/.exec(text)?.[1] ?? 0}`)
 }

@@ -13,8 +13,8 @@ import { readUserAgent } from './user-agent.ts'
 import { readVersion, VersionNames } from './versions.ts'
 
 /**
- * After this many different operations, each further key is cut down to its first segment and `/other`. After this many
- * different callers, all further roles count as the role `other`.
+ * The most distinct operations and callers that are stored in full. After this many operations, each further path is
+ * shortened to its first segment and `/other`. After this many callers, each further role is named `other`.
  */
 const DISTINCT_MAX = 50_000
 
@@ -44,12 +44,15 @@ export const COLUMN = {
 }
 export const WIDTH = 22
 /**
- * The column `traits` packs the connection, whether the token is known, the method and the refusal as digits of this
- * base.
+ * The base in which the column `traits` packs four values into one number: the client's address and port, whether the
+ * token is known, the method, and the refusal.
  */
 const TRAIT_BASE = 8
 const [ADDRESSES, PORTS] = [2 ** 24, 2 ** 16]
-/** The column `facts` holds an outcome and the numbers of an operation and a caller, as digits of this base. */
+/**
+ * The base in which the column `facts` packs three values into one number: the outcome, the index of the operation, and
+ * the index of the caller.
+ */
 const BASE = 2 ** 20
 
 export class RowCodec {
@@ -74,7 +77,7 @@ export class RowCodec {
     return this.#entriesWithoutUserAgent / Math.max(1, this.#entries)
   }
 
-  /** Returns the cells from the column `token` to `traits`. */
+  /** Encodes an audit entry, and returns the cells of its row from `COLUMN.token` through `COLUMN.traits`. */
   encode(entry: JsonObject): readonly number[] {
     const [auth, request, response] = [asObject(entry['auth']), asObject(entry['request']), asObject(entry['response'])]
     const operation = readOperation(entry)
@@ -102,7 +105,7 @@ export class RowCodec {
     const [folder = 0, upperFolder = 0] = listAlsoChanged(operation).map(locate)
     const version = readVersion(entry, operation)
     const given = asObject(request['data'])
-    // A refused login is recognized by its key, because its action is that of a write.
+    // A login is recognized by its path here, because a refused login has the action of a write.
     const secretId = key === 'login' ? asText(given['secret_id']) : readSecretId(entry, operation)
     const sender = asText(request['client_token']) || asText(given['role_id']) || asText(given['role'])
     const outcome = readOutcome(entry, operation)

@@ -1,8 +1,8 @@
-/** Reads the header User-Agent of an entry of an audit log. */
+/** Reads the User-Agent header from an audit entry. */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 
-/** Returns an empty text if the log lacks the header, or has only its hash. */
+/** Returns the request's User-Agent, or the empty string if the log lacks the header or has only its hash. */
 export function readUserAgent(entry: JsonObject): string {
   const agents = asObject(asObject(entry['request'])['headers'])['user-agent']
   const agent = Array.isArray(agents) ? asText(agents[0]) : ''
