@@ -1,4 +1,7 @@
-/** The clusters for tests. Their types are published, so they are kept apart from those of the server. */
+/**
+ * The entry point for `startCluster` and `simulate`, the clusters that users run in their tests. It is separate from
+ * the server's entry point, because its types are published.
+ */
 
 export type { TestControl } from './fixture/legacy-fixture.ts'
 export { startCluster, type StartOptions, type TestCluster } from './fixture/start-cluster.ts'

@@ -1,4 +1,7 @@
-/** The nodes and links of a cluster with their faults, as its control reports them. */
+/**
+ * Describes the nodes and replication links of a cluster, with their current faults, in the form that the control API
+ * returns.
+ */
 
 import { clusterLink, clusterOf, linkId, micros, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import {
@@ -13,7 +16,7 @@ import {
 
 const NO_FORWARDING_FAULT: NodeControlState['forwarding'] = { delay: micros(0), fails: false }
 
-/** `status` is null while the node does not run. */
+/** Returns a node's state for the control API. Pass null as `status` if the node is not running. */
 export function describeNode(
   node: NodeId,
   address: string,
@@ -37,7 +40,10 @@ export function describeNode(
   }
 }
 
-/** The links from an active node or a primary, and those with a fault. */
+/**
+ * Lists the replication links that the control API shows: from each active node to its standbys, from each primary
+ * cluster to its secondaries, and any other link that has a fault.
+ */
 export function listLinks(
   states: readonly NodeControlState[],
   clusters: readonly ReplicatedClusterState[],

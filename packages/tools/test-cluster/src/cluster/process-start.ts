@@ -4,7 +4,10 @@ import { spawnSync } from 'node:child_process'
 
 const QUERY_MS_MAX = 10_000
 
-/** Returns milliseconds since 1970, or null if the process has ended or the system has no program that reports it. */
+/**
+ * Returns the time at which a process started, in milliseconds since 1970. Returns null if the process has ended, or if
+ * `ps` (PowerShell on Windows) is not available.
+ */
 export function findStartTime(pid: number): number | null {
   const [program, ...words] = process.platform === 'win32' ? queryWithPowerShell(pid) : queryWithPs(pid)
   const { status, stdout } = spawnSync(program, words, {
@@ -21,7 +24,10 @@ type Query = readonly [program: string, ...words: string[]]
 
 const queryWithPs = (pid: number): Query => ['ps', '-o', 'lstart=', '-p', String(pid)]
 
-/** Unlike `Get-Process`, CIM also reports the start of another user's process. */
+/**
+ * Returns the PowerShell command that prints when a process started. It uses CIM, because `Get-Process` does not report
+ * the start time of another user's process.
+ */
 const queryWithPowerShell = (pid: number): Query => [
   'powershell.exe',
   '-NoProfile',

@@ -1,4 +1,7 @@
-/** Checks the root token of an existing cluster with a request, because its data directory has only the hash. */
+/**
+ * Checks that a root token is valid for a cluster that was restarted from its data directory. This takes a request,
+ * because the directory stores only the token's hash.
+ */
 
 import { UserError } from '@fourtwelve/text'
 import { fetchStatus } from '@fourtwelve/http/local-request'
@@ -7,13 +10,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 
-/** Of a request without a response. */
+/** The status that stands for a request that got no response. */
 const NO_STATUS = 0
 
-/** On a busy machine, the node can lose its leadership at any time. A stored quota can refuse the request, too. */
+/**
+ * Returns whether a status is temporary, so that the check should be retried. On a busy machine the node can lose its
+ * leadership at any time, and a stored rate limit quota can reject the request.
+ */
 const mayPass = (status: number): boolean => [NO_STATUS, 307, 412, 429].includes(status) || status >= 500
 
-/** `findActive` waits for an active node, and returns its address. Throws UserError unless that accepts the token. */
+/**
+ * Sends `lookup-self` with `token` to the active node, and throws UserError unless the node accepts the token.
+ * `findActive` must wait for an active node and return its address.
+ */
 export async function checkRootToken(
   findActive: () => Promise<string>,
   token: string,

@@ -1,4 +1,7 @@
-/** The error of a failed run: what went wrong, the conditions in words, and the last events. */
+/**
+ * Builds the error that `simulate` throws for a failed run. It says what went wrong, describes the conditions in words,
+ * and lists the last requests and events.
+ */
 
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { formatDuration, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
@@ -10,15 +13,15 @@ import type { SimulateOptions } from './options/options.ts'
 import type { FaultPlan, Settings } from './options/read-options.ts'
 
 export interface Failure {
-  /** A sentence, with what to do about it. */
+  /** A sentence that says what went wrong and, where possible, what to do about it. */
   readonly problem: string
   readonly cause?: unknown
 }
 
-/** A fault or an election. */
+/** A fault or an election, which the error message lists between the requests. */
 export interface ClusterEvent {
   readonly at: Micros
-  /** The requests that were sent before it. */
+  /** The number of requests that were sent before this event. */
   readonly requests: number
   readonly text: string
 }
@@ -41,7 +44,7 @@ export function describeRecord(record: HistoryRecord): string | null {
   return ['fault:', record.fault, record.target, record.note].filter((word) => word !== '').join(' ')
 }
 
-/** The start of an error's message, in one line. */
+/** Returns an error's message on a single line, shortened if it is long. */
 export function describeError(error: unknown): string {
   const { message } = Object(error) as { message?: unknown }
   const text = typeof message === 'string' && message !== '' ? message : inspect(error, { breakLength: Infinity })
@@ -133,7 +136,7 @@ const formatTime = (time: Micros): string => `${(time / 1e6).toFixed(4)}s`
 
 function listCells({ number, node, method, path, status, endedAt, note, isStale }: LoggedRequest): readonly string[] {
   const outcome = status ?? (endedAt === null ? 'no response yet' : 'no response:')
-  // Vault puts a heading before a list of errors.
+  // Remove the heading, such as "1 error occurred:", that Vault puts before a list of errors.
   const reason = isStale
     ? 'stale read'
     : note

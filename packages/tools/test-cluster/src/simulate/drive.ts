@@ -1,6 +1,7 @@
 /**
- * Moves simulated time forward whenever the program waits.
- * Invariant: time stops while the program has something to do, or waits for real I/O.
+ * Advances simulated time whenever the program is waiting for a timer or a response.
+ *
+ * Invariant: simulated time stands still while the program has work to do, or is waiting for real I/O.
  */
 
 import { performance } from 'node:perf_hooks'
@@ -27,29 +28,44 @@ export interface Run {
 }
 
 export interface RunStatus {
-  /** Whether a timer or a response has given the program something to do. */
+  /** Whether a timer has fired or a response has arrived, so that the simulation must pause and let the program run. */
   isAwake: boolean
   hasReturned: boolean
   hasFailed: boolean
   hasEnded: boolean
 }
 
-/** Real time. It is below the default timeout of vitest and jest, whose error would say less. */
+/**
+ * The longest real time that a program may wait for something outside the simulation, such as real I/O. It is below the
+ * default test timeout of vitest and jest, so that the user gets our more helpful error instead of theirs.
+ */
 const REAL_WAIT_MAX_MS = 3_000
-/** Longer than the timeouts of `fetch`, of the load balancer and of a node. */
+/**
+ * The simulated time after which a request without a response counts as stuck. It is longer than the timeouts of
+ * `fetch`, the load balancer and a node, so that those fire first.
+ */
 const RESPONSE_WAIT_MAX = seconds(600)
-/** How often a program that polls with `setImmediate` may keep the event loop busy while it waits for nothing else. */
+/**
+ * How many times `drive` may find the event loop still busy while no timer or request is pending. After that, the run
+ * fails because the program is polling with `setImmediate`.
+ */
 const BUSY_ROUNDS_MAX = 1_000
-/** So many requests at one time show that a program retries without a pause. */
+/** The number of requests at the same simulated instant that shows that a program retries without waiting. */
 const INSTANT_REQUESTS = 100
-/** A client may connect again when its connection is closed. */
+/**
+ * How many times the program's connections are closed at the end of a run. Once may not be enough, because a client can
+ * reconnect.
+ */
 const CLOSE_ROUNDS_MAX = 10
-/** Real time for the I/O that a failed program has left. */
+/** The longest real time that the end of a run waits for I/O that a failed program has left pending. */
 const LAST_WAIT_MAX_MS = 1_000
 
 const readRealTime = (): number => runOutside(() => performance.now())
 
-/** Runs until the program has ended. Returns why it does not end, or null. */
+/**
+ * Advances the simulation until the program returns or fails, and then returns null. If the program is stuck or exceeds
+ * a limit, returns a message that explains why.
+ */
 export async function drive(run: Run): Promise<string | null> {
   const { servers, timers, io, loop, sockets, status } = run
   let wait: { readonly real: string | null; readonly since: number } | null = null
@@ -79,11 +95,15 @@ export async function drive(run: Run): Promise<string | null> {
   }
 }
 
-/** The program sees its open requests fail while its errors are still caught, and its next timers are not real ones. */
+/**
+ * Cleans up after a run: waits for pending I/O, closes the program's connections, and then releases its timers. In this
+ * order, the errors from the closed connections are still caught, and any retry timers that they cause never become
+ * real timers.
+ */
 export async function endRun({ sockets, io, loop, timers }: Run): Promise<void> {
   const end = readRealTime() + LAST_WAIT_MAX_MS
   for (let round = 0; round < CLOSE_ROUNDS_MAX; round++) {
-    // A job that went on after its I/O would send its requests to the cluster of the next run.
+    // Wait for pending I/O. Code that resumed after it later would send its requests to the next run's cluster.
     while (io.findOperation() !== null && readRealTime() < end) await waitInRealTime().then(() => loop.settle())
     if (!sockets.closeAll()) break
     await loop.settle()
@@ -109,7 +129,10 @@ const explainRealWait = (real: string | null): string =>
       : `${real}. Simulated time stops during real I/O, so do that before simulate, or end it.`
   }`
 
-/** Runs the cluster until the program has something to do. Returns why that does not happen, or null. */
+/**
+ * Advances the simulation until a timer fires or a response arrives, and then returns null. If neither happens within
+ * the time limits, returns a message that explains why the program does not end.
+ */
 function advance({ simulation, servers, timers, limits, status }: Run): string | null {
   const due = timers.nextDue() ?? Infinity
   const [request] = servers.open

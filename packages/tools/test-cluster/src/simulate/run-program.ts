@@ -1,8 +1,9 @@
 /**
- * Runs one program against a simulated cluster, and judges the run.
+ * Runs one program against a simulated cluster, and decides whether the run has failed.
+ *
  * Invariants:
- * - One program runs at a time, because clients share connection pools.
- * - Afterwards the process is as before, and no connection or timer of the program is left.
+ * - Only one program runs at a time, because clients share connection pools.
+ * - After a run, all globals are restored, and none of the program's connections or timers are left.
  */
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
@@ -80,7 +81,8 @@ async function runProgram<Result>(
   const cluster = createCluster(settings, (record) => {
     if (servers === null) return
     const text = describeRecord(record)
-    // A planned fault comes before its request is routed.
+    // If the newest request has no node yet, list the event before it, because a planned fault is injected before its
+    // request is routed.
     const requests = servers.log.length - Number(servers.log.at(-1)?.node === null)
     if (text !== null) events.push({ at: record.t, requests, text })
     servers.observe(record)
@@ -124,7 +126,7 @@ async function runProgram<Result>(
   }
 }
 
-/** `fc.pre` throws this to skip a run. */
+/** Returns whether `error` is the one that fast-check's `fc.pre` throws to skip a run. */
 const isSkip = (error: unknown): boolean =>
   (Object(error) as { footprint?: unknown }).footprint === Symbol.for('fast-check/PreconditionFailure')
 
@@ -150,7 +152,10 @@ function exposeCluster(
   }
 }
 
-/** Returns why the run has failed, which it can although the program has returned. */
+/**
+ * Returns why the run has failed, or null if it has passed. A run can fail although the program returned normally, for
+ * example if the program left a timer or gave up on a request.
+ */
 function judge(cluster: ClusterOfRun, run: Run, settings: Settings, failure: Failure | null): Failure | null {
   const violation = cluster.findViolation()
   if (violation !== null)
@@ -165,7 +170,7 @@ function judge(cluster: ClusterOfRun, run: Run, settings: Settings, failure: Fai
   const [unanswered] = open
   if (unanswered !== undefined)
     return { problem: `the program returned before ${describeRequest(unanswered)} had a response. Await it.` }
-  // A host that does not exist refuses the connection, and is no node.
+  // A refused connection to an unknown host is in the log too, but does not count as a request to the cluster.
   if (log.every(({ method, node }) => method === '' && node === null)) return { problem: unused }
   const [timer] = settings.allowsTimers ? [] : run.timers.listLeft()
   if (timer !== undefined)

@@ -1,10 +1,14 @@
-/** The entry of `simulate`. The simulation loads at the first call, so that `startCluster` does not wait for it. */
+/**
+ * The entry point of `simulate`. The simulator is imported on the first call, so that users of `startCluster` do not
+ * wait for it to load.
+ */
 
 import type { Program, SimulateOptions } from './options/options.ts'
 
 /**
- * Runs a program against a simulated cluster, in simulated time, and resolves to what it returns. The same options give
- * the same run. If the program fails, the error shows the conditions and the last requests, and has the `cause`.
+ * Runs a program against a simulated cluster, in simulated time, and resolves to what the program returns. The same
+ * options give the same run. If the program fails, the error lists the conditions and the last requests, and its
+ * `cause` is the program's own error.
  */
 export async function simulate<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
   const { queueProgram } = await (loading ??= import('./run-program.ts'))

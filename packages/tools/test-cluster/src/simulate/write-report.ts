@@ -1,4 +1,4 @@
-/** The option `report`: writes the page of a failed run. */
+/** Writes the HTML report of a failed run, for the `report` option of `simulate`. */
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -7,7 +7,10 @@ import { readTemplate } from '@fourtwelve/page/templates'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import { describeError } from './describe-run.ts'
 
-/** Returns a line for the error of the run. A file that cannot be written must not hide that error. */
+/**
+ * Writes the report, and returns a line to append to the run's error message: the report's path, or why it could not be
+ * written. It does not throw for a write error, because that would hide the run's own error.
+ */
 export function writeReport(file: string, history: readonly HistoryRecord[], message: string): string {
   const [run] = history
   if (run?.kind !== 'run') return ''

@@ -1,4 +1,7 @@
-/** Injects the faults of the option `faults`, when the requests that they come with are sent. */
+/**
+ * Injects the node faults (step-down, crash, pause and partition) that the `faults` option of `simulate` lists. Each is
+ * triggered when the program sends the request with the given number.
+ */
 
 import { targetNodes } from '@fourtwelve/http'
 import { clusterOf, linkId, type NodeId } from '@fourtwelve/protocol'
@@ -7,7 +10,10 @@ import { isNodeFault, type NodeFaultName } from '../conditions/conditions.ts'
 import type { FaultPlan } from '../options/read-options.ts'
 import type { ClusterOfRun } from './simulated-cluster.ts'
 
-/** The faults that begin a planned one, and those that end it. */
+/**
+ * The low-level faults that start a planned fault, and those that end it. For example, a crash is a `kill` and then a
+ * `restart`.
+ */
 type Stages = readonly [begin: readonly Fault[], end: readonly Fault[]]
 
 const STAGES: Readonly<Record<NodeFaultName, (node: NodeId, peers: readonly NodeId[]) => Stages>> = {
@@ -20,7 +26,10 @@ const STAGES: Readonly<Record<NodeFaultName, (node: NodeId, peers: readonly Node
   ],
 }
 
-/** To be called before the request with this number is routed. */
+/**
+ * Injects or schedules the node faults that are planned for request number `request`. Call this before that request is
+ * routed to a node.
+ */
 export function injectPlannedFaults(cluster: ClusterOfRun, plans: readonly FaultPlan[], request: number): void {
   for (const plan of plans) {
     if (plan.request !== request) continue
@@ -29,7 +38,10 @@ export function injectPlannedFaults(cluster: ClusterOfRun, plans: readonly Fault
   }
 }
 
-/** A fault of a node that is down, or of the active node during an election, has nothing to act on. */
+/**
+ * Starts a planned node fault, and schedules its end. Does nothing if the target node is down, or if the target is
+ * `active` and no node is active.
+ */
 function inject({ simulation, state }: ClusterOfRun, plan: FaultPlan): void {
   if (!isNodeFault(plan.fault)) return
   const { nodes, faults } = simulation

@@ -1,4 +1,7 @@
-/** The requests of a program, and what has become of each. */
+/**
+ * The log of the requests that a simulated program has sent, with their outcomes. Also finds the failed requests that
+ * the program never retried successfully.
+ */
 
 import { isDeepStrictEqual } from 'node:util'
 import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
@@ -6,22 +9,22 @@ import { tryJson } from '@fourtwelve/text'
 import type { SimulatedRequest } from '../options/options.ts'
 
 export interface LoggedRequest {
-  /** From 1. */
+  /** The request's position in the log, starting at 1. */
   readonly number: number
   readonly sentAt: Micros
-  /** Both are empty for a connection that was refused. */
+  /** The HTTP method. `method` and `path` are both empty if the entry stands for a refused connection. */
   readonly method: string
   readonly path: string
   node: string | null
-  /** Null while the client waits for the response. */
+  /** The time at which the request ended, or null while the client is still waiting for the response. */
   endedAt: Micros | null
   status: number | null
-  /** The error of the response, or why there is none. */
+  /** The error message in the response, or the reason why there was no response. */
   note: string
   isStale: boolean
-  /** Whether a lag or a fault has kept it from its result, so that it has to be sent again. */
+  /** Whether the request failed because of lag or a fault, so that the program is expected to retry it. */
   hasFailed: boolean
-  /** Whether it needs something that fourtwelve does not simulate. */
+  /** Whether the request needs a Vault feature that fourtwelve does not simulate. */
   isUnsupported: boolean
   /** The fields that a write sends, or that a read has returned. */
   fields: Readonly<Record<string, unknown>> | null
@@ -29,25 +32,36 @@ export interface LoggedRequest {
   isExecuted: boolean
 }
 
-/** Its status is its result. */
+/**
+ * The path of the health check. Its error statuses never count as failures, because the status code is how it reports a
+ * node's state.
+ */
 export const HEALTH_PATH = 'sys/health'
 
 export const isWrite = ({ method }: LoggedRequest): boolean => !['GET', 'LIST', 'HEAD', ''].includes(method)
 
-/** Returns the fields of a JSON body, without the envelopes that are named `data`. */
+/**
+ * Returns the fields of a JSON body, or null if it is not an object. Nested `data` wrappers are removed, so `{ data: {
+ * data: { a: 1 } } }` gives `{ a: 1 }`.
+ */
 export function readFields(body: unknown): LoggedRequest['fields'] {
   if (Buffer.isBuffer(body)) return readFields(tryJson(body.toString()))
   if (typeof body !== 'object' || body === null) return null
   return readFields('data' in body ? body.data : null) ?? { ...body }
 }
 
-/** Lists, for each field that `failed` has sent, whether `other` has the same value. */
+/**
+ * Returns one boolean for each field that `failed` sent, which says whether `other` has the same value in that field.
+ */
 const compareFields = (failed: LoggedRequest, other: LoggedRequest): readonly boolean[] =>
   Object.entries(failed.fields ?? {}).map(([key, value]) => isDeepStrictEqual(value, other.fields?.[key]))
 
 /**
- * A retry sends the same fields, but may have new values, such as a timestamp or a generated password. So a write is
- * another write only if all its values are new, although no time has passed and the program has not read the path.
+ * Returns whether `later`, a request with the same method and path, counts as a retry of `failed`.
+ *
+ * A retry of a write must send all the same fields, but may have new values, such as a timestamp or a generated
+ * password. If every value is new, it counts only if at least 1 ms has passed or the program has read the path in
+ * between. Otherwise it is taken for an unrelated write.
  */
 function isRetry(failed: LoggedRequest, later: LoggedRequest, log: readonly LoggedRequest[]): boolean {
   const keys = Object.keys(failed.fields ?? {})
@@ -57,9 +71,13 @@ function isRetry(failed: LoggedRequest, later: LoggedRequest, log: readonly Logg
   return log.slice(failed.number, later.number).some((each) => !isWrite(each) && each.path === failed.path)
 }
 
-/** Checks whether a read can have shown the program that its failed write needs no retry. */
+/**
+ * Returns whether the response to `read` could have shown the program that its failed write took effect, and so needs
+ * no retry.
+ */
 function confirms(failed: LoggedRequest, read: LoggedRequest): boolean {
-  // A program can check a write in many ways, such as with a list of mounts.
+  // If the write was executed, accept any read, because a program can verify a write in many ways, such as by listing
+  // mounts.
   if (failed.isExecuted) return true
   if (read.path !== failed.path) return false
   if (failed.method === 'DELETE') return read.status === 404
@@ -79,20 +97,28 @@ export const publishRequests = (log: readonly LoggedRequest[]): readonly Simulat
       stale: isStale,
     }))
 
-/** Checks whether `other` has got the result that `failed` was sent for. */
+/**
+ * Returns whether the request `other` makes up for the request `failed`: it is a successful retry, a delete of the same
+ * path, or a read that confirms the write.
+ */
 function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly LoggedRequest[]): boolean {
-  // A client may send two attempts at once, and end the slower one, so the times count as well as the order.
+  // An earlier request also counts if it was still open when `failed` was sent, because a client may send two attempts
+  // at once and cancel the slower one.
   if (other.hasFailed || (other.number < failed.number && (other.endedAt ?? 0) <= failed.sentAt)) return false
-  // A refused connection has no path, so any later result makes up for it.
+  // A refused connection has no path, so any later request that did not fail makes up for it.
   if (failed.method === '') return other.number > failed.number
   if (other.method === failed.method) return other.path === failed.path && isRetry(failed, other, log)
   if (!isWrite(failed)) return false
-  // The program has withdrawn the write. KV version 2 deletes a secret through its metadata.
+  // Deleting the path makes a failed write unnecessary. In KV version 2, a secret can be deleted through its metadata
+  // path.
   if (other.method === 'DELETE') return [failed.path, failed.path.replace('/data/', '/metadata/')].includes(other.path)
   return !isWrite(other) && confirms(failed, other)
 }
 
-/** Returns the last failed request that no other request has made up for. */
+/**
+ * Returns the last failed request that the program gave up on, or undefined if a later request made up for every
+ * failure.
+ */
 export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | undefined =>
   log.findLast(
     (request) =>

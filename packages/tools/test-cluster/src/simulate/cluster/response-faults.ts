@@ -1,4 +1,7 @@
-/** The faults that replace the response to a request, and leave the nodes as they are. */
+/**
+ * Implements the planned faults that only replace or drop a response and do not affect the nodes: `rate-limit`,
+ * `overload`, `redirect` and `lost-response`.
+ */
 
 import { errorResponse, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
 import { activeNode } from '@fourtwelve/runtime-contract'
@@ -6,10 +9,16 @@ import type { FaultPlan } from '../options/read-options.ts'
 import { HEALTH_PATH, isWrite, type LoggedRequest } from './request-log.ts'
 import type { ClusterOfRun } from './simulated-cluster.ts'
 
-/** During a failover, the node that a redirect names may redirect again. */
+/**
+ * The number of consecutive requests that a `redirect` fault redirects. It is two because, during a failover, the
+ * target of a redirect may redirect again.
+ */
 const REDIRECTS = 2
 
-/** Returns the response that a planned fault gives to the last request of the log, or null if its node responds. */
+/**
+ * Returns the 429, 503 or 307 with which a planned fault rejects the newest request in `log`, or null if the request
+ * should go to a node.
+ */
 export function findRefusal(
   { simulation, addresses, url }: ClusterOfRun,
   plans: readonly FaultPlan[],

@@ -1,6 +1,8 @@
 /**
- * The HTTP servers of a simulated cluster: one for each node, as on a live cluster, and the load balancer.
- * Invariant: the load balancer sends a request to one node, once.
+ * Provides the in-memory HTTP servers of a simulated cluster: one for each node, as on a live cluster, and one for the
+ * load balancer.
+ *
+ * Invariant: the load balancer sends each request to only one node, and never retries it.
  */
 
 import type { Duplex } from 'node:stream'
@@ -37,15 +39,18 @@ import type { ClusterOfRun } from './simulated-cluster.ts'
 
 export interface Servers {
   readonly log: readonly LoggedRequest[]
-  /** The requests whose clients wait for a response. */
+  /** The requests for which the client is still waiting for a response. */
   readonly open: ReadonlySet<LoggedRequest>
-  /** Returns false if nothing listens on this host. */
+  /** Hands a new connection to the server at `host`. Returns false if the host is unknown or its node is down. */
   accept(host: string, socket: Duplex): boolean
   observe(record: HistoryRecord): void
 }
 
 const REDIRECT_TO_ACTIVE = 307
-/** The error page of a load balancer is not JSON. */
+/**
+ * The load balancer's response for a node that is down. The body is HTML rather than JSON, as from a real load
+ * balancer.
+ */
 const BAD_GATEWAY: HttpResponse = {
   status: 502,
   headers: ['Content-Type', 'text/html'],
@@ -53,7 +58,10 @@ const BAD_GATEWAY: HttpResponse = {
 }
 const CLIENT = { address: '127.0.0.1', port: 50_000, peer: { closedAt: null } } as const
 
-/** `wake` is called whenever something is sent to the program. */
+/**
+ * Creates the servers of the nodes and the load balancer. `wake` is called whenever the program has something to react
+ * to, such as a response or a closed connection.
+ */
 export function createServers(cluster: ClusterOfRun, settings: Settings, wake: () => void): Servers {
   const { simulation, addresses } = cluster
   const { config, route, limits } = settings
@@ -62,7 +70,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const sockets = new Map<Duplex, NodeId | null>()
   const staleReads = new StaleReads()
   const nodesByHost = new Map(simulation.nodes.map((node) => [new URL(addresses[node] ?? '').hostname, node]))
-  /** The crashed nodes that the load balancer still considers healthy, with the time of each crash. */
+  /**
+   * Maps each crashed node to the time of its crash. The load balancer keeps routing to such a node until the
+   * `healthCheck` time has passed.
+   */
   const unnoticed = new Map<string, number>()
   let lastActive = activeNode(simulation.state())
   let routed = 0
@@ -125,7 +136,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       node,
       dialect: config.dialect,
       serve: serveNode,
-      // It only protects the memory of a server from strangers.
+      // Permit every request. This check only protects a live server's memory from unauthenticated clients.
       isPermitted: () => true,
       addressOf: (id) => addresses[id] ?? null,
       hasDebugHeaders: true,
@@ -143,7 +154,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     handle(request, send, CLIENT.address, CLIENT.port, CLIENT.peer)
   }
 
-  /** Skips a node that is down, once the health check has noticed the crash. */
+  /**
+   * Returns the node to which the load balancer sends the next request, following `route`, or null if no node is
+   * running. A crashed node is still chosen until the health check has noticed the crash.
+   */
   const chooseNode = (method: string): NodeId | null => {
     const wanted = route[routed++ % route.length]
     const crashed = simulation.nodes.find(
@@ -176,7 +190,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     sendToNode(node, request, logged, (response) => respond(response ?? fail(502, `no response from ${node}`)))
   }
 
-  /** `node` is null for the load balancer. */
+  /** Serves HTTP on one connection to `node`, or to the load balancer if `node` is null. */
   const listen = (socket: Duplex, node: NodeId | null): Connection => {
     let current: LoggedRequest | null = null
     const onClose = (): void => {

@@ -1,4 +1,7 @@
-/** The cluster of one run: the simulation, its history and invariants, and its control. */
+/**
+ * Creates the cluster for one call of `simulate`. It runs the simulation, records its history, checks the invariants,
+ * and provides the control methods.
+ */
 
 import { createHistoryChecker } from '@fourtwelve/checker'
 import { clusterOf, dialectOf, hex, micros, type HistoryRecord, type Micros, type NodeId } from '@fourtwelve/protocol'
@@ -31,7 +34,7 @@ export interface ClusterOfRun {
   readonly url: string
   readonly addresses: Readonly<Record<NodeId, string>>
   state(): ClusterState
-  /** Describes the first invariant that is violated. */
+  /** Returns a description of the first violated invariant, or null if all invariants hold. */
   findViolation(): string | null
 }
 
@@ -39,13 +42,18 @@ const KEY_BYTES = 16
 const constant = (value: number): Distribution => ({ dist: 'constant', value: micros(value) })
 const NO_TIME: Micros = micros(0)
 
-/** The runs of a property differ only in their conditions. */
+/**
+ * Caches the initialized state of a cluster between runs. The runs of a property test can share it, because they differ
+ * only in their lag, routing and faults.
+ */
 const BOOTSTRAPS: BootstrapCache = new Map()
 
-/** A property has many runs with the same warnings. */
+/** The `given` data whose warnings were printed last, so that the many runs of a property test print them only once. */
 let warned: Settings['given'] | null = null
 
-/** Throws GivenError if the cluster rejects the `given` data. */
+/**
+ * Creates a simulated cluster and writes the `given` data to it. Throws GivenError if the cluster rejects that data.
+ */
 export function createCluster(settings: Settings, onRecord: (record: HistoryRecord) => void): ClusterOfRun {
   const { seed, topology, config, lag, rootToken, scheme } = settings
   const checker = createHistoryChecker()
@@ -58,7 +66,8 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
     topology,
     config,
     lag,
-    // Replication takes no time of its own, so that a client fails at a lag that is one more than its waits.
+    // Replication has no network delay beyond the configured lag. A client whose waits add up to 1750 ms then first
+    // fails at a lag of exactly 1751 ms.
     network: { client: constant(settings.latency), replication: constant(0), forwarding: constant(500) },
     flush: constant(100),
     serviceTime: { read: NO_TIME, write: NO_TIME, login: NO_TIME },
@@ -67,7 +76,7 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
     crypto: (random) => createFakeCrypto(key, random),
     observe(record) {
       checker.observe(record)
-      // The first record describes the run.
+      // When the history is full, drop its older half, but keep the first record, which describes the run.
       if (records.push(record) > HISTORY_RECORDS_MAX) records.splice(1, HISTORY_RECORDS_MAX / 2)
       onRecord(record)
     },

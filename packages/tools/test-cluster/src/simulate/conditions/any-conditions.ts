@@ -1,4 +1,7 @@
-/** Conditions as an arbitrary of the user's own fast-check, which is loaded only here. */
+/**
+ * Provides `anyConditions`, a fast-check arbitrary that generates options for `simulate`. This is the only file that
+ * loads fast-check, and it uses the copy that the user has installed.
+ */
 
 import type * as FastCheck from 'fast-check'
 import { createRequire } from 'node:module'
@@ -10,9 +13,10 @@ import { readBounds } from './read-bounds.ts'
 import { shrink, type Shrunk } from './shrink.ts'
 
 /**
- * A fast-check arbitrary of options for `simulate`: the lag of each standby, the node for each request, faults,
- * the delay of the health check, and the seed.
- * It shrinks toward no lag and no fault. Throws an Error with one line for each invalid bound.
+ * Returns a fast-check arbitrary that generates options for `simulate`: the lag of each standby, the node for each
+ * request, faults, the delay of the health check, and the seed. A counterexample shrinks toward no lag and no faults.
+ *
+ * Throws an Error with one line for each invalid bound.
  */
 export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditions> {
   const space = readBounds(bounds)
@@ -29,7 +33,7 @@ export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditio
   }
 
   class AnyConditions extends fc.Arbitrary<Conditions> {
-    /** By this, `simulate` notices an arbitrary that was spread into its options. */
+    /** A marker by which `simulate` detects that it was given the arbitrary itself instead of a generated value. */
     readonly drawsConditions = true
 
     generate(random: FastCheck.Random): FastCheck.Value<Conditions> {
@@ -42,14 +46,17 @@ export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditio
 
     shrink(_: Conditions, context: unknown): FastCheck.Stream<FastCheck.Value<Conditions>> {
       const simpler = listSimpler(context)
-      // Version 5 takes the iterator itself.
+      // fast-check 5 has no `Stream` class, and expects a plain iterator.
       return fc.Stream === undefined ? (simpler as never) : new fc.Stream(simpler)
     }
   }
   return new AnyConditions()
 }
 
-/** A linked package does not see the modules of the project, so the working directory comes second. */
+/**
+ * Loads the user's fast-check. It is resolved from this package first and then from the working directory, because a
+ * package installed with `npm link` cannot see the project's modules.
+ */
 function loadFastCheck(): typeof FastCheck {
   for (const from of [import.meta.url, join(process.cwd(), 'package.json')]) {
     try {

@@ -1,6 +1,10 @@
-/** The conditions of a run, as plain JSON: what `anyConditions` yields, and `simulate` takes. */
+/**
+ * Defines the conditions of a run (lag, routing and faults) as plain JSON. `anyConditions` generates them, and
+ * `simulate` accepts them as options.
+ */
 
-// The types of the whole package need zod, which users do not get.
+// This type is imported from a single file, because the types of its whole package depend on zod, which users do not
+// have.
 import {
   PLANNED_FAULTS as NODE_FAULTS,
   type PlannedFaultName as NodeFaultName,
@@ -25,46 +29,59 @@ export const hasDuration = (fault: PlannedFaultName): boolean =>
 
 export const WORST_CASE = 'worst-case'
 
-/** A fault that comes with a request of the program. */
+/** A fault that is injected when the program sends a particular request. */
 export interface PlannedFault {
-  /** A node that has crashed restarts. A partition cuts a node off from the other nodes, but not from clients. */
+  /**
+   * The kind of fault. After a `crash`, the node restarts when the time in `for` has passed. A `partition` cuts a node
+   * off from the other nodes, but not from clients.
+   */
   readonly fault: PlannedFaultName
-  /** The number of the request, from 1. */
+  /** The number of the request that triggers the fault. The program's first request is 1. */
   readonly request: number
-  /** How long after that request was sent the fault comes, such as `300us`. Default: just before the request. */
+  /**
+   * The delay between sending the request and injecting the fault, such as `300us`. By default, the fault is injected
+   * just before the request.
+   */
   readonly after?: string
-  /** `active`, `standby`, or a node such as `n1`. Default: `active`. */
+  /** The node that the fault affects: `active`, `standby`, or a name such as `n1`. Default: `active`. */
   readonly node?: string
-  /** How long the fault lasts, unless it is a step-down, a redirect or a lost response. Default: to the end. */
+  /**
+   * How long the fault lasts, such as `3s`. It is ignored for `step-down`, `redirect` and `lost-response`. By default,
+   * the fault lasts until the run ends.
+   */
   readonly for?: string
 }
 
 export interface Conditions {
   readonly standbys?: number
   readonly clusters?: number
-  /** One lag for all standbys, or one for each. */
+  /**
+   * The replication lag: either one duration for all standbys, or a default and a duration for each replication link.
+   */
   readonly lag: string | { readonly default: string; readonly links: Readonly<Record<string, string>> }
   readonly route: readonly string[]
   readonly faults: readonly PlannedFault[]
-  /** Present only with a crash that the load balancer notices late. */
+  /**
+   * The time until the load balancer notices a crash. It is present only if `faults` has a crash and the time is not 0.
+   */
   readonly healthCheck?: string
-  /** Absent if it is 1. */
+  /** The seed of the simulation. It is left out if it is 1, the default. */
   readonly seed?: number
 }
 
 export interface Bounds {
   /** The range of each standby's lag. Default: `0s..5s`. */
   readonly lag?: string
-  /** The faults that may come, up to three in a run. Default: none. */
+  /** The kinds of fault that may be injected. Each run gets up to three faults. Default: none. */
   readonly faults?: readonly PlannedFaultName[]
-  /** The range of the time that a fault lasts. Default: `0s..5s`. */
+  /** The range of a fault's duration. Default: `0s..5s`. */
   readonly outage?: string
   /** The range of the time until the load balancer notices a crash. Default: `0s..2s`. */
   readonly healthCheck?: string
-  /** Faults come with the first so many requests. Default: 10. */
+  /** How many of the program's first requests can trigger a fault, including retries. Default: 10. */
   readonly requests?: number
-  /** Default: 2. */
+  /** The number of performance standbys in each cluster. Default: 2. */
   readonly standbys?: number
-  /** Default: 1. */
+  /** The number of clusters, which are connected by performance replication. Default: 1. */
   readonly clusters?: number
 }

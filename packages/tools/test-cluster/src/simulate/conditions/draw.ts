@@ -1,4 +1,7 @@
-/** Draws conditions, with a bias toward the unlucky ones, and writes them as options. */
+/**
+ * Generates random conditions, favoring those that are likely to break a client, and converts them to options for
+ * `simulate`.
+ */
 
 import {
   hasDuration,
@@ -13,15 +16,20 @@ import type { Range, Space } from './read-bounds.ts'
 export interface DrawnFault {
   readonly fault: PlannedFaultName
   readonly request: number
-  /** Null: before the request. */
+  /**
+   * The delay between the request and the fault in microseconds, or null to inject the fault just before the request.
+   */
   readonly afterMicros: number | null
   readonly node: string
   readonly forMs: number
 }
 
-/** Conditions in numbers. */
+/** Generated conditions in their internal form, in which durations are numbers so that they can be shrunk. */
 export interface Drawn {
-  /** One for each link, and a last one for the first active node, which is a standby after a failover. */
+  /**
+   * The lag of each link in `Space.links`, followed by a default lag. The default applies to the other links, such as
+   * the one to the original active node after a failover has made it a standby.
+   */
   readonly lagsMs: readonly number[]
   readonly route: readonly string[]
   readonly faults: readonly DrawnFault[]
@@ -29,20 +37,24 @@ export interface Drawn {
   readonly seed: number
 }
 
-/** Returns an integer from `min` through `max`. */
+/** Returns a random integer from `min` through `max`. */
 type DrawInteger = (min: number, max: number) => number
 
 const ROUTE_LENGTH_MAX = 12
 const SEED_MAX = 1_000_000
 const FAULT_COUNTS = [0, 1, 1, 2, 2, 3, 3, 3]
-/** About the time that a write takes on the active node, and through a standby. */
+/**
+ * The approximate duration of a write in microseconds, when sent to the active node and when sent through a standby. A
+ * fault is delayed by up to this long, so that it can hit in the middle of a write.
+ */
 const WRITE_MICROS = [400, 1_300]
 
 export function draw(space: Space, integer: DrawInteger): Drawn {
   const isOneIn = (count: number): boolean => integer(1, count) === 1
   const pick = <T>(values: readonly T[]): T => values[integer(0, values.length - 1)] as T
   const repeat = <T>(length: number, create: () => T): T[] => Array.from({ length }, create)
-  // A client fails at a long time, and a short one gets lost among them.
+  // Favor the maximum, at which clients are most likely to fail, and very short times, which a uniform draw would
+  // rarely pick.
   const drawTime = ({ min, max }: Range): number => {
     if (isOneIn(4)) return max
     return integer(min, isOneIn(3) ? min + ((max - min) >> integer(1, 12)) : max)
@@ -57,7 +69,7 @@ export function draw(space: Space, integer: DrawInteger): Drawn {
     const fault = pick(space.faults)
     return {
       fault,
-      // Most programs are short.
+      // Favor the first four requests, because most programs send only a few.
       request: integer(1, isOneIn(4) ? Math.min(4, space.requests) : space.requests),
       afterMicros: isNodeFault(fault) && isOneIn(3) ? integer(1, pick(WRITE_MICROS)) : null,
       node: isNodeFault(fault) && fault !== 'step-down' && isOneIn(4) ? pick(space.standbys) : 'active',
@@ -65,7 +77,8 @@ export function draw(space: Space, integer: DrawInteger): Drawn {
     }
   }
   const faults = space.faults.length === 0 ? [] : repeat(pick(FAULT_COUNTS), drawFault)
-  // The retries that a lag causes use up the numbers of requests, so only a short lag lets a fault reach a late step.
+  // Runs with faults often get the minimum lag. A long lag causes retries, which use up the request numbers that can
+  // trigger a fault, so the program's later steps would never get one.
   const common = faults.length > 0 && isOneIn(3) ? space.lag.min : isOneIn(3) ? drawTime(space.lag) : null
   return {
     lagsMs: repeat(space.links.length + 1, () => common ?? drawTime(space.lag)),
@@ -84,7 +97,7 @@ export function writeConditions(
 ): Conditions {
   const usual = writeMs(lagsMs.at(-1) ?? 0)
   const byLink = Object.fromEntries(links.map((link, at) => [link, writeMs(lagsMs[at] ?? 0)]))
-  // The lag between two clusters has no default.
+  // With several clusters, always list the links, because the default lag does not apply to a link between clusters.
   const isCommon = new Set(lagsMs).size === 1 && (size.clusters ?? 1) === 1
   return {
     ...size,

@@ -2,16 +2,26 @@
 
 import type { PlannedFault } from './conditions.ts'
 
-/** All conditions of one arbitrary share this object, so that a property warns once. */
+/**
+ * How many of a program's first requests can get a fault, and whether the warning about later requests was printed. All
+ * conditions from one `anyConditions` call share this object, so that a property test warns only once.
+ */
 export interface Reach {
   readonly requests: number
   hasWarned: boolean
 }
 
-/** Conditions are plain JSON, but their list of faults keeps its identity when they are spread into options. */
+/**
+ * Maps the `faults` array of generated conditions to the request limit of their arbitrary. The array is the key because
+ * conditions must stay plain JSON, and the array keeps its identity when they are spread into the options of
+ * `simulate`.
+ */
 export const REACHES: WeakMap<readonly PlannedFault[], Reach> = new WeakMap()
 
-/** Counts only in runs without faults, and without retries, which say nothing about the length of a program. */
+/**
+ * Warns once if the program sends more requests than `anyConditions` can inject faults into. To measure the program's
+ * normal length, it looks only at runs without faults, and does not count stale reads, 412s or 429s.
+ */
 export function warnBeyondReach(
   faults: readonly PlannedFault[] | undefined,
   requests: readonly { readonly status: number | null; readonly stale: boolean }[],

@@ -6,7 +6,7 @@ import { DEFAULT_RANGE, parseTimeRange, SERVE_CLUSTERS_MAX, serveTopology, STAND
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
 import { PLANNED_FAULTS, type Bounds, type PlannedFaultName } from './conditions.ts'
 
-/** Of whole milliseconds. */
+/** A range of durations in whole milliseconds. */
 export interface Range {
   readonly min: number
   readonly max: number
@@ -18,11 +18,14 @@ export interface Space {
   readonly healthCheck: Range
   readonly faults: readonly PlannedFaultName[]
   readonly requests: number
-  /** The standbys of the first cluster, at the start. */
+  /** The nodes of the first cluster that are standbys when a run starts. */
   readonly standbys: readonly string[]
-  /** The links to all standbys and secondaries. */
+  /** The replication links to all standbys and all secondary clusters. */
   readonly links: readonly string[]
-  /** The bounds that `simulate` needs too. */
+  /**
+   * The size of the cluster, if the user gave one. It is copied into the generated conditions, because `simulate` needs
+   * it too.
+   */
   readonly size: Pick<Bounds, 'standbys' | 'clusters'>
 }
 
@@ -31,7 +34,7 @@ const DEFAULT_HEALTH_CHECK = '0s..2s'
 const DEFAULT_REQUESTS = 10
 const REQUESTS_MAX = 1_000_000
 
-/** Throws an Error with one line for each invalid bound. */
+/** Validates the bounds and fills in the defaults. Throws an Error with one line for each invalid bound. */
 export function readBounds(bounds: Bounds): Space {
   if (typeof bounds !== 'object' || bounds === null || Array.isArray(bounds))
     throw new Error(`anyConditions: the bounds must be an object, such as { lag: '${DEFAULT_RANGE}' }`)

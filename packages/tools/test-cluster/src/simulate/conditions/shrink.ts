@@ -1,4 +1,7 @@
-/** Lists simpler conditions: fewer faults, a plainer route, and shorter times, down to the millisecond. */
+/**
+ * Shrinks the conditions of a failed run by listing simpler ones: fewer faults, a simpler route, and shorter times,
+ * down to the millisecond.
+ */
 
 import { WORST_CASE } from './conditions.ts'
 import type { Drawn, DrawnFault } from './draw.ts'
@@ -6,7 +9,10 @@ import type { Space } from './read-bounds.ts'
 
 export interface Shrunk {
   readonly drawn: Drawn
-  /** The step that has made it. The next round starts there, because the earlier steps have just failed. */
+  /**
+   * The index of the shrinking strategy that produced these conditions. Further shrinking starts with that strategy,
+   * because the ones before it have just been tried without success.
+   */
   readonly step: number
 }
 
@@ -14,7 +20,10 @@ type Step = (drawn: Drawn, space: Space) => readonly Drawn[]
 
 const withoutEach = <T>(list: readonly T[]): T[][] => list.map((_, at) => list.toSpliced(at, 1))
 
-/** From `min` up to one less than `value`, in steps that halve. */
+/**
+ * Lists candidates below `value`, starting at `min` and halving the distance to `value` each time. For example,
+ * `listBelow(8, 0)` is [0, 4, 6, 7].
+ */
 function listBelow(value: number, min: number): number[] {
   const smaller: number[] = []
   for (let gap = value - min; gap > 0; gap = Math.floor(gap / 2)) smaller.push(value - gap)
@@ -36,7 +45,10 @@ const simplifyRoute: Step = (drawn, { standbys: [first = WORST_CASE] }) => {
   return [...shorter, ...withoutEach(route), ...plainer].map((simpler) => ({ ...drawn, route: simpler }))
 }
 
-/** One lag for all standbys is simpler than several, so different seeds end at the same conditions. */
+/**
+ * Lists conditions with lower lags. If the standbys' lags differ, it first tries giving all of them the longest lag,
+ * because a single lag is simpler and makes different seeds shrink to the same counterexample.
+ */
 const lowerLags: Step = (drawn, { lag: { min } }) => {
   const { lagsMs } = drawn
   const longest = Math.max(...lagsMs)
@@ -71,12 +83,16 @@ const hastenHealthCheck: Step = (drawn, { healthCheck }) =>
     ? listBelow(drawn.healthCheckMs, healthCheck.min).map((healthCheckMs) => ({ ...drawn, healthCheckMs }))
     : []
 
-/** Limits the runs that `isolateFault` takes for a long program. */
+/**
+ * The highest request number to which `isolateFault` moves a fault. This limits the number of runs for a long program.
+ */
 const POSITIONS_MAX = 50
 
 /**
- * Tries each fault alone at every request, because other faults, a route or a lag may be needed only for the retries
- * that shift the numbers of requests. Each result has fewer faults, a shorter route or less lag, so shrinking ends.
+ * Lists conditions that keep just one of the faults, moved to each request number in turn. The other faults, the route
+ * or the lag may matter only because they cause retries, which shift the request numbers.
+ *
+ * Each candidate has fewer faults, a shorter route or less lag than the original, so shrinking terminates.
  */
 const isolateFault: Step = (drawn, { lag, requests }) => {
   const { faults, route, lagsMs } = drawn

@@ -1,61 +1,74 @@
-/** What `simulate` takes, and what it gives the program. */
+/** Defines the options that `simulate` takes, and the cluster object that it passes to the program. */
 
 import type { ClusterOptions } from '../../fixture/cluster-options.ts'
 import type { ControlMethods } from '../../fixture/test-control.ts'
 import type { PlannedFault } from '../conditions/conditions.ts'
 
 export interface SimulateOptions extends ClusterOptions {
-  /** Decides random lags, elections, tokens and `Math.random`. Default: 1. */
+  /** The seed that determines random lags, elections, tokens and `Math.random`. Default: 1. */
   readonly seed?: number
   /**
-   * The node for each request to `url`: `active`, `worst-case`, or one such as `n1`. The list repeats. An empty one is
-   * `['worst-case']`, which is also the default. It excludes `balancer`.
+   * The nodes to which the load balancer at `url` sends the requests, in turn. Each entry is `active`, `worst-case`, or
+   * a node such as `n1`, and the list repeats when it ends. An empty list means `['worst-case']`, which is also the
+   * default. This option cannot be combined with `balancer`.
    */
   readonly route?: readonly string[]
   readonly faults?: readonly PlannedFault[]
-  /** The time until the load balancer notices a crash. Until then, the node's requests get 502. Default: `0s`. */
+  /**
+   * The time until the load balancer notices a crash. Until then, requests that it routes to the crashed node get a
+   * 502. Default: `0s`.
+   */
   readonly healthCheck?: string
-  /** Writes the HTML report of a failed run to this file. After a property, the file shows the counterexample. */
+  /**
+   * The file to which the HTML report of a failed run is written. In a property test, each failed run overwrites the
+   * file, so it ends up showing the shrunk counterexample.
+   */
   readonly report?: string
-  /** The time for a request to reach its node, and for the response to return. Default: `0s`. */
+  /** The network delay between the client and a node, in each direction. Default: `0s`. */
   readonly latency?: string
-  /** What does not fail the run: timers that are left, and requests that never succeed or are not simulated. */
+  /**
+   * Turns off checks that would fail the run. `timers` allows timers that are still pending when the program returns.
+   * `failed-requests` allows requests that never succeed. `not-simulated` allows requests that need a feature that is
+   * not simulated.
+   */
   readonly allow?: readonly ('timers' | 'failed-requests' | 'not-simulated')[]
-  /** A program that passes one of these counts as endless. */
+  /** The limits for detecting a program that never ends. The run fails if the program exceeds one of them. */
   readonly limits?: {
-    /** Simulated time. Default: `30h`. */
+    /** The maximum simulated time. Default: `30h`. */
     readonly time?: string
-    /** Default: 2,000. */
+    /** The maximum number of requests. Default: 2,000. */
     readonly requests?: number
-    /** Timers that fire. Default: 20,000. */
+    /** The maximum number of times that the program's timers may fire. Default: 20,000. */
     readonly timers?: number
   }
 }
 
 export interface SimulatedRequest {
-  /** When it was sent, in milliseconds since the start. */
+  /** The simulated time at which the request was sent, in milliseconds since the start of the run. */
   readonly time: number
-  /** Null if the load balancer found no node. */
+  /** The node that the request was sent to, or null if the load balancer did not pass it to any node. */
   readonly node: string | null
   readonly method: string
-  /** Without `/v1/` and the query, such as `secret/data/app`. */
+  /** The request's path without `/v1/` and the query, such as `secret/data/app`. */
   readonly path: string
-  /** Null without a response. */
+  /** The HTTP status of the response, or null if there was no response. */
   readonly status: number | null
-  /** Whether it is a stale read: its node lacked an acknowledged write to what it read. */
+  /**
+   * Whether the request was a stale read: the node had not yet applied an acknowledged write to the data that was read.
+   */
   readonly stale: boolean
 }
 
 export interface SimulatedCluster extends Omit<ControlMethods, 'reset'> {
-  /** For VAULT_ADDR: the address of the load balancer. It is the same in every run. */
+  /** The URL of the load balancer, to be used as VAULT_ADDR. It is the same in every run. */
   readonly url: string
-  /** For VAULT_TOKEN: the root token. */
+  /** The root token, to be used as VAULT_TOKEN. */
   readonly token: string
-  /** Addresses of all nodes, from `n0`. */
+  /** The URLs of all nodes, starting with `n0`. */
   readonly addresses: readonly string[]
-  /** Address of one node, such as `n1`. */
+  /** Returns the URL of one node, such as `n1`. */
   address(this: void, node: string): string
-  /** The requests of the program so far, in the order in which it sent them. */
+  /** Returns the requests that the program has sent so far, in order. */
   requests(this: void): readonly SimulatedRequest[]
   staleReads(this: void): readonly SimulatedRequest[]
 }

@@ -47,7 +47,10 @@ const OPTIONS: Readonly<Record<Exclude<keyof SimulateOptions, keyof ClusterOptio
 }
 const FAULT_KEYS: readonly (keyof PlannedFault)[] = ['fault', 'request', 'after', 'node', 'for']
 
-/** Throws an Error with one line for each invalid option. */
+/**
+ * Validates the options of `simulate`, and returns them with all defaults filled in. Throws an Error with one line for
+ * each invalid option.
+ */
 export function readOptions(options: SimulateOptions): Settings {
   if ('drawsConditions' in options)
     throw new Error(
@@ -123,7 +126,8 @@ export function readOptions(options: SimulateOptions): Settings {
     healthCheck: readTime('healthCheck', options.healthCheck) ?? micros(0),
     allowsNotSimulated: allowed.includes('not-simulated'),
     allowsTimers: allowed.includes('timers'),
-    // A test without a route chooses its own conditions, often to look at a 412.
+    // Failed requests are allowed without `route`. Such a test does not use `anyConditions`, and often provokes a 412
+    // on purpose.
     allowsFailedRequests: allowed.includes('failed-requests') || options.route === undefined,
     limits: {
       time: readTime('limits.time', limits?.time) ?? TIME_MAX,
@@ -148,7 +152,10 @@ function chooseRoute(
   return balancer === 'plain' ? ['active'] : nodes
 }
 
-/** The runs of a property differ in their lag, and parsing the rest takes longer than a whole run. */
+/**
+ * Caches the most recently parsed cluster options, apart from the lag. The runs of a property test differ only in the
+ * lag, and parsing the other options takes longer than a whole run.
+ */
 let last: { readonly text: string; readonly served: ServeConfig; parseLag(lag: unknown): ParsedLag } | null = null
 
 function readCluster(options: SimulateOptions): ServeConfig {
@@ -164,6 +171,6 @@ function readCluster(options: SimulateOptions): ServeConfig {
     const parsed = last.parseLag(lag)
     if ('plan' in parsed) return { ...last.served, lag: parsed.plan }
   }
-  // This reads the file of a trace, and words the errors as `startCluster` does.
+  // Fall back to the full parser, which can read a lag trace file and gives the same error messages as `startCluster`.
   return readClusterOptions('simulate', options, keys)
 }

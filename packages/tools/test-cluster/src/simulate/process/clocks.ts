@@ -1,4 +1,6 @@
-/** Gives a program the simulated time and seeded random numbers. */
+/**
+ * Replaces `Date`, the other clocks and `Math.random`, so that a program sees simulated time and seeded random numbers.
+ */
 
 import { syncBuiltinESMExports } from 'node:module'
 import { performance } from 'node:perf_hooks'
@@ -11,13 +13,19 @@ interface Sources {
   readonly random: () => number
 }
 
-/** A loop that waits for the clock without a timer would never end. */
+/**
+ * How often a program may read the clock at one simulated instant before an error is thrown. This catches a busy loop
+ * that waits for the clock to advance, which would never end in simulated time.
+ */
 const READS_AT_ONE_TIME_MAX = 1_000_000
-/** Some libraries take a monotonic time of 0 for a missing one. */
+/** The value at which the monotonic clocks start. It is not 0, because some libraries treat a time of 0 as missing. */
 const UPTIME = MICROS_PER_SECOND
 const NANOS_PER_SECOND = 1_000_000_000n
 
-/** A module that is loaded during one run may keep `Date.now`, and call it during the next. */
+/**
+ * The current run's clock and random numbers, or null between runs. This is a module variable because a module may save
+ * `Date.now` during one run and call it during the next.
+ */
 let sources: Sources | null = null
 let hasPatchedImports = false
 let last = { time: -1, reads: 0 }
@@ -45,7 +53,7 @@ export function replaceClocks(undo: Undo, simulated: Sources): void {
   intercept(undo, Date, 'now', readDate)
   replace<{ constructor: unknown }, 'constructor'>(undo, Date.prototype, 'constructor', date)
   replace(undo, globalThis, 'Date', date)
-  // In jsdom, the global one is another object.
+  // Patch both objects, because under jsdom the global `performance` is not the one from Node.js.
   for (const each of new Set<{ now(): number }>([performance, globalThis.performance]))
     intercept(undo, each, 'now', () => (UPTIME + readTime()) / MICROS_PER_MS)
   intercept(undo, process.hrtime, 'bigint', readNanos)
@@ -55,7 +63,8 @@ export function replaceClocks(undo: Undo, simulated: Sources): void {
     return [Number(passed / NANOS_PER_SECOND), Number(passed % NANOS_PER_SECOND)]
   })
   intercept(undo, process, 'uptime', () => (UPTIME + readTime()) / MICROS_PER_SECOND)
-  // Named imports from `node:process` keep these replacements, which return the real time outside a program.
+  // Update named imports such as `import { hrtime } from 'node:process'`. Once is enough: they keep these replacements,
+  // which return the real time outside a simulated program.
   if (!hasPatchedImports) syncBuiltinESMExports()
   hasPatchedImports = true
   intercept(undo, Math, 'random', (_, __, proceed) => sources?.random() ?? proceed())

@@ -1,4 +1,7 @@
-/** Watches what a program gives the event loop to do, and waits until it has nothing more to do at this time. */
+/**
+ * Watches the timers and I/O that a program starts, and waits until the program has nothing more to do at the current
+ * simulated time.
+ */
 
 import { createHook } from 'node:async_hooks'
 import { setImmediate, setTimeout } from 'node:timers'
@@ -6,11 +9,17 @@ import type { RealIo } from './real-io.ts'
 import { isInProgram, runOutside, type Undo } from './scope.ts'
 import type { NodeTimeout, Timers } from './timers.ts'
 
-/** A program that polls with `setImmediate` never rests, so time passes after so many turns of the event loop. */
+/**
+ * The maximum number of event loop turns to wait for the program to become idle. A program that polls with
+ * `setImmediate` never does, so simulated time may advance after this many turns.
+ */
 const TURNS_MAX = 100
 
 export interface EventLoop {
-  /** Returns false if the program is still busy after TURNS_MAX turns. */
+  /**
+   * Waits until the program is idle, and returns true. Returns false if it is still busy after TURNS_MAX turns of the
+   * event loop.
+   */
   settle(): Promise<boolean>
 }
 

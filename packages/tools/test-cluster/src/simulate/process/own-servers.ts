@@ -1,4 +1,7 @@
-/** Watches the connections from a program to its own servers. Simulated time may pass while they carry no bytes. */
+/**
+ * Watches the connections from a program to servers that it has started itself. Simulated time may advance while no
+ * bytes are in transit on these connections.
+ */
 
 import { Server, type Socket } from 'node:net'
 import { intercept, type Undo } from './scope.ts'
@@ -7,7 +10,7 @@ interface Handle {
   readonly bytesRead: number
   readonly bytesWritten: number
   readonly reading?: boolean
-  /** TLS wraps the handle of the connection. */
+  /** The underlying TCP handle, if this is a TLS handle. */
   readonly _parent?: Handle
 }
 
@@ -18,7 +21,10 @@ const readHandle = (socket: Socket): Handle | undefined => {
 
 const hasUnread = (from: Handle, to: Handle): boolean => to.reading !== false && from.bytesWritten > to.bytesRead
 
-/** Returns a function that checks whether a socket leads to a server of the program, and has nothing in transit. */
+/**
+ * Starts tracking the servers that the program starts. Returns a function that checks whether a client socket is
+ * connected to one of them and has no bytes in transit.
+ */
 export function watchOwnServers(undo: Undo): (client: Socket) => boolean {
   const accepted = new Map<string, Socket>()
   const accept = (socket: Socket): void => void accepted.set(`${socket.remotePort} ${socket.localPort}`, socket)
@@ -31,7 +37,8 @@ export function watchOwnServers(undo: Undo): (client: Socket) => boolean {
     const peer = client.connecting ? undefined : accepted.get(`${client.localPort} ${client.remotePort}`)
     const [near, far] = [readHandle(client), peer && readHandle(peer)]
     if (near === undefined || far === undefined) return false
-    // Before `fetch` reads its first connection, it compiles its parser in real time.
+    // A socket that was neither written to nor listened on is not idle yet: `fetch` is still compiling its HTTP parser,
+    // in real time.
     const isStarting = near.bytesWritten === 0 && client.listenerCount('data') + client.listenerCount('readable') === 0
     return !isStarting && !hasUnread(near, far) && !hasUnread(far, near)
   }

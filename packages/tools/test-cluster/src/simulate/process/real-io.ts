@@ -1,4 +1,6 @@
-/** Notes the real I/O of a program, so that simulated time can stand still until it has ended. */
+/**
+ * Tracks a program's real I/O, such as file access, so that simulated time can stand still until that I/O has finished.
+ */
 
 import { ChildProcess } from 'node:child_process'
 import { webcrypto } from 'node:crypto'
@@ -7,24 +9,29 @@ import { watchOwnServers } from './own-servers.ts'
 import { intercept, type Undo } from './scope.ts'
 
 export interface RealIo {
-  /** Takes each asynchronous resource that the program creates, with its type in `node:async_hooks`. */
+  /**
+   * Records an asynchronous resource that the program has created. `type` is the resource's type in `node:async_hooks`.
+   */
   begin(id: number, type: string, resource: object): void
-  /** Takes the id of each resource whose callback has run. */
+  /** Records that the callback of the resource with this ID has run, so that its operation has finished. */
   end(id: number): void
-  /** Takes each socket that the program connects to a real address. */
+  /** Records a socket that the program connects to a real address, outside the simulated cluster. */
   connect(socket: Socket, address: string): void
-  /** Names an operation that has not ended. */
+  /** Describes an unfinished operation, such as `a file` or `node:crypto`, or returns null if there is none. */
   findOperation(): string | null
-  /** Names a connection or a process on which the program may be waiting. */
+  /**
+   * Describes a real connection or a child process that the program may be waiting for, or returns null if there is
+   * none.
+   */
   findPeer(): string | null
   /** The real addresses that the program has connected to. */
   readonly addresses: ReadonlySet<string>
 }
 
 interface Resource {
-  /** The callback of a cryptographic job. One that runs synchronously has none. */
+  /** The completion callback of a `node:crypto` job. A job that runs synchronously has none. */
   readonly ondone?: unknown
-  /** What a compression is working on. */
+  /** The input that a `node:zlib` stream is processing. It is null or undefined while the stream is idle. */
   readonly buffer?: unknown
 }
 
@@ -37,7 +44,10 @@ export function watchRealIo(undo: Undo): RealIo {
   const compressions = new Set<Resource>()
   const children = new Set<ChildProcess>()
   const opened = new Map<Socket, string>()
-  /** Older connections, with the bytes that each had read when the program last wrote to it. */
+  /**
+   * The real connections that the program has written to, including those opened before the run. Each maps to its
+   * `bytesRead` at the last write, so an unchanged count means that the response is still outstanding.
+   */
   const used = new Map<Socket, number>()
   const addresses = new Set<string>()
   const isIdleAndOwn = watchOwnServers(undo)
@@ -52,7 +62,7 @@ export function watchRealIo(undo: Undo): RealIo {
     children.add(child.once('close', () => children.delete(child)))
     return proceed()
   })
-  // From Node.js 24, its jobs have no callback.
+  // Track `crypto.subtle` through its promises, because from Node.js 24 on its jobs have no callback.
   const subtle = Object.getPrototypeOf(webcrypto.subtle) as Record<string, unknown>
   for (const name of Object.keys(subtle))
     intercept(undo, subtle, name, (_, __, proceed) => {
@@ -95,10 +105,13 @@ export function watchRealIo(undo: Undo): RealIo {
   }
 }
 
-/** Whether it keeps the process running. HTTP clients release a connection that is idle. */
+/**
+ * Returns whether a socket is ref'ed, so that it keeps the process running. HTTP clients unref their idle connections,
+ * so a ref'ed socket is probably in use.
+ */
 const isHeld = (socket: Socket): boolean => {
   const { _handle: handle } = socket as { _handle?: { hasRef?(): boolean; _parent?: { hasRef(): boolean } } | null }
-  // TLS wraps the handle of the connection.
+  // For a TLS socket, the TCP handle is in `_parent`.
   return (handle?._parent ?? handle)?.hasRef?.() === true
 }
 

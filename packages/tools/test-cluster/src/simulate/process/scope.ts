@@ -1,24 +1,34 @@
 /**
- * Tells the code of a simulated program from all other code of the process, by its asynchronous context.
- * Invariant: whatever is replaced for a program works as before for other code, such as the test runner.
+ * Distinguishes the code of a simulated program from all other code in the process, by its asynchronous context.
+ *
+ * Invariant: a global that is replaced for the program still behaves normally for other code, such as the test runner.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { runInThisContext } from 'node:vm'
 
-/** The steps that restore the process. */
+/**
+ * The functions that undo a run's changes to globals and prototypes. They are called in reverse order when the run
+ * ends.
+ */
 export type Undo = (() => void)[]
 
 const context = new AsyncLocalStorage<object | null>()
 let running: object | null = null
 
-/** What an earlier program has started counts too, because clients share connection pools and queues between runs. */
+/**
+ * Returns whether the calling code belongs to a simulated program. During a run, work that an earlier run's program
+ * started counts too, because clients share connection pools and queues between runs.
+ */
 export const isInProgram = (): boolean => running !== null && context.getStore() != null
 export const isInRunningProgram = (): boolean => running !== null && context.getStore() === running
 
 export const runOutside = <T>(run: () => T): T => context.run(null, run)
 
-/** Runs `body` as the program, and then the steps that it has added to `undo`. One call at a time. */
+/**
+ * Runs `body` in the asynchronous context of a simulated program, and afterwards calls the functions that it added to
+ * `undo`. Calls must not overlap.
+ */
 export async function runInScope<T>(body: (undo: Undo) => Promise<T>): Promise<T> {
   const undo: Undo = []
   running = {}
@@ -27,7 +37,7 @@ export async function runInScope<T>(body: (undo: Undo) => Promise<T>): Promise<T
   } finally {
     running = null
     for (const step of undo.toReversed()) step()
-    // Before Node.js 24, every promise of the process is slower while a context is in use.
+    // Disable the context, because before Node.js 24 it slows down every promise in the process.
     context.disable()
   }
 }
@@ -37,14 +47,18 @@ export function replace<T extends object, Key extends keyof T>(undo: Undo, objec
   const enumerable = before?.enumerable ?? false
   Object.defineProperty(object, key, { value, enumerable, configurable: true, writable: true })
   undo.push(() => {
-    // Fake timers that the program has installed remove a global if they find another value than their own there.
+    // Leave the property alone if the program has replaced it again, as fake timers do. They delete a global when they
+    // are uninstalled and find a value there that is not their own.
     if (object[key] !== value) return
     if (before === undefined) Reflect.deleteProperty(object, key)
     else Object.defineProperty(object, key, before)
   })
 }
 
-/** Replaces a method for the program only. `call` gets the receiver, the arguments, and the original call. */
+/**
+ * Replaces a method for the simulated program only, while other callers still get the original. `call` receives the
+ * method's `this`, its arguments, and a function that calls the original.
+ */
 export function intercept<T extends object>(
   undo: Undo,
   object: T,
@@ -60,10 +74,13 @@ export function intercept<T extends object>(
   replace(undo, object, key, method)
 }
 
-/** Jest gives each test file a copy of `process`, which gets no events. */
+/** The real `process` object. Jest gives each test file a copy of `process`, which receives no events. */
 const realProcess = runInThisContext('process') as NodeJS.Process
 
-/** Takes the uncaught errors of the program from the test runner, which could not tell which run has caused them. */
+/**
+ * Passes the program's uncaught exceptions and unhandled rejections to `onError` instead of the test runner, which
+ * would not know which run caused them.
+ */
 export function catchUncaught(undo: Undo, onError: (what: string, error: unknown) => void): void {
   intercept(undo, realProcess, 'emit', (_, [event, error], proceed) => {
     if (event === 'unhandledRejection') onError('an unhandled rejection', error)
@@ -71,7 +88,7 @@ export function catchUncaught(undo: Undo, onError: (what: string, error: unknown
     else return proceed()
     return true
   })
-  // Node.js 20 leaves the context of a microtask before it reports its error.
+  // Catch errors in microtasks directly, because Node.js 20 leaves a microtask's context before it reports the error.
   const queue = globalThis.queueMicrotask
   intercept(undo, globalThis, 'queueMicrotask', (_, [task], proceed) => {
     if (typeof task !== 'function') return proceed()
@@ -86,9 +103,13 @@ export function catchUncaught(undo: Undo, onError: (what: string, error: unknown
   })
 }
 
-/** Test runners collect output with timers and messages of their own, which are no part of the program. */
+/**
+ * Makes console output run outside the simulated program. Test runners use their own timers and messages to collect
+ * output, and those must not count as the program's.
+ */
 export function keepOutputOutside(undo: Undo): void {
-  // The console of vitest does not write to these streams. That of jest would name this file as its caller.
+  // Wrap `console` only under vitest, whose console bypasses stdout and stderr. Jest would report this file as the
+  // caller of every log line.
   if (process.env['VITEST'] !== undefined)
     for (const key of ['log', 'info', 'warn', 'error', 'debug'] as const)
       intercept(undo, console, key, (_, __, proceed) => runOutside(proceed))

@@ -1,6 +1,6 @@
 /**
- * Connects the sockets of a program to servers in memory. An HTTP client runs all of its own code on such a socket, so
- * it follows redirects, keeps connections and reports errors as it does on a real one.
+ * Connects a program's sockets to in-memory servers. The HTTP client's own code runs unchanged on such a socket, so it
+ * follows redirects, reuses connections and reports errors as it does on a real one.
  */
 
 import { Socket } from 'node:net'
@@ -8,17 +8,23 @@ import { Duplex } from 'node:stream'
 import tls from 'node:tls'
 import { intercept, type Undo } from './scope.ts'
 
-/** No name below `.invalid` exists, so a request that is sent after its run reaches no server. */
+/**
+ * The domain of the simulated cluster's host names. Names below `.invalid` never resolve, so a request that is sent
+ * after its run has ended cannot reach a real server.
+ */
 export const DOMAIN = 'fourtwelve.invalid'
 
 interface SocketOptions {
-  /** Gets the server's end of a connection to a host below DOMAIN. Returns false to refuse it. */
+  /** Receives the server's end of a new connection to a host below DOMAIN. Returns false to refuse the connection. */
   readonly accept: (host: string, socket: Duplex) => boolean
   readonly onRealConnection: (socket: Socket, address: string) => void
 }
 
 export interface Sockets {
-  /** Whether a client has not begun to read its connection. `fetch` first compiles its parser, in real time. */
+  /**
+   * Returns whether a client has opened a connection but has not started to use it. This happens while `fetch` compiles
+   * its HTTP parser, which takes real time.
+   */
   isStarting(): boolean
   /** Closes all connections, and returns whether there were any. */
   closeAll(): boolean
@@ -91,7 +97,10 @@ const isSimulated = ({ host }: Target): boolean => host.endsWith(`.${DOMAIN}`)
 const refuse = (host: string, port: number): Error =>
   Object.assign(new Error(`connect ECONNREFUSED ${host}:${port}`), { code: 'ECONNREFUSED', syscall: 'connect', port })
 
-/** Reads `(options)`, `(port, host, options)` and `(path)`, each with a callback, and the same in an array. */
+/**
+ * Parses the arguments of `socket.connect` or `tls.connect`. It accepts `(options)`, `(port, host, options)` and
+ * `(path)`, each with an optional callback, and also the same arguments wrapped in an array.
+ */
 function readTarget(given: readonly unknown[]): Target {
   const all = given.flat()
   const options = (all.find((each) => typeof each === 'object' && each !== null) ?? {}) as Record<string, unknown>
@@ -105,7 +114,7 @@ function readTarget(given: readonly unknown[]): Target {
   }
 }
 
-/** Gives a socket that has no handle the methods of a stream in memory, and returns the other end. */
+/** Turns an unconnected socket into one end of an in-memory connection, and returns the server's end. */
 function joinInMemory(client: Socket, port: number): Duplex {
   const restartIdleTimer = (): void => {
     if (client.timeout !== undefined && client.timeout > 0) client.setTimeout(client.timeout)
@@ -153,13 +162,17 @@ function joinInMemory(client: Socket, port: number): Duplex {
   }
   Object.defineProperties(client, Object.getOwnPropertyDescriptors(members))
   Object.defineProperty(client, 'pending', { get: () => client.connecting })
-  // `fetch` keeps a closed socket until a full garbage collection, and these listeners would keep the whole cluster.
+  // Remove the listeners to free memory. `fetch` keeps a closed socket until a full garbage collection, and the
+  // listeners refer to the whole cluster.
   server.once('close', () => server.removeAllListeners())
   client.once('close', () => server.destroy())
   return Object.assign(server, { remoteAddress: LOOPBACK, remotePort: CLIENT_PORT })
 }
 
-/** With a proxy in the environment, axios would send the requests to that. */
+/**
+ * Adds the simulated domain to `no_proxy` during a run. Otherwise, if the environment names an HTTP proxy, axios would
+ * send the cluster's requests to that proxy.
+ */
 function bypassProxies(undo: Undo): void {
   const { env } = process
   const read = (name: string): string => env[name] || env[name.toUpperCase()] || ''

@@ -1,6 +1,6 @@
 /**
- * Moves the timers of a program into simulated time. It takes over the `Timeout` objects that Node.js creates, so it
- * does not matter how the program got its timer function, or when.
+ * Moves a program's timers into simulated time. It takes over the `Timeout` objects that Node.js creates instead of
+ * replacing `setTimeout`, so it works however and whenever the program obtained its timer function.
  */
 
 import { AsyncResource } from 'node:async_hooks'
@@ -9,7 +9,7 @@ import { clearTimeout, setTimeout } from 'node:timers'
 import { micros, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { intercept, runOutside, type Undo } from './scope.ts'
 
-/** With the fields that Node.js has used since version 11. */
+/** A Node.js `Timeout` with its internal fields, which have been the same since Node.js 11. */
 export interface NodeTimeout extends NodeJS.Timeout {
   _idleTimeout: number
   _timerArgs: unknown[] | undefined
@@ -19,12 +19,17 @@ export interface NodeTimeout extends NodeJS.Timeout {
 
 interface Timer {
   readonly delayMs: number
-  /** The asynchronous context in which it was set. */
+  /** The asynchronous context in which the timer was set, and in which its callback runs. */
   readonly context: AsyncResource
   readonly callers: readonly NodeJS.CallSite[]
-  /** Those of `fetch` and of sockets belong to connections, which may outlive the run. */
+  /**
+   * The code that set the timer. The timers of `fetch` and of sockets belong to connections, which may outlive the run.
+   */
   readonly owner: 'program' | 'fetch' | 'socket'
-  /** Whether it was running in real time when the program refreshed it, as the one of a logger may be. */
+  /**
+   * Whether the timer was already running on the real clock when the program called `refresh` on it, as a logger's
+   * timer may be. Such a timer returns to the real clock after the run.
+   */
   readonly isBorrowed: boolean
   due: Micros
 }
@@ -37,27 +42,36 @@ interface TimerOptions {
 }
 
 export interface Timers {
-  /** Takes over a timer that the program is creating. */
+  /** Moves a timer that the program is creating into simulated time. */
   adopt(timeout: NodeTimeout): void
-  /** Whether the global `setTimeout` creates timers that arrive here. */
+  /**
+   * Returns whether a timer from the global `setTimeout` ends up in simulated time. It does not if fake timers are
+   * installed.
+   */
   isConnected(): boolean
-  /** When the next timer is due that the program may be waiting for. */
+  /** Returns the due time of the next timer that the program may be waiting for, or null if there is none. */
   nextDue(): Micros | null
   fired(): number
-  /** Describes the timers that would keep a process running. */
+  /** Describes each of the program's pending timers that would keep a real process from exiting. */
   listLeft(): readonly string[]
-  /** Ends the timers of the program, and gives all others back to the real clock. */
+  /** Cancels the program's own timers, and moves all other timers back to the real clock. */
   release(): void
 }
 
-/** The longest delay of Node.js, 24 days: the real clock never fires a timer with it. */
+/**
+ * The longest delay that Node.js allows, about 24 days. A simulated timer gets this real delay, so that the real clock
+ * never fires it.
+ */
 const PARKED_MS = 2 ** 31 - 1
 const CALLERS_MAX = 13
 const TIMER_CODE = /^node:(?:internal\/)?(?:timers|async_hooks)/
 const FETCH_CODE = /[\\/]undici[\\/]/
 const SOCKET_CODE = /^node:(?:net|_http|internal\/stream_base)/
 
-/** `fetch` sets several timers for each request, always with the same callbacks, so one look at the stack is enough. */
+/**
+ * The timer callbacks that are known to belong to `fetch`. It sets several timers per request with the same callbacks,
+ * so this cache avoids capturing a stack trace for each.
+ */
 const FETCH_CALLBACKS = new WeakSet<object>()
 
 export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerOptions): Timers {
@@ -76,7 +90,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
   const adopt = (timeout: NodeTimeout, isNew = true): void => {
     if (pending.has(timeout) || typeof timeout._idleTimeout !== 'number') return
     const { callers, owner } = findOrigin(timeout)
-    // An older connection, such as one to a database, keeps its idle timeout in real time.
+    // A connection that was opened before the run, such as one to a database, keeps its idle timeout on the real clock.
     if (owner === 'socket' && !isNew) return
     const context = new AsyncResource('SimulatedTimeout')
     const isBorrowed = !isNew && !timeout._destroyed
@@ -86,7 +100,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     schedule(timeout, timer)
   }
 
-  /** Leaves it like a timer that has fired, which `refresh` can start again. */
+  /** Stops a timer, and leaves it in the state of one that has fired, so that `refresh` can start it again. */
   const expire = (timeout: NodeTimeout, { delayMs }: Timer): void => {
     const { _onTimeout, _timerArgs } = timeout
     pending.delete(timeout)
@@ -133,7 +147,8 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     },
     nextDue() {
       let next: Micros | null = null
-      // `fetch` waits for one turn of the event loop before it uses a connection again.
+      // Timers of up to 1 ms count even if they are unref'ed, because `fetch` waits for such a timer before it reuses a
+      // connection.
       for (const [timeout, { owner, delayMs, due }] of listPending())
         if ((owner === 'program' || delayMs <= 1 || timeout.hasRef()) && due < (next ?? Infinity)) next = due
       return next
@@ -143,7 +158,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
         timeout.hasRef() && timer.owner === 'program' && !timer.isBorrowed ? [describeTimer(timeout, timer)] : [],
       ),
     release() {
-      // All requests of `fetch` share one timer. It stops when it finds that they have ended.
+      // Fire the timer that all `fetch` requests share, so that it finds that they have ended and stops itself.
       for (const [timeout, timer] of listPending()) if (timer.owner === 'fetch') fire(timeout, timer)
       for (const [timeout, timer] of listPending()) {
         expire(timeout, timer)
@@ -162,7 +177,10 @@ function findOrigin({ _onTimeout: callback }: NodeTimeout): Pick<Timer, 'callers
   return { callers, owner }
 }
 
-/** The stack from the caller of the timer function on. Formatting it for each timer would take much longer. */
+/**
+ * Returns the call stack, starting at the code that called the timer function. It returns raw call sites, because
+ * formatting a stack trace for each timer would be much slower.
+ */
 function listCallers(): readonly NodeJS.CallSite[] {
   const before = { prepareStackTrace: Error.prepareStackTrace, stackTraceLimit: Error.stackTraceLimit }
   Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: CALLERS_MAX })
