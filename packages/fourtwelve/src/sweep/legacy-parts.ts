@@ -7,7 +7,7 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { digestOf, listDigests, type Part } from '../shards/part.ts'
 
 /** The releases that have written each `version` of a part. */
-const RELEASES: Readonly<Record<number, readonly string[]>> = { 1: ['1.0.0'], 2: ['1.1.0'], 3: ['1.2.0'], 4: [] }
+const RELEASES: Readonly<Record<number, readonly string[]>> = { 1: ['1.0.0'], 2: ['1.1.0'], 3: ['1.2.0'], 4: ['1.3.0'] }
 const LATER_SETTINGS = ['dialect', 'listener']
 const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover']
 const SWITCH_DEFAULTS = { ...DEFAULT_SERVER_CONFIG.switches, failover: 'real' }
