@@ -56,7 +56,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .argument('<file...>', 'scenario files, or patterns such as *.yaml')
     .option('--lag <lag>', 'replication lag instead of the one in the file: 1.5s, or a range such as 300ms..3s')
     .option('--mitigation <name>', 'apply a mitigation that compare prints: batch, sticky+longer-wal-wait')
-    .option('--strict', 'exit with 3 if jobs go wrong that the file does not check')
+    .option('--strict', 'exit with 3 for failed or stale jobs that the file does not check')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)

@@ -19,7 +19,7 @@ export function formatFilesVerdict(endings: readonly FileEnding[], time: string,
   const worst = worstExitCode(endings.map(({ code }) => code))
   const passed: Status = unchecked > 0 ? 'unchecked' : 'pass'
   const status = worst === EXIT.pass ? passed : worst === EXIT.inconclusive ? 'unknown' : 'fail'
-  const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} with unchecked jobs that went wrong`]
+  const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} with unchecked failed or stale jobs`]
   const text = `${count(endings.length, 'file')}${time}: ${parts.filter((part) => part !== '').join(', ')}`
   return `${formatVerdict(status, text, style).join('\n')}\n`
 }

@@ -208,7 +208,7 @@ describe('the sentence about the cluster', () => {
     const figures = figuresOf(feed.recording(), equal, 62_000)
     expect(tellState({ figures, nodes: equal.nodes, hasRequests: true, forwardsTokens: false })).toMatchObject({
       subject: 'n2 ',
-      strong: 'has just answered with old values',
+      strong: 'has just answered with stale values',
     })
   })
 

@@ -73,7 +73,7 @@ export const METRICS: Readonly<Record<MetricName, Metric>> = {
   failed_jobs: jobRate('Jobs with an operation that did not end as expected.'),
   old_value_jobs: jobRate('Jobs that succeeded, but did not see their own write when they read it back.'),
   missed_hand_over_jobs: jobRate('Jobs that succeeded, but did not see the write of another job that they depend on.'),
-  wrong_jobs: jobRate('Jobs that failed, read an old value, or missed a hand-over.'),
+  wrong_jobs: jobRate('Jobs that failed, read a stale value, or missed a hand-over.'),
   stale_reads: requestRate('Stale responses: the node lacked an acknowledged write to the data that was read.'),
   ok: requestRate('Responses with status 200 to 299.'),
   http_307: requestRate('Responses with status 307: a standby could not reach the active node, and redirected.'),

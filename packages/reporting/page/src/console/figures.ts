@@ -87,7 +87,7 @@ export interface Facts {
 export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: Facts): Sentence {
   const does = (verb: 'refuse' | 'refuses'): string => {
     if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
-    return nodes.some(({ role }) => role === 'performance-standby') ? ' and may return old values.' : '.'
+    return nodes.some(({ role }) => role === 'performance-standby') ? ' and may return stale values.' : '.'
   }
   if (!figures.some(({ isActive }) => isActive))
     return { subject: '', strong: 'No node is active', rest: ': writes have to wait.', isProblem: true }
@@ -125,7 +125,7 @@ export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect
   // Even the lag of a healthy cluster can harm clients.
   const stale = standbys.find(({ stalePerSecond }) => stalePerSecond > 0)
   if (stale !== undefined)
-    return { subject: `${stale.node} `, strong: 'has just answered with old values', rest: '.', isProblem: true }
+    return { subject: `${stale.node} `, strong: 'has just answered with stale values', rest: '.', isProblem: true }
   const refusing = standbys.find(({ refusedPerSecond }) => refusedPerSecond > 0)
   if (refusing !== undefined)
     return {

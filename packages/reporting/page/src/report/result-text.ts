@@ -24,5 +24,5 @@ export function refusedText(recording: Recording): string {
   const { requests } = recording
   const { status } = dialectOf(recording).behind
   const refused = requests.filter(isRefused).length
-  return refused === 0 ? `No request met a ${status}.` : `${refused} of ${requests.length} requests met a ${status}.`
+  return refused === 0 ? `No request got a ${status}.` : `${refused} of ${requests.length} requests got a ${status}.`
 }

@@ -70,7 +70,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
             </p>
           )}
           {isJob && !jobs.some(isWrong) && recording.staleReads !== undefined ? (
-            <p class="explanation">{describeStaleReads(recording)} No job went wrong because of that.</p>
+            <p class="explanation">{describeStaleReads(recording)} No job depended on that.</p>
           ) : null}
           <Handles state={state} />
           {state.error.value === null ? null : (

@@ -88,7 +88,7 @@ function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
             : ` all jobs work up to ${formatLag(limit)}`
           : limit === 'calculating'
             ? CALCULATING
-            : 'jobs go wrong in any case'}
+            : 'would not make all jobs work'}
       </td>
     </tr>
   )
@@ -123,7 +123,7 @@ function Fate({
   return (
     <td class={kind}>
       <MarkIcon kind={kind} /> {texts[found.outcome]}
-      {others === 0 ? '' : `, but ${others} of ${outcomes.jobs.length} jobs go wrong`}
+      {others === 0 ? '' : `, but ${others} of ${outcomes.jobs.length} jobs fail or read stale data`}
     </td>
   )
 }
