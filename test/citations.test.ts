@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, normalize } from 'node:path/posix'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { linksIn, prose } from './markdown-links.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 /** These look like paths of the repository, but name a library or a user's own files. */
@@ -107,11 +108,6 @@ function found(where: readonly Text[], pattern: RegExp): { readonly place: strin
   )
 }
 
-/** Markdown without its code, in which brackets are no links and `#` is no heading. */
-function prose(markdown: string): string {
-  return markdown.replaceAll(/^ *(```+|~~~+)[^]*?^ *\1.*$/gm, '')
-}
-
 /** Explicit anchors, and those that GitHub makes of headings: the second of the same name gets `-1`. */
 function anchorsOf(path: string): readonly string[] {
   const text = documents.get(path) ?? ''
@@ -133,14 +129,6 @@ function slugOf(heading: string): string {
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}\p{M}_ -]/gu, '')
     .replaceAll(' ', '-')
-}
-
-/** Targets inside the repository, of `[text](target)`, of `[label]: target` and of pictures. */
-function linksIn(text: string): readonly string[] {
-  const links = text.replaceAll(/`[^`\n]*`/g, '').matchAll(/\]\(([^()\s]+)[^()]*\)|^ *\[[^\]]+\]: +(\S+)/gm)
-  return [...links, ...text.matchAll(/ src(?:set)?="([^"]+)"/g)]
-    .map(([, inline, defined]) => inline ?? defined ?? '')
-    .filter((target) => !/^[a-z][a-z+.-]*:/i.test(target))
 }
 
 function leadsSomewhere(from: string, link: string): boolean {

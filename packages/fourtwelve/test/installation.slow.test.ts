@@ -82,7 +82,7 @@ describe.each(
     )
   })
 
-  test('has every file that its README links to', () => {
+  test('has every page and picture that its manual links to', () => {
     expect(findBrokenLinks(project)).toEqual([])
   })
 })

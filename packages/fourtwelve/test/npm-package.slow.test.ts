@@ -150,7 +150,7 @@ test('the ten lines of the README fail as it shows, and pass with its fix', asyn
   for (const line of shown) expect(out).toContain(line)
 })
 
-test('has every file that its README links to', () => {
+test('has every page and picture that its manual links to', () => {
   expect(findBrokenLinks(folder)).toEqual([])
 })
 

@@ -1,12 +1,13 @@
 /** Installs the packed npm package into an empty folder, as its users do. */
 
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { afterAll } from 'vitest'
+import { findDeadLinks } from '../../../test/markdown-links.ts'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const EXAMPLES = fileURLToPath(new URL('../examples/', import.meta.url))
@@ -67,11 +68,6 @@ export async function installNode(version: string): Promise<string> {
 
 export const copyExample = (name: string, to: string = name): void => cpSync(join(EXAMPLES, name), join(folder, to))
 
-/** Lists the links of the installed README that lead nowhere. */
-export function findBrokenLinks(project: string): readonly string[] {
-  const installed = join(project, 'node_modules/fourtwelve')
-  const text = readFileSync(join(installed, 'README.md'), 'utf8')
-  const links = Array.from(text.matchAll(/\]\(([^)#]+)/g), ([, link = '']) => link)
-  if (links.length === 0) throw new Error('the installed README has no links')
-  return links.filter((link) => !link.startsWith('http') && !existsSync(join(installed, link)))
-}
+/** Lists the links and pictures of the manual, as installed in `project`, whose targets the package does not ship. */
+export const findBrokenLinks = (project: string): readonly string[] =>
+  findDeadLinks(join(project, 'node_modules/fourtwelve'))
