@@ -285,8 +285,8 @@ const TABLES: Readonly<Record<string, Table>> = {
       '`--client`',
       'Program',
       'Retries a 412 by itself',
-      'Its preset',
-      'Its preset with our lines',
+      'Preset by default',
+      'Preset with the recommended settings',
       'Keeps a connection',
     ],
     ...Object.entries(PROGRAMS).map(([name, { title, preset, best, keepsConnection }]) => [
@@ -334,7 +334,7 @@ const PAGES = [
 ].filter((file) => file.endsWith('.md'))
 
 test('the manual explains every cause of forwarding', () => {
-  const text = readPage('docs/live-cluster.md')
+  const text = readPage('docs/live-reference.md')
   expect(FORWARD_CAUSES.filter((cause) => !text.includes(`| ${code(cause)} |`))).toEqual([])
 })
 
