@@ -14,18 +14,22 @@ const PAGE = fileURLToPath(new URL('../../docs/clients.md', import.meta.url))
 const TRIALS = listTrials('vault').filter((name) => name !== 'baseline')
 const CELLS = { pass: '**pass**', fail: 'fail', 'not-exercised': 'not exercised' }
 
-function describeLag({ waits_ms: { length }, longest_lag: lag }: Measured) {
+/** Describes the last retry that `stuck-standby` saw. A client that was still retrying may go on for much longer. */
+function describeLastRetry({ waits_ms: { length }, longest_lag: lag }: Measured) {
   if (lag === null || length === 0) return 'no retry'
-  return lag.at_least ? `at least ${formatWait(lag.ms)}` : `${formatWait(lag.ms)}, ${length} retries`
+  if (lag.at_least) return `${formatWait(lag.ms)}, still retrying`
+  // The time counts from the first 412 for the last token, so it is 0 if the client used that token only once.
+  if (lag.ms === 0) return `${length} retries, but with new tokens`
+  return `${formatWait(lag.ms)}, gave up after ${length} retries`
 }
 
 function writeTable() {
-  const titles = ['Client', 'Setting', ...TRIALS, 'Longest lag']
+  const titles = ['Client', 'Setting', ...TRIALS, 'Last retry seen (one run)']
   const rows = ROWS.map((row) => {
     const measured = measuredOf(row)
     const client = row.setting === AS_IT_COMES ? `${row.client.name} ${versionOf(row.client)}` : ''
     const results = TRIALS.map((name) => CELLS[measured.results[name] ?? 'not-exercised'])
-    return [client, row.setting, ...results, describeLag(measured)]
+    return [client, row.setting, ...results, describeLastRetry(measured)]
   })
   return [titles, titles.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('')
 }
