@@ -1,4 +1,7 @@
-/** All presets that a scenario may name. Help, the manual and the fuzzer have only the current ones. */
+/**
+ * All client presets that a scenario may name: the current ones, and the legacy ones from release 1.0.0. The help text,
+ * the manual and the fuzzer use only the current ones.
+ */
 
 import type { ClientPolicy } from './client-policy.ts'
 import { CURRENT_PRESETS, type CurrentPreset } from './client-presets.ts'

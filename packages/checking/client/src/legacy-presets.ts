@@ -1,8 +1,14 @@
-/** The presets that have changed since release 1.0.0, as they were then (docs/upgrading.md#presets-of-100). */
+/**
+ * Provides the original versions of the client presets that have changed since release 1.0.0, under names such as
+ * `go-1.0.0` (docs/upgrading.md#presets-of-100).
+ */
 
 import type { ClientPolicy } from './client-policy.ts'
 
-/** What their retries had in place of today's values. Besides, none of them followed Retry-After. */
+/**
+ * For each changed preset, the retry settings in which release 1.0.0 differs from the current preset. In addition, no
+ * preset of 1.0.0 honors Retry-After, which is the only difference where the entry is empty.
+ */
 const RETRIES_OF_1_0_0 = {
   go: {},
   'go-retry-5': {},

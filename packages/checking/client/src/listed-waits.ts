@@ -1,11 +1,14 @@
-/** Retries whose waits follow a list. */
+/** Defines the retry policies that are given as an explicit list of waits, one for each retry. */
 
 import { milliseconds } from '@fourtwelve/protocol'
 import type { RetryPolicy, Wait } from './client-policy.ts'
 
 export const wait = (min: number, max: number = min): Wait => ({ min: milliseconds(min), max: milliseconds(max) })
 
-/** The longest wait of with_retries doubles from 50 ms to 2 s. A wait is at least half of that, and at least 50 ms. */
+/**
+ * Returns the retry policy of vault-ruby's `with_retries`. The upper bound of a wait starts at 50 ms and doubles up to
+ * 2 s. Each wait is random, between half of that bound and the bound, and at least 50 ms.
+ */
 export const retryLikeRuby = (attempts: number): RetryPolicy => ({
   kind: 'listed',
   statuses: [412],
@@ -20,8 +23,9 @@ export const LATER_FAST_WAITS: readonly Wait[] = Array.from({ length: 39 }, (_, 
 )
 
 /**
- * A 412 is decided before the request is executed, so every method can be retried at once. Most standbys catch up
- * within a fraction of a second. These are the waits of DefaultBackoff in go-retryablehttp from 50 ms to 1 s, for 36 s.
+ * A policy that retries only 412s, with short waits: from 50 ms doubling up to 1 s, as DefaultBackoff in
+ * go-retryablehttp does, for 36 s in total. Short waits pay off because most standbys catch up within a fraction of a
+ * second. Any method is safe to retry, because a node returns 412 before it executes the request.
  */
 export const FAST_RETRY: RetryPolicy = {
   kind: 'listed',
@@ -30,7 +34,10 @@ export const FAST_RETRY: RetryPolicy = {
   waits: [wait(50), ...LATER_FAST_WAITS],
 }
 
-/** withRetries(5, 1000) of vault-java-driver, which does not retry a 429 (docs/clients.md#pitfalls). */
+/**
+ * The retry policy of `withRetries(5, 1000)` in vault-java-driver: five retries, 1 s apart. The driver does not retry a
+ * 429 (docs/clients.md#pitfalls).
+ */
 export const JAVA_RETRY: RetryPolicy = {
   kind: 'listed',
   statuses: [412, 500, 502, 503, 'lost'],

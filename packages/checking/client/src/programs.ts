@@ -1,6 +1,6 @@
 /**
- * The one table of the programs that people run against Vault, by the names of `--client`. `compare`, `grade`, `import`
- * and the manual derive from it. The sources are in docs/clients.md#other-clients.
+ * The table of well-known Vault client programs, keyed by the names that `--client` accepts. `compare`, `grade`,
+ * `import` and the manual all take their facts from it. The sources are listed in docs/clients.md#other-clients.
  */
 
 import type { Dialect, DialectName } from '@fourtwelve/protocol'
@@ -25,12 +25,18 @@ export const PROGRAM_NAMES = [
 export type ProgramName = (typeof PROGRAM_NAMES)[number]
 
 export type RetryPreset = Exclude<VaultPreset, 'go-no-retry'>
-/** What the trials of `grade` do to a client. An outage is a 429 or a 5xx. */
+/**
+ * A kind of problem that the trials of `grade` confront a client with. `outage` stands for all trials that return a 429
+ * or a 5xx.
+ */
 export type Trouble = 'new-token' | 'long-lag' | 'own-write' | 'outage' | 'bad-login'
 
 interface Help {
   readonly title?: string
-  /** Both are absent if the program has no setting that helps. */
+  /**
+   * The setting that helps the program, as the table shows it. `setting` and `mitigation` are both absent if the
+   * program has no such setting.
+   */
   readonly setting?: string
   readonly mitigation?: VaultPreset | 'go-strong' | 'index-forward'
 }
@@ -40,31 +46,60 @@ interface Program {
   readonly userAgent?: RegExp
   /** The display name of the child token that the program creates before its first request for data. */
   readonly childTokenName?: string
-  /** These commands send Go's User-Agent, so only their names tell them from other programs in Go. */
+  /**
+   * The names of the program's executables. They send Go's default User-Agent, so only the name distinguishes them from
+   * other Go programs.
+   */
   readonly commands?: readonly string[]
-  /** It has the User-Agent of a library, so `grade` also needs this text in its command line or its output. */
+  /**
+   * How `grade` recognizes a program that sends the generic User-Agent of an HTTP library: `userAgent` must match the
+   * header, and `text` must match the program's command line or output.
+   */
   readonly signs?: { readonly userAgent: RegExp; readonly text: RegExp }
-  /** What the program does about a 412 unless its user changes something. */
+  /** The preset that models how the program handles a 412 with its default settings. */
   readonly preset: ClientPreset
-  /** A command opens a connection for each request, so it meets another node even behind a TCP load balancer. */
+  /**
+   * Whether the program reuses its connection. A program that does not, such as a CLI command, can reach a different
+   * node with each request, even behind a TCP load balancer.
+   */
   readonly keepsConnection: boolean
-  /** It renews its token or creates a child, whether or not a workload says so. */
+  /**
+   * Set if the program cannot use batch tokens, because it always renews its token or creates a child token, whatever
+   * the workload says.
+   */
   readonly needsServiceToken?: true
-  /** A sentence about what the program needs in order to use batch tokens. */
+  /** A sentence for the advice that says what the program needs in order to use batch tokens. */
   readonly batchNote?: string
-  /** It talks to Vault before a job and its sidecars start. */
+  /**
+   * Set if the program contacts Vault before the job and its sidecars have started, so that a sidecar cannot help it.
+   */
   readonly startsBeforeJob?: true
-  /** The presets that it can be given, each with the lines to paste. */
+  /** The presets that the program can be configured to match, each with the names of the snippets that configure it. */
   readonly lines: Readonly<Partial<Record<ClientPreset, readonly ClientLineName[]>>>
-  /** The best of them for Vault that retries, and the best that also sends X-Vault-Index. */
+  /**
+   * The recommended presets for Vault among those in `lines`. `retry` is the best one that retries, and `index` is the
+   * best one that also sends X-Vault-Index.
+   */
   readonly best?: { readonly retry: RetryPreset; readonly index?: RetryPreset }
-  /** The troubles for which `grade` prints the lines of `best.retry`. Those of `best.index` fix `own-write`. */
+  /**
+   * The problems that the snippet of `best.retry` solves, and for which `grade` therefore prints it. For `own-write`,
+   * `grade` prints the snippet of `best.index` instead.
+   */
   readonly fixes?: readonly Trouble[]
-  /** What `grade` prints in place of the lines for a Vault Proxy. */
+  /**
+   * The program's own advice and snippet for using a Vault Proxy, which `grade` prints instead of the generic Proxy
+   * configuration.
+   */
   readonly proxyFix?: { readonly advice: string; readonly lines: ClientLineName }
-  /** On OpenBao, the lines for a new token also fix `own-write`. */
+  /**
+   * The snippet that `grade` prints for each problem on OpenBao. The snippet for `new-token` is also printed for
+   * `own-write`.
+   */
   readonly baoFixes?: Readonly<Partial<Record<Trouble, ClientLineName>>>
-  /** Its row among the well-known clients of `compare`, with the setting that helps it on each server. */
+  /**
+   * The program's row in the table of well-known clients that `compare` prints: its position, and the setting that
+   * helps it on Vault and on OpenBao.
+   */
   readonly row?: { readonly place: number } & Readonly<Partial<Record<DialectName, Help>>>
 }
 
@@ -148,7 +183,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   },
   terraform: {
     title: 'Terraform',
-    // The provider keeps Go's own User-Agent, unless its `headers` set another.
+    // The Vault provider sends Go's default User-Agent, so this matches only if the user sets another in its `headers`.
     userAgent: /terraform|opentofu/i,
     childTokenName: 'token-terraform',
     commands: ['terraform', 'tofu'],
@@ -181,7 +216,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   },
   operator: {
     title: 'Secrets Operator, CSI',
-    // The CSI provider keeps Go's own User-Agent.
+    // This matches only the Secrets Operator. The CSI provider sends Go's default User-Agent.
     userAgent: /^vso\//,
     preset: 'go',
     keepsConnection: true,
@@ -195,7 +230,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     title: 'Java (vault-java-driver)',
     signs: { userAgent: /^Java/, text: /vault-java-driver|jopenlibs|bettercloud\.vault|VaultException: .*status code/ },
     preset: 'none',
-    // The driver builds an HttpClient for each request, unless its VaultConfig has one.
+    // The driver creates a new HttpClient for each request, unless its VaultConfig supplies one.
     keepsConnection: false,
     lines: { 'java-retry': ['javaRetry'] },
     best: { retry: 'java-retry' },
@@ -228,13 +263,16 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
 export const selectPrograms = (isWanted: (program: Program, name: ProgramName) => unknown): readonly ProgramName[] =>
   PROGRAM_NAMES.filter((name) => isWanted(PROGRAMS[name], name))
 
-/** `go` stands for any program that keeps Go's own User-Agent, such as the `vault` command. */
+/**
+ * Returns the program that sends this User-Agent, or undefined if it is unknown. The result `go` stands for any program
+ * with Go's default User-Agent, including the `vault` command.
+ */
 export const recognizeUserAgent = (text: string): ProgramName | undefined =>
   selectPrograms(({ userAgent }) => userAgent?.test(text))[0]
 
 export const recognizeChildToken = (displayName: string): ProgramName | undefined =>
   selectPrograms(({ childTokenName }) => childTokenName === displayName)[0]
 
-/** Each server has a command line of its own. */
+/** Returns a program's display name. The CLI is called `vault CLI` or `bao CLI`, depending on the dialect. */
 export const nameProgram = (name: ProgramName, { program }: Dialect): string =>
   name === 'cli' ? `${program} CLI` : PROGRAMS[name].title

@@ -1,4 +1,7 @@
-/** Draws scenarios, or conditions for a user's scenario, runs them, and shrinks those that fail. Pure. */
+/**
+ * The fuzzer generates random scenarios, or random conditions for a user's scenario, runs them, and shrinks those that
+ * fail. This package does no I/O.
+ */
 
 export { generateScenario, withFailover, DRAFT_KINDS, type Draft, type DraftKind } from './generate-scenario.ts'
 export type { Streams } from './dice.ts'

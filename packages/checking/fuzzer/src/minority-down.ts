@@ -1,4 +1,6 @@
-/** Turns a generated scenario into a test of liveness, in which a minority of each cluster stays down for good. */
+/**
+ * Turns a generated scenario into a liveness test, in which a minority of each cluster's nodes stays down permanently.
+ */
 
 import { diceOf, type Dice, type Streams } from './dice.ts'
 import type { Draft } from './generate-scenario.ts'
@@ -8,9 +10,9 @@ import { clustersOf, faultsOf, stepsOf, type FileRow, type ScenarioFile } from '
 const STANDBYS_MIN = 2
 
 /**
- * Adds kills from which a minority of the nodes never returns. In a scenario with a load, the nodes are killed while
- * the clients send. In a script, they are killed after the last step, because a step may wait for any node. The
- * script's other faults are still active then.
+ * Returns the scenario with extra faults that kill a minority of the nodes permanently. If the scenario has clients,
+ * the nodes are killed while the clients are sending requests. If it is a script of steps, they are killed after the
+ * last step, because a step may wait for any node. The script's other faults are still active at that point.
  */
 export function withMinorityDown({ file, forgeries }: Draft, streams: Streams): Draft {
   const dice = diceOf(streams('minority'))
@@ -33,15 +35,21 @@ export function withMinorityDown({ file, forgeries }: Draft, streams: Streams): 
   return { file: { ...file, topology, steps: [...stepsOf(file), ...kills, ...writes] }, forgeries }
 }
 
-/** These times are after the first hand-over, and before the end of the shortest load. */
+/**
+ * The possible times of a kill. They are all after the first hand-over and before the end of the shortest generated
+ * scenario.
+ */
 const KILL_TIMES = ['300ms', '500ms', '800ms'] as const
 
-/** A token is written to the log of its own cluster, also in a secondary. */
+/**
+ * Returns a step that creates a token on `node`. It serves as a write to that node's own cluster, because even a
+ * secondary stores tokens in its own log.
+ */
 const createToken = (node: string): FileRow => ({ post: 'auth/token/create', node, body: { policies: ['default'] } })
 
 /**
- * Chooses the nodes that stay down. They are usually the largest possible minority, so that every other node is needed,
- * and they often include the first active node.
+ * Chooses the nodes that stay down. They are usually the largest possible minority, so that the cluster needs every
+ * remaining node, and they often include the original active node.
  */
 function drawMinority(dice: Dice, standbys: number): readonly string[] {
   const largest = Math.floor(standbys / 2)

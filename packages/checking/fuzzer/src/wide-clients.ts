@@ -1,4 +1,7 @@
-/** The clients that only wide loads have: a writer that hands over, and the jobs that wait for it. */
+/**
+ * Generates a pair of clients that only `fuzz --wide` uses: a writer, and a reader whose jobs wait for the writer's
+ * write (a hand-over) and depend on it.
+ */
 
 import type { Dice } from './dice.ts'
 import { LOGIN } from './generate-load.ts'
@@ -6,7 +9,7 @@ import type { FileClient, FileRow } from './scenario-file.ts'
 import { TRANSIT_INPUT } from './wide-parts.ts'
 
 interface HandOver {
-  /** Its last request is the one that hands over. */
+  /** The writer's requests. The reader waits for the last of them. */
   readonly writes: readonly [...(readonly FileRow[]), FileRow]
   readonly reads: readonly [FileRow, ...(readonly FileRow[])]
 }
@@ -58,7 +61,8 @@ export function generateHandOver(dice: Dice, mitigations: readonly string[]): re
     },
     {
       ...client('reader'),
-      // No fault may come before the first hand-over, and the first ones come at 200ms.
+      // `ahead` must stay below 200ms, the time of the earliest generated fault, because no fault may precede the first
+      // hand-over.
       arrival: { per_hand_over: dice.pick([0.5, 1, 2]), ahead: dice.pick(['0s', '150ms']) },
       flow: [LOGIN, { ...read, after: 'write', pause: dice.pick(['0s', '20ms', '300ms']) }, ...others],
     },

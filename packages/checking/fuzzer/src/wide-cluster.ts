@@ -1,4 +1,4 @@
-/** The switches and the initial data that only wide scenarios have. */
+/** The switch values and the initial data that only the scenarios of `fuzz --wide` use. */
 
 import { isJsonObject, SWITCHES, type JsonObject } from '@fourtwelve/protocol'
 import type { Dice } from './dice.ts'
@@ -7,7 +7,7 @@ import { GIVEN } from './generate-script.ts'
 
 const TURNED_SHARE = 0.2
 
-/** Returns the settings with some values of switches that other scenarios never have. */
+/** Returns the server settings with a random selection of switches set to values that are used only with `--wide`. */
 export function addWideSwitches(dice: Dice, server: JsonObject = {}): JsonObject {
   const turned = Object.entries(SWITCHES).flatMap(([name, { values }]) => {
     const usual = name === 'failover' ? 'quick' : values[0]

@@ -1,4 +1,7 @@
-/** The parts that only wide scripts have: transit, new mounts, AppRole and leased credentials. */
+/**
+ * The building blocks of generated scripts that only `fuzz --wide` uses: transit, new mounts, AppRole and leased
+ * credentials.
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { FileRow } from './scenario-file.ts'
@@ -21,14 +24,17 @@ function send(script: Script, row: FileRow, token: string | null = null): void {
   script.ask({ ...row, node: script.node(), ...asToken(token), ...headers(script) })
 }
 
-/** Later requests may send the index of this write. */
+/** Adds a write to the script, and saves its X-Vault-Index so that later requests can send it. */
 function write(script: Script, row: FileRow): void {
   const index = script.name('i')
   send(script, { ...row, save: { [index]: 'index' } })
   script.indexes.push(index)
 }
 
-/** Returns the placeholder of the field that it saves. */
+/**
+ * Adds a request to the script that saves `field` of its response. Returns the placeholder, such as `${v1}`, with which
+ * later requests can use that value.
+ */
 function produce(script: Script, row: FileRow, field: string, token: string | null = null): string {
   const name = script.name('v')
   send(script, { ...row, save: { [name]: field } }, token)
@@ -55,7 +61,7 @@ function encryptAndDecrypt(script: Script): void {
   const { dice } = script
   const key = dice.happens(0.4) ? 'shared' : script.name('k')
   const token = dice.happens(0.4) ? someToken(script) : null
-  // Without this write, `encrypt` creates the key.
+  // Sometimes skip creating the key, so that `encrypt` creates it implicitly.
   if (dice.happens(0.6))
     write(script, { post: `transit/keys/${key}`, body: { type: dice.pick(['aes256-gcm96', 'chacha20-poly1305']) } })
   changeKey(script, key)
@@ -82,7 +88,10 @@ function signAndVerify(script: Script): void {
   if (dice.happens(0.4)) send(script, dice.pick<FileRow>([{ get: `transit/keys/${key}` }, { list: 'transit/keys' }]))
 }
 
-/** There are few names, so that a mount comes back at the place of a removed one. */
+/**
+ * Adds steps that mount a KV engine, use it, and sometimes remove it. There are only two mount names, so that a new
+ * mount often reuses the path of a removed one.
+ */
 function mountAndUse(script: Script): void {
   const { dice } = script
   const mount = dice.pick(['team', 'other'])

@@ -1,4 +1,7 @@
-/** Has Node mutate a file when it loads it. The npm package is a bundle, and has its own form of this module. */
+/**
+ * Registers a module hook that makes Node.js apply a mutant to its target file when it loads that file. The npm package
+ * is a bundle, and so uses a different version of this module.
+ */
 
 import { register } from 'node:module'
 import type { Mutant } from './definition/mutant.ts'

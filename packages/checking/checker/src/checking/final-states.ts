@@ -1,9 +1,10 @@
 /**
- * Compares the final states of the nodes, when there is one of each: after the cooldown that follows the last fault.
+ * Compares the final states of the nodes. Each node reports one at the end of a run, after the cooldown that follows
+ * the last fault.
  *
- * A node must have everything that was written before the cluster became quiet: when the last request was sent, or the
- * last fault began or ended. It need not have what was lost in an election, nor what the cluster has written by itself
- * since, such as an expired token.
+ * Every node must have all log entries that were written before the cluster became quiet, which is when the last
+ * request was sent or the last fault began or ended. A node need not have entries that were lost in an election, or
+ * entries that the cluster wrote by itself afterwards, for example to expire a token.
  */
 
 import type {
@@ -27,41 +28,50 @@ import { isOfRequest } from '../calls/request-writes.ts'
 interface Required {
   /** Every node must have the log up to this index. */
   index: number
-  /** The record that makes the index necessary, such as the last request or the last fault. */
+  /** The history record that is the reason for requiring this index, such as the last request or the last fault. */
   readonly since: RunRecord | RenumberRecord | CallRecord | ReplyRecord | FaultRecord | LeadRecord | EntryRecord
 }
 
-/** What is known when every node has reported its final state. */
+/** The facts about the end of a run, collected once every node has reported its final state. */
 export interface RunEnd {
-  /** The states of the nodes that must run. */
+  /**
+   * The final states of the nodes that should be running, which are all nodes except those that were killed and never
+   * restarted.
+   */
   readonly up: readonly FinalStateRecord[]
-  /** The faults that killed the other nodes, which were never restarted. */
+  /** The kill fault of each node that was killed and never restarted. */
   readonly down: readonly FaultRecord[]
   readonly required: Required | null
-  /** The end of the newest leader's log. */
+  /** The index of the last entry in the newest leader's log. */
   readonly head: number
-  /** The election of the newest leader, or null if the first leader of the log still leads. */
+  /** The record of the newest leader's election, or null if there was no election since the log started. */
   readonly election: LeadRecord | null
-  /** The last entry that the newest leader has appended for a client. */
+  /** The last entry that the newest leader appended for a client's request, or null if it appended none. */
   readonly lastWrite: EntryRecord | null
-  /** Whether an entry was both appended and committed after the last fault in `down`. */
+  /**
+   * Whether the cluster has made progress without the dead nodes: an entry was appended and committed after the last
+   * kill in `down`.
+   */
   readonly hasCommittedSinceKill: boolean
 }
 
-/** Returns rules that call `check` when every node has reported its final state. */
+/**
+ * Returns the rules for an invariant about the end of a run. They follow the history, and call `check` once every node
+ * has reported its final state.
+ */
 export function checkFinalStates({ killed }: RunFacts, check: (end: RunEnd) => CheckResults): Rules {
   const states = new Map<NodeId, FinalStateRecord>()
   let nodes: readonly NodeId[] = []
-  /** The end of the newest leader's log. */
+  /** The index of the last entry in the newest leader's log. */
   let head = 0
   let term = 0
   let election: LeadRecord | null = null
   let lastWrite: EntryRecord | null = null
   let isBootstrap = true
   let required: Required | null = null
-  /** Maps each kill to the first index that was appended after it. */
+  /** Maps each kill fault to the lowest log index that was appended after it. */
   const firstAppended = new WeakMap<FaultRecord, number>()
-  /** The kills after which an entry was appended and committed. */
+  /** The kill faults after which the cluster has appended and committed an entry. */
   const outlived = new WeakSet<FaultRecord>()
 
   const requireLog = (since: CallRecord | FaultRecord): void => {
@@ -89,7 +99,7 @@ export function checkFinalStates({ killed }: RunFacts, check: (end: RunEnd) => C
       return 'not-applicable'
     },
     entry(record) {
-      // A former leader's entries are lost.
+      // Ignore an entry from a deposed leader, because it will never be committed.
       if (record.term < term) return
       term = record.term
       head = record.index
@@ -129,7 +139,10 @@ export function checkFinalStates({ killed }: RunFacts, check: (end: RunEnd) => C
   }
 }
 
-/** Returns null if the nodes that must run have one active node and its log. `causes` begin the counterexample. */
+/**
+ * Checks that all nodes that should run are running, have exactly one active node, and have that node's log. Returns
+ * null if so, and otherwise a counterexample that starts with the steps in `causes`.
+ */
 export function findDivergence(
   { up: states, required, head }: RunEnd,
   causes: readonly Step[] = [],
@@ -152,8 +165,8 @@ export function findDivergence(
 }
 
 /**
- * Whether a standby has something that its leader does not have. Live nodes report one after the other, so the leader
- * may have written more since its report.
+ * Returns whether a standby's log conflicts with its leader's. A standby may be ahead of the leader's reported state,
+ * up to `head`, because live nodes report one after another and the leader may have written more since its report.
  */
 const isDifferent = (
   { persisted, applied, chain }: FinalStateRecord,

@@ -1,4 +1,7 @@
-/** Checks the final state of the nodes. If some stay down for good, `majority-progress` checks the others instead. */
+/**
+ * The invariant `convergence` checks that all nodes agree at the end of a run. If some nodes are never restarted, it is
+ * skipped, and `majority-progress` checks the remaining nodes instead.
+ */
 
 import type { CheckResults, Invariant } from '../checking/invariant.ts'
 import { checkFinalStates, explainStates, findDivergence, type RunEnd } from '../checking/final-states.ts'
@@ -16,7 +19,8 @@ function check(end: RunEnd, { replication }: RunFacts): CheckResults {
   if (divergence !== null) return () => divergence
   const busy = end.up.find(({ pending }) => pending > 0)
   if (busy === undefined) return 'ok'
-  // `pending` also counts the clients of other clusters, which may still retry on a node that stays down.
+  // Pending operations are excused if another cluster has a dead node. `pending` includes that cluster's clients, which
+  // may still be retrying on the dead node.
   if (replication.others.some(({ killed }) => killed.size > 0)) return ['ok', 'nodes-stay-down']
   return () => explainStates([busy], 'Expected no pending operations of clients.')
 }

@@ -1,7 +1,8 @@
 /**
- * Checks liveness as TigerBeetle's simulator does: all faults end, except that a minority of the nodes stays down for
- * good. The other nodes must then agree on a leader and commit its log without them. `convergence` cannot notice a
- * cluster that waits for a dead node, because there every node returns in the end.
+ * The invariant `majority-progress` checks liveness as TigerBeetle's simulator does: all faults end, except that a
+ * minority of the nodes stays down permanently. The other nodes must then agree on a leader and commit its log without
+ * them. `convergence` cannot detect a cluster that waits for a dead node, because it only checks runs in which every
+ * node comes back.
  */
 
 import { step } from '../checking/counterexample.ts'
@@ -25,8 +26,9 @@ function check(end: RunEnd): CheckResult {
 }
 
 /**
- * A new leader must commit its own first entry, even if no client writes after the election. Once all clients have
- * ended, the last write must be committed too, even if it was never acknowledged.
+ * Returns the log index that all running nodes must have reached. Besides the usual requirement, a new leader must
+ * commit its own first entry, even if no client writes after the election. And once no client is waiting, the last
+ * write must be committed, even if it was never acknowledged.
  */
 function requireProgress({ up, required, election, lastWrite }: RunEnd): RunEnd['required'] {
   const isQuiet = up.every(({ pending }) => pending === 0)

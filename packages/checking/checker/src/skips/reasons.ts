@@ -1,4 +1,7 @@
-/** The reasons for which an invariant skips a case: the invariant is about the case, but cannot judge it. */
+/**
+ * The reasons why an invariant can skip a case. A case is skipped when the invariant applies to it but cannot decide
+ * whether it holds.
+ */
 
 export const SKIP_REASONS = {
   'no-response': 'The request got no response.',
@@ -34,14 +37,14 @@ export const SKIP_REASONS = {
 export type SkipReason = keyof typeof SKIP_REASONS
 
 /**
- * `not-applicable` means that the statement of the invariant is not about this case. If it is, but the history says too
- * little to judge the case, the result is the reason for skipping it.
+ * The result for a case that an invariant has not checked. It is `not-applicable` if the invariant does not apply to
+ * the case, and a `SkipReason` if the invariant applies but the history has too little information to decide.
  */
 export type Unchecked = 'not-applicable' | SkipReason
 
-/** How often an invariant has skipped a case for one reason. */
+/** The number of cases that one invariant has skipped for one reason. */
 export interface SkippedCases {
-  /** The invariant is null for replies that no invariant has seen. */
+  /** The name of the invariant, or null for replies that were not passed to any invariant. */
   readonly invariant: string | null
   readonly reason: SkipReason
   readonly cases: number

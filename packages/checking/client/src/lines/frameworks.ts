@@ -1,9 +1,10 @@
-/** Lines for Ansible, Spring and the Java driver, which have settings of their own. */
+/** The configuration snippets for Ansible, Spring and vault-java-driver, which each have their own settings. */
 
 import type { Snippet } from './snippet.ts'
 
 export const FRAMEWORK_LINES: Readonly<Record<'ansibleRetry' | 'javaRetry' | 'springProxy', Snippet>> = {
-  // A plain number of retries would leave out the 429. Lookups read the variable, and modules the defaults.
+  // The snippet lists the statuses, because a plain number of retries would not retry a 429. Ansible's lookups read the
+  // variable under `vars`, and its modules read `module_defaults`.
   ansibleRetry: {
     where: 'your Ansible playbook, next to hosts',
     text: `vars:

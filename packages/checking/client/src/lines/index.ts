@@ -1,4 +1,7 @@
-/** The lines that users paste into their programs. The tests in test/lines run each of them with the real tool. */
+/**
+ * Collects the code and configuration snippets that users paste into their programs. The tests in test/lines run each
+ * snippet with the real tool.
+ */
 
 import { FRAMEWORK_LINES } from './frameworks.ts'
 import { GO_LINES } from './go.ts'

@@ -1,4 +1,7 @@
-/** The conditions under which a user's scenario is played, and the file that has them. */
+/**
+ * Defines the conditions (lags, routes and faults) under which `fuzz FILE` runs a user's scenario, and writes them into
+ * the scenario file.
+ */
 
 import { clusterOf, formatDuration, isJsonObject, micros, nodeId } from '@fourtwelve/protocol'
 import type { JsonObject, JsonValue, Micros, NodeId } from '@fourtwelve/protocol'
@@ -8,24 +11,32 @@ import { without } from '../reductions.ts'
 export interface Bounds {
   readonly lag: TimeRange
   readonly faults: readonly PlannedFaultName[]
-  /** How long a fault lasts. */
+  /** The range of a fault's duration. */
   readonly outage: TimeRange
 }
 
 export interface DrawnFault {
   readonly name: PlannedFaultName
-  /** A step-down is of the node that is active in this node's cluster. */
+  /** The node that the fault affects. A step-down instead affects whichever node is active in this node's cluster. */
   readonly node: NodeId
   readonly at: Micros
   readonly lasts: Micros
 }
 
 export interface Conditions {
-  /** By standby, and by the link to each secondary cluster. */
+  /**
+   * The lag of each standby, keyed by its name, and of each secondary cluster, keyed by a link such as `east->west`.
+   */
   readonly lags: Readonly<Record<string, Micros>>
-  /** If it is there, each lag changes at this interval, between `min` and its value in `lags`. */
+  /**
+   * Makes the lags vary over time, unless it is null. At each interval of `every`, each lag takes a new random value
+   * between `min` and its value in `lags`.
+   */
   readonly changes: { readonly every: Micros; readonly min: Micros } | null
-  /** By client, the node for each request of its flow, retries included. Other clients keep their routing. */
+  /**
+   * The fixed routes, keyed by client name. A route names the node for each request of the client's flow, and retries
+   * go to the same node. A client without an entry keeps its own routing.
+   */
   readonly routes: Readonly<Record<string, readonly NodeId[]>>
   readonly faults: readonly DrawnFault[]
 }
@@ -35,7 +46,10 @@ export const listNodes = ({ topology }: Pick<Scenario, 'topology'>): readonly No
 
 export const findFirstNode = (node: NodeId): NodeId => nodeId(0, clusterOf(node))
 
-/** Returns the keys of `lags`. */
+/**
+ * Lists everything that can lag: each standby, and the link to each secondary cluster. These are the keys of
+ * `Conditions.lags`.
+ */
 export function listFollowers(scenario: Scenario): readonly string[] {
   const [primary, ...secondaries] = scenario.topology
   const standbys = listNodes(scenario).filter((node) => node !== findFirstNode(node))
@@ -49,19 +63,26 @@ export const setLags = (conditions: Conditions, change: (lag: Micros) => number)
 
 export const findHighestLag = ({ lags }: Conditions): Micros => micros(Math.max(0, ...Object.values(lags)))
 
-/** Returns the mappings of a list in a valid file. */
+/**
+ * Returns the objects in a list from a scenario file, such as `clients` or `faults`, or an empty array if the list is
+ * absent.
+ */
 export const listRows = (list: JsonValue | undefined): readonly JsonObject[] =>
   Array.isArray(list) ? list.filter(isJsonObject) : []
 
-/** After a fault, a cluster needs this many election timeouts to converge. */
+/** The number of election timeouts that a cluster is given to converge after a fault. */
 const RECOVERY_TIMEOUTS = 4
 
-/** `scenario` is the parsed `file`, or a larger file that it was shrunk from. */
+/**
+ * Returns the scenario file `file` with the lags, routes and faults of `conditions` written into it. `scenario` is the
+ * parsed form of `file`, or of the larger file that `file` was shrunk from.
+ */
 export function addConditions(file: JsonObject, scenario: Scenario, conditions: Conditions): JsonObject {
   const { faults, routes } = conditions
   const rows = [...listRows(file['faults']), ...faults.flatMap((fault) => writeFault(fault, scenario))]
   const clients = listRows(file['clients']).map((client) => pinRoute(client, routes))
-  // The file's cooldown is meant for its own lag, and too short a one would violate `convergence`.
+  // Extend the cooldown for the generated lag and faults. The file's cooldown suits its own lag, and if it is too
+  // short, the run violates `convergence`.
   const recovery =
     2 * findHighestLag(conditions) + (faults.length === 0 ? 0 : RECOVERY_TIMEOUTS * scenario.server.election_timeout)
   return {
@@ -80,7 +101,11 @@ function pinRoute(client: JsonObject, routes: Conditions['routes']): JsonObject 
   return { ...client, flow }
 }
 
-/** The first node of a cluster lags only after a failover. All standbys then get the highest lag. */
+/**
+ * Returns the value of the file's `lag` key for these conditions. The highest lag becomes the default. It therefore
+ * also applies to a cluster's first node, which has no lag of its own because it only becomes a standby after a
+ * failover.
+ */
 function writeLag(conditions: Conditions, scenario: Scenario): JsonValue {
   const { lags, changes } = conditions
   const write = (lag: Micros): JsonValue =>
@@ -117,7 +142,10 @@ function writeFault({ name, node, at, lasts }: DrawnFault, scenario: Scenario): 
   }
 }
 
-/** Returns the parts of "... is enough to". There are none for no lag and no fault. */
+/**
+ * Describes the lag and each fault as a phrase, such as `a lag of 2s`, for the sentence "... is enough to ...". Returns
+ * an empty list if there is no lag and no fault.
+ */
 export function describeConditions(conditions: Conditions): readonly string[] {
   const { changes, faults } = conditions
   const highest = findHighestLag(conditions)

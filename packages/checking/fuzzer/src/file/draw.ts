@@ -1,4 +1,7 @@
-/** Draws the conditions of a seed. It favors the highest lag, unlucky routes, and faults between two requests. */
+/**
+ * Generates the random conditions for one seed of `fuzz FILE`. It favors the highest lag, routes that expose lag, and
+ * faults between two requests.
+ */
 
 import { clusterOf, micros, MICROS_PER_MS, milliseconds, nodeId } from '@fourtwelve/protocol'
 import type { Micros, NodeId } from '@fourtwelve/protocol'
@@ -8,15 +11,18 @@ import { findFirstNode, listFollowers, listNodes, type Bounds, type Conditions, 
 import { isAbsolute } from './play.ts'
 
 /**
- * Returns the clients whose requests a load balancer may send anywhere. With faults there are none, because a fixed
- * route would keep a client on a node that is down.
+ * Returns the clients that the fuzzer may give a fixed route: those with `round-robin` or `random` routing. Returns
+ * none if the scenario has faults, because a fixed route would keep sending a client to a node that is down.
  */
 export const listBalanced = ({ clients, faults, steps }: Scenario): readonly ClientLoad[] =>
   faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
     ? []
     : clients.filter(({ routing }) => routing.kind === 'round-robin' || routing.kind === 'random')
 
-/** Returns a route that keeps the nodes and clusters that the flow names. `choose` gets the nodes of one cluster. */
+/**
+ * Returns the node for each request of a client's flow. A request that names its node keeps it. For any other, `choose`
+ * picks one of the nodes of the request's cluster.
+ */
 export const planRoute = (
   scenario: Scenario,
   client: ClientLoad,
@@ -35,7 +41,7 @@ const SHAPES = [
   ['changing', 1],
 ] as const
 
-/** The clients keep their routing. */
+/** Returns conditions with random lags, but without fixed routes or faults. */
 export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Conditions {
   const shape = dice.weighted(SHAPES)
   const same = shape === 'same' ? drawTime(dice, lag) : lag.max
@@ -51,7 +57,11 @@ export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Condi
 
 const UNLUCKY_RUNS = 6
 
-/** Returns conditions with fixed routes, half of them at the highest lag. Only absolute thresholds judge these. */
+/**
+ * Returns several sets of conditions with fixed routes that are likely to expose lag, half of them at the highest lag.
+ * Returns none unless the scenario has a threshold that a single job can break, because only such thresholds are
+ * checked with fixed routes.
+ */
 export function drawUnlucky(dice: Dice, scenario: Scenario, bounds: Bounds): readonly Conditions[] {
   const balanced = listBalanced(scenario)
   if (balanced.length === 0 || !scenario.expect.thresholds.some(isAbsolute)) return []
@@ -62,14 +72,20 @@ export function drawUnlucky(dice: Dice, scenario: Scenario, bounds: Bounds): rea
   })
 }
 
-/** Halving makes a few milliseconds as likely as a few seconds. */
+/**
+ * Returns a random time in the range. In half of the draws, the range is first halved a random number of times, which
+ * makes a few milliseconds about as likely as a few seconds.
+ */
 function drawTime(dice: Dice, { min, max }: TimeRange): Micros {
   const span = Math.floor((max - min) / MICROS_PER_MS)
   const halvings = dice.happens(0.5) ? 0 : dice.between(0, span.toString(2).length)
   return micros(min + MICROS_PER_MS * dice.between(0, Math.ceil(span / 2 ** halvings)))
 }
 
-/** A write on the active node and then a request to a standby is what lag hurts most. */
+/**
+ * Returns a random route for a client's flow. Most routes start on the active node and then switch to one standby,
+ * because lag does the most harm when a request to a standby follows a write.
+ */
 function drawRoute(dice: Dice, scenario: Scenario, client: ClientLoad): readonly NodeId[] {
   if (dice.happens(0.4))
     return planRoute(scenario, client, (nodes) => (dice.happens(0.4) ? nodes[0] : dice.pick(nodes)))
@@ -78,23 +94,33 @@ function drawRoute(dice: Dice, scenario: Scenario, client: ClientLoad): readonly
   return planRoute(scenario, client, (nodes, at) => nodes[at < movesAt ? 0 : 1 + (standby % (nodes.length - 1))])
 }
 
-/** A fault in a file cannot last 0s. */
+/**
+ * Returns the shortest duration for a generated fault. It is at least 1 ms, because a scenario file does not allow a
+ * fault of 0s.
+ */
 export const findShortestOutage = ({ outage }: Bounds): Micros => micros(Math.max(outage.min, MICROS_PER_MS))
 
-/** Returns the times at which a file may have a fault. */
+/**
+ * Returns those of `times` at which the scenario may have a fault: not before its first hand-over, and before its
+ * `duration` ends.
+ */
 export function listFaultTimes({ clients, duration }: Scenario, times: readonly Micros[]): readonly Micros[] {
   const first = Math.max(0, ...clients.map((client) => measureLead(client, clients)))
   return times.filter((time) => time >= first && time < (duration ?? Infinity))
 }
 
-/** `times` are those of the requests in the same run without these faults. They come one after the other. */
+/**
+ * Generates up to two random faults that do not overlap, each starting at or just after a request. `times` are the
+ * times of the requests in the same run without these faults.
+ */
 export function drawFaults(dice: Dice, scenario: Scenario, bounds: Bounds, times: readonly Micros[]): DrawnFault[] {
   const nodes = listNodes(scenario)
   const outage = { ...bounds.outage, min: findShortestOutage(bounds) }
   const faults: DrawnFault[] = []
   let from = 0
   for (let left = dice.happens(0.7) ? 1 : 2; left > 0; left -= 1) {
-    // A fault at the time of a request comes just before it. The others meet it in flight.
+    // With an offset of 0, the fault is injected just before the request. With the others, it hits the request in
+    // flight.
     const offset = dice.pick([0, 0, 300, 1_000])
     const later = times.flatMap((time) => (time >= from ? micros(time + offset) : []))
     const allowed = listFaultTimes(scenario, later)

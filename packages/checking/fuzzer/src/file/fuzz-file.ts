@@ -1,4 +1,4 @@
-/** Plays a user's scenario under the conditions of one seed, and notes what the runs have not shown. */
+/** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, type JsonObject } from '@fourtwelve/protocol'
 import { findJobRate, type Scenario } from '@fourtwelve/scenario'
@@ -8,7 +8,7 @@ import { addConditions, listFollowers, type Bounds, type Conditions } from './co
 import { drawFaults, drawLags, drawUnlucky } from './draw.ts'
 import { isAbsolute, play, type Played, type Player } from './play.ts'
 
-/** What all seeds of one search have in common. */
+/** The scenario that is being fuzzed, and the settings that are the same for all seeds. */
 export interface Subject {
   readonly file: JsonObject
   readonly scenario: Scenario
@@ -17,7 +17,7 @@ export interface Subject {
 }
 
 export interface Trial {
-  /** Without the conditions. */
+  /** The scenario file before `conditions` are written into it. */
   readonly file: JsonObject
   readonly conditions: Conditions
 }
@@ -29,21 +29,28 @@ export interface FileTotals {
   readonly jobs: number
   readonly wrong_jobs: number
   readonly operations: number
-  /** Operations that a standby has handled without the active node. */
+  /** The number of operations that a standby handled without forwarding them to the active node. */
   readonly on_standbys: number
-  /** What requests needed, but is not simulated. */
+  /** The Vault features that requests needed but that are not simulated. */
   readonly unsupported: readonly string[]
-  /** What no run has shown. Each is a sentence, and keeps the result from being a pass. */
+  /**
+   * One sentence for each thing that no run has covered, such as the highest lag. Any gap keeps the result from being a
+   * pass.
+   */
   readonly gaps: readonly string[]
 }
 
 export interface FileSeed {
   readonly totals: FileTotals
-  /** The run that broke something, or else the last one. */
+  /** The run that broke an expectation, or the seed's last run if none did. */
   readonly last: PlayedTrial
 }
 
-/** Returns the file as it is played, with fake cryptography. Without thresholds, no job may go wrong. */
+/**
+ * Returns the scenario file in the form in which it is fuzzed. The `crypto` key is removed, so that runs use fake
+ * cryptography. If the file has clients but no thresholds, a threshold is added that no job may fail or read a stale
+ * value.
+ */
 export function prepareFile(value: JsonObject, { clients, expect }: Scenario): JsonObject {
   const file = without(value, 'crypto')
   if (clients.length === 0 || expect.thresholds.length > 0) return file
@@ -51,22 +58,32 @@ export function prepareFile(value: JsonObject, { clients, expect }: Scenario): J
   return { ...file, expect: { ...written, thresholds: { wrong_jobs: ['count==0'] } } }
 }
 
-/** Returns the problems of a file that is invalid. */
+/**
+ * Runs the trial's file under its conditions, and returns the result. If the file is invalid, returns a description of
+ * its problems instead.
+ */
 export function playTrial({ scenario, player }: Subject, trial: Trial): PlayedTrial | string {
   const parsed = player.parse(addConditions(trial.file, scenario, trial.conditions))
   if (typeof parsed === 'string') return parsed
   const played = play(parsed, player)
-  // If all jobs take the same route, a share or a percentile means nothing.
+  // With fixed routes, ignore thresholds on a rate or a percentile, which are meaningless if all jobs take the same
+  // route.
   const isPinned = Object.keys(trial.conditions.routes).length > 0
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
   const broken = played.broken.filter(({ name }) => !skipped.includes(name))
   return { file: trial.file, conditions: trial.conditions, ...played, broken }
 }
 
-/** Jobs with the same route are much alike, so a run with fixed routes has only about this many. */
+/**
+ * The approximate number of jobs in a run with fixed routes. A few are enough, because jobs with the same route behave
+ * alike.
+ */
 const UNLUCKY_JOBS = 20
 
-/** Plays short runs with fixed routes, the whole file, and the whole file with faults, until one breaks something. */
+/**
+ * Runs the scenario for one seed, and stops at the first run that breaks an expectation. It tries short runs with fixed
+ * routes, then the whole scenario with random lags, and then the same with faults.
+ */
 export function playSeed(subject: Subject, seed: number, streams: Streams): FileSeed {
   const { scenario, bounds } = subject
   let totals = startFileTotals(scenario, bounds)
@@ -81,7 +98,8 @@ export function playSeed(subject: Subject, seed: number, streams: Streams): File
   const shorter: JsonObject = short < (scenario.duration ?? 0) ? { duration: formatDuration(micros(short)) } : {}
   for (const conditions of drawUnlucky(diceOf(streams('unlucky')), scenario, bounds)) {
     const first = playWith(conditions, shorter)
-    // A job can fail only because the run is short, as a reader does whose writer has not come yet.
+    // Confirm a failure at full length. A job can fail just because the run is short, for example a reader whose writer
+    // has not started yet.
     const last = first.broken.length > 0 && 'duration' in shorter ? playWith(conditions) : first
     if (last.broken.length > 0) return { totals, last }
   }
@@ -92,7 +110,7 @@ export function playSeed(subject: Subject, seed: number, streams: Streams): File
   return { totals, last }
 }
 
-/** Returns why no number of seeds could show anything, or null. */
+/** Returns why fuzzing this scenario cannot find anything, however many seeds are run, or null if it can. */
 export function findObstacle(scenario: Scenario, { lag, faults }: Bounds): string | null {
   const { clients, steps, expect } = scenario
   const expects = steps.some((step) => step.kind === 'request' && step.request.expect !== null)
@@ -113,7 +131,7 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
     ['No run has sent a request.', (trial) => count(trial, 'operations', null) > 0],
     [
       `No run had a lag of ${formatDuration(bounds.lag.max)} on all standbys: run more seeds.`,
-      // A run with fixed routes does not judge a share or a percentile.
+      // A run with fixed routes counts only if it checks all thresholds, and it skips those on a rate or a percentile.
       ({ conditions: { lags, changes, routes } }) =>
         (Object.keys(routes).length === 0 || scenario.expect.thresholds.every(isAbsolute)) &&
         changes === null &&

@@ -1,4 +1,4 @@
-/** Plays a user's scenario once, and says which of its expectations broke, and how. */
+/** Runs a user's scenario once, and reports which of its expectations broke, and how. */
 
 import { formatDuration, micros, type CallRecord, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
 import type { Micros, NodeId } from '@fourtwelve/protocol'
@@ -20,11 +20,14 @@ interface FileRun {
   readonly events: number
 }
 
-/** What the fuzzer needs of a runtime. */
+/**
+ * The functions with which the fuzzer parses and runs a scenario. The caller supplies them, so that the fuzzer depends
+ * on no runtime.
+ */
 export interface Player {
-  /** Returns the problems of an invalid file. */
+  /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
-  /** Returns the message of an error that has stopped the run. */
+  /** Runs a scenario. If an error stops the run, returns the error's message instead of the result. */
   run(
     scenario: Scenario,
     listeners: { readonly observe: (record: HistoryRecord) => void; readonly onJob: (job: FinishedJob) => void },
@@ -33,33 +36,42 @@ export interface Player {
 
 export interface Broken {
   readonly kind: 'invariant' | 'step' | 'threshold'
-  /** The name of an invariant, `step 3`, or `failed_jobs count==0`. */
+  /**
+   * The name of the broken expectation: an invariant's name, a step such as `step 3`, or a threshold such as
+   * `failed_jobs count==0`.
+   */
   readonly name: string
-  /** It completes "A lag of 1s is enough to". */
+  /** What went wrong, as a phrase that completes "A lag of 1s is enough to ...", such as `make a job of ci fail`. */
   readonly harm: string
   readonly detail: string
-  /** It is the same in a smaller scenario that fails for the same reason. */
+  /**
+   * A signature of the failure that stays the same when a smaller scenario fails for the same reason. Shrinking uses it
+   * to keep to the same failure.
+   */
   readonly symptom: string
   readonly job?: WrongJob
 }
 
 interface WrongJob {
   readonly client: string
-  /** For each request, the node of its last attempt. */
+  /** The node that got the last attempt of each of the job's requests. */
   readonly route: readonly NodeId[]
 }
 
 export interface Played {
   readonly scenario: Scenario
-  /** Null if an error has stopped the run. */
+  /** The result of the run, or null if an error stopped it. */
   readonly result: FileRun | null
   readonly broken: readonly Broken[]
-  /** When requests were sent, in ascending order. */
+  /** The times at which requests were sent, in ascending order. */
   readonly times: readonly Micros[]
   readonly faultTimes: ReadonlySet<Micros>
 }
 
-/** Returns whether one request or job can miss the threshold, however many others there are. */
+/**
+ * Returns whether a single request or job can break the threshold, however many others there are. This is true for
+ * `count==0` or a limit on the maximum, but not for a percentile.
+ */
 export const isAbsolute = ({ aggregate: { kind }, comparator, limit }: Threshold): boolean =>
   kind === 'max'
     ? comparator === '<' || comparator === '<='
@@ -116,9 +128,10 @@ function listBroken({ expect }: Scenario, { run, evaluation }: FileRun, jobs: re
   const invariants = evaluation.invariants
     .filter(({ verdict }) => verdict === 'violated')
     .map(({ name, counterexample }) => violate(name, counterexample?.explanation ?? 'no explanation'))
-  // What follows a request that is not simulated says nothing about Vault.
+  // If a request needed something that is not simulated, report only invariants, because failed steps and thresholds
+  // then say nothing about Vault.
   if (run.measurements.unsupported().length > 0) return invariants
-  // Later steps often fail only because the first has.
+  // Report only the first failed step, because later steps often fail as a consequence.
   const steps = run.steps
     .filter(({ verdict }) => verdict === 'fail')
     .slice(0, 1)
@@ -178,7 +191,7 @@ function describeJob(
     outcome,
     harm,
     detail: attempt === undefined ? 'it lacks a value to send' : describeAttempt(attempt, outcome),
-    // A path can have the number of the job.
+    // Digits are removed from the path, because it may contain the job's number, which changes during shrinking.
     symptom: `${harm} ${attempt?.method} ${attempt?.path.replaceAll(/\d+/g, '')} ${attempt?.status}`,
     job: { client, route },
   }

@@ -1,13 +1,22 @@
-/** The state of shrinking a user's scenario: the smallest trial so far, and what may still be spent. */
+/**
+ * Holds the state of shrinking a user's scenario: the smallest failing trial (a file with its conditions) so far, and
+ * how much of the budget is used.
+ */
 
 import type { Broken } from './play.ts'
 import { playTrial, type PlayedTrial, type Subject, type Trial } from './fuzz-file.ts'
 
-/** Runs, and simulated events, that shrinking may take. Neither is a time, so all machines get the same result. */
+/**
+ * The budget for shrinking: the maximum number of runs, and below it, of simulated events. There is no time limit, so
+ * that every machine gets the same result.
+ */
 const TRIES_MAX = 1_000
 const EVENTS_MAX = 20_000_000
 
-/** Whether a trial that fails does so for the reason that is being looked for. */
+/**
+ * Returns whether a failing trial still fails for the original reason, and not merely because shrinking removed
+ * something that the scenario needs.
+ */
 type IsFair = (trial: Trial) => boolean
 type IsSame = (broken: Broken) => boolean
 
@@ -16,10 +25,13 @@ export class Search {
   best: PlayedTrial
   broken: Broken
   tries = 0
-  /** Whether a limit has kept a trial from being played. */
+  /** Whether shrinking ran out of budget, so that at least one candidate was not run. */
   isCutShort = false
   #events = 0
-  /** Only what broke is kept, because a run holds much memory. Null: the file is invalid. */
+  /**
+   * Caches the broken expectations of each trial that was run, or null if its file was invalid. The runs themselves are
+   * not kept, because they take a lot of memory.
+   */
   readonly #known = new Map<string, readonly Broken[] | null>()
 
   constructor(subject: Subject, first: PlayedTrial, broken: Broken) {
@@ -28,13 +40,19 @@ export class Search {
     this.broken = broken
   }
 
-  /** Returns whether the trial breaks the same expectation. */
+  /**
+   * Returns whether `trial` breaks the expectation that is being shrunk, or one that `isSame` accepts. It does not
+   * change `best`.
+   */
   shows(trial: Trial, isSame: IsSame = ({ name }) => name === this.broken.name): boolean {
     const known = this.#known.get(JSON.stringify([trial.file, trial.conditions]))
     return (known === undefined ? this.#play(trial)?.broken : known)?.some(isSame) ?? false
   }
 
-  /** Takes the changed trial if it breaks the same expectation, and `isFair` agrees. */
+  /**
+   * Applies `change` to the best trial and runs it. If it breaks the same expectation and `isFair` accepts it, it
+   * becomes the new best trial. Returns whether it did.
+   */
   attempt(
     change: Partial<Trial>,
     isFair: IsFair = () => true,
@@ -53,13 +71,17 @@ export class Search {
     return true
   }
 
-  /** Returns whether one of the changes was taken. The later ones are then not tried. */
+  /** Attempts the changes in order until one is accepted, and returns whether one was. */
   attemptAny(changes: Iterable<Partial<Trial>>, isFair?: IsFair, isSame?: IsSame): boolean {
     for (const change of changes) if (this.attempt(change, isFair, isSame)) return true
     return false
   }
 
-  /** Looks for the least multiple of `unit` from `least` up that still fails. The best trial has `most`. */
+  /**
+   * Finds by bisection the smallest value from `least` to `most`, in steps of `unit`, for which the trial still fails,
+   * and makes that trial the best. `most` is the value in the current best trial, and `change` builds the candidate for
+   * a value.
+   */
   bisect(least: number, most: number, unit: number, change: (value: number) => Partial<Trial>, isFair?: IsFair): void {
     if (most <= least || this.attempt(change(least), isFair)) return
     for (let [passes, fails] = [least, most]; fails - passes > unit;) {

@@ -1,4 +1,4 @@
-/** Shrinks the drawn conditions toward no fault and the lowest lag, to the millisecond. */
+/** Shrinks the generated conditions of a failure toward no faults and the lowest lag, to the millisecond. */
 
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { findHighestLag, setLags, type Conditions, type DrawnFault } from './conditions.ts'
@@ -6,14 +6,17 @@ import { findShortestOutage, listFaultTimes } from './draw.ts'
 import type { Trial } from './fuzz-file.ts'
 import type { Search } from './search.ts'
 
-/** The first requests of a run, to each of which a fault is moved. */
+/** How many of a run's earliest request times are tried as a new start time for a fault. */
 const TIMES_TRIED = 12
 
 const change = (search: Search, conditions: Partial<Conditions>): Partial<Trial> => ({
   conditions: { ...search.best.conditions, ...conditions },
 })
 
-/** An early fault lets the later jobs go. */
+/**
+ * Removes the faults that the failure does not need, and shortens the others. It also moves each fault earlier, so that
+ * the jobs after it can be removed.
+ */
 export function shrinkFaults(search: Search): void {
   const faults = (): readonly DrawnFault[] => search.best.conditions.faults
   for (const fault of faults()) search.attempt(change(search, { faults: faults().filter((one) => one !== fault) }))
@@ -29,7 +32,10 @@ export function shrinkFaults(search: Search): void {
   }
 }
 
-/** One lag for all standbys is the easiest to understand, so it is tried first. */
+/**
+ * Lowers the lags as far as the failure allows. It first tries one constant lag for all standbys, because that is the
+ * easiest to understand.
+ */
 export function shrinkLags(search: Search): void {
   const { min } = search.subject.bounds.lag
   const current = (): Conditions => search.best.conditions

@@ -1,4 +1,7 @@
-/** Shrinks a user's scenario that breaks an expectation, and says what it takes. */
+/**
+ * Shrinks a user's scenario that breaks an expectation, and describes in one sentence which conditions are enough to
+ * break it.
+ */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { without } from '../reductions.ts'
@@ -13,14 +16,17 @@ import { trimFile } from './trim-file.ts'
 export interface ShrunkFile {
   readonly file: JsonObject
   readonly sentence: string
-  /** The highest of all standbys, in microseconds. */
+  /** The highest lag of any standby in the shrunk scenario, in microseconds. */
   readonly lag: number
   readonly faults: readonly DrawnFault[]
   readonly tries: number
   readonly isCutShort: boolean
 }
 
-/** Each part can let another shrink further. */
+/**
+ * The maximum number of passes over the jobs, faults and lags. Several passes help, because shrinking one of them can
+ * let another shrink further.
+ */
 const ROUNDS_MAX = 4
 
 export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken): ShrunkFile {
@@ -34,7 +40,8 @@ export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken)
       clients: listRows(first.file['clients']).map((client) => without(client, 'observed')),
     },
   })
-  // One job alone would miss any limit on a share, so such a limit needs the whole load.
+  // Keep all jobs for a threshold on a rate or a percentile. With only one job left, its failure would break any such
+  // threshold.
   const mayLoseJobs = threshold === undefined || isAbsolute(threshold)
   let before: PlayedTrial | null = null
   for (let round = 0; round < ROUNDS_MAX && before !== search.best; round += 1) {
@@ -68,7 +75,10 @@ export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken)
 
 const isEmpty = (value: JsonValue): boolean => typeof value === 'object' && Object.keys(value ?? {}).length === 0
 
-/** Other thresholds and must-happen conditions need not hold in a smaller scenario. */
+/**
+ * Returns the `expect` section with only its invariants and the broken threshold. Other thresholds and must-happen
+ * conditions are dropped, because they need not hold in a smaller scenario.
+ */
 function keepExpectation(
   written: JsonValue | undefined,
   threshold: { readonly text: string; readonly reference: string } | undefined,
@@ -86,12 +96,12 @@ function describe({ best: { conditions, file }, broken, subject }: Search): stri
   const [first, ...others] = [...describeConditions(conditions), ...own]
   const lowest = min > 0 && findHighestLag(conditions) === min ? ' (the lowest that was tried)' : ''
   const detail = broken.detail.replace(/\.$/, '')
-  // Replication takes a moment even at a lag of 0s, and a request can be quicker.
+  // Explain a 412 or a stale read at a lag of 0s: replication still takes a moment, and a request can be quicker.
   const race = /\b(?:412|old)\b/.test(`${broken.harm} ${detail}`)
     ? ' Even without lag, a write takes a moment to reach a standby.'
     : ''
   if (first === undefined) return `It takes no lag and no fault to ${broken.harm}: ${detail}.${race}`
-  // Shrinking follows one failure, so another may need less.
+  // The sentence says "enough" rather than "needed", because shrinking follows one failure, and another may need less.
   const causes = [first.charAt(0).toUpperCase() + first.slice(1) + lowest, ...others].join(' and ')
   return `${causes} ${others.length + own.length === 0 ? 'is' : 'are'} enough to ${broken.harm}: ${detail}.`
 }

@@ -1,4 +1,6 @@
-/** Shrinks the load of a user's scenario to the few jobs that it takes. Each job keeps its requests. */
+/**
+ * Shrinks the clients of a user's scenario to the few jobs that the failure needs. No request is removed from a job.
+ */
 
 import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type NodeId } from '@fourtwelve/protocol'
 import { listChain, type ClientLoad } from '@fourtwelve/scenario'
@@ -8,7 +10,9 @@ import { listBalanced, planRoute } from './draw.ts'
 import type { Trial } from './fuzz-file.ts'
 import type { Search } from './search.ts'
 
-/** Positions in the lists of pauses that are tried, from the quickest job up. */
+/**
+ * How many positions in a flow's lists of pauses are tried, starting with the position that gives the shortest pauses.
+ */
 const PAUSES_TRIED = 4
 const FEW_JOBS = [1, 2, 3] as const
 
@@ -27,7 +31,10 @@ export const setClients = (file: JsonObject, clients: readonly WrittenClient[]):
 const editClients = (file: JsonObject, edit: (client: WrittenClient) => WrittenClient): JsonObject =>
   setClients(file, listClients(file).map(edit))
 
-/** Returns the trial without all that was drawn, and with every request on the active node. */
+/**
+ * Returns the trial under harmless conditions: without lag, fixed routes or generated faults, and with every client
+ * sending to the active node. If it still fails, the generated conditions are not the cause.
+ */
 export function calmDown({ file, conditions }: Trial): Trial {
   const clients = listClients(file).map((client) => ({ ...client, routing: 'active-only' }))
   return {
@@ -37,7 +44,8 @@ export function calmDown({ file, conditions }: Trial): Trial {
 }
 
 export function shrinkJobs(search: Search): void {
-  // Without its writer, a reader can fail at any lag, which is another failure.
+  // Reject candidates that also fail without lag and faults, unless the original does. For example, a reader whose
+  // writer was removed fails at any lag, which is a different failure.
   const failsAnyway = search.shows(calmDown(search.best))
   const isFair = (trial: Trial): boolean => failsAnyway || !search.shows(calmDown(trial))
   dropClients(search, isFair)
@@ -47,7 +55,7 @@ export function shrinkJobs(search: Search): void {
   })
   const countJobs = (): number => search.best.result?.run.measurements.counts().jobs ?? 0
   const few = FEW_JOBS.filter((jobs) => jobs < countJobs())
-  // The quickest job needs the least lag.
+  // Prefer the jobs with the shortest pauses, because they fail at the lowest lag.
   if (
     !search.attemptAny(
       few.flatMap((jobs) => listQuickJobs(search, limit(jobs))),
@@ -96,7 +104,10 @@ function dropClients(search: Search, isFair: (trial: Trial) => boolean): void {
     )
 }
 
-/** With a fixed route, the first job can go as wrong as the one that chance has picked. */
+/**
+ * Yields candidates with fixed routes. With the right fixed route the very first job fails, so the failure does not
+ * depend on many jobs being routed by chance.
+ */
 function* listRoutes({ best, broken, subject }: Search): Generator<Partial<Trial>> {
   const { conditions, scenario } = best
   if (conditions.faults.length > 0) return
@@ -119,7 +130,10 @@ function* listRoutes({ best, broken, subject }: Search): Generator<Partial<Trial
   if (job !== undefined) yield route(({ name }, _, at) => (name === job.client ? job.route[at] : undefined))
 }
 
-/** Yields the change with one position of all lists of pauses, and at last with the lists. */
+/**
+ * Returns variants of `change` in which each list of pauses is replaced by a single value, the quickest variant first.
+ * The last item is `change` itself, with its lists.
+ */
 function listQuickJobs({ best }: Search, change: Partial<Trial>): readonly Partial<Trial>[] {
   const file = change.file ?? best.file
   const pick = (times: JsonValue | undefined, draw: number): JsonValue =>
@@ -137,7 +151,10 @@ function listQuickJobs({ best }: Search, change: Partial<Trial>): readonly Parti
   return [...Array.from({ length: PAUSES_TRIED }, (_, nth) => ({ file: withDraws(nth) })), change]
 }
 
-/** Returns a number from 0 to 1 for each position in the lists of pauses, the one with the shortest pauses first. */
+/**
+ * Returns one draw, a number from 0 to 1, for each position in the flow's lists of pauses. They are sorted by the total
+ * of the pauses that they select, shortest first.
+ */
 function sortDraws({ flow }: ClientLoad): readonly number[] {
   const length = Math.max(...flow.map(({ longerPauses = [] }) => longerPauses.length))
   const sum = (draw: number): number =>
@@ -145,7 +162,10 @@ function sortDraws({ flow }: ClientLoad): readonly number[] {
   return Array.from({ length }, (_, at) => (at + 0.5) / length).toSorted((a, b) => sum(a) - sum(b))
 }
 
-/** All faults end at `duration`, so it must not cut one short. */
+/**
+ * Yields candidates with a shorter `duration`: 1 s, 2 s, 4 s and so on. Durations that end before the last generated
+ * fault does are skipped, because all faults end at `duration`.
+ */
 function* listDurations({ best: { file, conditions, scenario } }: Search): Generator<Partial<Trial>> {
   const end = Math.max(0, ...conditions.faults.map(({ name, at, lasts }) => at + (name === 'step-down' ? 0 : lasts)))
   for (let duration: number = seconds(1); duration < (scenario.duration ?? 0); duration *= 2)

@@ -1,6 +1,8 @@
 /**
- * Removes the requests, steps and data that a failure does not need.
- * Invariant: the conditions that it takes stay the same, so they are those of the user's whole jobs.
+ * Removes the requests, steps and initial data that a failure does not need.
+ *
+ * Invariant: trimming does not change the lag and faults that the failure needs, so the reported conditions also apply
+ * to the user's complete jobs.
  */
 
 import { isJsonObject, MICROS_PER_MS, type JsonObject } from '@fourtwelve/protocol'
@@ -21,7 +23,7 @@ const CONTROLS: readonly Control[] = [
 
 export function trimFile(search: Search): void {
   const { best, subject } = search
-  // The routes become a part of the file, so that they follow their requests.
+  // Write the routes into the file, so that each request keeps its node when other requests are removed.
   const { clients } = addConditions(best.file, subject.scenario, best.conditions)
   if (clients !== undefined)
     search.attempt({ file: { ...best.file, clients }, conditions: { ...best.conditions, routes: {} } })
@@ -30,7 +32,8 @@ export function trimFile(search: Search): void {
   const isOfKind = (broken: Broken): boolean => broken.kind === kind
   const controls = CONTROLS.filter((control) => !search.shows(control(search.best), isOfKind))
   const isFair = (trial: Trial): boolean => controls.every((control) => !search.shows(control(trial), isOfKind))
-  // If it fails under all conditions, nothing tells a missing write from the user's own mistake.
+  // If the scenario fails under all conditions, only cut requests from the end. Otherwise, a failure caused by removing
+  // a write could not be told from the user's original failure.
   const lists = controls.length === 0 ? [listEnds] : [listEnds, listFewerRequests, listLessData]
   for (const list of lists)
     while (
@@ -42,7 +45,8 @@ export function trimFile(search: Search): void {
     );
   const { file, conditions, scenario } = search.best
   const [{ standbys }, ...others] = scenario.topology
-  // With a fault, the number of nodes decides about the majority.
+  // Try a single standby only if there are no faults, because with a fault the number of nodes decides whether a
+  // majority is left.
   if (standbys > 1 && others.length + scenario.faults.length === 0) {
     const one = { ...conditions, lags: { n1: findHighestLag(conditions) } }
     search.attempt({ file: { ...file, topology: { standbys: 1 } }, conditions: one }, isFair, isSame)

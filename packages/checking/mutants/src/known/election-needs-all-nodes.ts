@@ -1,6 +1,7 @@
 /**
- * A node campaigns only while it is connected to all other nodes, although a majority would do.
- * The cluster is safe, and it converges as soon as every node is back.
+ * In this mutant, a node starts an election only while it is connected to all other nodes, although a majority would be
+ * enough. No safety invariant is violated, and the cluster converges once every node is back, so only a liveness check
+ * can catch it.
  */
 
 import type { NodeState } from '@fourtwelve/vault-node'

@@ -1,49 +1,59 @@
 /**
- * Results of jobs. A job is one run of a client's flow: all that a CI job does with Vault.
+ * Works out the outcome of each job. A job is one run of a client's flow, such as all the requests that one CI job
+ * sends to Vault.
  *
- * Invariant: a job has one outcome, the worst that applies.
+ * Invariant: a job has exactly one outcome, the worst that applies.
  */
 
 import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
 import { judgeRead, type Exchange } from './judge-read.ts'
 
-/** From best to worst. `old-value` is about the job's own write, `missed-hand-over` about that of another job. */
+/**
+ * The outcomes of a job, from best to worst. `old-value` means that a read missed the job's own write, and
+ * `missed-hand-over` means that it missed the write of another job that this one waited for.
+ */
 const OUTCOMES = ['right', 'old-value', 'missed-hand-over', 'failed'] as const
 export type JobOutcome = (typeof OUTCOMES)[number]
 
 export interface FinishedJob {
   readonly client: string
-  /** Of the flows of this client, from 0. */
+  /** The job's number among the jobs of its client, starting at 0. */
   readonly nth: number
   readonly outcome: JobOutcome
   readonly began: Micros
-  /** The last response. */
+  /** The time at which the job got its last response. */
   readonly ended: Micros
-  /** In their order: `op` in the history. */
+  /** The IDs of the job's operations, in order. They match the `op` field of the history's records. */
   readonly operations: readonly number[]
-  /** The first of them that has caused the outcome. A job that went right has none. */
+  /** The ID of the first operation that caused the outcome. It is undefined if the outcome is `right`. */
   readonly wrongOperation?: number | undefined
-  /** Why that operation failed, if its response does not show it: an `expect` was missed, or a value to save. */
+  /**
+   * Why `wrongOperation` failed, if its response alone does not show that: it did not match its `expect`, or it lacked
+   * a value that the job had to save.
+   */
   readonly failure?: string | undefined
 }
 
-/** What a running job has done so far. */
+/** Records what a running job has done so far, and tracks its outcome. */
 export class JobRecord {
   readonly #client: string
   readonly #nth: number
   readonly #began: Micros
   readonly #operations: number[] = []
-  /** In any cluster. */
+  /** The job's own successful writes, in all clusters. */
   readonly #written: Exchange[] = []
   /** The writes of another job that this one depends on. */
   #handedOver: readonly Exchange[] = []
   #outcome: JobOutcome = 'right'
   #wrongOperation: number | undefined
   #failure: string | undefined
-  /** The reads that lacked a write which the job depends on, even where the value happened to be the same. */
+  /**
+   * The number of reads whose node lacked a write that the job depends on, including reads that happened to return the
+   * right value anyway.
+   */
   missedWrites = 0
-  /** The wait for a hand-over is not part of the job's time. */
+  /** The time that the job spent waiting for another job's write. It is not counted in the job's duration. */
   waited: Micros = micros(0)
 
   constructor(client: string, nth: number, began: Micros) {
@@ -53,8 +63,11 @@ export class JobRecord {
   }
 
   /**
-   * `isSuccess`: after all retries, the response was as expected. `submitsHanded`: the request submits a value that was
-   * handed over, such as a ciphertext. A node that accepts such a value has all that the job needs from its writer.
+   * Records a finished operation, and updates the job's outcome.
+   *
+   * `isSuccess` says whether the final response, after all retries, was as expected. `submitsHanded` says whether the
+   * request sends a value that another job handed over, such as a ciphertext. If a node accepts such a value, it has
+   * all that this job needs from the other, so the read does not count as stale.
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)
@@ -68,18 +81,27 @@ export class JobRecord {
     if (handed !== 'fresh') this.#worsen('missed-hand-over')
   }
 
-  /** From now on, the job depends on these writes. */
+  /**
+   * Records a hand-over from another job: the writes that this job's later reads must see, and how long it waited for
+   * them.
+   */
   receive(writes: readonly Exchange[], waited: Micros): void {
     this.#handedOver = writes
     this.waited = waited
   }
 
-  /** Returns all that the job depends on, and that it passes on in a hand-over. */
+  /**
+   * Returns all writes that the job depends on: those that it received from another job, and its own. A hand-over
+   * passes them on to the next job.
+   */
   listWrites(): readonly Exchange[] {
     return [...this.#handedOver, ...this.#written]
   }
 
-  /** Keeps the explanation of the job's first failure. It must be called before that operation is recorded. */
+  /**
+   * Saves the explanation of a failure, unless the job has already failed. Call this before passing the failed
+   * operation to `operation`.
+   */
   explainFailure(text: string): void {
     if (this.#outcome !== 'failed') this.#failure = text
   }

@@ -1,4 +1,4 @@
-/** Decides whether a read shows the writes that its job depends on. */
+/** Decides whether a read reflects the writes that its job depends on. */
 
 import { isJsonObject, missesWrite, type JsonValue, type ServedReply, type VaultRequest } from '@fourtwelve/protocol'
 import { valueAt } from '../requests/request.ts'
@@ -7,16 +7,23 @@ export interface Exchange extends ServedReply {
   readonly request: VaultRequest
 }
 
-/** `same-value`: the read is stale, but the write had not changed what the job read. */
+/**
+ * How up to date a read is. `fresh` means that it saw all the writes, and `old` that it returned a stale value.
+ * `same-value` means that the node lacked a write, but returned the same value as that write had stored.
+ */
 type ReadResult = 'fresh' | 'same-value' | 'old'
 
-/** `writes` are in their order, and were all acknowledged before the read began. */
+/**
+ * Decides whether `read` reflects `writes`. The writes must be in order, and must all have been acknowledged before the
+ * read began.
+ */
 export function judgeRead(read: Exchange, writes: readonly Exchange[]): ReadResult {
   const { method, path, query } = read.request
   const last = method === 'GET' ? writes.findLast(({ request }) => request.path === path) : undefined
   const written = valueAt(last?.reply.body ?? null, ['data', 'version'])
   const version = valueAt(read.reply.body, ['data', 'metadata', 'version'])
-  // A real server names no keys, but the versions of a secret say the same.
+  // Compare KV versions where possible. This also works for a real server, which does not report the storage keys that
+  // it read.
   const hasVersions = typeof written === 'number' && typeof version === 'number'
   if (hasVersions && Number(query['version']) === version) return 'fresh'
   if (hasVersions && version < written) return 'old'

@@ -1,4 +1,7 @@
-/** Checks that each `after` has one `hand_over` in another client, and that no client waits for itself. */
+/**
+ * Validates a scenario's hand-overs: each `after` must match exactly one `hand_over` in another client, and no client
+ * may wait for itself.
+ */
 
 import { formatDuration, micros } from '@fourtwelve/protocol'
 import { findAwaited, listWriters, measureLead } from '../model/hand-overs.ts'
@@ -32,7 +35,11 @@ export function checkHandOvers(clients: readonly ClientLoad[]): Finding[] {
   return [...ofWriters, ...ofReaders]
 }
 
-/** `ahead` puts the writer's jobs off, so an earlier fault would meet no hand-over and let the run pass. */
+/**
+ * Reports the problems that a reader's `ahead` can cause by delaying its writer's jobs. A fault must not come before
+ * the first delayed job, because it would affect no hand-over and the run would pass untested. A writer in a closed
+ * loop cannot be delayed at all.
+ */
 export function checkLeads({ clients, faults, steps }: Scenario): Finding[] {
   const leads = clients.map((client) => measureLead(client, clients))
   const first = Math.max(0, ...leads)

@@ -1,6 +1,6 @@
 /**
- * Runs the clients of a scenario: sessions that repeat flows of requests, at a rate, in closed loops, or with the jobs
- * of a writer. No flow arrives after the duration.
+ * Runs the clients of a scenario. Each client repeats its flow of requests at a rate, in a closed loop, or whenever a
+ * writer that it waits for starts a job. No new job arrives after the scenario's duration.
  */
 
 import { sampler, type Cluster } from '@fourtwelve/runtime-contract'
@@ -15,7 +15,10 @@ import { HandOver, type Reader } from './hand-overs.ts'
 import { pickTime, runJob } from './job.ts'
 import { createSessions, usesProxy, type Sessions } from './sessions.ts'
 
-/** Without it, a closed loop without `think` over a network without delay would never let simulated time pass. */
+/**
+ * The minimum pause between two jobs of a closed loop. With no `think` time and no network delay, the loop would
+ * otherwise never let simulated time advance.
+ */
 const THINK_MIN: Micros = micros(1)
 
 interface ClientDeps {
@@ -26,13 +29,14 @@ interface ClientDeps {
 
 type Played = Pick<Scenario, 'duration' | 'values' | 'server' | 'clients'>
 
-/** `done` is called once for each client, after its last flow has ended. */
+/** Starts all clients of a scenario. `done` is called once for each client, after its last job has ended. */
 export function runClients(cluster: Cluster, scenario: Played, deps: ClientDeps, done: () => void): void {
   const { clients } = scenario
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
   const runners = clients.map((load) => {
-    // A Proxy helps a hand-over only if the writer and the reader share it.
+    // Clients that are linked by hand-overs share one Vault Proxy, because a Proxy only helps if the reader uses the
+    // writer's.
     const memory = usesProxy(load) ? proxies.get(findFirstWriter(load, clients)) : undefined
     const sessions = createSessions(cluster, load, dialectOf(scenario.server), memory)
     const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers }, done)
@@ -90,7 +94,7 @@ function createRunner(
       flow.flatMap(({ handOver }) => (handOver === undefined ? [] : [[handOver, new HandOver(name)]])),
     )
     const plan = {
-      // Not spread, because V8 then adds each further field the slow way.
+      // The fields are copied one by one for speed: after a spread, V8 adds each further field on a slow path.
       session: routed.session,
       route: routed.route,
       load,
@@ -120,7 +124,7 @@ function createRunner(
     )
   }
 
-  /** Flows start at these times, whether or not earlier ones have ended. */
+  /** Starts a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. */
   const arrive = (nextTime: () => Micros): void => {
     const next = (nth: number): void => {
       runFlow(nth, () => undefined)

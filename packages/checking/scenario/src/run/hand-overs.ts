@@ -1,19 +1,22 @@
-/** Pairs the jobs of a writer with those that depend on its write. */
+/** Connects a job that writes with the jobs of other clients that wait for its write. This is called a hand-over. */
 
 import type { JsonValue } from '@fourtwelve/protocol'
 import type { Exchange } from '../evaluate/judge-read.ts'
 
 export interface Handed {
   readonly writes: readonly Exchange[]
-  /** What the request with `hand_over` has saved. */
+  /** The values that the writer's request with `hand_over` saved from its response. */
   readonly values: readonly (readonly [name: string, value: JsonValue])[]
 }
 
-/** The write of one job, which other jobs wait for. */
+/**
+ * One job's write that other jobs wait for. It works like a promise: the writer calls `settle`, and the readers call
+ * `wait`.
+ */
 export class HandOver {
-  /** The value of `${session}` in all these jobs. */
+  /** The value of `${session}`, which the writer's job and all jobs that wait for it share. */
   readonly session: string
-  /** Null if the write has failed. */
+  /** What the writer has handed over. It is undefined until the write has ended, and null if the write failed. */
   #handed: Handed | null | undefined
   readonly #waiting: ((handed: Handed | null) => void)[] = []
 
@@ -21,7 +24,7 @@ export class HandOver {
     this.session = session
   }
 
-  /** Only the first call counts. */
+  /** Passes the result of the write, or null if it failed, to all waiting jobs. Calls after the first are ignored. */
   settle(handed: Handed | null): void {
     if (this.#handed !== undefined) return
     this.#handed = handed
@@ -34,10 +37,10 @@ export class HandOver {
   }
 }
 
-/** A client whose jobs start with those of a writer. */
+/** A client whose jobs are started by the jobs of another client, the writer whose write they wait for. */
 export interface Reader {
-  /** A job of a writer begins after this many microseconds. */
+  /** Starts this client's jobs for one job of the writer, which will begin in `writerBeginsIn` microseconds. */
   pair(handOver: HandOver, writerBeginsIn: number): void
-  /** One of its writers starts no more jobs. */
+  /** Notifies this client that one of its writers has finished and will start no more jobs. */
   loseWriter(): void
 }

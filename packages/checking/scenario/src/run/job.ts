@@ -1,4 +1,4 @@
-/** Plays one job: the requests of a client's flow, one after the other. */
+/** Runs one job by sending the requests of a client's flow one after another. */
 
 import type { Cluster } from '@fourtwelve/runtime-contract'
 import { micros, type Micros } from '@fourtwelve/protocol'
@@ -17,9 +17,12 @@ export interface JobPlan extends RoutedSession {
   readonly load: ClientLoad
   readonly nth: number
   readonly saved: SavedValues
-  /** From 0 to 1. It picks the same position in each list of pauses. */
+  /**
+   * A random number from 0 to 1 that selects the job's pauses. It picks the same relative position in every list of
+   * pauses in the flow.
+   */
   readonly draw: number
-  /** By name, the writes of this job that others wait for. */
+  /** This job's writes that other jobs wait for, keyed by the name in `hand_over`. */
   readonly gives: ReadonlyMap<string, HandOver>
   readonly takes: HandOver | null
 }
@@ -27,7 +30,10 @@ export interface JobPlan extends RoutedSession {
 export const pickTime = (times: readonly Micros[] | undefined, draw: number): number =>
   times?.[Math.floor(draw * times.length)] ?? 0
 
-/** `done` gets null if the job has nothing to do, because the write that it waited for has failed. */
+/**
+ * Runs a job, and calls `done` with its record. `done` gets null instead if the job was abandoned because the write
+ * that it waited for failed.
+ */
 export function runJob(
   cluster: Cluster,
   { load, nth, saved, draw, gives, takes, session, route }: JobPlan,
@@ -96,7 +102,7 @@ export function runJob(
   next(0)
 }
 
-/** Without `expect`, an operation must succeed. */
+/** Returns whether an operation's final response matches `expect`. If there is no `expect`, the status must be 2xx. */
 function isExpected(expect: ReplyExpectation | null, end: OperationEnd): boolean {
   if (expect !== null) return checkReply(expect, end).length === 0
   const status = end.last?.kind === 'reply' ? end.last.value.reply.status : 0

@@ -1,4 +1,6 @@
-/** The bounds of drawn conditions, as `anyConditions` and `fuzz FILE` take them. */
+/**
+ * The fault names and time ranges that limit randomly generated conditions. `anyConditions` and `fuzz FILE` share them.
+ */
 
 import { MAX_LAG } from '@fourtwelve/runtime-contract'
 import { formatDuration, MICROS_PER_MS, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
@@ -9,13 +11,13 @@ export type PlannedFaultName = (typeof PLANNED_FAULTS)[number]
 
 export const DEFAULT_RANGE = '0s..5s'
 
-/** Both ends are whole milliseconds. */
+/** A range of durations. Both ends are given in microseconds, but are whole milliseconds. */
 export interface TimeRange {
   readonly min: Micros
   readonly max: Micros
 }
 
-/** Returns the range, or what is wrong with it. */
+/** Parses a range such as `0s..5s`. If the text is invalid, returns a message that says what is wrong instead. */
 export function parseTimeRange(text: unknown): TimeRange | string {
   const usual = `must be a range, such as '${DEFAULT_RANGE}'`
   if (typeof text !== 'string') return usual

@@ -1,4 +1,7 @@
-/** The key `lag_errors`: what the audit logs of a real cluster show of the errors that lag has caused. */
+/**
+ * The schema of the scenario key `lag_errors`, which lists the errors that lag has caused according to a real cluster's
+ * audit logs.
+ */
 
 import { z } from 'zod'
 import type { LoggedLagError } from '../model/scenario.ts'

@@ -16,7 +16,10 @@ import {
 import { addIssue } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
-/** Accepts `[a, b]`, and `a,b` as on the command line. */
+/**
+ * Returns a schema for a list of names, written either as a list, `[a, b]`, or as one string, `a,b`, as on the command
+ * line.
+ */
 function listNames<Name extends string>(names: readonly Name[]): z.ZodType<readonly Name[]> {
   const list = z
     .array(z.enum(names))
@@ -69,7 +72,10 @@ export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituat
   zod.issues.push({ code: 'custom', message, input: undefined, path: ['platform'], params: { suggestion: null } })
 }
 
-/** A file without these keys gets no field, so that its digest in saved parts stays the same. */
+/**
+ * Collects the keys that describe the user's situation into a `situation` field, with defaults. If the file has none of
+ * them, the field is left out, so that the scenario's digest still matches the one in saved partial results.
+ */
 export function readSituation(
   written: WrittenSituation,
   version: string | undefined,
