@@ -1,4 +1,4 @@
-/** Finds out which reads of a job depend on which writes, from the storage keys that they have in common. */
+/** Finds out which reads of a job depend on which writes, by comparing the storage keys that the requests touch. */
 
 import { micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
@@ -13,29 +13,44 @@ import {
 } from '@fourtwelve/scenario'
 import { planRehearsal } from './rehearsal.ts'
 
-/** Both are positions in a flow. */
+/**
+ * A write and a read that depends on it. Each number is the index of a request in a client's flow (its list of
+ * requests).
+ */
 interface Dependency {
   readonly write: number
   readonly read: number
 }
 
 interface HandedDependency extends Dependency {
-  /** The position of the writer in the reader's chain, where 0 is the one that it waits for. `write` is in its flow. */
+  /**
+   * Which client made the write, as an index into the reader's chain of writers: 0 is the client that the reader waits
+   * for, 1 is the client that this writer waits for, and so on. `write` is an index into that client's flow.
+   */
   readonly writer: number
-  /** The request uses a value that the write has returned, so it fails on a node that lacks the write. */
+  /**
+   * Whether the reader's request uses a value that the write returned, such as a new token. Such a request fails on a
+   * node that has not applied the write.
+   */
   readonly isByValue: boolean
 }
 
 export interface Dependencies {
-  /** The job reads what it has written. */
+  /** The dependencies in which a job reads what it has written itself. */
   readonly own: readonly Dependency[]
-  /** The job reads what was handed over, or uses a value of it. */
+  /**
+   * The dependencies in which a job reads what another job has written, or uses a value that the other job has handed
+   * over.
+   */
   readonly handed: readonly HandedDependency[]
 }
 
 const KNOWN = new WeakMap<Scenario, readonly Dependencies[]>()
 
-/** Returns those of each client, in their order. */
+/**
+ * Returns the dependencies of each client, in the order of `scenario.clients`. It finds them by simulating each
+ * client's job once without lag.
+ */
 export function findDependencies(scenario: Scenario): readonly Dependencies[] {
   const known = KNOWN.get(scenario)
   if (known !== undefined) return known
@@ -75,11 +90,18 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
   return found
 }
 
-/** This also covers a read that is expected to find nothing, of which a rehearsal keeps no example. */
+/**
+ * Returns whether `read` is a GET of the same path that the other request writes or deletes. Comparing paths also
+ * covers a read that is expected to find nothing, for which the simulation keeps no example to compare storage keys
+ * with.
+ */
 const isReadBack = (read: FlowRequest, { method, path }: FlowRequest): boolean =>
   read.method === 'GET' && read.path === path && method !== 'GET' && method !== 'LIST'
 
-/** The lookup of a token does not count, because a standby that lacks the token refuses or forwards the request. */
+/**
+ * Returns whether the read consulted a storage key that the write changed. A write that creates a token does not count,
+ * because a standby that lacks the token refuses or forwards the request instead of returning stale data.
+ */
 const isReadOf = (read: Exchange | null, write: Exchange | null): boolean =>
   read?.served.lastWritten === 0 &&
   write !== null &&
@@ -87,7 +109,10 @@ const isReadOf = (read: Exchange | null, write: Exchange | null): boolean =>
   (write.reply.body?.['auth'] ?? null) === null &&
   sharesKey(read.served, write.served)
 
-/** Only a node that can lack a write says what a read has consulted. */
+/**
+ * Returns the scenario with its requests routed to a standby that serves reads. This is needed because the simulator
+ * records which storage keys a read consults only on nodes that can lag.
+ */
 function sendToStandby(scenario: Scenario): Scenario {
   const { server, topology, clients } = scenario
   const [first, ...others] = topology

@@ -1,6 +1,7 @@
 /**
- * Some load balancers choose a node only when a connection opens, and never close it. When the active node steps down,
- * a client that keeps its connection then stays on a standby, although only the active node passes the health check.
+ * Models load balancers that choose a node only when a connection opens, and never close the connection. When the
+ * active node steps down, a client that keeps its connection then talks to a standby, although only the active node
+ * passes the health check.
  */
 
 import { PROGRAMS } from '@fourtwelve/client'
@@ -20,23 +21,35 @@ function leavesConnectionsOpen(scenario: Scenario): boolean {
   return platform === 'kubernetes' || (platform === 'aws' && getSituation(scenario).balancing !== 'request')
 }
 
-/** Whether a client may keep its connection open. An Agent or a Proxy does, and an unknown program is assumed to. */
+/**
+ * Returns whether a client may keep its connection open between jobs. Vault Agent and Vault Proxy do, and an unknown
+ * program is assumed to.
+ */
 const mayKeepConnection = ({ program = 'other', mitigation }: ClientLoad): boolean =>
   program === 'other' || PROGRAMS[program].keepsConnection || /^(agent|proxy)-/.test(mitigation)
 
 const isLeftBehind = (client: ClientLoad): boolean => client.routing.kind === 'active-only' && mayKeepConnection(client)
 
-/** Tells whether a client that is meant to use only the active node can stay on a former one. */
+/**
+ * Returns whether a client that should use only the active node can remain connected to a former active node after a
+ * step-down.
+ */
 export const strandsClients = (scenario: Scenario): boolean =>
   leavesConnectionsOpen(scenario) && scenario.clients.some(isLeftBehind)
 
-/** Returns the scenario as it is after a step-down, when the clients that were left behind each stay on one node. */
+/**
+ * Returns the scenario as it would be after a step-down: each `active-only` client that keeps its connection gets
+ * `sticky` routing, because it stays on a node that may now be a standby.
+ */
 export const applyStepDown = (scenario: Scenario): Scenario =>
   strandsClients(scenario)
     ? eachClient(scenario, (client) => (isLeftBehind(client) ? { ...client, routing: { kind: 'sticky' } } : client))
     : scenario
 
-/** Says how to keep all clients off a former active node. The text is empty if none would stay there. */
+/**
+ * Returns advice on how to keep clients from staying connected to a former active node, or an empty string if no client
+ * would stay there.
+ */
 export function describeCure(scenario: Scenario): string {
   if (!leavesConnectionsOpen(scenario) || !scenario.clients.some(mayKeepConnection)) return ''
   const setting = scenario.server.dialect === 'openbao' ? 'disable_standby_reads' : 'disable_performance_standby'

@@ -1,4 +1,7 @@
-/** What the jobs of a comparison would meet with well-known clients: as they come, and with the setting that helps. */
+/**
+ * Reports how the compared jobs would fare with each well-known Vault client, both with its default settings and with
+ * the setting that helps.
+ */
 
 import { nameProgram, PROGRAM_NAMES, PROGRAMS } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
@@ -15,7 +18,11 @@ export interface ClientResult {
   readonly withSetting: JobTotals | null
 }
 
-/** The clients whose mitigations were played. The baseline stands for those without retries only if it has none. */
+/**
+ * Returns a row for each well-known client whose retry behavior was among the simulated mitigations. For a client
+ * without retries, the result without any mitigation is used, but only if the scenario's own clients do not retry
+ * either.
+ */
 export function clientResults(
   results: readonly MitigationResult[],
   { clients, server }: Scenario,
@@ -29,7 +36,8 @@ export function clientResults(
   return IN_ORDER.flatMap((name): ClientResult[] => {
     const { preset, row } = PROGRAMS[name]
     const help = row?.[dialect.name]
-    // Without an index, no client of OpenBao gets a 429, so its retries change nothing.
+    // With OpenBao, a client's default retries change nothing, because a lagging standby returns 429 only to clients
+    // that send an index.
     const asItComes = preset === 'go-no-retry' || dialect.name === 'openbao' ? 'none' : preset
     const totals = asItComes === 'none' && hasRetries ? null : totalsOf(asItComes)
     if (help === undefined || totals === null) return []
@@ -39,7 +47,10 @@ export function clientResults(
   })
 }
 
-/** Whether fewer jobs fail, or as many fail and fewer read an old value. */
+/**
+ * Returns whether the setting improves the client's result: fewer jobs fail, or equally many fail and fewer read a
+ * stale value.
+ */
 export function isHelped({ asItComes, withSetting }: ClientResult): boolean {
   if (withSetting === null) return false
   const failed = failedShare(asItComes) - failedShare(withSetting)

@@ -11,10 +11,14 @@ export interface LagErrorCheck extends LoggedLagError {
   readonly isReproduced: boolean
 }
 
-/** Compares each logged lag error with the simulation. `today` has the totals without any mitigation. */
+/**
+ * Compares each kind of lag error in the audit log with the simulation. `today` has the simulated totals without any
+ * mitigation.
+ */
 export const checkLagErrors = ({ lagErrors = [] }: Scenario, today: JobTotals): readonly LagErrorCheck[] =>
   lagErrors.map((logged, at) => {
-    // A silent request gets no error, so no simulated error can stand for it.
+    // A silent request is one that a standby accepted although it may have lacked a write. It produces no error, so the
+    // simulated errors cannot reproduce it.
     if (logged.isSilent) return { ...logged, predicted: 0, isReproduced: false }
     const share = rejectedShare(today, at)
     const isReproduced = shareInterval(logged.errors, logged.requests).low <= EXPLAINED_FACTOR_MAX * share

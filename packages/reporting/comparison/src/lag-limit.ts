@@ -1,6 +1,6 @@
 /**
- * Finds the lag up to which jobs hold. A sample of random jobs cannot show that, because it misses rare failures. So
- * this plays the unluckiest jobs instead.
+ * Finds the highest lag at which all jobs still work. A sample of random jobs would miss rare failures, so the search
+ * simulates jobs with the worst possible timing and routing (see unlucky-jobs.ts).
  */
 
 import { statedLag, TAIL_END, type LagModel } from '@fourtwelve/runtime-contract'
@@ -12,28 +12,37 @@ import type { RunWorkload } from './sample.ts'
 import { planUnluckyJobs } from './unlucky-jobs.ts'
 import { getStatedLag, listLags, type Workload } from './workload.ts'
 
-/** `any` means that the jobs hold on a standby that applies nothing at all. */
+/** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
 export type LagLimit = Micros | 'any'
 
-/** A limit is the highest of these at which the jobs hold. Beyond the last, a long wait can end after a timeout. */
+/**
+ * The lags that the search tries. The reported limit is the highest of these at which all jobs work. The list ends at
+ * 45 s, because a client that waits longer can run into its timeout.
+ */
 const STEPS: readonly Micros[] = [
   1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 500, 600, 1000, 1500, 2000, 3000, 4000, 5000, 7000, 10_000, 15_000, 20_000,
   25_000, 30_000, 35_000, 40_000, 45_000,
 ].map(milliseconds)
-/** The search ends here, so jobs that hold at this lag may hold at a higher one, too. */
+/** The highest lag that the search tries. Jobs that work at this lag may also work at a higher one. */
 export const SEARCHED_LAG_MAX: Micros = micros(Math.max(...STEPS))
 const STUCK: Micros = seconds(30 * 86_400)
-/** A wait that is exactly as long as the lag ends a hair too early or too late, so each step is played just below. */
+/**
+ * Each lag is simulated at this fraction of its value. If a client waited exactly as long as the lag, tiny differences
+ * in timing would decide whether its job works.
+ */
 const JUST_BELOW = 0.995
 
-/** Tells whether the totals of the unluckiest jobs are good enough. */
+/** Decides from the totals of a simulation whether the jobs count as working at that lag. */
 type Holds = (totals: JobTotals) => boolean
 
 export type IsEnough = (limit: LagLimit) => boolean
 
 /**
- * `jobTime` is how long a job takes without lag. The search ends early, with an upper bound of the limit, as soon as
- * `isEnough` says the same of all that the limit may still be.
+ * Returns the highest lag at which `holds` accepts the results of the worst-case jobs, using a binary search. `jobTime`
+ * is how long a job takes without lag.
+ *
+ * A caller that only needs to know whether the limit is high enough can pass `isEnough`. The search then stops as soon
+ * as `isEnough` gives the same answer for both ends of the remaining range, and returns the upper end.
  */
 export async function findLagLimit(
   scenario: Scenario,
@@ -42,7 +51,7 @@ export async function findLagLimit(
   run: RunWorkload,
   isEnough?: IsEnough,
 ): Promise<LagLimit> {
-  // The limit must also hold after a change of the active node.
+  // The jobs must also work after a step-down, which can leave clients connected to a standby.
   const afterStepDown = applyStepDown(scenario)
   const holdsAt = async (lag: number): Promise<boolean> =>
     holds(await run(planUnluckyJobs(afterStepDown, jobTime, micros(lag))))
@@ -58,17 +67,26 @@ export async function findLagLimit(
   return STEPS[good] ?? micros(0)
 }
 
-/** Under `lag: raft`, a standby learns of a commit within two commit timeouts. */
+/**
+ * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
+ * commit timeouts.
+ */
 export const RAFT_LAG_MAX: Micros = milliseconds(100)
 
-/** Returns the lag that the model stays below for this share of the time, with a stall on top. */
+/**
+ * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum of a uniform or recorded
+ * one, plus the length of a stall if the model has stalls.
+ */
 function findHighLag(model: LagModel, share: number): Micros {
   if (model.kind === 'raft') return RAFT_LAG_MAX
   const isBounded = model.distribution.dist === 'uniform' || model.distribution.dist === 'trace'
   return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
 }
 
-/** Returns the longest lag that the user has stated, on any link, with the worst of her faults on top. */
+/**
+ * Returns the longest lag that the scenario can produce on any replication link, including the extra lag from the worst
+ * of its faults.
+ */
 export function findWorstLag(workload: Workload): Micros {
   const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
   const measure = (fault: TimedFault['fault'], lasts: Micros | null): number => {

@@ -1,11 +1,11 @@
-/** Counts what happened in a run to the requests that stand for the lag errors of an audit log. */
+/** Counts how often a simulation rejects the requests that correspond to the lag errors in an audit log. */
 
 import type { FlowRequest, Scenario, ScenarioRun } from '@fourtwelve/scenario'
 
 export interface Rejections {
-  /** Counts the attempts, except those that got a 412, because an audit log does not contain those either. */
+  /** The number of attempts, not counting those that got a 412, because an audit log does not contain those either. */
   readonly attempts: number
-  /** The attempts that got an error which their flow does not expect. */
+  /** The number of attempts that got an error status that the scenario does not expect for that request. */
   readonly rejected: number
 }
 
@@ -16,7 +16,7 @@ export const addRejections = (a: Rejections, b: Rejections = NO_REJECTIONS): Rej
   rejected: a.rejected + b.rejected,
 })
 
-/** Returns one count for each of the scenario's `lagErrors`. */
+/** Returns the simulated attempts and rejections for each entry of the scenario's `lagErrors`, in the same order. */
 export function countRejections(
   { measurements }: ScenarioRun,
   { lagErrors = [], clients }: Scenario,

@@ -1,9 +1,12 @@
-/** Gives advice in words for programs that have no snippet to paste, but whose users can write the code themselves. */
+/** Describes in words how to implement a mitigation, for client programs for which we have no code snippet. */
 
 import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 
-/** Where the code goes in each program. docs/mitigations.md#own-retry has the sources. */
+/**
+ * How the advice names each of these programs, with a hint on where the code goes. docs/mitigations.md#own-retry has
+ * the sources.
+ */
 const PLACES: Readonly<Partial<Record<ProgramName, string>>> = {
   spring: 'Spring (use an interceptor of its HTTP client)',
   other: 'other clients',
@@ -11,7 +14,7 @@ const PLACES: Readonly<Partial<Record<ProgramName, string>>> = {
 
 export const OWN_CODE_PROGRAMS: readonly ProgramName[] = ['spring', 'other']
 
-/** The presets that behave as the instructions below say. */
+/** The client presets that simulate a program whose author has followed the instructions in `INSTRUCTIONS`. */
 export const OWN_CODE_PRESETS: Readonly<Record<'retry' | 'index', 'fast-retry' | 'fast-read-your-writes'>> = {
   retry: 'fast-retry',
   index: 'fast-read-your-writes',
@@ -33,7 +36,10 @@ const SETTINGS_OF_OTHERS =
 
 export const needsOwnCode = ({ program = 'other' }: ClientLoad): boolean => OWN_CODE_PROGRAMS.includes(program)
 
-/** Says what the programs without a snippet must do to behave like the preset. The text is empty if there are none. */
+/**
+ * Returns instructions that make the programs without a code snippet behave like the preset, or an empty string if the
+ * scenario has no such program.
+ */
 export function describeOwnCode(clients: Scenario['clients'], preset: ClientPreset): string {
   const programs = new Set(clients.filter(needsOwnCode).map(({ program = 'other' }) => program))
   const instruction = INSTRUCTIONS[preset]

@@ -1,4 +1,7 @@
-/** How each platform routes requests to one node, or why it cannot. docs/mitigations.md#platforms has the sources. */
+/**
+ * Describes for each platform how to send requests only to the active node, or keep each client on one node, or why the
+ * platform cannot do that. docs/mitigations.md#platforms has the sources.
+ */
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeCure } from './kept-connections.ts'
@@ -9,23 +12,35 @@ import { getSituation } from './workload.ts'
 
 export interface Routing {
   readonly code: readonly Snippet[]
-  /** Sentences on what this platform adds to the price. */
+  /** Sentences about the extra costs and caveats of this routing on this platform. */
   readonly price: string
-  /** For the table. Absent for HAProxy. */
+  /**
+   * A few words that name the setting to change, for the comparison table. It is absent for HAProxy, for which the
+   * mitigation's default text is used.
+   */
   readonly line?: string
   readonly obstacle?: string
 }
 
 const refuse = (obstacle: string): Routing => ({ code: [], price: '', line: 'not on this platform', obstacle })
 
-/** An Auto Scaling group with such a check replaces the standbys again and again. */
+/**
+ * The warning for a health check that only the active node passes. An Auto Scaling group that used such a check would
+ * keep replacing the standbys.
+ */
 const STANDBYS_FAIL_CHECK = 'Standbys fail the health check: do not replace machines by it.'
 
-/** The charts probe with `vault status`, and nginx does not check at all. */
+/**
+ * Returns the warning that standbys will fail the health check, or an empty string on Kubernetes and nginx. The Helm
+ * charts probe pods with `vault status` instead, and nginx has no health checks.
+ */
 export const warnOfHealthCheck = (scenario: Scenario): string =>
   ['kubernetes', 'nginx'].includes(findPlatform(scenario) ?? '') ? '' : STANDBYS_FAIL_CHECK
 
-/** A load balancer that picks a node for each connection most likely passes TLS through. */
+/**
+ * Returns the HAProxy snippet with the given name. If the load balancer picks a node per connection, it most likely
+ * passes TLS through, so the variant for TLS passthrough is used.
+ */
 const pickHaproxyLines = (name: 'activeOnly' | 'sticky' | 'baoActiveOnly', scenario: Scenario): Snippet =>
   LINES[getSituation(scenario).balancing === 'connection' ? (`${name}Passthrough` as const) : name]
 
@@ -39,7 +54,8 @@ export function routeToActive(scenario: Scenario): Routing {
         line: 'the active Service',
         code: [
           pointClients(isOpenBao ? 'openbao' : 'vault', activeAddress),
-          // A Service whose address is known exists already.
+          // If the address of the active Service is known, the Service already exists, so the Helm values that enable
+          // it are not needed.
           ...(activeAddress === undefined ? [isOpenBao ? LINES.baoHelmActiveService : LINES.helmActiveService] : []),
         ],
         price:

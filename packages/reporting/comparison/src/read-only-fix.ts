@@ -1,4 +1,7 @@
-/** Finds the mitigation for jobs that only log in and read, which is often smaller than the recommended one. */
+/**
+ * Finds the mitigation that would be enough if the jobs only logged in and read. It is often a smaller change than the
+ * one recommended for the full jobs.
+ */
 
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
 import { findLagLimit } from './lag-limit.ts'
@@ -10,7 +13,10 @@ import { NO_JOBS } from './results.ts'
 import { playRun, type RunWorkload } from './sample.ts'
 import type { Workload } from './workload.ts'
 
-/** Cuts each job after its login and the reads that follow. Returns null if that changes nothing or leaves no job. */
+/**
+ * Returns the workload with each job shortened to its login and the reads that directly follow it. Returns null if that
+ * changes nothing or leaves no job.
+ */
 function keepLoginAndReads(workload: Workload): Workload | null {
   const { jobs } = rehearse(workload)
   const clients = workload.clients.flatMap((client, nth) => {
@@ -26,7 +32,10 @@ function keepLoginAndReads(workload: Workload): Workload | null {
   return clients.length > 0 && isCut ? { ...workload, clients } : null
 }
 
-/** Returns null if nothing is safe for such jobs, if the jobs are such already, or if an audit log describes them. */
+/**
+ * Returns the mitigation to recommend if the jobs only logged in and read. Returns null if no mitigation is safe for
+ * such jobs, if the jobs already do nothing else, or if the workload was imported from an audit log.
+ */
 export async function findReadOnlyFix(
   whole: Workload,
   mitigations: readonly Mitigation[],

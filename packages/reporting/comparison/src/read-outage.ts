@@ -1,4 +1,4 @@
-/** Simulates a crash of the active node, and measures how long a client with an old token cannot read. */
+/** Simulates a crash of the active node, and measures for how long a client that already has a token cannot read. */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag } from '@fourtwelve/runtime-contract'
@@ -9,14 +9,20 @@ import { applyMitigation, type Mitigation } from './mitigation.ts'
 import { readsOnStandbys } from './standby-reads.ts'
 import type { Workload } from './workload.ts'
 
-/** `lasting` means that reads do not come back while the node is down, as when it takes the majority with it. */
+/**
+ * How long reads fail after the active node crashes. `lasting` means that they fail until that node is back, for
+ * example because the remaining nodes have no quorum.
+ */
 export type ReadOutage = Micros | 'lasting'
 
-/** Election timers are random, so the result is the mean of so many crashes. */
+/** The number of crashes to simulate. Their outages are averaged, because election timers are random. */
 const CRASHES = 5
 const READS = 120
 const CRASH_AT: Micros = seconds(1)
-/** A run lasts so many election timeouts after the crash, and some seconds for the setup of the new active node. */
+/**
+ * How long the simulation continues after the crash: `timeouts` election timeouts, plus `extra` for the new active node
+ * to finish its setup.
+ */
 const LENGTH = { timeouts: 6, extra: seconds(5) }
 
 const LOOKUP: FlowRequest = {
@@ -36,7 +42,10 @@ const LOOKUP: FlowRequest = {
   pause: micros(0),
 }
 
-/** Returns null for a cluster without standbys, which has no failover. */
+/**
+ * Returns the average time for which reads fail under the mitigation after the active node crashes. Returns null for a
+ * cluster without standbys, which cannot fail over.
+ */
 export function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOutage | null {
   const changed = applyMitigation(mitigation, workload) ?? workload
   const { clients, topology } = changed
@@ -47,7 +56,10 @@ export function measureReadOutage(mitigation: Mitigation, workload: Workload): R
   return micros(Math.round(outages.reduce((sum, { time }) => sum + time, 0) / CRASHES))
 }
 
-/** The load balancer notices the crash at once, so no read goes to the dead node while another would answer. */
+/**
+ * Builds a scenario in which one client reads at a constant rate while the active node crashes. It assumes that the
+ * load balancer notices the crash at once, so no read goes to the dead node while another node could answer.
+ */
 function planCrash(scenario: Scenario, { routing, mitigation }: ClientLoad, nth: number): Scenario {
   const [cluster] = scenario.topology
   const duration = micros(CRASH_AT + LENGTH.timeouts * scenario.server.election_timeout + LENGTH.extra)

@@ -4,7 +4,10 @@ import { DEFAULT_CHANGES_EVERY, type LagModel, type LagPlan, type Spikes } from 
 import { micros } from '@fourtwelve/protocol'
 import { RAFT_LAG_MAX } from './lag-limit.ts'
 
-/** The lag `raft` takes no spikes, so its range stands in for it. */
+/**
+ * Returns the lag plan with the stalls added to every link. The lag model `raft` does not support stalls, so it is
+ * replaced with a uniform lag over the same range.
+ */
 export function addStalls(plan: LagPlan, spikes: Spikes): LagPlan {
   const distribution = { dist: 'uniform', min: micros(0), max: RAFT_LAG_MAX } as const
   const add = (model: LagModel): LagModel =>

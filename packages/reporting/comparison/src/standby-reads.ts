@@ -1,4 +1,7 @@
-/** Tells whether standbys still answer reads from their own state, whatever a sample of jobs shows. */
+/**
+ * Determines from the configuration whether standbys answer reads from their own state. This does not depend on what a
+ * sample of simulated jobs happens to show.
+ */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
@@ -16,7 +19,10 @@ export function readsOnStandbys({ routing, mitigation }: ClientLoad, { server, t
   return servesReads && routing.kind !== 'active-only' && forward !== 'always'
 }
 
-/** Applying a mitigation may play a rehearsal, and a recommendation asks many times. */
+/**
+ * Caches the results of `leavesReadsToStandbys`, which is called many times per recommendation and may have to run a
+ * simulation.
+ */
 const KNOWN = new WeakMap<Workload, Map<string, boolean>>()
 
 export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload): boolean {

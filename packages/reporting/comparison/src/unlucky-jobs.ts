@@ -1,6 +1,7 @@
 /**
- * Plans the unluckiest jobs of a workload: those that move from the active node to a standby at the worst moment, stay
- * there for all their retries, and wait as briefly between them as their client ever does.
+ * Builds the worst-case jobs of a workload. Such a job switches from the active node to a lagging standby at the worst
+ * moment, stays on that standby for all its retries, and waits the shortest time between retries that its client
+ * allows.
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
@@ -22,20 +23,32 @@ import { planRehearsal, playOnce, rehearse, removeFaults } from './rehearsal.ts'
 import { eachClient } from './workload-changes.ts'
 import { changeLags } from './workload.ts'
 
-/** Jobs start apart, so that they do not disturb each other. */
+/** The time between the starts of the worst-case jobs, which keeps them from affecting each other. */
 const APART: Micros = milliseconds(250)
 
-/** Both numbers are positions in a flow. */
+/**
+ * One worst case for a job: when the standby starts to lag, and when the job switches to it. `lagsFrom` and `movesAt`
+ * are indexes of requests in a flow.
+ */
 interface BadLuck {
-  /** The standby has applied all that was written before this request, and lags from there on. */
+  /**
+   * The index of the request at which the standby starts to lag. The standby has applied everything that was written
+   * before this request.
+   */
   readonly lagsFrom: number
-  /** If `lagsFrom` is in the flow of a job that hands over, this is its position in the chain of writers. */
+  /**
+   * If set, `lagsFrom` refers to the flow of another client whose write this job waits for. The value is that client's
+   * index in the chain of writers, where 0 is the client that this job waits for directly.
+   */
   readonly writer?: number
-  /** The load balancer sends this request, and all after it, to the standby. */
+  /** The index of the first request that the load balancer sends to the standby. All later requests go there too. */
   readonly movesAt: number
 }
 
-/** One job of each client runs before the lag begins: standbys forward for a user whom they have never seen. */
+/**
+ * Returns a scenario that runs every worst-case job of each client at the given lag. One ordinary job per client runs
+ * before the lag begins, because a standby would forward a user's first login, which would hide the lag.
+ */
 export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scenario {
   const { jobs } = rehearse(scenario)
   const dependencies = findDependencies(scenario)
@@ -77,7 +90,10 @@ const putOff = (client: ClientLoad, position: number, delay: number): ClientLoad
 
 const PREPARED = new WeakMap<Scenario, ReadonlySet<string>>()
 
-/** Names the clients whose jobs fail under a new session name, because the file has prepared something for theirs. */
+/**
+ * Returns the names of the clients that must keep their original session name. Their jobs fail under a new name,
+ * because the scenario has prepared data for the original one, such as a secret with `${session}` in its path.
+ */
 function listPrepared(scenario: Scenario): ReadonlySet<string> {
   const { clients } = scenario
   const usesSession = clients.some(({ flow }) => flow.flatMap(namesUsedBy).some(({ name }) => name === 'session'))
@@ -93,7 +109,11 @@ function listPrepared(scenario: Scenario): ReadonlySet<string> {
   return prepared
 }
 
-/** With its own names, a job hands over only within its case, and a secret that is named after its session is new. */
+/**
+ * Returns a copy of the client with names that are unique to the worst case number `nth`, so that the cases do not
+ * interfere. Its hand-overs then reach only jobs of the same case, and a secret with `${session}` in its path does not
+ * exist yet. If `isPrepared` is set, the session name is kept.
+ */
 function separate(client: ClientLoad, nth: number, isPrepared: boolean): ClientLoad {
   const session = client.sessionName ?? client.name
   const rename = (name: string | undefined): string | undefined => (name === undefined ? name : `${name} ${nth}`)
@@ -109,7 +129,11 @@ function separate(client: ClientLoad, nth: number, isPrepared: boolean): ClientL
   }
 }
 
-/** The writers use the active node, because a standby would wait for their writes and so hide its lag. */
+/**
+ * Returns the reader together with the clients whose writes it waits for, timed so that the lag begins at the chosen
+ * request. The writers use the active node, because a standby waits until it has applied a write that it forwards,
+ * which would hide its lag.
+ */
 function addWriters(
   scenario: Scenario,
   client: ClientLoad,
@@ -127,13 +151,20 @@ function addWriters(
   return [putOff(reader, lagsFrom, untilLag), ...(isBeforeWrite ? putOffWriter(0, 0, untilLag + ahead) : chain)]
 }
 
-/** A shared client keeps the last index of any job, so an unlucky job sends one that every node has. */
+/**
+ * Models the worst case for an OpenBao Go client that several jobs share. That client keeps the last index it saw from
+ * any job, so it may send an old index that every node already has. Other clients are returned unchanged.
+ */
 function loseIndex(client: ClientLoad): ClientLoad {
   if (client.mitigation !== 'bao-strong-shared') return client
   return { ...client, mitigation: 'go', flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })) }
 }
 
-/** A standby that has the token but lacks a later write can do more harm than one that lacks both, and forwards. */
+/**
+ * Lists the combinations of when the standby starts to lag and when the job switches to it. The lag may start at any
+ * write, not only at the login: a standby that has the token but lacks a later write can return stale data, whereas a
+ * standby that lacks the token may forward the request.
+ */
 function listBadLuck(
   { routing, flow }: ClientLoad,
   steps: readonly JobStep[],
@@ -153,7 +184,8 @@ function listBadLuck(
       movesAt,
     }))
   })
-  // A write can also matter in ways that no key shows, as a policy does.
+  // Also let the lag start at each writer's first request, because a write can affect the reader without sharing a
+  // storage key with its reads. A policy is an example.
   const waitsAt = flow.findIndex(({ after }) => after !== undefined)
   const firstWrites = Array.from({ length: writers }, (_, writer) => ({ writer, write: 0, read: waitsAt }))
   const ofWriter = [...firstWrites, ...handed].flatMap(({ writer, write, read }) =>

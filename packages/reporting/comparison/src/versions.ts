@@ -1,4 +1,7 @@
-/** What each version and edition of the servers can do. docs/mitigations.md#versions has the sources. */
+/**
+ * Describes which consistency features each version and edition of Vault and OpenBao has. docs/mitigations.md#versions
+ * has the sources.
+ */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { DEFAULT_SERVER_CONFIGS, dialectOf, DIALECTS, type DialectName } from '@fourtwelve/protocol'
@@ -6,9 +9,11 @@ import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { getSituation } from './workload.ts'
 
 /**
- * `standby-reads`: standbys answer reads from their own state. `index`: X-Vault-Index, the headers that ask for
- * forwarding, and the settings that go with them. `token-index`: a service token carries an index.
- * `event-index`: an event carries the index of its write.
+ * A server feature that a mitigation may need:
+ * - `standby-reads`: standbys answer reads from their own state.
+ * - `index`: the server supports X-Vault-Index, the headers that ask for forwarding, and the related settings.
+ * - `token-index`: a service token contains the index of the write that created it.
+ * - `event-index`: an event contains the index of the write that caused it.
  */
 export type Feature = 'standby-reads' | 'index' | 'token-index' | 'event-index'
 
@@ -20,26 +25,35 @@ const SINCE: Readonly<Record<DialectName, Readonly<Partial<Record<Feature, strin
 
 const FIRST_OPENBAO = '2.0'
 
-/** Until this version, OpenBao lost some settings when it merged several configuration files. */
+/** The OpenBao version that fixed the loss of some settings when several configuration files are merged. */
 const MERGE_FIXED_IN = '2.7'
 
-/** Until this version, standbys checked the index of a token on Consul storage, too. */
+/**
+ * The Vault version from which standbys skip the check of a token's index when the storage is Consul. Earlier versions
+ * made that check on Consul too.
+ */
 const CONSUL_FIXED_IN = '1.10.5'
 
-/** Reads `2.6.2`, `v2.6` and `1.18.5+ent`. Returns null for a text that does not begin with a version. */
+/**
+ * Parses a version such as `2.6.2`, `v2.6` or `1.18.5+ent` into its major, minor and patch numbers. Returns null if the
+ * text does not begin with a version.
+ */
 function parseVersion(text: string): readonly number[] | null {
   const match = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(text)
   return match === null ? null : [match[1], match[2], match[3] ?? 0].map(Number)
 }
 
-/** A version that cannot be read is not older than any other. A prerelease counts as its release. */
+/**
+ * Returns whether `version` is older than `than`. It returns false if `version` cannot be parsed, and treats a
+ * prerelease like its release.
+ */
 function isOlder(version: string, than: string): boolean {
   const other = parseVersion(than) ?? []
   const differences = (parseVersion(version) ?? []).map((part, at) => part - (other[at] ?? 0))
   return (differences.find((difference) => difference !== 0) ?? 0) < 0
 }
 
-/** Tells whether that version is too old for the feature. */
+/** Returns whether the version is older than the first version that has the feature. */
 export function predates(dialect: DialectName, version: string, feature: Feature): boolean {
   const since = SINCE[dialect][feature]
   return since !== undefined && isOlder(version, since)
@@ -49,7 +63,8 @@ export function predates(dialect: DialectName, version: string, feature: Feature
 export function findVersion(scenario: Scenario): string | null {
   const { version } = getSituation(scenario)
   if (version === undefined || parseVersion(version) === null) return null
-  // With --dialect openbao, the file may still have a version of Vault.
+  // Ignore a Vault version when OpenBao is simulated. That happens if `--dialect openbao` is used with a file that was
+  // written for Vault.
   const isOfVault = isOlder(version, FIRST_OPENBAO) || version.includes('+ent')
   return isOfVault && dialectOf(scenario.server).name === 'openbao' ? null : version
 }
@@ -74,7 +89,10 @@ function nameRequirement(dialect: DialectName, feature: Feature): string {
   return since === undefined ? product : `${product} ${since} or later`
 }
 
-/** Says why the user's servers cannot do something. Returns null if they have the features, or may have them. */
+/**
+ * Returns the reason why the user's servers lack one of the features, such as their version or edition. Returns null if
+ * they have all the features, or if that is unknown.
+ */
 export function explainLack(scenario: Scenario, features: readonly Feature[]): string | null {
   if (features.length > 0 && isCommunity(scenario)) return 'it needs Vault Enterprise, not Vault Community'
   const lacking = features.find((feature) => isTooOld(scenario, feature))
@@ -83,8 +101,9 @@ export function explainLack(scenario: Scenario, features: readonly Feature[]): s
 }
 
 /**
- * Names the oldest servers that have the features, unless the version is known. Standbys that serve no reads need no
- * mitigation, so that feature is not named.
+ * Returns the minimum server version for the features, such as `Vault Enterprise 1.10 or later`, or null if the user's
+ * version is already known. `standby-reads` is never reported as a requirement, because servers without it need no
+ * mitigation.
  */
 export function describeRequirement(scenario: Scenario, features: readonly Feature[]): string | null {
   const newest = (['event-index', 'token-index', 'index'] as const).find((feature) => features.includes(feature))
@@ -92,14 +111,20 @@ export function describeRequirement(scenario: Scenario, features: readonly Featu
   return nameRequirement(dialectOf(scenario.server).name, newest)
 }
 
-/** Says why lag cannot harm the clients of these servers. Returns null if their standbys can serve reads. */
+/**
+ * Returns a message that says that the user's standbys forward every request because of their version or edition, so
+ * lag cannot affect clients. Returns null if the standbys can serve reads.
+ */
 export function explainForwarding(scenario: Scenario): string | null {
   if (!isCommunity(scenario) && !isTooOld(scenario, 'standby-reads')) return null
   const upgrade = nameRequirement(dialectOf(scenario.server).name, 'standby-reads')
   return `The standbys of ${nameServers(scenario)} forward every request. Compare again before you move to ${upgrade}.`
 }
 
-/** Warns of a defect that undoes `disable_standby_reads`. The text is empty for a version that has the fix. */
+/**
+ * Returns a warning that older versions of OpenBao ignore `disable_standby_reads` if they have several configuration
+ * files. Returns an empty string for Vault, and for a version that is known to have the fix.
+ */
 export function warnOfDroppedSetting(scenario: Scenario): string {
   const version = findVersion(scenario)
   if (dialectOf(scenario.server).name !== 'openbao' || (version !== null && !isOlder(version, MERGE_FIXED_IN)))

@@ -1,4 +1,7 @@
-/** The mitigation for hand-overs in which the reader sends the index of the write that it waits for. */
+/**
+ * Defines the mitigation `writers-index`, for jobs that read what another job has written. The writer passes the
+ * X-Vault-Index of its write to the reader, which sends it with its requests.
+ */
 
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
 import { hasHandOver, type ClientLoad, type FlowRequest } from '@fourtwelve/scenario'
@@ -10,7 +13,10 @@ import type { Workload } from './workload.ts'
 
 const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
 
-/** docs/mitigations.md#writers-index has the sources. */
+/**
+ * The sentence of advice about tools that take the writer's index from a Vault event. docs/mitigations.md#writers-index
+ * has the sources.
+ */
 export const INDEX_FROM_EVENTS =
   "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. A Secrets Operator after 1.5.0 may, too (not run)."
 

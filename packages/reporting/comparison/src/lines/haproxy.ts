@@ -1,11 +1,15 @@
 /**
- * Lines for HAProxy. A health check speaks TLS only if the server line has `ssl`, which passthrough never has, and a
- * check in the wrong protocol takes every server down. So each snippet says what to change for the other case.
+ * The HAProxy configuration snippets that `compare` recommends. HAProxy's health checks use TLS only if the `server`
+ * line has `ssl`, which it never has with TLS passthrough, and a check with the wrong protocol marks every server as
+ * down. So each snippet has a comment that says what to change if the user's TLS setup differs.
  */
 
 import type { Snippet } from '@fourtwelve/client'
 
-/** `verify none` would need no file, but it would also apply to the traffic of server lines with `ssl`. */
+/**
+ * The HAProxy line that makes health checks use TLS. It names a CA file instead of using `verify none`, which would
+ * also turn off certificate checks for client traffic on `server` lines with `ssl`.
+ */
 const CHECK_WITH_TLS = 'default-server check-ssl ca-file /etc/haproxy/vault-ca.pem'
 
 const TERMINATING = ['# With TLS passthrough, uncomment this line, or all servers go down:', `# ${CHECK_WITH_TLS}`]
@@ -13,11 +17,18 @@ const PASSING_THROUGH = ['# Name the CA of your nodes. If they have no TLS, remo
 
 const ACTIVE_ONLY = ['option httpchk GET /v1/sys/health']
 const STICKY = ['balance source', 'hash-type consistent', 'option httpchk GET /v1/sys/health?perfstandbyok=true']
-/** Without the header, a standby with consistency_missing_header_forward lets the active node answer the check. */
+/**
+ * The health check that only OpenBao's active node passes. It sends `X-Vault-Inconsistent: fail`, because a standby
+ * with `consistency_missing_header_forward` would otherwise forward the check to the active node, and pass.
+ */
 const BAO_ACTIVE_ONLY = ['option httpchk', 'http-check send meth GET uri /v1/sys/health hdr X-Vault-Inconsistent fail']
 const AND_OPENBAO = ' and a real OpenBao 2.7'
 
-/** An older `http-check expect` can accept standbys, and `default-server` applies only to the lines below it. */
+/**
+ * Builds an HAProxy snippet around a health check. The snippet must replace the user's check, because an existing
+ * `http-check expect` may accept standbys. It must go above the `server` lines, because `default-server` applies only
+ * to the lines below it.
+ */
 const configureHaproxy = (check: readonly string[], tls: readonly string[], server: string = ''): Snippet => ({
   where: 'haproxy.cfg, above the server lines, in place of your health check',
   text: [

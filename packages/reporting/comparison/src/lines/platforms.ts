@@ -1,10 +1,13 @@
-/** Lines for the load balancing of Kubernetes, nginx and AWS. */
+/** The load balancing configuration snippets that `compare` recommends for Kubernetes, nginx and AWS. */
 
 import type { Snippet } from '@fourtwelve/client'
 
 const describeRendering = (version: string): string => `with Helm 4.2 on chart ${version}, but not run in a cluster`
 
-/** Both charts have these values by default, and a Service named after the release. */
+/**
+ * Returns the Helm values that enable the Kubernetes Service for the active node. These values are the defaults in the
+ * charts of both Vault and OpenBao, and the Service is named after the Helm release.
+ */
 const keepActiveService = (version: string): Snippet => ({
   where: "the Helm values of the servers' release",
   text: `server:
@@ -13,7 +16,11 @@ const keepActiveService = (version: string): Snippet => ({
   tested: describeRendering(version),
 })
 
-/** Without an address, the lines are for the usual names. The chart of OpenBao installs Vault's injector. */
+/**
+ * Returns the snippet that points Vault's Kubernetes integrations at the Service of the active node. If that address is
+ * not `known`, the snippet uses the usual name and tells the user to check it. The injector annotation is the same for
+ * OpenBao, because its chart installs Vault's injector.
+ */
 export function pointClients(product: 'vault' | 'openbao', known?: string): Snippet {
   const address = known ?? `https://${product}-active.${product}.svc:8200`
   const caution = `# Correct the name and the namespace first, and write http without TLS:
@@ -58,7 +65,8 @@ export const PLATFORM_LINES: Readonly<Record<Name, Snippet>> = {
     text: 'hash $remote_addr consistent;',
     tested: 'with nginx 1.22, in http and in stream',
   },
-  // Without cross-zone balancing, a zone that has only standbys has no healthy target, and fails open.
+  // This snippet also enables cross-zone load balancing. Without it, a zone that has only standbys has no healthy
+  // target, and AWS then sends requests to the unhealthy ones.
   awsActiveOnly: configureAws(
     `# If your nodes have no TLS, write HTTP in place of HTTPS.
 aws elbv2 modify-target-group --target-group-arn "$ARN" \\
