@@ -1,6 +1,6 @@
 /**
- * Stores the result of each step of the page's build, and reuses it while the files that the step has read are the
- * same.
+ * Caches the result of each step that builds the HTML pages, and reuses it as long as the step's input files are
+ * unchanged.
  */
 
 import { createHash } from 'node:crypto'
@@ -36,7 +36,7 @@ function hashFiles({ inputs, outputs = [] }: Step<unknown>, root: string): strin
   return hash.digest('hex')
 }
 
-/** Returns the stored step, or null if it has never run or one of its inputs has changed. */
+/** Returns the cached result of a build step, or null if the step has never run or one of its files has changed. */
 export function findStep<Result>(name: string, root: string = PAGE_FOLDER): Step<Result> | null {
   try {
     const stored = JSON.parse(readFileSync(locateStep(name, root), 'utf8')) as StoredStep<Result>
@@ -57,7 +57,7 @@ export async function runStep<Result>(
   const began = Date.now()
   const step = await run()
   const digest = hashFiles(step, root)
-  // If an input has changed while the step ran, the result may be made of its earlier content.
+  // Do not cache the result if an input changed while the step ran, because the step may have read the old content.
   if (digest !== null && !step.inputs.some((input) => hasChangedSince(began, resolve(root, input))))
     writeWhole(locateStep(name, root), JSON.stringify({ ...step, digest }))
   return step
@@ -68,7 +68,10 @@ function hasChangedSince(time: number, path: string): boolean {
   return status === undefined || Math.floor(status.ctimeMs) > time
 }
 
-/** Writes a file under another name first, because other processes may read or write it at the same time. */
+/**
+ * Writes a file atomically, by writing a temporary file and renaming it, because other processes may read or write the
+ * file at the same time.
+ */
 export function writeWhole(path: string, text: string): void {
   const unfinished = `${path}.${process.pid}`
   mkdirSync(dirname(path), { recursive: true })

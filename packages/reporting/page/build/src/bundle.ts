@@ -1,4 +1,4 @@
-/** Bundles a script of the page from the same compiled code that the command runs. */
+/** Bundles the scripts of the HTML pages from the same compiled code that the CLI runs. */
 
 import { dirname, isAbsolute, relative } from 'node:path'
 import type { Plugin } from 'vite'
@@ -10,7 +10,10 @@ export interface Bundle {
   readonly files: readonly string[]
 }
 
-/** No page writes the JSON Schema, so the descriptions of keys and zod's code for it would only add to the size. */
+/**
+ * A Vite plugin that removes the descriptions of scenario keys and zod's JSON Schema generator from the bundle. No page
+ * generates the JSON Schema, so they would only add to its size.
+ */
 const withoutJsonSchema: Plugin = {
   name: 'without-json-schema',
   transform: {
@@ -25,11 +28,12 @@ const withoutJsonSchema: Plugin = {
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
-/** Returns the code with everything that it imports, ready to stand in a script element. */
+/** Bundles the entry file with everything that it imports, into code that can be inlined in a `<script>` element. */
 export async function bundle(entry: string): Promise<Step<Bundle>> {
   const { build } = await import('vite')
   let inputs: readonly string[] = []
-  // Modules that only re-export others are listed too. They are not in the bundle, but they decide what it contains.
+  // Record every loaded module as an input of the build step, including modules that only re-export others. Those are
+  // not in the bundle, but they affect what it contains.
   const listInputs: Plugin = {
     name: 'list-inputs',
     buildEnd() {

@@ -1,4 +1,4 @@
-/** The notices that the licenses of bundled libraries require, for the pages and for the npm package. */
+/** Collects the license notices of bundled libraries, for the HTML pages and for the npm package. */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
@@ -7,7 +7,10 @@ interface Manifest extends Record<'name' | 'version' | 'license', string> {
   readonly author?: string | { readonly name: string }
 }
 
-/** `files` are the paths of all that is bundled. Throws if a library among them has no notice. */
+/**
+ * Returns the license notices of the libraries that the bundled `files` belong to. Throws if a library has no license
+ * file and no notice can be generated for it.
+ */
 export function collectLicenses(files: readonly string[]): string {
   const folders = files.flatMap(
     (file) => /^(?!\0).*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(file.replaceAll(sep, '/'))?.[0] ?? [],
@@ -23,7 +26,10 @@ export function collectLicenses(files: readonly string[]): string {
     .join(`\n${'-'.repeat(80)}\n\n`)
 }
 
-/** For a library that only names its license. */
+/**
+ * Generates the notice for a library that names its license in package.json but has no license file. Only the MIT
+ * license is supported.
+ */
 function writeNotice({ name, license, author }: Manifest): string {
   if (license !== 'MIT' || author === undefined)
     throw new Error(`${name} is bundled, but has no license file: add the terms of ${license} to licenses.ts`)

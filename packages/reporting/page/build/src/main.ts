@@ -1,8 +1,9 @@
 /**
- * Makes the page from the compiled sources: one HTML file with script, styles, fonts and the simulator in it, because a
- * file in a browser cannot load others.
+ * Builds the HTML page templates from the compiled sources. Each page is one file with its script, styles, fonts and
+ * any simulator inlined, because a page that is opened as a local file cannot load other files.
  *
- * `npm run build` and `update-pages.ts` run this file. It writes the templates in dist/ if a file in them has changed.
+ * `npm run build` and `update-pages.ts` run this file. It rewrites the templates in dist/ only if one of their inputs
+ * has changed.
  */
 
 import { createHash } from 'node:crypto'
@@ -13,7 +14,7 @@ import { PAGE_FOLDER as ROOT, runStep, writeWhole, type Step } from './build-ste
 import { bundle, type Bundle } from './bundle.ts'
 import { collectLicenses } from './licenses.ts'
 
-/** In the order of their names. */
+/** The folder with the style sheets, which are concatenated in the order of their file names. */
 const STYLES = join(ROOT, 'src/style')
 const isOfConsole = (style: string): boolean => style.includes('console')
 const isOfGrade = (style: string): boolean => style.includes('grade')
@@ -22,10 +23,13 @@ const INTER = require.resolve('@fontsource-variable/inter/files/inter-latin-wght
 const MONO = require.resolve('@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2')
 
 const FONT_FILES = [INTER, MONO].map((file) => relative(ROOT, file))
-/** Every step also depends on the code of this build, and on the versions of its tools. */
+/**
+ * The files that are inputs of every build step: the code of the build itself, and the package.json that has the
+ * versions of its tools.
+ */
 const TOOLS = ['build/dist/main.js', 'build/dist/bundle.js', 'build/dist/licenses.js', 'package.json']
 
-/** Letters, digits and signs that the page uses. */
+/** The characters that the pages use. The embedded fonts are reduced to `ASCII`, and for the text font also `SIGNS`. */
 const ASCII = Array.from({ length: 95 }, (_, at) => String.fromCodePoint(32 + at)).join('')
 const SIGNS = '·×–—‘’“”…←→−≤≥‹›'
 
@@ -67,14 +71,15 @@ async function makePages(): Promise<Step<null>> {
   const playground = await makePart('playground', () => bundle(join(ROOT, 'dist/main.js')))
   const grade = await makePart('grade', () => bundle(join(ROOT, 'dist/grade/main.js')))
   const live = await makePart('console', () => bundle(join(ROOT, 'dist/console/main.js')))
-  // The npm package has the pages in it, so it needs their notices, too.
+  // Record the bundled files for the build of the npm package, which contains the pages and so needs their license
+  // notices too.
   const files = [...FONT_FILES, ...[simulator, playground, grade, live].flatMap((each) => each.files)]
   writeWhole(join(ROOT, 'dist/bundled-files.json'), JSON.stringify(files))
   await write('template.html', {
     script: playground,
     style: style(styles.filter((name) => !isOfConsole(name) && !isOfGrade(name))),
     simulator,
-    // The page works offline.
+    // This page works offline, so its Content Security Policy forbids all connections.
     connect: "'none'",
   })
   await write('grade.html', {

@@ -1,4 +1,7 @@
-/** Makes a recording of each live cluster from their events. These start in the middle of their history. */
+/**
+ * Builds a recording of each live cluster from the event stream that the console receives. The stream starts in the
+ * middle of a cluster's history.
+ */
 
 import { activeNode, partOfCluster, type ClusterStatus } from '@fourtwelve/runtime-contract'
 import {
@@ -13,13 +16,16 @@ import { createRecorder, type Recorder, type RecordingStart } from '../recording
 import type { Recording } from '../recording/recording.ts'
 
 export interface Feed {
-  /** With performance replication, there are several. */
+  /** The names of the clusters. There is more than one with performance replication. */
   readonly clusters: readonly ClusterName[]
-  /** The records of one event, in their order. `status` is that of the clusters at about that time. */
+  /**
+   * Adds the history records of one event, in order. `status` is the status of the clusters at about the time of the
+   * event.
+   */
   add(records: readonly HistoryRecord[], status: ClusterStatus): void
-  /** Of a cluster. Default: the first. */
+  /** Returns the recording of the given cluster, or of the first cluster by default. */
   recording(cluster?: ClusterName): Recording
-  /** The record of the run; null before the first event. */
+  /** Returns the `run` record that describes the current run, or null before the first event. */
   run(): RunRecord | null
 }
 
@@ -45,7 +51,10 @@ export function createFeed(status: ClusterStatus): Feed {
   }
 }
 
-/** What a record says of a cluster. Only the log of the first one is ever renumbered. */
+/**
+ * Returns the record as it applies to one cluster, or nothing if it is about another cluster. A `renumber` record,
+ * which restarts the log at index 1, applies only to the first cluster.
+ */
 function recordIn(record: HistoryRecord, cluster: ClusterName, isFirst: boolean): readonly HistoryRecord[] {
   const isOwn = (node: NodeId): boolean => clusterOf(node) === cluster
   if (record.kind === 'run') return [{ ...record, nodes: record.nodes.filter(isOwn) }]
@@ -63,7 +72,8 @@ function createClusterFeed(status: ClusterStatus): Pick<Feed, 'add' | 'recording
           run = record
           recorder = createRecorder({ start: startOf(records, now) })
         }
-        // The log starts again from 1, and so does the picture: indexes are those of `ctl status`.
+        // The cluster's log restarts at index 1, so start a new recording. That keeps the displayed indexes equal to
+        // those of `ctl status`.
         if (record.kind === 'renumber') {
           recorder = createRecorder({ start: { ...startOf([], now), written: 0, applied: [] } })
           if (run !== null) recorder.observe(run)
@@ -74,7 +84,11 @@ function createClusterFeed(status: ClusterStatus): Pick<Feed, 'add' | 'recording
   }
 }
 
-/** What the records say of the time before them. The status says the rest: it has not changed since. */
+/**
+ * Returns the state of the cluster just before the first of the records: its active node, its last written index, and
+ * the applied index of each node. Each value is derived from the first record that changes it. If no record does, the
+ * value has not changed, and is taken from the current status.
+ */
 function startOf(records: readonly HistoryRecord[], { nodes }: ClusterStatus): RecordingStart {
   const active = activeNode(nodes)
   const entry = records.find((record) => record.kind === 'entry')

@@ -1,8 +1,11 @@
-/** What became of many jobs, as a text and as counts. */
+/** Represents the outcomes of many jobs, both as a compact string and as counts. */
 
 import type { JobOutcome } from '@fourtwelve/scenario'
 
-/** The outcomes of many jobs are a text with a character for each. */
+/**
+ * The character that stands for each job outcome. The outcomes of many jobs are stored as a string with one character
+ * per job, such as `..x.o`.
+ */
 export const FATES: Readonly<Record<JobOutcome, string>> = {
   right: '.',
   'old-value': 'o',
@@ -10,14 +13,17 @@ export const FATES: Readonly<Record<JobOutcome, string>> = {
   failed: 'x',
 }
 
-/** How many jobs went wrong in each way, as numbers or as shares. */
+/**
+ * How many jobs failed, read a stale value of their own write, or missed another job's write. The values are either
+ * counts or shares.
+ */
 export interface WrongJobs {
   readonly failed: number
   readonly oldValue: number
   readonly missedHandOver: number
 }
 
-/** They succeeded, but without a write that they depend on. */
+/** Returns the number of jobs that got no error, but read data that lacked a write they depend on. */
 export const countOutdated = ({ oldValue, missedHandOver }: WrongJobs): number => oldValue + missedHandOver
 
 export const countWrong = (jobs: WrongJobs): number => jobs.failed + countOutdated(jobs)

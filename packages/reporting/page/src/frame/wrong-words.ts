@@ -1,8 +1,8 @@
-/** The ways in which jobs go wrong, in words. */
+/** Describes in words how many jobs read stale data. */
 
 import type { WrongJobs } from './fates.ts'
 
-/** `9 read a stale value`, `1 misses a hand-over`. A count of 0 is left out. */
+/** Returns phrases such as `9 read a stale value` and `1 misses a hand-over`. A phrase whose count is 0 is left out. */
 export function listOutdated({ oldValue, missedHandOver }: WrongJobs, tense: 'present' | 'past'): readonly string[] {
   const misses = tense === 'past' ? 'missed' : missedHandOver === 1 ? 'misses' : 'miss'
   return [

@@ -1,15 +1,18 @@
-/** The lag of a scenario as the one number that a handle has. */
+/** Reduces the lag of a scenario to the single number that the page's draggable lag handle shows. */
 
 import { medianLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { formatLag } from '../frame/format.ts'
 
-/** Where a handle is for the lag `raft`: an entry waits for the next one, or for a timeout of the leader. */
+/**
+ * The position of the lag handle for `lag: raft`, which is that model's longest lag. A follower learns that an entry is
+ * committed with the next entry, or after the leader's commit timeout.
+ */
 export const RAFT_LAG_MS = 100
 
 export interface HandleLag {
   readonly kind: 'constant' | 'random' | 'raft'
-  /** In milliseconds. The median of a random one, the longest of `raft`. */
+  /** The lag in milliseconds. For a random lag this is its median, and for `raft` its maximum. */
   readonly time: number
 }
 
@@ -22,7 +25,10 @@ export function getHandleLag(plan: LagPlan): HandleLag {
   return { kind: isConstant ? 'constant' : 'random', time: median / MICROS_PER_MS }
 }
 
-/** `about 28 ms`. A handle that has left the lag of Raft has a constant one. */
+/**
+ * Formats the lag that the handle is set to, such as `about 28 ms` for a random lag or `up to 100 ms` for `raft`. Once
+ * the user drags the handle away from the `raft` value, the lag is constant and has no prefix.
+ */
 export function describeLag(time: number, stated: HandleLag | null): string {
   if (time > 0 && stated?.kind === 'random') return `about ${formatLag(time)}`
   return `${stated?.kind === 'raft' && stated.time === time ? 'up to ' : ''}${formatLag(time)}`

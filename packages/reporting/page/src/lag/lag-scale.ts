@@ -1,16 +1,25 @@
-/** The scale of a handle, which fits the lag that it starts with. All lags are in milliseconds. */
+/**
+ * Defines the scale of the page's draggable lag handle, which is chosen to fit the initial lag. All lags are in
+ * milliseconds.
+ */
 
 import { bisectRight, quantileSorted } from 'd3-array'
 
-/** The end of the usual scale. A longer lag has a multiple of it. */
+/** The highest lag on the default scale. For a longer initial lag, the scale ends at a multiple of this value. */
 const USUAL_END = 6_000
 const STEPS = 60
 const TICKS = 6
 const STEPS_WITH_SHIFT = 5
-/** A shorter lag would be in the first few pixels of equal steps, so its scale is logarithmic. */
+/**
+ * An initial lag below this value gets a logarithmic scale, because it would fall within the first few pixels of a
+ * linear one.
+ */
 const SHORT_LAG = 500
 
-/** Ten in each power of ten. They end where the usual scale does, so that they show what a stall would do. */
+/**
+ * The lags on the logarithmic scale, ten for each power of ten. They extend as far as the default scale, so that the
+ * user can still see what a stall of several seconds would do.
+ */
 const LOGARITHMIC_STEPS: readonly number[] = [
   0,
   ...[1, 10, 100, 1000].flatMap((unit) =>
@@ -19,12 +28,14 @@ const LOGARITHMIC_STEPS: readonly number[] = [
 ].filter((lag) => lag <= USUAL_END)
 
 export interface LagScale {
-  /** All that a handle can have, in increasing order. The lag that the scale was made for is one of them. */
+  /**
+   * All lags that the handle can be set to, in increasing order. They include the lag that the scale was created for.
+   */
   readonly lags: readonly number[]
   readonly max: number
-  /** The lags that an axis names. */
+  /** The lags that are labeled on the axis. */
   readonly ticks: readonly number[]
-  /** From 0 at the left end to 1 at the right one. */
+  /** Returns the position of a lag on the scale, from 0 at the left end to 1 at the right end. */
   readonly place: (lag: number) => number
   readonly lagAt: (place: number) => number
 }
@@ -47,18 +58,21 @@ export function createScale(lag: number): LagScale {
   }
 }
 
-/** That of the playground's usual job: from 0 to 6 s, in steps of 100 ms. */
+/** The default scale, which the playground uses for its built-in job. It goes from 0 to 6 s in steps of 100 ms. */
 export const USUAL_SCALE: LagScale = createScale(0)
 
-/** Returns the same scale if a handle on it can have the lag. */
+/** Returns `scale` if the lag is one of its values, and otherwise a new scale that includes the lag. */
 export const refitScale = (scale: LagScale, lag: number): LagScale =>
   scale.lags.includes(lag) ? scale : createScale(lag)
 
-/** Returns the nearest lag that a handle can have. */
+/** Returns the value on the scale that is nearest to the given lag. */
 export const findNearest = ({ lags }: LagScale, lag: number): number =>
   lags.reduce((nearest, one) => (Math.abs(one - lag) <= Math.abs(nearest - lag) ? one : nearest))
 
-/** Arrow keys move by a step, and by five with Shift. Null for a key that does not change the lag. */
+/**
+ * Returns the lag after a key press on the lag handle, or null if the key does not change it. Arrow keys move by one
+ * step, or by five with Shift. Home and End move to the ends of the scale.
+ */
 export function lagAfterKey(
   { key, shiftKey }: Pick<KeyboardEvent, 'key' | 'shiftKey'>,
   lag: number,

@@ -1,4 +1,7 @@
-/** What becomes of the jobs at each lag, and from which one on they fail. */
+/**
+ * Draws a small chart of the share of jobs that fail or read stale data at each lag, and marks the lag above which jobs
+ * fail.
+ */
 
 import { SEARCHED_LAG_MAX } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
@@ -15,14 +18,17 @@ const WORDS = 13
 const WORDS_SIZE = 11.5
 const CHART = 25
 const STRIP_HEIGHT = WORDS + CHART
-/** A limit in this first part of the scale has no line. */
+/** The fraction of the scale, at its left end, in which the highest safe lag is not marked with a vertical line. */
 const LEFT_EDGE = 0.05
 const NONE: WrongJobs = { failed: 0, oldValue: 0, missedHandOver: 0 }
 
-/** What holds up to a limit: that jobs stay right, or only that they do not fail, in spite of what is named. */
+/**
+ * What the chart's caption claims for lags up to the limit. `right` means that all jobs work, and `no failures` only
+ * that none fails. The other two values mean that no job fails, but some read stale values or miss another job's write.
+ */
 export type Claim = 'right' | 'no failures' | 'stale values' | 'missed hand-overs'
 
-/** `otherwise` is for jobs of which none missed a write. */
+/** Returns the claim that names the kind of stale data that the jobs read, or `otherwise` if no job missed a write. */
 export const chooseClaim = (jobs: readonly WrongJobs[], otherwise: Claim): Claim =>
   jobs.some(({ missedHandOver }) => missedHandOver > 0)
     ? 'missed hand-overs'
@@ -39,7 +45,10 @@ export interface StripProps {
   readonly claim: Claim
 }
 
-/** Neither a drag of the lag nor a result of another answer changes it. */
+/**
+ * Draws the chart of job outcomes by lag for one mitigation (`answer`). It is memoized, so that it is not redrawn when
+ * the user drags the lag or a result for another mitigation arrives.
+ */
 export function Strip(props: StripProps): JSX.Element {
   const { sweep, answer, width } = props
   return useMemo(() => drawStrip(props), [sweep.answers[answer], answer, width, props.scale, props.limit, props.claim])
@@ -66,9 +75,11 @@ function drawStrip({ sweep, answer, scale, width, limit, claim }: StripProps): J
   })
   const fitting =
     textWidth(describeLimit(limit, claim), WORDS_SIZE) <= width || claim === 'right' ? claim : 'no failures'
-  // The search for a limit plays few jobs. Where the chart contradicts it, the chart is right.
+  // Omit the caption "at any lag" if the chart shows failures. The search for the limit simulates only a few jobs, so
+  // the chart is more reliable.
   const words = limit === 'any' && points.some(({ failed }) => failed > 0) ? '' : describeLimit(limit, fitting)
-  // The axis shows the median of a random lag, whose tail passes the limit earlier.
+  // Draw the line at the limit only if no job fails to the left of it. With a random lag, the axis shows the median, so
+  // jobs can fail before the median reaches the limit.
   const hasLine =
     typeof limit === 'number' &&
     place(limit) >= LEFT_EDGE &&

@@ -1,12 +1,15 @@
-/** Which time a picture of a job shows, so that a lag of 2 ms is as visible as one of 20 s. All is in milliseconds. */
+/**
+ * Chooses the time range that the timeline of a job shows, so that a lag of 2 ms is as visible as a lag of 20 s. All
+ * times are in milliseconds.
+ */
 
 import { appliedTime, listMissedWrites, type RecordedJob, type Recording } from '../recording/recording.ts'
 
 const ENTRIES_MEASURED = 50
 
 /**
- * Returns the median time until an entry has reached the last node, or the `stated` lag if that is longer. A history
- * states none, and a run can end before any entry has arrived.
+ * Returns the median time that a log entry took to reach the slowest node, or the scenario's `stated` lag if that is
+ * longer. Both are needed, because a recorded history states no lag, and a run can end before any entry has arrived.
  */
 export function measureLag(recording: Recording, stated: number): number {
   const { written, firstIndex, nodes } = recording
@@ -19,19 +22,31 @@ export function measureLag(recording: Recording, stated: number): number {
   return Math.max(stated, lags.toSorted((a, b) => a - b)[lags.length >> 1] ?? 0)
 }
 
-/** The picture begins with the job, or with a write before it that the job missed. */
+/**
+ * Returns the time at which the job's timeline begins: the start of the job, or the start of an earlier write that the
+ * job missed.
+ */
 export const findBegin = (recording: Recording, job: RecordedJob): number =>
   Math.min(job.began, ...listMissedWrites(recording, job).map(({ began }) => began))
 
-/** Tells whether the run ended before the writes of a job could arrive. The lag then says when they would. */
+/**
+ * Returns whether a run without faults ended before the job's writes could reach the standbys. The timeline then uses
+ * the lag to draw when they would have arrived.
+ */
 export const endsTooEarly = ({ ended, faults }: Recording, job: RecordedJob | undefined, lag: number): boolean =>
   job !== undefined && faults.length === 0 && job.began + lag > ended
 
 const LENGTH_MIN = 20
-/** A picture is this many lags long, so that threads are steep enough to follow. */
+/**
+ * The preferred length of a timeline, as a multiple of the lag. At this length, the lines that show replication from
+ * node to node are steep enough to follow.
+ */
 const LAGS_SHOWN = 4
 
-/** Returns how long a picture must be to show a lag. It is no longer than `usual`, unless the lag is. */
+/**
+ * Returns the length of time that a timeline needs to show the given lag. The result is at most `usual`, unless the lag
+ * itself would not fit.
+ */
 export const fitLag = (lag: number, usual: number): number =>
   Math.max(LENGTH_MIN, Math.min(usual, LAGS_SHOWN * lag), 1.1 * lag)
 
@@ -40,11 +55,17 @@ export interface JobWindow {
   readonly length: number
 }
 
-/** From this lag on, a picture keeps its usual length, so that a longer lag looks longer. */
+/**
+ * From this lag on, the timeline keeps its default length instead of zooming in, so that a longer lag also looks
+ * longer.
+ */
 const USUAL_LAG_MIN = 500
 const ROUND_LENGTHS: readonly number[] = [1, 1.5, 2, 3, 5, 7, 10]
 
-/** Returns the `usual` length, or else a round one that fits the job and its lag. */
+/**
+ * Returns the time range for the timeline of a job. Its length is `usual` if that suits the job and the lag, and
+ * otherwise a round number that fits both.
+ */
 export function fitJob(recording: Recording, job: RecordedJob, lag: number, usual: number): JobWindow {
   const begin = findBegin(recording, job)
   const needed = Math.max(fitLag(lag, usual), 1.15 * (job.ended - begin))

@@ -1,4 +1,7 @@
-/** What one job does, as marks on the lanes with lines between them, and the entries that it waits for. */
+/**
+ * Lays out one job on the timeline, which has a horizontal lane for each node. The job's requests become marks that are
+ * joined by lines, its writes become flags, and the periods in which a standby lacks those writes become zones.
+ */
 
 import { dialectOf } from '@fourtwelve/protocol'
 import {
@@ -23,20 +26,26 @@ export interface Story {
   readonly flags: readonly Flag[]
   readonly zones: readonly Zone[]
   readonly links: readonly Link[]
-  /** What the job does, next to its marks. */
+  /** The text labels next to the marks, which say what the job does in each request. */
   readonly steps: readonly Label[]
 }
 
-/** After another one in its lane, a zone that is narrower is left out. In pixels. */
+/**
+ * The minimum width, in pixels, of a zone (a period in which a standby lacks a write) that directly follows another
+ * zone of the same node. A narrower one is not drawn.
+ */
 const ZONE_MIN = 4
 
 const NO_STORY: Story = { marks: [], flags: [], zones: [], links: [], steps: [] }
 
 export interface StoryOptions {
   readonly kinds: ZoneKinds
-  /** While a new lag is simulated, entries arrive after this time. Null: as recorded. */
+  /**
+   * If set, log entries are drawn as reaching the standbys after this lag, for example while a new lag is still being
+   * simulated. If null, the recorded arrival times are used.
+   */
   readonly lag: number | null
-  /** Small pictures have none. */
+  /** Whether to draw text labels. Small timelines have none. */
   readonly hasWords: boolean
 }
 
@@ -51,11 +60,15 @@ export function tellStory(
   const marks = placeMarks(stepsOf(requests), geometry)
   const flags = flagsOf(recording, requests, listMissedWrites(recording, job), geometry)
   const { behind, newToken } = dialectOf(recording)
-  /** Until when a lane lacks an entry that the job wrote before: until then, that one decides what happens. */
+  /**
+   * Maps each node's lane to the x position up to which that node lacks an earlier write. The zone for a later write
+   * starts only there, because until then the earlier missing write decides how the node responds.
+   */
   const lacking = new Map<Lane, number>()
   const zones = flags.flatMap((flag): Zone[] => {
     const kind = flag.what === 'missed write' ? 'old' : kinds[flag.what]
-    // A client that sends the index of its login is refused for that index, before its token is looked at.
+    // Where a standby answers an unknown new token with 403, a client that sends the index of its login gets the status
+    // for lag (412 or 429) instead, because the index is checked before the token.
     const refusal = flag.what === 'token' && newToken === 'denied' && kinds.write !== 'bad' ? 403 : behind.status
     const start = writtenTime(recording, flag.index)
     return geometry.lanes.flatMap((lane): Zone[] => {
@@ -85,7 +98,10 @@ export function tellStory(
   }
 }
 
-/** The entry of the token, of each other write, and of those of other jobs that it `missed`. */
+/**
+ * Returns the flags that mark writes on the timeline: one for the job's token, one for each of its other writes, and
+ * one for each write of another job that it `missed`.
+ */
 function flagsOf(
   recording: Recording,
   requests: readonly RecordedRequest[],
@@ -96,7 +112,7 @@ function flagsOf(
   const flags = writes.flatMap((request): Omit<Flag, 'text'>[] => {
     const time = writtenTime(recording, request.wrote)
     if (request.wrote === 0 || time === null || request.status >= 300) return []
-    // A login with a batch token writes something now and then, but no token.
+    // A login that returns a batch token sometimes writes to storage, but it stores no token, so it gets no flag.
     if (isLogin(request) && !request.createsToken) return []
     const writer = activeAt(recording, time)
     const lane = lanes.find(({ node }) => node === writer)
@@ -116,10 +132,15 @@ function flagsOf(
   })
 }
 
-/** Pennants fly to the left, so a flag needs this much room before it. */
+/**
+ * The distance, in pixels, below which two flags on the timeline share one label. A flag's label extends to its left,
+ * so it needs this much room.
+ */
 const FLAGS_TOGETHER = 80
 
-/** A shorter wait for a response is not drawn. In pixels. */
+/**
+ * The minimum width, in pixels, of the line that shows a request waiting for its response. A shorter wait is not drawn.
+ */
 const WAIT_MIN = 3
 
 function linksOf(marks: readonly Mark[], { x, lanes }: Geometry, recording: Recording): readonly Link[] {

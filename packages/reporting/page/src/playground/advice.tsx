@@ -1,4 +1,4 @@
-/** The advice of `compare`, in the order of its text. */
+/** The components that show the advice of `compare` on a page, in the same order as its text output. */
 
 import type { Snippet } from '@fourtwelve/comparison'
 import { JOB_TERMS } from '@fourtwelve/text'
@@ -34,7 +34,7 @@ export const LinesAndPrice = ({
   </>
 )
 
-/** Where the audit log contradicts the prediction. */
+/** Shows the warning that the audit log contradicts the simulation's prediction, or nothing if the text is empty. */
 export const Doubt = ({ text }: { readonly text: string }): JSX.Element | null =>
   text === '' ? null : <p class="warning doubt">{text}</p>
 

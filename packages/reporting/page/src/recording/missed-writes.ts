@@ -1,17 +1,20 @@
-/** Says of each stale read which write it lacked, and what that did to its job. */
+/** Determines for each stale read which write it missed, and whether that harmed its job. */
 
 import { missesWrite, StaleReads, type StorageAccess } from '@fourtwelve/protocol'
 import type { FinishedJob } from '@fourtwelve/scenario'
 import type { MissedWrite } from './recording.ts'
 
-/** Of a job with more writes, a read is compared with the newest. */
+/**
+ * The maximum number of a job's own writes that a stale read is compared with. If the job has more, only the newest are
+ * used.
+ */
 const OWN_WRITES_MAX = 100
 
 interface Response {
   readonly operation: number
   readonly access: StorageAccess
   readonly status: number
-  /** Both are on the clock of the history. */
+  /** When the request began. Like `ended`, it uses the clock of the recorded history. */
   readonly began: number
   readonly ended: number
 }
@@ -19,12 +22,15 @@ interface Response {
 export class MissedWrites {
   readonly #staleReads = new StaleReads()
   readonly #writers = new WeakMap<StorageAccess, number>()
-  /** Of writes and stale reads, by operation. */
+  /** Maps the ID of each write and each stale read to the storage keys that it accessed. */
   readonly #accesses = new Map<number, StorageAccess>()
   readonly #missed = new Map<number, MissedWrite>()
   count = 0
 
-  /** Takes each response in the order of their arrival, and returns whether it is that of a stale read. */
+  /**
+   * Records a response, and returns whether it is a stale read. Responses must be added in the order in which they
+   * arrived.
+   */
   add({ operation, access, status, began, ended }: Response): boolean {
     const isStale = this.#staleReads.add(access, status, began, ended)
     if (access.lastWritten > 0) this.#writers.set(access, operation)
@@ -37,7 +43,11 @@ export class MissedWrites {
     return true
   }
 
-  /** A job of a history has no client, and may depend on any write. */
+  /**
+   * Classifies each stale read of a finished job: it missed the job's own write, missed a write that another job handed
+   * over, or was harmless. A job reconstructed from a history has no client name, and its dependencies on other jobs
+   * stay `unknown`.
+   */
   judge({ client, outcome, operations }: FinishedJob): void {
     const own: StorageAccess[] = []
     for (const operation of operations) {
@@ -61,13 +71,13 @@ export class MissedWrites {
     this.#missed.delete(operation)
   }
 
-  /** For a log that starts again. */
+  /** Forgets the writes seen so far. Call this when the cluster's log restarts from index 1. */
   clear(): void {
     this.#staleReads.clear()
   }
 }
 
-/** What the write of another job means to a job with this outcome. */
+/** Maps the outcome of a job to the classification of a stale read in it that missed another job's write. */
 const OF_OTHERS: Readonly<Record<FinishedJob['outcome'], MissedWrite['kind']>> = {
   right: 'harmless',
   'old-value': 'harmless',

@@ -1,15 +1,24 @@
-/** A recording cannot hold all of a long run, so a report keeps the part in which most went wrong. */
+/**
+ * Chooses which time range of a long run a report keeps. A recording cannot hold the whole run, so it keeps the range
+ * with the most severe problem.
+ */
 
 import type { Recording } from './recording.ts'
 import { listWorstJobs, SEVERITY } from './worst-job.ts'
 
-/** These fields cover only a part of a long run. */
+/** The fields of a recording that cover only a limited time range if the run is long. */
 export type Part = Pick<Recording, 'firstIndex' | 'written' | 'applied' | 'requests' | 'kept'>
 
-/** Both count for less than any job that went wrong. */
+/**
+ * The severities of a stale read and of an error response that harmed no job. Both are lower than the severity of any
+ * job that failed or read a stale value.
+ */
 const [STALE_READ, ERROR] = [0.1, 0.2]
 
-/** Returns 0 if nothing went wrong, and at most the severity of a failed job. */
+/**
+ * Returns the severity of the worst problem in this time range of the recording, from 0 for no problem up to the
+ * severity of a failed job.
+ */
 export function ratePart(part: Part, jobs: Recording['jobs']): number {
   const [job] = listWorstJobs({ ...part, jobs })
   if (job !== undefined) return SEVERITY[job.outcome]
@@ -17,7 +26,10 @@ export function ratePart(part: Part, jobs: Recording['jobs']): number {
   return part.requests.some(({ missed }) => missed !== undefined) ? STALE_READ : 0
 }
 
-/** The recorder goes on to change the lists of a part. */
+/**
+ * Returns a copy of the recorded time range with its own `written` and `applied` lists, because the recorder keeps
+ * modifying the originals.
+ */
 export const copyPart = (part: Part): Part => ({
   ...part,
   written: [...part.written],

@@ -1,4 +1,4 @@
-/** The result of a run in a sentence. */
+/** Summarizes the result of a run in a sentence, for the HTML report. */
 
 import { dialectOf } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
@@ -15,11 +15,14 @@ export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']):
   return outdated.length > 0 ? `None of ${all} failed, but ${joinWords(outdated)}.` : `All ${all} succeeded.`
 }
 
-/** Returns nothing if no read was stale. */
+/** Returns a sentence such as `3 reads were stale.`, or an empty string if no read was stale. */
 export const describeStaleReads = ({ staleReads = 0 }: Recording): string =>
   staleReads === 0 ? '' : `${staleReads} ${staleReads === 1 ? 'read was' : 'reads were'} stale.`
 
-/** Of a scenario without jobs. */
+/**
+ * Returns a sentence that says how many requests got a 412 (429 in OpenBao). It is the summary for a scenario that has
+ * only steps and no client jobs.
+ */
 export function refusedText(recording: Recording): string {
   const { requests } = recording
   const { status } = dialectOf(recording).behind

@@ -1,4 +1,7 @@
-/** What would have become of a job under each answer. Choosing one draws it. */
+/**
+ * Shows a table of what would have happened to the selected job under each mitigation. Clicking a row shows that
+ * mitigation in the timeline.
+ */
 
 import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -62,7 +65,9 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
   )
 }
 
-/** How much less of the cause would have been enough. */
+/**
+ * Shows the table row with the longest lag, or the longest duration of the fault, at which all jobs would have worked.
+ */
 function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
   const { fault, cause } = state
   const limit = state.limit.value
@@ -98,7 +103,10 @@ const SHORTER: Readonly<Record<string, string>> = { hold: 'A shorter stall', kil
 
 const FATE_KINDS = { right: 'ok', 'old-value': 'old', 'missed-hand-over': 'old', failed: 'bad' } as const
 
-/** What became of a job. The steps are no job: next to them, what became of all. */
+/**
+ * Shows the table cell with the outcome of the selected job under one mitigation. If the scenario's scripted steps are
+ * selected instead of a client's job, the cell summarizes all client jobs.
+ */
 function Fate({
   outcomes,
   job,
@@ -118,7 +126,7 @@ function Fate({
     failed: `failed after ${time}`,
   }
   const kind = FATE_KINDS[found.outcome]
-  // One job can be lucky.
+  // If the selected job succeeded, also report how many others did not, because this job may just have been lucky.
   const others = kind === 'ok' ? outcomes.jobs.filter(({ outcome }) => outcome !== 'right').length : 0
   return (
     <td class={kind}>
