@@ -1,4 +1,7 @@
-/** What a recommendation does not cover: the jobs that were not played, and a crash of the active node. */
+/**
+ * Describes the limits of a recommendation: the kinds of jobs that were not simulated, and what happens if the active
+ * node crashes.
+ */
 
 import {
   findDependencies,
@@ -13,7 +16,10 @@ import { hasHandOver } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
 
-/** Says what an all-clear is about. The brief form has only what the result does not cover. */
+/**
+ * Returns sentences that say which kinds of jobs the recommendation was tested with, and which it was not. With
+ * `isBrief`, the sentence about the tested kinds is left out.
+ */
 export function describeScope(
   { scenario, lagErrorChecks }: ComparisonReport,
   { best }: Recommendation,
@@ -63,7 +69,10 @@ function describeOutage(outage: ReadOutage): string {
   return time === 0 ? 'continue' : `stop for about ${time < 1 ? time.toFixed(1) : Math.round(time)} s`
 }
 
-/** Says in one line how long a crash of the active node stops reads. The text is empty if that is as today. */
+/**
+ * Returns one line that says how long a crash of the active node stops reads under the recommended mitigation, or an
+ * empty string if the mitigation does not change that.
+ */
 export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
@@ -71,7 +80,10 @@ export function summarizeFailover({ failover }: ComparisonReport): string {
   return today === then ? '' : `If it crashes, reads ${then} (${before}).`
 }
 
-/** It is empty for a cluster without standbys. */
+/**
+ * Returns sentences that compare how long a crash of the active node stops reads with and without the recommended
+ * mitigation. Returns an empty string for a cluster without standbys.
+ */
 export function describeFailover(
   { failover, scenario }: ComparisonReport,
   { best, keepsReads }: Recommendation,

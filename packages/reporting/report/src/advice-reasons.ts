@@ -22,10 +22,15 @@ import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
-/** A safe mitigation that is this many times faster than the winner gets a sentence on why it lost. */
+/**
+ * If another safe mitigation makes jobs more than this many times faster than the recommended one, the advice explains
+ * why it was not chosen.
+ */
 const MUCH_FASTER = 2
 
-/** The text is empty if no job fails or reads a stale value. */
+/**
+ * Returns a phrase such as `5% of the jobs fail and 2% read a stale value`, or an empty string if no job does either.
+ */
 function describeHarm(totals: JobTotals): string {
   const shares = [
     [failedShare(totals), 'fail'],

@@ -1,6 +1,4 @@
-/**
- * The output of `check`, as text and as JSON. Fields that end in `_ms` are in milliseconds.
- */
+/** Formats the output of `fourtwelve check` as text and as JSON. Fields that end in `_ms` are in milliseconds. */
 
 import { SKIP_REASONS, type InvariantResult, type OutcomeCounts, type SkippedCases } from '@fourtwelve/checker'
 import { addLegacyFields, MICROS_PER_MS, type Micros, type RunRecord } from '@fourtwelve/protocol'
@@ -18,7 +16,7 @@ import { invariantJson, type InvariantJson } from './run-json.ts'
 import { invariantLines, LABEL_WIDTH, labelled } from './verdict-text.ts'
 import { LEGACY_CHECK_JSON } from './legacy-json.ts'
 
-/** One run of a history. */
+/** The result of checking the invariants for one run in a history file. */
 export interface CheckReport {
   readonly file: string
   readonly run: RunRecord
@@ -31,7 +29,10 @@ export interface CheckReport {
 
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive'
 
-/** `inconclusive` if no invariant was exercised. */
+/**
+ * Returns `fail` if any invariant was violated, `inconclusive` if the history exercised no invariant, and `pass`
+ * otherwise.
+ */
 export function checkVerdict({ invariants }: Pick<CheckReport, 'invariants'>): CheckVerdict {
   if (invariants.some(({ verdict }) => verdict === 'violated')) return 'fail'
   return invariants.some(({ verdict }) => verdict === 'held') ? 'pass' : 'inconclusive'
@@ -45,14 +46,17 @@ interface CheckJson {
   readonly verdict: CheckVerdict
   readonly records: number
   readonly ended_ms: number
-  /** Attempts by outcome. `committed`: no response, but the write is in the log. */
+  /**
+   * The number of request attempts with each outcome. `committed` counts writes that got no response but are in the
+   * log.
+   */
   readonly outcomes: OutcomeCounts
   readonly invariants: readonly InvariantJson[]
-  /** The cases that invariants could not judge, with one row for each invariant and reason. */
+  /** The cases in the history that an invariant could not judge, with one row for each invariant and reason. */
   readonly skipped: readonly SkippedCases[]
 }
 
-/** One line, without its newline. */
+/** Returns the report as one line of JSON, without a newline. */
 export function checkJsonLine(report: CheckReport): string {
   const { file, run, records, ended, invariants, skipped, outcomes } = report
   const json: CheckJson = {
@@ -81,7 +85,7 @@ function describeVerdict({ invariants }: CheckReport): string {
 }
 
 interface CheckTextOptions {
-  /** Whether to name the file, because there are several. */
+  /** Whether to print the name of the history file, which is needed when several files are checked. */
   readonly showsFile: boolean
   /** Whether to list the skipped cases by reason. */
   readonly isVerbose: boolean
@@ -126,7 +130,10 @@ const describeOutcomes = ({ ok, failed, unknown, committed }: OutcomeCounts): st
 
 const sumCases = (rows: readonly SkippedCases[]): number => rows.reduce((sum, { cases }) => sum + cases, 0)
 
-/** Returns the number of skipped cases, and with `isVerbose` a paragraph for each reason, the most frequent first. */
+/**
+ * Returns the output lines about cases that the invariants could not judge: their total, and with `isVerbose` a
+ * paragraph for each reason, the most frequent first.
+ */
 function skippedLines(skipped: readonly SkippedCases[], isVerbose: boolean, style: TextStyle): readonly string[] {
   if (skipped.length === 0) return isVerbose ? [labelled('skipped', 'no cases', style)] : []
   const total = `${count(sumCases(skipped), 'case')} could not be judged`
@@ -149,7 +156,10 @@ function skippedLines(skipped: readonly SkippedCases[], isVerbose: boolean, styl
   ]
 }
 
-/** `not exercised: a, b, c` */
+/**
+ * Returns wrapped lines that list the invariants with the given verdict, such as `not exercised: a, b, c`. Returns no
+ * lines if there are none.
+ */
 function namedLines(
   verdict: InvariantResult['verdict'],
   invariants: readonly InvariantResult[],

@@ -1,4 +1,4 @@
-/** The advice of a comparison in sentences, for the terminal, Markdown, JSON and the page. */
+/** Writes the advice of `compare` in sentences, which the terminal, Markdown, JSON and HTML outputs share. */
 
 import { statedLag } from '@fourtwelve/runtime-contract'
 import {
@@ -44,22 +44,30 @@ import { describeDoubt } from './own-clients.ts'
 import { listServerWarnings } from './server-warnings.ts'
 
 export interface Advice {
-  /** The answer in a few words. */
+  /** The conclusion in a few words, such as `Recommended: active-only`. */
   readonly headline: string
-  /** Says in a few words what to do. It is empty if nothing is to change. */
+  /** A short phrase that says what to do, or an empty string if no change is recommended. */
   readonly action: string
-  /** Has the reason, the cost, the alternatives and the scope in short, each after its label. */
+  /** The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. */
   readonly reasons: readonly (readonly [label: string, ...texts: string[]])[]
-  /** Says what to do where there is no code to paste. The text may be empty. */
+  /** Instructions in words for the parts of the change that have no code snippet. The text may be empty. */
   readonly instructions: string
-  /** Where the audit log contradicts the prediction. It comes right after the headline, and is empty if they agree. */
+  /**
+   * A warning that says how the audit log contradicts the simulation's prediction, or an empty string if they agree.
+   */
   readonly doubt: string
-  /** What to do, and what comes of it. */
+  /** The full paragraph of advice, which says what to change and how the jobs fare afterwards. */
   readonly text: string
-  /** What was played and what was not. Empty unless all played jobs were right. */
+  /**
+   * Sentences that say which kinds of jobs were simulated and which were not. The text is empty if jobs still fail or
+   * read stale values with the best mitigation.
+   */
   readonly scope: string
   readonly code: readonly Snippet[]
-  /** What it costs, also in a failover. Empty without a recommendation. */
+  /**
+   * Sentences about the cost of the recommended mitigation, including its effect during a failover. The text is empty
+   * if there is no recommendation.
+   */
   readonly price: string
   readonly warnings: readonly string[]
 }
@@ -237,7 +245,8 @@ function listWarnings(
   const isFragile = isBaseline(best.mitigation) && verdict === 'safe' && best.limit !== 'any'
   const losesSecretIds = Object.keys(best.totals.rejections).some((error) => /invalid role or secret id/i.test(error))
   const busy = estimateBusy(best, scenario)
-  // A reader that misses a new secret fails with a 404.
+  // A job that misses another job's new secret gets a 404 and counts as failed, not as a missed hand-over, so its stale
+  // reads are checked too.
   const missesHandOver = (totals: JobTotals): boolean =>
     totals.missedHandOver > 0 ||
     scenario.clients.some(
@@ -282,7 +291,10 @@ function listWarnings(
 const UNHEALTHY_LAG: Micros = seconds(1)
 const MEDIAN = 0.5
 
-/** Links between clusters do not count, because distance alone can explain their lag. */
+/**
+ * Returns whether the median lag of a standby is so high that it points to an unhealthy cluster. Replication links
+ * between clusters are ignored, because distance alone can explain their lag.
+ */
 function needsRepair(workload: Workload): boolean {
   const { default: usual, links } = getStatedLag(workload)
   const toStandbys = links.filter(({ link }) =>
@@ -293,6 +305,9 @@ function needsRepair(workload: Workload): boolean {
   )
 }
 
-/** Lists the baseline, the recommendation and a few alternatives, the least important last. */
+/**
+ * Returns the results that the short table shows, in order of importance: the one without any mitigation, the
+ * recommendation, and a few alternatives.
+ */
 export const listMainResults = ({ results, recommendation }: ComparisonReport): readonly ComparedMitigation[] =>
   recommendation?.main ?? results.filter(({ mitigation }) => isBaseline(mitigation))

@@ -1,4 +1,7 @@
-/** A comparison in the terminal: the jobs, the table, the configuration to paste, and last the recommendation. */
+/**
+ * Formats the output of `compare` for the terminal: a summary of the jobs, the table of mitigations, the configuration
+ * to paste, and finally the recommendation.
+ */
 
 import {
   failedShare,
@@ -33,12 +36,18 @@ import { describeSetup, formatCells, groupByReason, introduce, listExclusions, n
 import { ownClientTable } from './own-clients.ts'
 
 export interface ComparisonView {
-  /** `main` is the default selection, `named` those of `--only`, and `all` those of `--all`. */
+  /**
+   * Which mitigations the table shows: the default selection (`main`), the ones that `--only` names (`named`), or all
+   * of them with `--all`.
+   */
   readonly rows: 'main' | 'named' | 'all'
   readonly isVerbose: boolean
 }
 
-/** Optional rows and hints are added while the text has at most this many lines, without the code to paste. */
+/**
+ * The target height of the output in lines, not counting the code to paste. Optional table rows and hints are added
+ * only if they fit.
+ */
 const LINES_MAX = 30
 
 const PART_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
@@ -77,7 +86,8 @@ function writeShortTable(report: ComparisonReport, results: readonly ComparedMit
     return { cells: texts.map((text) => ({ text })) }
   })
   const lines = textTable(SHORT_COLUMNS, rows, { style })
-  // A narrow terminal adds lines for the cells that it cuts, and then a line is no longer a row.
+  // In a narrow terminal, the table has extra lines for cells that do not fit. Its lines then do not match its rows, so
+  // the status marks are left out.
   if (lines.length !== rows.length + 1) return lines
   return lines.map((line, at) => {
     const status = statuses[at - 1]
@@ -102,7 +112,9 @@ function writeClientTable(report: ComparisonReport, style: TextStyle): Section {
   return rows.length === 0 ? [] : [...textTable(columns, rows, { style }), ...wrap(legend, style).map(style.dim)]
 }
 
-/** Counts the mitigations that the version or the edition of the servers rules out. */
+/**
+ * Returns sentences about the mitigations that the servers' version or edition rules out, one sentence for each reason.
+ */
 function listLacks({ notApplicable, scenario }: ComparisonReport): readonly string[] {
   const lacking = notApplicable.filter(({ mitigation }) => {
     const parsed = parseMitigation(mitigation)
@@ -137,7 +149,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
   const name = recommendation?.best.mitigation.name
   const howTo = [
     ...wrap(advice.instructions === '' ? '' : `To apply ${name}: ${advice.instructions}`, style),
-    // The code starts in the first column, because Python would not take it indented.
+    // Snippets are not indented, because indented Python code could not be pasted.
     ...advice.code.flatMap((snippet) => [...wrap(`For ${name}, in ${introduce(snippet)}`, style), snippet.text]),
   ]
   const details = [

@@ -1,4 +1,6 @@
-/** A comparison of mitigations as Markdown, and the sentences that it shares with the terminal and the page. */
+/**
+ * Formats the result of `compare` as Markdown, and provides the sentences that the terminal and HTML outputs also use.
+ */
 
 import { findObstacle, isBaseline, type ComparedMitigation, type Snippet } from '@fourtwelve/comparison'
 import { JOB_TERMS } from '@fourtwelve/text'
@@ -16,17 +18,23 @@ import { comparisonRow } from './comparison-rows.ts'
 import { escapeMarkdown, formatCodeSpan } from './escape.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 
-/** Says where a snippet goes and how it was tested, as the end of a sentence that begins with "In". */
+/**
+ * Returns the caption of a code snippet, such as `haproxy.cfg (tested with HAProxy 2.6):`. The caller puts "In" before
+ * it.
+ */
 export const introduce = ({ where, tested }: Snippet): string => `${where} (tested ${tested}):`
 
 const describeAssumptions = (report: ComparisonReport): string =>
   [`Assumed: ${listAssumptions(report.scenario).join('; ')}.`, ...describeSample(report)].join(' ')
 
-/** Says what was played, and under which assumptions. */
+/** Returns sentences that describe the simulated jobs and the assumptions behind the comparison. */
 export const describeSetup = (report: ComparisonReport): string =>
   `${workloadText(report)} ${describeAssumptions(report)}`
 
-/** Writes one sentence for each reason. */
+/**
+ * Groups mitigations by the reason why they were excluded, and returns a sentence for each group, such as `Not
+ * applicable: a, b (reason).` A group with more than `namesMax` mitigations gives their number instead of their names.
+ */
 export function groupByReason(
   title: string,
   rows: ComparisonReport['notApplicable'],
@@ -39,18 +47,22 @@ export function groupByReason(
   return [...new Set(rows.map(({ reason }) => reason))].map((reason) => `${title}: ${listNames(reason)} (${reason}).`)
 }
 
-/** Says which mitigations could not be played, and which of the shown ones the user cannot follow. */
+/**
+ * Returns sentences that list the mitigations that do not apply to the scenario, and the shown mitigations that the
+ * user cannot adopt, with the reasons.
+ */
 export function listExclusions(
   { notApplicable, scenario, recommendation }: ComparisonReport,
   shown: readonly ComparedMitigation[],
 ): readonly string[] {
-  // A combination goes without saying where one of its changes is listed.
+  // Leave out a combination such as `a+b` if `a` or `b` is already listed as not applicable.
   const plain = notApplicable.filter((row) =>
     notApplicable.every((other) => other === row || !row.mitigation.split('+').includes(other.mitigation)),
   )
   const blocked = shown.flatMap(({ mitigation }) => {
     const reason = findObstacle(mitigation, scenario)
-    // If `--only` leaves nothing else, the advice has this reason as a warning.
+    // Skip the recommended mitigation, because the advice already warns about its obstacle. It can have one if `--only`
+    // left no other choice.
     return reason === null || mitigation === recommendation?.best.mitigation
       ? []
       : [{ mitigation: mitigation.name, reason }]
@@ -72,7 +84,10 @@ export function formatCells(
   return figures.map(({ text }) => text(row))
 }
 
-/** For a ticket or a pull request: the decision first, the whole table folded. */
+/**
+ * Formats the comparison as Markdown for a ticket or a pull request. The recommendation comes first, and the full table
+ * is in a collapsed section.
+ */
 export function comparisonMarkdown(report: ComparisonReport): string {
   const { headline, doubt, text, scope, code, price, warnings } = writeAdvice(report)
   const formatResults = (results: readonly ComparedMitigation[], figures: readonly Figure[]): string =>
@@ -103,7 +118,10 @@ export function comparisonMarkdown(report: ComparisonReport): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
 }
 
-/** The fence is longer than any run of backticks in the name of a role. */
+/**
+ * Formats a Markdown code block. The fence is made longer than any run of backticks in the text, which can contain user
+ * input such as a role name.
+ */
 function formatCodeBlock(text: string): string {
   const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1)
   return `${fence}\n${text}\n${fence}`

@@ -1,15 +1,21 @@
-/** Fits the result of a run into one screen. The subject, warnings and verdict stay whole, and tables get the rest. */
+/**
+ * Fits the output of `run` into one terminal screen. The heading, warnings and verdict are never shortened, and the
+ * tables share the remaining lines.
+ */
 
 import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
 
-/** A terminal has 24 lines, and the shell's prompt takes the last one. */
+/**
+ * The number of lines that the output may use. A standard terminal has 24 lines, and the shell's prompt takes the last
+ * one.
+ */
 const LINES_MAX = 23
 
-/** A section that can be shortened. */
+/** A section of the output that can be shortened to fit the screen. */
 interface FlexibleSection {
-  /** The section with the lowest rank gets its lines first. */
+  /** The priority of the section. Sections with a lower rank get their share of the screen first. */
   readonly rank: number
-  /** Returns at most `room` lines, or none if that is too little. */
+  /** Formats the section in at most `room` lines. It returns no lines if the section cannot be shown in that space. */
   readonly format: (room: number) => Section
 }
 
@@ -19,7 +25,8 @@ export interface FlexibleScreen extends Omit<Screen, 'results'> {
 
 export function fitScreen({ results, ...fixed }: FlexibleScreen, style: TextStyle): string {
   const { hints = [], warnings = [], subject, verdict } = fixed
-  // The terminal wraps a long hint, so that it takes more than one line.
+  // Count the screen lines that the warnings and hints take, including the extra lines where the terminal wraps a long
+  // hint.
   const notes = formatScreen(
     { subject: [], results: [], warnings, hints, verdict: [] },
     { ...PLAIN, columns: style.columns },
@@ -38,15 +45,18 @@ export function fitScreen({ results, ...fixed }: FlexibleScreen, style: TextStyl
 
 const countWithGap = (lines: number): number => (lines === 0 ? 0 : lines + 1)
 
-/** Cuts a section to `room` lines, of which the last says that there is more. */
+/**
+ * Shortens a section to at most `room` lines. If lines are dropped, the last line says that `--verbose` shows the rest.
+ */
 export function cutLines(lines: Section, room: number, style: TextStyle): Section {
   if (lines.length <= room) return lines
   return room < 2 ? [] : [...lines.slice(0, room - 1), style.dim('  … --verbose shows the rest')]
 }
 
 /**
- * Formats as many neighboring items as fit into `room` lines, and says how many are left out. The item at `focus` is
- * always among them, and the items before it are preferred, because they have led to it.
+ * Formats as many consecutive items as fit into `room` lines, with a note that says which ones are shown. The item at
+ * index `focus` is always included. The items before it are preferred to those after it, because they show what led up
+ * to it.
  */
 export function fitItems<Item>(
   items: readonly Item[],

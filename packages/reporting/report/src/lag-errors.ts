@@ -1,9 +1,9 @@
-/** Names the lag errors of an audit log that a simulation does not reproduce. */
+/** Describes the errors that lag has caused in an audit log, but that the simulation does not reproduce. */
 
 import type { LagErrorCheck } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
 
-/** The advice names this many kinds of requests. The JSON has all kinds. */
+/** The maximum number of kinds of requests that the advice names. The JSON output lists all of them. */
 const KINDS_NAMED_MAX = 3
 
 export interface LagErrorJson {
@@ -70,7 +70,10 @@ function describeErrors(missed: readonly LagErrorCheck[]): string {
   return `The audit log has ${caused} that the simulation does not reproduce: ${named}.`
 }
 
-/** Returns the empty string unless an error that may have another cause decides the verdict. */
+/**
+ * Returns a note that tells the user how to dismiss a logged error that lag has probably, but not certainly, caused.
+ * Returns an empty string unless the simulation fails to reproduce such an error.
+ */
 export const describeLikely = (checks: readonly LagErrorCheck[]): string =>
   checks.some(({ isCertain, isSilent, isReproduced }) => !isCertain && !isSilent && !isReproduced)
     ? 'A likely lag error is not proven: if it has another cause, delete its row from `lag_errors` in the file.'

@@ -1,4 +1,4 @@
-/** The traps of OpenBao's mitigations, which the figures of the recommended one do not show. */
+/** Warns about pitfalls of the mitigation that is recommended for OpenBao, which its simulated results do not show. */
 
 import { CLIENT_PRESETS, type ProgramName } from '@fourtwelve/client'
 import {

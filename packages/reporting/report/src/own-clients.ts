@@ -1,4 +1,7 @@
-/** What a comparison means for each client of the user's file: today, with the recommendation, and in the log. */
+/**
+ * Builds the table with a row for each client in the user's scenario. It shows the client's results without a
+ * mitigation, with the recommended one, and in the audit log.
+ */
 
 import { isBaseline, selectClients, wrongShare, type JobTotals, type LogCheck } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
@@ -10,12 +13,18 @@ import { describeLikely, describeUnreproduced } from './lag-errors.ts'
 
 export interface OwnClientTable {
   readonly columns: readonly Column[]
-  /** The clients that go wrong come first. There are none if the table would only repeat the totals. */
+  /**
+   * The rows of the table, with the most affected clients first. The list is empty if the table would only repeat the
+   * overall totals.
+   */
   readonly cells: readonly (readonly string[])[]
   readonly legend: string
 }
 
-/** Tells whether the audit log refutes the simulated figures for today, so that they must not be labeled as today's. */
+/**
+ * Returns whether the audit log contradicts the simulation without a mitigation. If it does, the output must label
+ * those figures "simulated" instead of "today".
+ */
 export const isRefutedByLog = ({ logChecks, lagErrorChecks }: ComparisonReport): boolean =>
   logChecks.some(({ differs }) => differs !== null) || lagErrorChecks.some(({ isReproduced }) => !isReproduced)
 
@@ -64,13 +73,20 @@ const formatLog = (check: LogCheck | undefined): readonly string[] =>
     ? ['unknown', '']
     : [`${countSeen(check).toLocaleString('en-US')} in ${count(check.observed.jobs, 'job')}`, formatPredicted(check)]
 
-/** The table names all of them. */
+/**
+ * The maximum number of clients that the warning about a disagreement with the audit log names. The table of clients
+ * lists all of them.
+ */
 const DOUBTS_NAMED_MAX = 2
 
-/** Says where the log and the prediction disagree, and what to do about it. It is empty if they agree. */
+/**
+ * Returns a warning that says where the user's logs and the simulation disagree, and what to do about it. Returns an
+ * empty string if they agree.
+ */
 export function describeDoubt(report: ComparisonReport): string {
   const unreproduced = describeUnreproduced(report.lagErrorChecks)
-  // A 404 after a write is both a stale read and a lag error, and the consequence is the same.
+  // Report unreproduced lag errors or unexpected stale reads, but not both. A 404 after a write counts as both, and the
+  // advice is the same.
   const ofAuditLog = unreproduced === '' ? describeAuditDoubt(report) : `${unreproduced} ${ONLY_ACTIVE_IS_SAFE}`
   return [ofAuditLog, describeLikely(report.lagErrorChecks), describeRetried(report), describeAccessDoubt(report)]
     .filter((text) => text !== '')
@@ -93,7 +109,10 @@ function describeRetried({ lagErrorChecks }: ComparisonReport): string {
 
 const ONLY_ACTIVE_IS_SAFE = 'So a mitigation counts as safe only if it takes all reads off the standbys.'
 
-/** A 412 that a client retries fails no job, so the log cannot refute the prediction, only question it. */
+/**
+ * Returns a warning if the access log has 412s although no simulated job fails without a mitigation. That does not
+ * prove the simulation wrong, because the clients may have retried those 412s successfully.
+ */
 function describeAccessDoubt({ scenario: { observed }, results }: ComparisonReport): string {
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (observed === undefined || today === undefined) return ''
@@ -105,10 +124,13 @@ function describeAccessDoubt({ scenario: { observed }, results }: ComparisonRepo
   )
 }
 
-/** A client with one of these presets sends X-Vault-Index. */
+/** The client preset that the advice suggests, for each dialect, to simulate a client that sends X-Vault-Index. */
 const INDEX_PRESETS: Readonly<Record<DialectName, string>> = { vault: 'read-your-writes', openbao: 'bao-forward' }
 
-/** Names the causes of a difference that does not point to a missing dependency between jobs. */
+/**
+ * Returns the likely reasons why the audit log has more or fewer stale reads than predicted, such as a different lag or
+ * routing. It is used when the difference does not suggest that the scenario lacks a dependency between jobs.
+ */
 function explainDifference(differing: readonly LogCheck[], dialect: DialectName): string {
   const probe = '`fourtwelve probe` measures it'
   if (differing.every(({ differs }) => differs === 'more'))

@@ -1,6 +1,7 @@
 /**
- * Programs may compare the sentences in JSON, so those keep the wording that was released. The terminal and the pages
- * use newer words for the same facts.
+ * Converts sentences between their current wording and the wording of earlier releases. The JSON output keeps the
+ * released wording, because programs may compare its sentences. The terminal and the HTML pages use the current
+ * wording.
  */
 
 import { INDEX_FROM_EVENTS } from '@fourtwelve/comparison'
@@ -41,5 +42,8 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
 export const restoreReleasedWording = (text: string): string =>
   RELEASED_WORDING.reduce((changed, [current, released]) => changed.replaceAll(current, released), text)
 
-/** Rewords a text for people that the JSON must keep as it was released. */
+/**
+ * Converts a sentence from the wording that the JSON output must keep to the wording that the terminal and the HTML
+ * pages use.
+ */
 export const applyCurrentWording = (text: string): string => text.replaceAll('an old value', 'a stale value')

@@ -1,4 +1,7 @@
-/** The short form of what a run was and what its clients saw. `--verbose` prints the whole tables instead. */
+/**
+ * Formats the short summary that `run` prints of a scenario's setup and its clients' results. `--verbose` prints the
+ * full tables instead.
+ */
 
 import { dialectOf, formatDuration } from '@fourtwelve/protocol'
 import { describeLag } from '@fourtwelve/runtime-contract'
@@ -27,7 +30,7 @@ export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: 
   ].join(', ')
 }
 
-/** Formats the jobs of the clients and the effects of faults in at most `room` lines. */
+/** Summarizes the results of the clients' jobs and the effects of the faults, in at most `room` lines. */
 export function summarizeClients(report: RunReport, room: number, style: TextStyle): Section {
   const { clients } = report.scenario
   const faults = clients.length === 0 ? [] : describeFaultEffects(report)

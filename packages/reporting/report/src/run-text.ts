@@ -1,4 +1,7 @@
-/** The output of `fourtwelve run`: one screen for one file, all tables with `--verbose`, or an entry in a list. */
+/**
+ * Formats the output of `fourtwelve run`: one screen for a single file, all tables with `--verbose`, or a short entry
+ * for each of several files.
+ */
 
 import {
   formatHint,
@@ -37,23 +40,32 @@ export interface RunTextOptions {
   readonly fuzz?: string | undefined
   /** The name that was given to `--mitigation`. */
   readonly mitigation?: string | undefined
-  /** Whether the command line has changed the scenario, so that the file's `answer` is about another run. */
+  /**
+   * Whether command-line flags have changed the scenario. If so, the `answer` that the file states may not apply to
+   * this run.
+   */
   readonly isChanged?: boolean
   readonly wrongJobs?: readonly WrongJob[]
-  /** Whether a second run was identical. */
+  /** Whether the scenario was run a second time with an identical result. */
   readonly ranTwice?: boolean
   readonly isVerbose?: boolean
   readonly isStrict?: boolean
 }
 
 const QUESTION_LINES_MAX = 2
-/** The requests of one job leave the rest of the screen to the other sections. */
+/**
+ * The maximum number of lines for the requests of the example job, which leaves room on the screen for the other
+ * sections.
+ */
 const JOB_LINES_MAX = 9
 const CLIENT_LINES_MAX = 7
-/** The steps keep this many lines, however long the file's answer is. */
+/**
+ * The number of lines that are reserved for the table of steps, so that a long `answer` in the scenario file cannot
+ * crowd it out.
+ */
 const STEP_LINES_MIN = 8
 
-/** Returns the report of one file, with its last newline. */
+/** Returns the report for one scenario file as text, including the final newline. */
 export function runText(report: RunReport, options: RunTextOptions): string {
   const { style, ranTwice = false } = options
   const { scenario, run } = report
@@ -126,7 +138,10 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
   ]
 }
 
-/** The answer is the author's claim. Only a run of the unchanged file that meets its expectations supports it. */
+/**
+ * Formats the `answer` of the scenario file, which is its author's claim about the result. It is shown only if this run
+ * supports it, that is, if the unchanged file has expectations and meets them all.
+ */
 function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTextOptions, style: TextStyle): Section {
   const { answer } = report.scenario
   if (answer === null || status !== 'pass' || options.isChanged === true || countExpectations(report) === 0) return []
@@ -145,8 +160,8 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const { scenario, run, evaluation } = report
   const counts = run.measurements.counts()
   const hasClients = scenario.clients.length > 0
-  // No mitigation helps against a mistake in the file, such as a wrong password. A 412 that a retry has
-  // overcome is not the cause of a failure.
+  // Suggest `compare` only if lag or a fault may have caused the problem, because no mitigation fixes a mistake in the
+  // file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
   const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
   const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
@@ -167,16 +182,19 @@ const TERMS: readonly (readonly [use: RegExp, explanation: string])[] = [
   [/hold (\S+->|all|standby|n\d)/, HOLD_TERM],
 ]
 
-/** Explains only the words that `text` uses. */
+/** Returns the definitions of the project's terms, such as "job", that appear in `text`. */
 const explainTerms = (text: string, style: TextStyle): readonly string[] =>
   TERMS.flatMap(([use, explanation]) => (use.test(text) ? wrapText(explanation, textWidth(style)).map(style.dim) : []))
 
 export interface RunLineOptions extends RunTextOptions {
-  /** Identifies the scenario at the start of the line. */
+  /** The label that identifies the scenario at the start of its entry. */
   readonly label: string
 }
 
-/** Returns the entry of a file in a list: its question, and then its answer or what went wrong. */
+/**
+ * Formats the short entry for one file when several files are run. It shows the scenario's question, followed by its
+ * answer or by what went wrong.
+ */
 export function runLine(report: RunReport, options: RunLineOptions): string {
   const { style, repro, label } = options
   const { scenario, run } = report

@@ -1,4 +1,4 @@
-/** Says in sentences how a run has ended, and what its reader must know before relying on that. */
+/** Words the verdict of a run, and the warnings that the user should read before relying on it. */
 
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
@@ -17,11 +17,16 @@ import { formatCondition, verdictReason } from './verdict-text.ts'
 export interface RunVerdict {
   readonly status: Status
   readonly text: string
-  /** The jobs that the verdict is about. A run that passes has none. */
+  /**
+   * The groups of jobs that failed or read stale data, and that the verdict refers to. The list is empty if the status
+   * is `pass`.
+   */
   readonly jobs: readonly JobGroup[]
 }
 
-/** A verdict names this many missed thresholds or violated invariants, and counts the others. */
+/**
+ * The maximum number of missed thresholds or violated invariants that the verdict names. Any others are only counted.
+ */
 const NAMED_MAX = 2
 
 const nameSome = (names: readonly string[]): string =>
@@ -65,7 +70,10 @@ export function judgeRun(report: RunReport): RunVerdict {
 const describeMissed = ({ scenario }: RunReport, missed: readonly ConditionResult[]): string =>
   nameSome(missed.map((condition) => `${condition.text} (got ${formatCondition(scenario, condition)})`))
 
-/** Counts the steps with an `expect`, the thresholds and the must-happen conditions of a run that passed. */
+/**
+ * Returns the number of expectations that a passing run has met: its steps with an `expect`, its thresholds and its
+ * must-happen conditions.
+ */
 export const countExpectations = ({ run, evaluation }: RunReport): number =>
   run.steps.filter(({ verdict }) => verdict === 'pass').length +
   evaluation.thresholds.length +

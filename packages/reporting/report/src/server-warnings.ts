@@ -1,4 +1,7 @@
-/** What the advice must say about the user's servers: what was only guessed, and why lag cannot harm them. */
+/**
+ * Returns the warnings about the user's servers for the advice of `compare`: that their standbys forward every request,
+ * or that `import` had to guess their edition or storage.
+ */
 
 import { explainForwarding, getSituation, type Workload } from '@fourtwelve/comparison'
 

@@ -1,4 +1,7 @@
-/** Finds the jobs that failed or read a stale value although no threshold or must-happen condition counts them. */
+/**
+ * Finds jobs that failed or read a stale value without affecting the verdict, because no threshold or must-happen
+ * condition of the scenario counts them.
+ */
 
 import type { CountName, JobOutcome, MetricName, Scenario } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
@@ -12,13 +15,16 @@ export interface JobGroup {
   readonly jobs: number
 }
 
-/** Returns a client's count of a metric. */
+/** Returns the value of a counter, such as `failed_jobs`, for one client. */
 export type ReadCount = (name: CountName, client: string) => number
 
 interface OutcomeFacts {
   readonly outcome: WrongOutcome
   readonly metric: CountName
-  /** These metrics count such jobs too, if they are at least as high as `metric`. */
+  /**
+   * Other metrics that can also cover jobs with this outcome. A condition on one of them counts as checking these jobs
+   * if its value is at least that of `metric`.
+   */
   readonly alsoIn: readonly CountName[]
   readonly verb: string
 }
@@ -46,7 +52,10 @@ export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly 
     ),
   )
 
-/** Returns whether one of the conditions, which are given by their text, counts all jobs of the group. */
+/**
+ * Returns whether at least one of the given thresholds or must-happen conditions uses a metric that counts all jobs in
+ * the group. The conditions are identified by their text.
+ */
 export function isCountedBy(
   conditions: readonly { readonly text: string }[],
   { client, outcome, jobs }: JobGroup,
@@ -71,11 +80,14 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
   return listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
 }
 
-/** Returns whether the run meets all expectations of its file, but only because the file does not check its jobs. */
+/**
+ * Returns whether the run passed although some jobs failed or read stale data, because the scenario file does not check
+ * for that.
+ */
 export const isUnchecked = (report: RunReport): boolean =>
   report.evaluation.verdict === 'pass' && listUncheckedJobs(report).length > 0
 
-/** Returns a text such as `2 of 20 jobs failed`. It names the clients, unless it is about all of them. */
+/** Returns a text such as `2 of 20 jobs failed`. It names the affected clients, unless all clients are affected. */
 export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
   const names = [...new Set(groups.map(({ client }) => client))]
   const total = names.reduce((sum, name) => sum + read('jobs', name), 0)
@@ -99,9 +111,12 @@ const NAMES_MAX = 3
 export const describeUnchecked = (groups: readonly JobGroup[], scenario: Scenario, read: ReadCount): string =>
   `${describeJobGroups(groups, scenario, read)}, and the file does not check that.`
 
-/** The expectation with which a file checks all of its jobs. */
+/** The YAML that makes a scenario fail if any job fails or reads stale data. Hints suggest adding it. */
 export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
 
-/** Returns the hint for a run with unchecked jobs. A strict run has already failed because of them. */
+/**
+ * Returns the hint on how to check for jobs that failed or read stale data. It suggests `--strict` only if that flag is
+ * not already set.
+ */
 export const suggestCheck = (isStrict: boolean): string =>
   isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict, or ${CHECK_ALL_JOBS}`

@@ -1,4 +1,7 @@
-/** Keeps the requests of the first jobs that went wrong in a run, and prints those of one job. */
+/**
+ * Records the requests of the first jobs that failed or read stale data in a run, and prints one such job as an
+ * example.
+ */
 
 import { MICROS_PER_SECOND, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
 import { joinErrors, type FinishedJob } from '@fourtwelve/scenario'
@@ -14,18 +17,22 @@ interface Attempt {
 
 export interface WrongJob {
   readonly job: FinishedJob
-  /** The attempts of each request of the job. */
+  /** One list for each request of the job, with its first attempt and its retries. */
   readonly requests: readonly (readonly Attempt[])[]
 }
 
 export interface WrongJobCollector {
   readonly observe: (record: HistoryRecord) => void
   readonly onJob: (job: FinishedJob) => void
-  /** Returns the first job of each client and outcome, in the order in which they began. */
+  /** Returns the earliest job for each combination of client and bad outcome, sorted by start time. */
   readonly list: () => readonly WrongJob[]
 }
 
-/** A live run reports all jobs before its history, and a simulation reports each job after its records. */
+/**
+ * Creates a collector that keeps the requests of the first jobs that failed or read stale data. It accepts jobs and
+ * history records in either order, because a live run reports all jobs before its history, whereas a simulation reports
+ * each job after its records.
+ */
 export function collectWrongJobs(): WrongJobCollector {
   const byOperation = new Map<number, Attempt[]>()
   const open = new Map<number, Attempt>()
@@ -67,7 +74,7 @@ const COLUMNS: readonly Column[] = (['left', 'right', 'left', 'left', 'left'] as
   align,
 }))
 const REQUEST_COLUMN = 3
-/** Of a request with more attempts than this, a short table shows only the first and the last. */
+/** If a request has more attempts than this, the shortened table shows only its first and last attempts. */
 const ATTEMPTS_SHOWN_MAX = 3
 
 /** Formats the first of `jobs` that belongs to one of `groups`. The section is empty if there is no such job. */
@@ -103,7 +110,7 @@ function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextSt
 }
 
 interface ShownAttempt extends Attempt {
-  /** The job, if this attempt has decided its outcome. */
+  /** The job if this is the attempt that made it fail or read stale data, and null for any other attempt. */
   readonly harmed: FinishedJob | null
 }
 
@@ -112,7 +119,10 @@ const describeResponse = ({ call, reply, harmed }: ShownAttempt): string =>
     ? `stale: ${reply?.servedBy ?? call.node} did not have the write yet`
     : joinErrors(reply?.errors ?? [])
 
-/** In a narrow table, an error is below its row, and is not repeated for the next attempt. */
+/**
+ * Returns the table row for one attempt. In a narrow table, the error message goes below the row, and is omitted if the
+ * previous attempt had the same one.
+ */
 function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNarrow: boolean, style: TextStyle): Row {
   const { call, reply, harmed } = attempt
   const isLost = reply === null || reply.status === 0

@@ -1,4 +1,7 @@
-/** The details of a grade for the terminal: the grid of requests, and all that is known about one failed trial. */
+/**
+ * Formats the detailed terminal output of `grade`: the grid of results by request and trial, and the full explanation
+ * of a failed trial.
+ */
 
 import { showControlCharacters, textWidth, truncate, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
@@ -13,7 +16,10 @@ import {
 } from './grade-sentences.ts'
 
 const INDENT = '  '
-/** A failure shows this many of the last lines of the client's output. A failed baseline has no other explanation. */
+/**
+ * How many of the last lines of the client's output are shown for a failed trial. A failed baseline (the run without
+ * faults) shows more, because the output is the only clue to its cause.
+ */
 const OUTPUT_LINES = 3
 const BASELINE_OUTPUT_LINES = 10
 const VERBOSE_BASELINE_OUTPUT_LINES = 15
@@ -24,7 +30,10 @@ const choosePaints = (style: TextStyle): Readonly<Record<TrialResult, Paint>> =>
   'not-exercised': style.yellow,
 })
 
-/** All trials must fit beside a request, so a name takes two lines, and a long request has a line of its own. */
+/**
+ * Draws the grid with a row for each request and a column for each trial. To make all columns fit, trial names are
+ * split over two lines, and a long request gets a line of its own.
+ */
 export function drawGrid(report: GradeReport, style: TextStyle): readonly string[] {
   const grid = buildGradeGrid(report)
   if (grid === null) return []
@@ -63,7 +72,8 @@ export function explainFailure(
   const width = textWidth(style, INDENT.length)
   const requests = selectRequests(trial)
   const omitted = describeOmitted(trial, requests.length)
-  // An error that does not fit is cut, because the table would repeat it below each of many equal rows.
+  // Truncate an error message that does not fit its column. The table would otherwise print it in full below each row,
+  // and many rows have the same error.
   const cells = requests.map(listRequestCells)
   const used = COLUMNS.slice(0, -1).reduce(
     (sum, { title }, at) => sum + Math.max(title.length, ...cells.map((row) => row[at]?.length ?? 0)) + 2,
@@ -90,7 +100,7 @@ export function explainFailure(
         : wrapText(`Fix: ${fix.advice}${sameFix === null ? '' : ` See the code of ${sameFix}.`}`, width)),
       ...(lines == null ? [] : wrapText(`In ${lines.where} (tested ${lines.tested}):`, width)),
     ].map((line) => INDENT + line),
-    // Python's lines must be pasted without an indentation.
+    // The snippet is not indented, because indented Python code could not be pasted.
     ...(lines == null ? [] : ['', ...lines.text.split('\n'), '']),
     `${INDENT}Repeat: ${repeat}`,
   ]

@@ -1,21 +1,30 @@
-/** The grid of a grade: a row for each request, and a column for each trial whose fault can hit one. */
+/**
+ * Builds the results grid of `grade`, with a row for each request of the client and a column for each trial that can
+ * inject its fault into a request.
+ */
 
 import type { GradeReport, TrialName, TrialResult } from './grade-report.ts'
 import { nameRequest } from './grade-sentences.ts'
 
 export interface GradeGrid {
   readonly trials: readonly TrialName[]
-  /** A result is null if the fault cannot hit the request. */
+  /**
+   * One row for each request, with its result in each trial. A result is null if that trial's fault does not apply to
+   * the request.
+   */
   readonly rows: readonly { readonly request: string; readonly results: readonly (TrialResult | null)[] }[]
   readonly legend: string
 }
 
 export const GRID_MARKS: Readonly<Record<TrialResult, string>> = { pass: 'ok', fail: 'FAIL', 'not-exercised': '?' }
 
-/** In a longer grid, a request that has met no fault has no row. */
+/**
+ * The maximum number of rows for which the grid still lists untested requests. A larger grid shows only the requests
+ * into which a fault was injected.
+ */
 const UNTESTED_ROWS_MAX = 20
 
-/** Null if no request has met a fault. */
+/** Returns the grid of results by request and trial, or null if no fault was injected into any request. */
 export function buildGradeGrid({ trials }: GradeReport): GradeGrid | null {
   const columns = trials.filter(({ name, positions }) => name !== 'baseline' && positions.length > 0)
   const tested = columns.flatMap(({ positions }) => positions.filter(({ result }) => result !== 'not-exercised'))

@@ -1,4 +1,7 @@
-/** A grade as JUnit XML. Whatever a passing trial has not tested is a skipped case, so that CI shows it. */
+/**
+ * Formats the result of `grade` as JUnit XML. If a trial passed but was not fully tested, an extra skipped test case
+ * makes that visible in CI.
+ */
 
 import { PLAIN } from '@fourtwelve/text'
 import { junitXml, type Case } from '../junit.ts'

@@ -1,10 +1,13 @@
-/** The result of `grade`. It is its JSON, too, so programs depend on these keys (docs/grade-reference.md#json). */
+/**
+ * Defines the result of `grade`. It is also printed as JSON, so users' programs depend on these keys
+ * (docs/grade-reference.md#json).
+ */
 
 import type { ProgramName } from '@fourtwelve/client'
 import type { Snippet } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
 
-/** When a client passes each trial, in the order in which they run. */
+/** Maps each trial to what a client must do to pass it. The trials run in this order. */
 export const TRIALS = {
   baseline: 'works without faults',
   'new-token': 'survives 412s for its new token',
@@ -37,7 +40,10 @@ export const describeTrial = (name: TrialName, dialect: DialectName): string =>
 /** These trials run only with `--strict` or `--only`, so that existing pipelines keep their result. */
 const STRICT_TRIALS: readonly TrialName[] = ['lost-response', 'redirect']
 
-/** Lists the trials that run without `--only`. OpenBao has no protection against overload. */
+/**
+ * Lists the trials that run when `--only` is not given. The trial `overload` is skipped for OpenBao, which has no
+ * overload protection.
+ */
 export const listTrials = (dialect: DialectName, isStrict: boolean = false): readonly TrialName[] =>
   TRIAL_NAMES.filter(
     (name) => (dialect === 'vault' || name !== 'overload') && (isStrict || !STRICT_TRIALS.includes(name)),
@@ -46,8 +52,9 @@ export const listTrials = (dialect: DialectName, isStrict: boolean = false): rea
 export type TrialResult = 'pass' | 'fail' | 'not-exercised'
 
 /**
- * How much of the program a trial has tested. A trial is `not-applicable` if its fault cannot affect the program, and
- * `partial` if it applies but was not fully tested. A failed trial is `full`, because no further test can change it.
+ * How thoroughly a trial has tested the program. `not-applicable` means that the trial's fault cannot affect the
+ * program, and `partial` that it can, but was not fully tested. A failed trial always counts as `full`, because more
+ * testing could not change its result.
  */
 export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
 
@@ -70,32 +77,36 @@ export type FailureCause =
 export interface GradeReport {
   readonly version: 1
   /**
-   * The result is `inconclusive` in two cases. If `incomplete` is empty, the client could not be judged in the last of
-   * `trials`, so the others did not run. Otherwise all trials ran and none failed, but `--strict` was not satisfied.
+   * The overall result. It is `inconclusive` in two cases. If `incomplete` is empty, the client's run in the last entry
+   * of `trials` could not be judged, so the remaining trials were skipped. Otherwise, no trial failed, but the trials
+   * in `incomplete` could not test everything that `--strict` requires.
    */
   readonly result: 'pass' | 'fail' | 'inconclusive'
-  /** As a shell reads it. */
+  /** The command that was graded, quoted for a shell. */
   readonly command: string
   readonly dialect: DialectName
   readonly client: ProgramName
-  /** The program of `--real-server`, if there is one. */
+  /** The server program that `--real-server` has run. It is absent if the simulated cluster was used. */
   readonly real_server?: string
   readonly failover: 'quick' | 'real'
   readonly strict: boolean
   /** The trials that make a `--strict` grade inconclusive, because they could not test a request. Usually empty. */
   readonly incomplete: readonly TrialName[]
-  /** In the baseline, no request had another token than the root token. */
+  /** Whether the client used no token other than the root token in the run without faults. */
   readonly only_root_token: boolean
   readonly trials: readonly GradedTrial[]
-  /** Null unless `stuck-standby` has shown it. */
+  /**
+   * The longest lag that the client survives, as measured by the trial `stuck-standby`. It is null if that trial did
+   * not measure it.
+   */
   readonly longest_lag: LagSurvived | null
-  /** What the trials could not see of this program. Each warning is one short sentence. */
+  /** Warnings about behavior of the program that the trials could not observe. Each warning is one short sentence. */
   readonly warnings: readonly string[]
 }
 
 export interface LagSurvived {
   readonly ms: number
-  /** The client had not given up when the trial ended. */
+  /** Whether `ms` is only a lower bound, because the client was still retrying when the trial ended. */
   readonly at_least: boolean
 }
 
@@ -106,21 +117,26 @@ export interface GradedTrial {
   readonly coverage: TrialCoverage
   /** One sentence that says what a `partial` trial has left out. Null for any other coverage. */
   readonly untested: string | null
-  /** How the effects of the failed run differ from those of the runs without faults. */
+  /**
+   * How the effects of the failed run, such as the data that it stored in Vault, differ from those of the runs without
+   * faults.
+   */
   readonly differences: readonly GradedDifference[]
-  /** The exit code is null if the client was ended before it exited by itself. */
+  /** The client's exit code, or null if `grade` stopped the client before it exited. */
   readonly exit_code: number | null
   readonly timed_out: boolean
   readonly duration_ms: number
-  /** Of the request that was repeated most often after the fault. */
+  /** The number of retries of the request that the client retried most often after the fault. */
   readonly retries: number
   readonly waits_ms: readonly number[]
-  /** The requests that the fault can hit. For `baseline`, all of them. */
+  /**
+   * The result for each request into which this trial can inject its fault. For `baseline`, the list has all requests.
+   */
   readonly positions: readonly GradedPosition[]
   readonly request_count: number
-  /** Of many, those around the fault. */
+  /** The requests that the client sent. If there are many, only the ones around the injected fault are included. */
   readonly requests: readonly GradedRequest[]
-  /** The end of what the client has printed. */
+  /** The last part of what the client printed. */
   readonly output: string
   readonly fix: GradeFix | null
   /** The command that runs this trial again. */
@@ -128,25 +144,27 @@ export interface GradedTrial {
 }
 
 export interface GradedDifference {
-  /** One short sentence that shows the difference. */
+  /**
+   * One short sentence that describes how the effect of the failed run differs from that of the runs without faults.
+   */
   readonly text: string
   /** The flag that makes `grade` ignore this difference, such as `--ignore-field attempts`. Null if no flag does. */
   readonly ignore: string | null
 }
 
 export interface GradedPosition {
-  /** From 1, in the order of the baseline. */
+  /** The number of the request in the run without faults (the baseline), counted from 1. */
   readonly position: number
   readonly method: string
   readonly path: string
-  /** From 1, among the requests with this method and path. */
+  /** The number of this request among the requests with the same method and path, counted from 1. */
   readonly occurrence: number
   readonly result: TrialResult
   readonly reason: string
 }
 
 export interface GradedRequest {
-  /** Since the client started. */
+  /** The time of the request, in milliseconds since the client started. */
   readonly at_ms: number
   readonly method: string
   readonly path: string
@@ -154,10 +172,13 @@ export interface GradedRequest {
   readonly status: number
   readonly error: string
   readonly attempt: number
-  /** Null for a first attempt. */
+  /** How long the client waited before this retry, or null for a first attempt. */
   readonly wait_ms: number | null
   readonly met_fault: boolean
-  /** Null if the baseline has no such request. */
+  /**
+   * The number of the matching request in the run without faults (the baseline), or null if that run has no such
+   * request.
+   */
   readonly position: number | null
 }
 
@@ -165,12 +186,17 @@ export interface GradeFix {
   readonly cause: FailureCause
   /** What to do, as one imperative line of fewer than 65 characters, without a period. */
   readonly title: string
-  /** A short addition to the title, in whole sentences. It is the same for all failures with this cause. */
+  /**
+   * A short addition to the fix's `title`, in whole sentences, or null. It is the same for all failures with this
+   * cause.
+   */
   readonly note: string | null
   /** The full advice for this trial and this client. */
   readonly advice: string
-  /** Null if none are known for this client. */
+  /** The code or configuration that fixes the failure, or null if we have none for this client. */
   readonly lines: Snippet | null
-  /** Whether `lines` put a Vault Proxy in front of the client, instead of changing the client. */
+  /**
+   * Whether the snippet in `lines` puts a Vault Proxy in front of the client, instead of changing the client itself.
+   */
   readonly by_proxy: boolean
 }

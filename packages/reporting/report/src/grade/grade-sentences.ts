@@ -1,4 +1,4 @@
-/** What every form of a grade says in words: the terminal, Markdown, JUnit and the page. */
+/** The sentences that all outputs of `grade` share: the terminal, Markdown, JUnit XML and the HTML page. */
 
 import { dialectOf } from '@fourtwelve/protocol'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
@@ -11,14 +11,17 @@ import {
   type TrialName,
 } from './grade-report.ts'
 
-/** `40 ms`, `1.2 s` */
+/** Formats a duration, such as `40 ms` or `1.2 s`. */
 export const formatWait = (ms: number): string => (ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`)
 
-/** Whether grading stopped at the last of the trials, because that run could not be judged. */
+/** Returns whether grading stopped early, because the client's run in the last listed trial could not be judged. */
 export const isStopped = ({ result, incomplete }: GradeReport): boolean =>
   result === 'inconclusive' && incomplete.length === 0
 
-/** A grade without a failure is no pass unless the client has passed a trial with a fault. */
+/**
+ * Returns the status that the verdict line shows. A report without failures counts as `pass` only if the client passed
+ * at least one trial with a fault, and as `unchecked` otherwise.
+ */
 export function findGradeStatus({ result, trials }: GradeReport): Status {
   if (result !== 'pass') return result === 'fail' ? 'fail' : 'unknown'
   return trials.slice(1).some((trial) => trial.result === 'pass') ? 'pass' : 'unchecked'
@@ -29,7 +32,10 @@ export function describeResult({ result, coverage }: GradedTrial): string {
   return coverage === 'partial' || result === 'not-exercised' ? 'not fully tested' : result
 }
 
-/** The baseline has no fault, so the headline does not count it as a trial. */
+/**
+ * Returns the sentence that sums up the grade, such as `The client passes 9 of 9 trials.` The baseline is not counted
+ * as a trial, because it injects no fault.
+ */
 export function writeGradeHeadline(report: GradeReport): string {
   const trials = report.trials.slice(1)
   if (isStopped(report))
@@ -56,7 +62,7 @@ export function writeGradeHeadline(report: GradeReport): string {
   return `The client fails ${countOutOf(0, trials.length, 'trial')}: ${joinWords(tallies)}.`
 }
 
-/** The failed trials that one change fixes. */
+/** A group of failed trials that have the same cause, so that one change fixes them all. */
 export type FailureGroup = readonly [GradedTrial, ...GradedTrial[]]
 
 export function groupByCause({ trials }: GradeReport): readonly FailureGroup[] {
@@ -72,7 +78,9 @@ export function groupByCause({ trials }: GradeReport): readonly FailureGroup[] {
 export const describeDifference = ({ text, ignore }: GradedDifference): string =>
   ignore === null ? text : `${text} If that is intended, add ${ignore}`
 
-/** Lists what a reader must know to understand the headline: what the trials have not tested or could not see. */
+/**
+ * Returns the warnings that qualify the overall result, which say what the trials did not test or could not observe.
+ */
 export function listGradeCaveats(report: GradeReport): readonly string[] {
   const { trials, failover, only_root_token: hasOnlyRootToken } = report
   if (isStopped(report)) return []
@@ -92,21 +100,29 @@ export function listGradeCaveats(report: GradeReport): readonly string[] {
 const TOKEN_TRIALS: readonly TrialName[] = ['new-token', 'long-lag', 'stuck-standby', 'bad-login']
 const isFailoverTrial = ({ name }: GradedTrial): boolean => name === 'step-down' || name === 'crash'
 
-/** `GET secret/data/app #2` is the second request with that method and path. */
+/**
+ * Adds a number to the name of a repeated request. For example, `GET secret/data/app #2` is the second request with
+ * that method and path.
+ */
 export const nameRequest = (request: string, occurrence: number): string =>
   occurrence === 1 ? request : `${request} #${occurrence}`
 
-/** Waits that a sentence lists. */
+/** The maximum number of waits between retries that the report lists. */
 const WAITS_SHOWN = 8
 
-/** Says what was measured, and how the failovers were timed. */
+/**
+ * Returns notes on the client's measured retries, and on whether the failover trials used quick or realistic timing.
+ */
 export function listGradeNotes(report: GradeReport): readonly string[] {
   if (isStopped(report)) return []
   const timing = describeFailover(report.failover, dialectOf(report).product)
   return [...listLagNotes(report), ...(report.trials.some(isFailoverTrial) ? [timing] : [])]
 }
 
-/** Says how the client retries in `stuck-standby`, and then the longest lag that it survives, if it retries at all. */
+/**
+ * Returns sentences on how the client retried in the trial `stuck-standby`, and on the longest lag that it survives. If
+ * the client does not retry, a single sentence says so.
+ */
 export function listLagNotes(report: GradeReport): readonly string[] {
   const { trials, longest_lag: lag } = report
   if (lag === null) return []
@@ -121,7 +137,7 @@ export function listLagNotes(report: GradeReport): readonly string[] {
   ]
 }
 
-/** Says what to try if the client does not pass the baseline. */
+/** Returns hints on what to try if the client does not even work without faults (the baseline). */
 export function listBaselineHints(report: GradeReport): readonly string[] {
   const [baseline, ...others] = report.trials
   if (!isStopped(report) || baseline === undefined || others.length > 0) return []
@@ -147,7 +163,7 @@ export const listRequestCells = (request: GradedRequest): readonly string[] => [
   request.status === 0 ? 'no response' : `${request.status} ${request.error}`.trim(),
 ]
 
-/** Requests that a failure shows in a terminal, and how many of them are from before the fault. */
+/** The number of requests that are shown for a failed trial. `SHOWN_BEFORE` of them are from before the fault. */
 const REQUESTS_SHOWN = 10
 const SHOWN_BEFORE = 2
 
@@ -159,17 +175,20 @@ export function selectRequests({ requests, positions }: GradedTrial): readonly G
   return requests.slice(start, start + REQUESTS_SHOWN)
 }
 
-/** Null if all are shown. */
+/** Returns a sentence that says how many of the trial's requests are shown, or null if all are shown. */
 export const describeOmitted = ({ request_count: all }: GradedTrial, shown: number): string | null =>
   shown < all ? `These are ${shown} of its ${count(all, 'request')}.` : null
 
-/** The earlier trial whose fix has the same lines, so that they are shown once. */
+/**
+ * Returns the name of an earlier trial whose fix has the same code snippet, or null if there is none. This lets the
+ * report print each snippet only once.
+ */
 export function findSameFix({ trials }: GradeReport, { name, fix }: GradedTrial): TrialName | null {
   const text = fix?.lines?.text
   const first = trials.find((other) => text !== undefined && other.fix?.lines?.text === text)
   return first === undefined || first.name === name ? null : first.name
 }
 
-/** The trials that get their details shown: the failed ones, and the one at which grading has stopped. */
+/** Returns the trials whose details are shown: the failed ones, and the one at which grading stopped early, if any. */
 export const listFailures = (report: GradeReport): readonly GradedTrial[] =>
   report.trials.filter((trial) => trial.result === 'fail' || (isStopped(report) && trial === report.trials.at(-1)))

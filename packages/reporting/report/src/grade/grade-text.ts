@@ -1,4 +1,7 @@
-/** A grade for the terminal: one line for each trial, and one explanation for each cause of failure. */
+/**
+ * Formats the result of `grade` for the terminal, with one line for each trial and one explanation for each cause of
+ * failure.
+ */
 
 import {
   count,
@@ -33,14 +36,21 @@ import {
 } from './grade-sentences.ts'
 
 const CAUSE_INDENT = '   '
-/** A cause shows this many requests. The last of them is the one that the client handled wrongly. */
+/**
+ * The number of requests that are quoted as evidence for a cause of failure. The last of them is the one that the
+ * client handled wrongly.
+ */
 const CAUSE_REQUESTS = 2
 const CAUSE_DIFFERENCES = 2
-/** The requests show these causes better than the differences that follow from them. */
+/**
+ * The causes of failure for which the report quotes the client's requests as evidence, because they show the cause
+ * better than the resulting differences in stored data.
+ */
 const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set(['no-retry', 'no-index'])
 
 export function gradeText(report: GradeReport, style: TextStyle, isVerbose: boolean = false): string {
-  // With a single trial or a run that could not be judged, there is room for all details.
+  // Show all details if only one trial ran after the baseline, or if grading stopped early, because the output is short
+  // then.
   const isDetailed = isVerbose || report.trials.length <= 2 || isStopped(report)
   const wrap = (note: string): Section => wrapText(note, textWidth(style))
   const notes = (isVerbose ? listGradeNotes(report) : listLagNotes(report).slice(1)).flatMap(wrap)
@@ -115,7 +125,10 @@ function quoteRequests(trial: GradedTrial, width: number): Section {
   return rows.map(({ request, response }) => truncate(`${request.padEnd(requestWidth)}  ${response}`, width))
 }
 
-/** Lists each piece of code once, and says which failures it fixes. Code is not indented, for Python. */
+/**
+ * Returns a section for each distinct code snippet, with a heading that says which failed trials it fixes. The code is
+ * not indented, so that Python can be pasted.
+ */
 function listSnippets(failures: readonly GradedTrial[], style: TextStyle): readonly Section[] {
   const uses = failures.flatMap(({ name, fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, name }]))
   const snippets = new Map(uses.map((use) => [use.text, use]))
