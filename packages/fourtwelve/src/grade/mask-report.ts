@@ -51,7 +51,7 @@ function listWholeValues(shown: string, outputs: readonly string[]): readonly st
 
 interface SecretSources {
   readonly given: ServeConfig['given']
-  /** The variables that the setup has written to `$FOURTWELVE_ENV`. */
+  /** The variables that the user's `--setup` command has written to the file `$FOURTWELVE_ENV`. */
   readonly variables: Readonly<Record<string, string>>
   readonly env: Readonly<Record<string, string | undefined>>
 }

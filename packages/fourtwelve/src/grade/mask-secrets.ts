@@ -11,7 +11,8 @@ const PASSWORD = `(?:${[
   String.raw`(?<!by|com|sur|over)pass(?:word|wd|phrase|code)?`,
   String.raw`(?<![a-z])(?:pwd?|pin|otp)`,
   String.raw`(?:api|access|secret|private|unseal)key`,
-  // Vault has `client_tls_key`, `hmac_key`, `recovery_key` and many more.
+  // Names that end in `_key` count as secrets, because Vault has `client_tls_key`, `hmac_key`, `recovery_key` and many
+  // more.
   String.raw`(?<!public|ssh)[_-]key`,
   String.raw`[_-](?:token|secret)`,
   // Terraform reads a registry token from a variable that ends in the host name, such as `TF_TOKEN_app_terraform_io`.
@@ -48,7 +49,8 @@ const SECRETS: readonly RegExp[] = [
       String.raw`((?<!-[a-z]{0,4}c )(?<=^|\s)${quote}[\w.-]{0,64}${NAME}=)(?![$"'\\])((?:(?!&\w+=)[^${quote}\n])+)(?=${quote})`,
   ),
   String.raw`(${NAME}=)(${VALUE})`,
-  // Terraform prints `password = "value"`, and a table of the `vault` command has several spaces after the name.
+  // These two patterns match Terraform's `password = "old" -> "new"` and `password = "value"`, and a table of the
+  // `vault` command, which has several spaces after the name.
   String.raw`(${NAME}"? += +(?:${QUOTED}) -> )(${QUOTED})`,
   String.raw`(${NAME}"? += +|(?<=^|\n)[\w.-]{0,64}${NAME} {2,})(?!-----|[<(]sensitive)(${VALUE})`,
   String.raw`((?:unseal|recovery) key(?: \d+)?: *)(${VALUE})`,

@@ -5,7 +5,10 @@ import { statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse } from 'shell-quote'
 
-/** A string is a shell command, as in `--setup`. An array is a program with its arguments. */
+/**
+ * A command that the user wants to run: either a shell command as one string, as in `--setup`, or a program with its
+ * arguments as an array.
+ */
 export type UserCommand = string | readonly string[]
 
 export type Environment = Readonly<Record<string, string | undefined>>

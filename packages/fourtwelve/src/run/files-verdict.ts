@@ -12,7 +12,7 @@ export interface FileEnding {
   readonly isUnchecked?: boolean
 }
 
-/** Returns a line such as `FAIL  3 files: 1 passed, 1 failed, 1 unchecked`, with its newline. */
+/** Returns a summary such as `FAIL 2 files: 1 passed, 1 failed`, including the final newline. */
 export function formatFilesVerdict(endings: readonly FileEnding[], time: string, style: TextStyle): string {
   const codes = endings.flatMap(({ code, isUnchecked }) => (isUnchecked === true ? [] : [code]))
   const unchecked = endings.length - codes.length

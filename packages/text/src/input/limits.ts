@@ -1,6 +1,6 @@
 /**
- * The limits on all YAML and JSON that users pass (docs/limits.md#files). Together with a limit on the length of each
- * kind of file, they bound the time and the memory that reading any text takes.
+ * Defines the limits on all YAML and JSON that users pass (docs/limits.md#files). Together with the size limit for each
+ * kind of file, they bound the time and memory that parsing can take.
  */
 
 /**

@@ -1,22 +1,31 @@
-/** Reads one line of a load balancer's access log, in the default formats. Any prefix, as of syslog, is passed over. */
+/**
+ * Parses one line of a load balancer's access log, in the default formats of HAProxy, nginx, Envoy and AWS. A prefix on
+ * the line, such as a syslog header, is ignored.
+ */
 
 export type AccessFormat = 'haproxy' | 'haproxy-tcp' | 'common' | 'envoy' | 'alb'
 
 export interface AccessLine {
   readonly format: AccessFormat
-  /** As `2026-01-05 10:00:00`, in the time zone of the log. */
+  /** The time of the request in the form `2026-01-05 10:00:00`, in the time zone of the log. */
   readonly time: string
-  /** It is 0 if the client got no response, or if the format has no status. */
+  /** The HTTP status, or 0 if the client got no response or the log format has no status. */
   readonly status: number
-  /** Null if the format names no node, or the request has reached none. */
+  /** The backend node that handled the request, or null if the log format names no node or the request reached none. */
   readonly node: string | null
-  /** Without the host and the query. Null if the line has no request. */
+  /** The path of the request without the host and the query, or null if the line has no HTTP request. */
   readonly path: string | null
-  /** Whether the line is about a TCP connection, whose requests the load balancer has not seen. */
+  /**
+   * Whether the line describes a TCP connection instead of an HTTP request. The load balancer cannot see the requests
+   * inside such a connection.
+   */
   readonly isConnection: boolean
 }
 
-/** No more is read of a line. A balancer cuts its own lines far earlier. */
+/**
+ * The maximum number of characters that are parsed of each line. Load balancers truncate their lines well before this
+ * length.
+ */
 const READ_LENGTH_MAX = 16_384
 
 const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec'
@@ -26,7 +35,7 @@ const REQUEST = String.raw`"(?:[A-Z]{3,10} (?<target>[^\s"]+))?[^"]*"`
 const HAPROXY = String.raw`${LOCAL_TIME} \S+ [^\s/]+/(?<node>\S+) `
 
 const FORMATS: readonly (readonly [AccessFormat, RegExp])[] = [
-  // HAProxy cuts a long line, so its request may lack the closing quote.
+  // HAProxy truncates long lines, so this pattern does not require the quote that closes the request.
   [
     'haproxy',
     new RegExp(
@@ -34,7 +43,7 @@ const FORMATS: readonly (readonly [AccessFormat, RegExp])[] = [
     ),
   ],
   ['haproxy-tcp', new RegExp(String.raw`${HAPROXY}(?:-?\d+/){2}\+?\d+ \+?\d+ \S\S `)],
-  // Without any option for its log, HAProxy writes this line for each request or connection.
+  // HAProxy writes this line for each request or connection if no log format is configured.
   ['haproxy-tcp', /(?<clock>\d\d:\d\d:\d\d).{0,100} haproxy\[\d+\]: Connect from \S+ to /],
   ['common', new RegExp(String.raw`${LOCAL_TIME} ${REQUEST} (?<status>\d{3}) (?:\d+|-)(?<rest>[^]*)`)],
   ['envoy', new RegExp(String.raw`\[${ISO_TIME}\] ${REQUEST} (?<status>\d{1,3}) (?<rest>[^]*)`)],
@@ -46,12 +55,21 @@ const FORMATS: readonly (readonly [AccessFormat, RegExp])[] = [
   ],
 ]
 
-/** After the common fields, HAProxy names its server. ingress-nginx and Traefik have the address of theirs. */
+/**
+ * Captures the server name that HAProxy appends to the fields of the Common Log Format. ingress-nginx and Traefik
+ * append the server's address instead, which `ADDRESS` matches.
+ */
 const HAPROXY_SERVER = /^ "[^"]*" "[^"]*" \d+ \d+ "[^"]*" "[^"]*" "([^"]+)"/
 const ADDRESS = /(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]{2,45}\]):\d{1,5}/g
-/** Envoy and Istio have the upstream host last among their quoted fields, after the ID and the authority. */
+/**
+ * Captures the upstream host in a log line of Envoy or Istio. It is the last quoted field, after the request ID and the
+ * authority.
+ */
 const ENVOY_HOST = /"[^"]*" "[^"]*" "([^"]*)"[^"]*$/
-/** For a TCP connection, Envoy, Istio and a Classic Load Balancer of AWS write dashes in place of the request. */
+/**
+ * Matches the dashes that Envoy, Istio and an AWS Classic Load Balancer log in place of the request for a TCP
+ * connection.
+ */
 const NO_REQUEST = / "- - - ?" /
 
 export function readAccessLine(whole: string): AccessLine | null {
@@ -75,7 +93,10 @@ export function readAccessLine(whole: string): AccessLine | null {
   return null
 }
 
-/** A collector puts the line into a string of JSON or a cell of CSV. An editor may change its spaces. */
+/**
+ * Returns the original access log line if a log collector has wrapped it in a JSON string or a CSV cell. It also
+ * normalizes whitespace, which an editor may have changed.
+ */
 function unwrap(line: string): string {
   const spaced = line.replaceAll(/\s{2,}|[^\S ]/g, ' ')
   const cell = /""[A-Z]{3,10} /.test(spaced)
@@ -94,7 +115,8 @@ function unwrap(line: string): string {
 
 function findNode(format: AccessFormat, rest: string): string | undefined {
   if (format === 'envoy') return ENVOY_HOST.exec(rest)?.[1]?.replace('tcp://', '')
-  // The referrer comes first, and may be an address, too. After a retry, the last node has sent the response.
+  // Skip the referrer and the user agent, because the referrer may also contain an address. If the load balancer tried
+  // several nodes, the last address is the node that responded.
   return (
     HAPROXY_SERVER.exec(rest)?.[1] ??
     rest

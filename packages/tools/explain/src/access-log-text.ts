@@ -1,4 +1,4 @@
-/** The counts of an access log as text. The first line of each paragraph is its title. */
+/** Formats the statistics of an access log as paragraphs of text. The first line of each paragraph is its title. */
 
 import { count, joinWords } from '@fourtwelve/text'
 import type { AccessFormat } from './access-line.ts'
@@ -19,7 +19,10 @@ const FORMAT_NAMES: Readonly<Record<AccessFormat, string>> = {
 
 const formatNumber = (number: number): string => number.toLocaleString('en-US')
 
-/** Two digits, so that a rare status does not look like none, and a nearly constant one not like all. */
+/**
+ * Formats a percentage with two significant digits, so that a rare status is not rounded to 0%. A share just below 100%
+ * is shown as `over 99%`.
+ */
 function formatShare(part: number, all: number): string {
   const percent = Number(((100 * part) / all).toPrecision(2))
   return percent === 100 && part < all
@@ -27,7 +30,7 @@ function formatShare(part: number, all: number): string {
     : `${percent.toLocaleString('en-US', { maximumFractionDigits: 10 })}%`
 }
 
-/** One sentence without its period, such as `3 of 100 requests (3%) got a 412`. */
+/** Returns a sentence without its final period, such as `3 of 100 requests (3%) got a 412`. */
 export function describeShare({ requests, statuses }: AccessLog, status: number): string {
   const found = statuses.find((one) => one.status === status)?.count ?? 0
   return found === 0
@@ -95,7 +98,10 @@ function describeStatus(found: StatusCount, log: AccessLog): Paragraph {
   ]
 }
 
-/** The name comes last, because a path can be longer than the line. */
+/**
+ * Formats aligned rows such as `3 of 100 3% node n1`. The name comes last, because it can be a path that is longer than
+ * the line.
+ */
 function listParts(parts: readonly Part[]): Paragraph {
   const rows = parts.map(({ name, count: times, requests }) => ({
     name,

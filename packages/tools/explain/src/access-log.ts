@@ -1,10 +1,13 @@
-/** Counts the statuses in an access log of any size: how many, on which nodes and paths, and when. */
+/** Counts the HTTP statuses in an access log of any size, in total and by node, path and minute. */
 
 import { readAccessLine, type AccessFormat, type AccessLine } from './access-line.ts'
 import { isAboutVault } from './find-source.ts'
 import { hideSecrets } from './hide-secrets.ts'
 
-/** `requests` are all of that node, path or minute, and `count` those of them with the status. */
+/**
+ * How often one HTTP status occurred in a group of requests, such as those of one node, path or minute. `requests` is
+ * the size of the group, and `count` is the number that got the status.
+ */
 export interface Part {
   readonly name: string
   readonly count: number
@@ -12,15 +15,15 @@ export interface Part {
 }
 
 export interface StatusCount {
-  /** It is 0 for requests without a response. */
+  /** The HTTP status, or 0 for requests that got no response. */
   readonly status: number
   readonly count: number
   readonly share: number
   readonly first: string
   readonly last: string
-  /** In how many different minutes it occurs. */
+  /** The number of distinct minutes in which the status occurs. */
   readonly minutes: number
-  /** Every node, also one without this status. */
+  /** The count for each node, including nodes that never returned this status. */
   readonly nodes: readonly Part[]
   readonly top_paths: readonly Part[]
   readonly top_minutes: readonly Part[]
@@ -28,20 +31,26 @@ export interface StatusCount {
 
 export interface AccessLog {
   readonly formats: readonly AccessFormat[]
-  /** Requests to paths below /v1/, without health checks. All shares are of these. */
+  /** The number of requests to paths below /v1/, not counting health checks. All shares are relative to this number. */
   readonly requests: number
-  /** Some path, host or backend is typical of Vault. */
+  /** Whether any request has a path, host or backend name that is typical of Vault. */
   readonly is_vault: boolean
   readonly minutes: number
   readonly statuses: readonly StatusCount[]
-  /** The requests to sys/health, by their status. */
+  /** The number of requests to sys/health for each HTTP status. */
   readonly health_checks: Readonly<Record<string, number>>
   readonly other_requests: number
-  /** Lines of a balancer that passes TCP through, and so sees no status. */
+  /**
+   * The number of lines about TCP connections. A load balancer that passes TCP through logs such lines, which have no
+   * HTTP status.
+   */
   readonly connections: number
 }
 
-/** Further nodes, paths and minutes are counted together, under one name. */
+/**
+ * The maximum numbers of distinct nodes, paths and minutes that are counted separately. Any further ones are counted
+ * together as `(others)`.
+ */
 const NODES_MAX = 1_000
 const PATHS_MAX = 10_000
 const MINUTES_MAX = 100_000
@@ -51,13 +60,16 @@ const TOP_MAX = 10
 export const OTHERS: string = '(others)'
 export const NO_NODE: string = '(no node)'
 
-/** A balancer may serve Vault below a prefix. */
+/**
+ * Matches a path of Vault's API. It allows a prefix such as `/vault`, because a load balancer may serve Vault below
+ * one.
+ */
 const VAULT_PATH = /^(?:\/[\w-]{0,40}(?:vault|bao)[\w-]{0,40})?\/+v1\//
 
-/** A piece of a string keeps the whole chunk of the file in memory, unless it is copied. */
+/** Copies a string. A substring would otherwise keep the whole chunk of the file that it was cut from in memory. */
 const copy = (text: string): string => text.split('').join('')
 
-/** Counts the statuses for each name. */
+/** Counts how often each HTTP status occurs for each name, where a name is a node, a path or a minute. */
 class Tally {
   readonly #counts = new Map<string, Map<number, number>>()
   readonly #namesMax: number
@@ -78,7 +90,7 @@ class Tally {
     counts.set(status, (counts.get(status) ?? 0) + 1)
   }
 
-  /** Those with the most come first. */
+  /** Returns each name with its count of the given status, the highest count first. */
   list(status: number): readonly Part[] {
     return Array.from(this.#counts, ([name, counts]) => ({
       name,
@@ -99,7 +111,7 @@ export class AccessLogCounter {
   #otherRequests = 0
   #connections = 0
 
-  /** Returns false for a line of anything but an access log. */
+  /** Counts one line. Returns false if the line is not in a known access log format. */
   add(text: string): boolean {
     const line = readAccessLine(text)
     if (line === null) return false
@@ -126,7 +138,7 @@ export class AccessLogCounter {
     this.#minutes.add(time.slice(0, -':00'.length), status)
   }
 
-  /** Null if no line was one of an access log. */
+  /** Returns the statistics of all added lines, or null if none of them was in an access log format. */
   summarize(): AccessLog | null {
     if (this.#formats.size === 0) return null
     const requests = [...this.#statuses.values()].reduce((sum, { count }) => sum + count, 0)
@@ -158,10 +170,13 @@ export class AccessLogCounter {
   }
 }
 
-/** No more statuses of a log are explained. */
+/** The maximum number of HTTP statuses that are explained for one access log. */
 const NOTABLE_MAX = 3
 
-/** The 412 comes first, then the most frequent signs of an outage. Other errors are everyday, unless they are all. */
+/**
+ * Returns the statuses of an access log that are worth explaining: 412 first, and then the most frequent of 307, 429
+ * and 5xx. Ordinary errors such as 403 and 404 are returned only if the log has none of those.
+ */
 export function listNotable({ statuses }: AccessLog): readonly StatusCount[] {
   const errors = statuses
     .filter(({ status }) => status >= 400 || status === 307)

@@ -1,4 +1,7 @@
-/** Advises a retry only as far as the text shows which error it is. */
+/**
+ * Decides whether a retry is safe for an error that `explain` has found. The advice is `unknown` if the pasted text
+ * does not identify the error well enough.
+ */
 
 import { NO_REQUEST, type KnownError, type RetryAdvice } from './known-error.ts'
 import type { Evidence } from './passage.ts'
@@ -9,7 +12,10 @@ interface Found {
   readonly isFromVault: boolean
 }
 
-/** Vault, or a balancer in front of it, has several errors with each of these statuses. */
+/**
+ * The names of the known errors that an HTTP status alone cannot identify, because Vault or its load balancer uses the
+ * same status for several errors.
+ */
 const AMBIGUOUS_STATUSES: ReadonlySet<string> = new Set([
   'internal-error',
   'login-denied',

@@ -1,8 +1,11 @@
-/** The errors of logins, tokens and leases. */
+/** The errors about logins, tokens and leases that `explain` knows. */
 
 import { NOT_EXECUTED, type KnownError } from './known-error.ts'
 
-/** The operating system says the same of files and sockets, in the middle of its sentences. */
+/**
+ * Matches Vault's "permission denied" only at the start of an error message. The operating system uses the same words
+ * for files and sockets, but in the middle of a sentence.
+ */
 const DENIED =
   /(?<=^ ?|\* |Errors: (?:[-•] )?|["']|(?:Forbidden|Error|403|token check|\]): )permission denied(?! while|:)/
 
@@ -18,7 +21,10 @@ const MISSING_TOKEN: KnownError = {
   page: 'docs/vault/auth.md#logins',
 }
 
-/** An error comes before the ones whose message is part of its own. */
+/**
+ * The known errors about logins, tokens and leases. The first match wins, so an error must come before any error whose
+ * message is a substring of its own.
+ */
 export const AUTH_ERRORS: readonly KnownError[] = [
   {
     name: 'invalid-secret-id',

@@ -1,4 +1,4 @@
-/** What a server logs about its own tasks, and what it logs when all is well. */
+/** The server log lines that `explain` knows about background tasks, and the routine lines of a healthy server. */
 
 import type { KnownError } from './known-error.ts'
 import { describeEvent } from './log-events.ts'
@@ -173,7 +173,10 @@ export const BACKGROUND_EVENTS: readonly KnownError[] = [
   }),
 ]
 
-/** It is shown only if the text has no other error. */
+/**
+ * Matches ordinary log lines of a healthy server. `explain` reports this entry only if it finds nothing else in the
+ * text.
+ */
 export const ROUTINE_LINE: KnownError = describeEvent({
   name: 'routine-line',
   title: 'a routine line of the log',
@@ -187,7 +190,10 @@ export const ROUTINE_LINE: KnownError = describeEvent({
   page: 'docs/vault/failover.md#failover-timeline',
 })
 
-/** These are shown last, so that they hide no trouble. */
+/**
+ * The log lines that are part of normal operation. `explain` lists them last, so that they do not distract from real
+ * problems.
+ */
 export const ROUTINE_EVENTS: readonly KnownError[] = [
   describeEvent({
     name: 'became-active',

@@ -1,4 +1,4 @@
-/** The errors of starting, unsealing and joining nodes, and of setting up replication. */
+/** The errors that `explain` knows about starting, unsealing and joining nodes, and about setting up replication. */
 
 import { MAYBE_EXECUTED, type KnownError } from './known-error.ts'
 

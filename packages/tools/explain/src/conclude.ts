@@ -1,4 +1,4 @@
-/** The end of an explanation: what to do next, and whether lag is the cause. */
+/** Writes the end of the output of `explain`: a summary, hints on what to do next, and whether lag is the cause. */
 
 import {
   countOutOf,
@@ -13,13 +13,18 @@ import type { Explanation } from './explain.ts'
 import type { LagRole } from './known-error.ts'
 import { formatTimes } from './paragraph.ts'
 
-/** The list of messages is this short, so that it fits on the last screen with the hints and the verdict. */
+/** The maximum number of messages in the summary, so that it fits on one screen with the hints and the verdict. */
 const LISTED_MAX = 10
 const LABELS: Readonly<Record<LagRole, string>> = { yes: 'lag', possibly: 'maybe lag', no: 'not lag' }
-/** Leaves room for the label and its indentation. */
+/**
+ * The number of columns that each line of the summary reserves for its indentation and its label, such as `maybe lag`.
+ */
 const LABEL_WIDTH = 13
 
-/** Lists several errors again, those of lag first, because their paragraphs have scrolled away by the verdict. */
+/**
+ * Returns a summary with one line for each error that was found, with errors caused by lag first. It is shown for two
+ * or more errors, because their full explanations may have scrolled off the screen.
+ */
 export function listMessages({ errors }: Explanation, style: TextStyle): Section {
   if (errors.length < 2) return []
   const rows = (['yes', 'possibly', 'no'] as const).flatMap((role) =>
@@ -58,7 +63,10 @@ function listHints({ distances, errors, nodes, tokens, indexes, has_foreign_inde
   ]
 }
 
-/** A text without a known error gets no verdict, because a token or a status is not a failure. */
+/**
+ * Returns the verdict on whether lag caused the errors. There is no verdict if the text has no known error, for example
+ * if it is only a token or the status of a node.
+ */
 function judgeLag({ errors, unrecognized }: Explanation): readonly string[] {
   if (errors.length === 0) return []
   const total = errors.length + unrecognized.length

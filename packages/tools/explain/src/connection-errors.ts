@@ -1,4 +1,7 @@
-/** The errors that end a request before it is sent. Programs often wrap them in a guess about Vault's state. */
+/**
+ * The connection errors that `explain` knows, which occur before a request is sent. Client programs often wrap them in
+ * a message that only guesses at Vault's state.
+ */
 
 import type { KnownError } from './known-error.ts'
 
@@ -37,7 +40,8 @@ export const CONNECTION_ERRORS: readonly KnownError[] = [
   describe({
     name: 'certificate-refused',
     title: "the server's certificate was refused",
-    // Without a URL before it, Go's error can be about a certificate in a request.
+    // Go's x509 error counts only if it follows a URL. Otherwise it may be about a certificate in the request, not
+    // about the server's certificate.
     pattern:
       /x509: (?<=https:\/\/\S{1,300}: (?:tls: failed to verify certificate: )?x509: )(?:certificate (?:signed by unknown authority|has expired|is valid for)|cannot validate certificate)|CERTIFICATE_VERIFY_FAILED|PKIX path (?:building|validation) failed/,
     meaning:

@@ -1,4 +1,4 @@
-/** Counts the errors in a text: those that are known, and those that are not, or not Vault's. */
+/** Finds and counts the errors in a text: known Vault errors, unknown messages, and errors of other services. */
 
 import { adviseRetry } from './advise-retry.ts'
 import { ROUTINE_EVENTS, ROUTINE_LINE } from './background-events.ts'
@@ -17,22 +17,31 @@ export interface FoundError {
   readonly error: KnownError
   readonly count: number
   readonly evidence: Evidence
-  /** Otherwise the text does not say which service has sent it. */
+  /** Whether the text shows that Vault sent the error. If false, the text does not say which service sent it. */
   readonly isFromVault: boolean
   readonly quotes: readonly string[]
   readonly reasons: readonly string[]
-  /** The context of the last sighting. A status that was counted in an access log has none. */
+  /**
+   * The message and HTTP status of the error's last occurrence in the text. It is absent for a status that was counted
+   * in an access log.
+   */
   readonly context?: ErrorContext
 }
 
 export interface UnrecognizedError {
-  /** `other-line` is an error in another line than the known ones, from whichever program. */
+  /**
+   * Where the message comes from: a Vault response, the server's log, another service, or an unclear origin.
+   * `other-line` is an error line from any program that appears in the text alongside known errors.
+   */
   readonly source: 'vault' | 'server-log' | 'other' | 'unclear' | 'other-line'
-  /** The part of the text that shows another service. */
+  /** The piece of the text that shows that another service sent the error, or null if there is none. */
   readonly sign: string | null
   readonly status: number | null
   readonly message: string
-  /** What the message is about, if it is Vault's and its words tell. */
+  /**
+   * The topic of the message, such as replication or sealing. It is null unless the message is from Vault and its words
+   * indicate a topic.
+   */
   readonly subject: Subject | null
   readonly count: number
 }
@@ -44,17 +53,23 @@ export interface FoundErrors {
   readonly unrecognized: readonly UnrecognizedError[]
 }
 
-/** Of a text with more different messages that are not known, only the first are listed. */
+/** The maximum number of distinct unknown messages that are listed. Later ones are dropped. */
 const UNRECOGNIZED_MAX = 100
 const QUOTE_LENGTH_MAX = 200
-/** So many wordings of one known error are quoted. */
+/** The maximum number of different wordings that are quoted for one known error. */
 const WORDINGS_MAX = 3
-/** So many reasons that the log gives for one known error are quoted. */
+/** The maximum number of different reasons, as given in the server's log, that are quoted for one known error. */
 const REASONS_MAX = 2
-/** A slice is read with so much of its neighbors, which is more than any rule looks at. */
+/**
+ * The number of characters from each neighboring slice that are read together with a slice of a long text. This is more
+ * context than any rule needs, so an error at the boundary is still recognized.
+ */
 const OVERLAP_LENGTH = 4 * MESSAGE_LENGTH_MAX
 
-/** The text must be unquoted. `counted` are errors that were found elsewhere. */
+/**
+ * Returns the known and the unknown errors in the text, which must already have had its quoting and escapes removed.
+ * `counted` has errors that were found by other means, such as in an access log, and is merged into the result.
+ */
 export function findErrors(text: string, counted: readonly FoundError[]): FoundErrors {
   const found = new Map<string, FoundError>()
   const unrecognized = new Map<string, UnrecognizedError>()
@@ -87,7 +102,8 @@ export function findErrors(text: string, counted: readonly FoundError[]): FoundE
     const { source, status, subject } = sighting
     const sign = 'sign' in source ? source.sign : null
     const quoted = quote(sighting.text)
-    // Lines that differ only in their numbers are one error, and so are the statuses of one other service.
+    // Count lines that differ only in their numbers as one error. Messages with the same status from the same other
+    // service are also counted as one.
     const key = `${source.kind} ${status} ${sign !== null && (sign.startsWith('<') || isKeyInConsul(sign)) ? '' : (sign ?? dropNumbers(quoted))}`
     const kept: Map<string, LooseLine> = sighting.loose !== undefined ? loose : unrecognized
     const known = kept.get(key)
@@ -112,8 +128,9 @@ export function findErrors(text: string, counted: readonly FoundError[]): FoundE
 }
 
 /**
- * Next to a known error or a telling status, other lines mostly repeat it, and their subject would say less. They are
- * still listed if they are errors, because one of them may be the real matter.
+ * Decides which unknown lines to report, and whether to give advice on their topic (`subject`). If a known error or an
+ * unambiguous status already explains the text, the other lines mostly repeat it, so the advice on their topic is
+ * dropped. Lines that are marked as errors are still listed, because one of them may be the real problem.
  */
 function keepSubjects(
   errors: readonly FoundError[],
@@ -134,7 +151,10 @@ function keepSubjects(
   ].slice(0, UNRECOGNIZED_MAX)
 }
 
-/** Programs print a status again without its message, and the server logs what the client was told. */
+/**
+ * Removes redundant errors, and sorts the rest for display. For example, a bare status is dropped if a message with
+ * that status was found, and a line of the server's log is dropped if a client reported the same error.
+ */
 function rank(found: readonly FoundError[], unrecognized: readonly UnrecognizedError[]): readonly FoundError[] {
   const told = found.filter(({ evidence }) => evidence === 'message').map(({ error }) => error)
   const statuses = new Set(
@@ -142,7 +162,7 @@ function rank(found: readonly FoundError[], unrecognized: readonly UnrecognizedE
   )
   const isNews = ({ error, evidence }: FoundError): boolean =>
     evidence === 'status' ? !statuses.has(error.status) : evidence === 'message' || !told.includes(error)
-  // What a client got comes before what the server logged.
+  // Errors that a client received are sorted before lines from the server's log.
   const place = ({ error, evidence }: FoundError): number =>
     KNOWN_ERRORS.indexOf(error) + (evidence === 'server-log' || error.retry[0] === 'none' ? KNOWN_ERRORS.length : 0)
   const hasCause = told.some(({ isWrapper, retry }) => isWrapper !== true && retry[0] !== 'none')
@@ -162,18 +182,25 @@ function quote(text: string): string {
     .replace(/\s?, on (?:get|post|put|list|delete) http[^]*/, '')
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim()
-  // A cut inside a word could leave the start of a secret that is no longer recognized as one.
+  // Truncate at a word boundary. A cut inside a word could leave the start of a secret that is too short to be
+  // recognized and hidden.
   return line.length <= QUOTE_LENGTH_MAX ? line : `${line.slice(0, QUOTE_LENGTH_MAX).replace(/ \S*$/, '')} …`
 }
 
-/** A pattern can begin with the bullet of a list, and end before a name or an address. */
+/**
+ * Formats the words that an error's pattern has matched for quoting. It removes a leading list bullet, and adds an
+ * ellipsis if the match stops in mid-sentence, such as before a name or an address.
+ */
 const quoteWords = (words: string): string =>
   hideSecrets(quote(words.replace(/^(?:Errors: )?\* |^"/, '').replace(/ ['"[]$/, ' …'))).replace(
     / (?:at|to|for|from|be|term)$|\([^)…]*$/,
     '$& …',
   )
 
-/** Terraform draws a bar before each line of a message. */
+/**
+ * Collapses each run of whitespace to one character: a space within a line, `\n` between lines, or `\r` between
+ * paragraphs. The bar `│` that Terraform prints before each line of an error counts as whitespace.
+ */
 const squeeze = (text: string): string =>
   text.replaceAll(/[\s│]{2,}|[^\S \n]|│/g, (run) => {
     const first = run.indexOf('\n')

@@ -1,10 +1,19 @@
-/** Finds where a text quotes a server: the message of a response as clients print it, or a line of the server's log. */
+/**
+ * Finds the places where a text quotes a Vault server: error responses as clients print them, and lines of the server's
+ * log.
+ */
 
-/** In a text for these patterns, a run of whitespace is a space, or \n between lines, or \r between paragraphs. */
+/**
+ * The location of a server's message in a text. The patterns in this file expect whitespace to be collapsed: a space
+ * within a line, `\n` between lines, and `\r` between paragraphs.
+ */
 export interface Message {
-  /** `response` has the form of Vault's errors. `reason` is any text that follows a status. */
+  /**
+   * The form of the message. `response` is an error in Vault's own format, and `reason` is any other text that follows
+   * an HTTP status. `log` is a warning or an error in the server's log, and `log-note` is a log line of a lower level.
+   */
   readonly kind: 'response' | 'reason' | 'log' | 'log-note'
-  /** Where its status or its log level stands. */
+  /** The offset in the text of the HTTP status or log level that introduces the message. */
   readonly head: number
   readonly start: number
   readonly end: number
@@ -17,10 +26,13 @@ export interface Status {
   readonly end: number
 }
 
-/** A longer message is cut. */
+/** The maximum length of a message in characters. A longer message is truncated. */
 export const MESSAGE_LENGTH_MAX: number = 1_000
 
-/** hvac prints the name of an exception in place of the status. */
+/**
+ * Maps the exceptions of the Python client hvac to HTTP statuses, because hvac prints the exception's name instead of
+ * the status.
+ */
 const EXCEPTIONS: ReadonlyMap<string, number> = new Map([
   ['InvalidRequest', 400],
   ['Forbidden', 403],
@@ -37,7 +49,10 @@ const REASONS =
   'Precondition ?Failed|Forbidden|Not ?Found|Too Many Requests|Internal ?Server ?Error|Bad (?:Gateway|Request)|' +
   'Service (?:Temporarily )?Unavailable|Gateway Time-?out|Not Implemented|Temporary Redirect|(?:Client|Server) Error'
 const NOT_A_STATUS = String.raw`(?![\w/-]|[.:,]\d| (?:ms|bytes)\b)`
-/** A number is a status only next to a word that says so: a log is full of other numbers. */
+/**
+ * Matches an HTTP status in a text. A number counts only in a context that marks it as a status, such as `Code: 412` or
+ * `403 Forbidden`, because logs are full of other numbers.
+ */
 const STATUS = new RegExp(
   [
     String.raw`(?:HTTP(?:/[\d.]{1,3})?"?|code(?: was)?|status|error|responded with(?: an?)?|return(?:ed|s)(?: an?)?|got|too many|Response|vault(?=: \d{3}: ))[\s"':=([]{1,4}([3-5]\d\d)${NOT_A_STATUS}`,
@@ -45,7 +60,8 @@ const STATUS = new RegExp(
     // In HAProxy's log, the status follows five timers.
     String.raw`(?<![\d/])-?\d{1,9}(?:/[+-]?\d{1,9}){4} ([3-5]\d\d)(?= )`,
     String.raw`^\s?(?:Vault:?\s)?([3-5]\d\d)(?:\sVault)?\s?$`,
-    // curl prints a status wherever its option --write-out says.
+    // curl's `--write-out` can print a bare status at the start of a line. Accept it if `%{http_code}` appears shortly
+    // before, or if it is a redirect followed by a URL.
     String.raw`(?<=^|[\n\r])(?=[3-5]\d\d(?:\s|$))(?:(?=30[78] (?:-> )?https?:)|(?<=http_code\}[^]{0,600}))(\d{3})`,
     String.raw`(?:hvac\.exceptions\.|(?<![\w.])(?=InvalidPath|VaultDown))(\w{1,40})`,
   ].join('|'),
@@ -59,48 +75,68 @@ export function findStatuses(text: string): readonly Status[] {
   }).filter(({ status }) => !Number.isNaN(status))
 }
 
-/** The modules of a server. Those of an Agent, such as `auth.handler`, log the errors of a client. */
+/**
+ * A pattern for the module names in a Vault server's log. Modules of Vault Agent, such as `auth.handler`, are left out,
+ * because their lines report the errors that a client gets.
+ */
 const MODULE = String.raw`(?:core|storage|physical|expiration|rollback|identity|token|audit|replication|perf[_-]?standby|wal|ha|seal|autoseal|sealwrap|service_registration|http(?=: TLS)|secrets\.[\w-]{1,60}|auth\.[\w-]{1,60}(?=\.auth_))(?:[./][\w./-]{1,120})?`
 const WITHOUT_MODULE = 'failed to unseal core|storage migration check error'
-/** A line of `log_requests_level` reports the status of a response, and is read like a client's. */
+/**
+ * Matches the start of a line in a Vault server's log, in text or JSON format. The `completed_request` lines of
+ * `log_requests_level` are excluded, because they report the status of a response and are read like a client's output.
+ */
 const LOG_LINE = new RegExp(
   String.raw`\[(TRACE|DEBUG|INFO|WARN|ERROR|ERR) ?\] (?=(?:${MODULE}|${WITHOUT_MODULE}): (?!completed_request))|"@level": ?"(\w{4,5})", ?(?="@message": ?"(?!completed_request)[^]{0,600}?"@module": ?"${MODULE}")`,
   'g',
 )
 
-/** A collector may have put a time or the name of a container before each line. */
+/**
+ * A pattern for what may separate the parts of a multiline error: whitespace, quote markers, and the timestamp or
+ * container name that a log collector puts before each line.
+ */
 const GAP = String.raw`(?:[\s|>#]|(?<=[\n\r])(?:[^*\n\r]{0,60}?\d\d:\d\d[^*\n\r]{0,80}(?=[\n\r*])|[\w.-]{1,60} ?\|)){0,10}`
 const SEVERAL = String.raw`(?:\d{1,3} errors? occurred:${GAP}\* )?`
 const BULLET = String.raw`${GAP}\* ${SEVERAL}`
 const RESPONSE = new RegExp(
   [
     String.raw`Code:\s(\d{3})\.\sErrors:${BULLET}`,
-    // Markdown changes or drops the asterisk. With other statuses the list is often empty, so any text can follow.
+    // Text that was pasted through Markdown may have another bullet than `*`, or none. Accept that only for 400, 403,
+    // 500 and 503, because other statuses often have an empty list of errors, followed by unrelated text.
     String.raw`Code:\s(?=40[03]|50[03])(\d{3})\.?\sErrors:${GAP}(?:[-•] ${SEVERAL}|${SEVERAL}(?=(?!vault |bao |at )[a-z]{2,20} [a-z]{2,20}\b))`,
     String.raw`responded with a (\d{3})\.\sAny additional[^:*]{1,80}:${BULLET}`,
     String.raw`["']errors["']\s?(?::|=>)\s?\[\s?u?["']${SEVERAL}`,
     String.raw`hvac\.exceptions\.(\w{1,40}): (?!None\b|\{|<)${SEVERAL}`,
-    // node-vault throws the message alone, or the status if there is none. Node.js prints the response after the stack.
+    // node-vault throws an error with only Vault's message, or with the status if there is no message. It is recognized
+    // by its stack trace, after which Node.js prints the response with its status code.
     String.raw`(?<=^|[\n\r])(?=[^\n\r]{1,1000}\nat handleVaultResponse\b(?:[^]{0,1000}?statusCode: (\d{3}))?)(?![^\n\r]{0,200}Status \d)(?:[^\n\r]{0,200}?Error: )?`,
   ].join('|'),
   'g',
 )
 
-/** A frame of a stack trace in Java, JavaScript, .NET, Ruby or Go. */
+/** A pattern for the start of a stack trace line in Java, JavaScript, .NET, Ruby or Go. */
 const FRAME = String.raw`at (?:[a-z]{3,5} )?[\w.$<>/]{1,200} ?[(:]|from \S{1,200}:\d|github\.com/`
-/** A message goes on in a line that begins in lower case, or with the next item of its list. */
+/**
+ * Matches the rest of an error message. The message continues on the next line if that line begins in lower case or is
+ * the next item of the error list, but not if it is part of a stack trace.
+ */
 const REST = new RegExp(
   String.raw`(?:[^\n\r]|\n(?!${FRAME})(?=[a-z*|"(]|\d{1,3}\.\d)|\r(?=\*)){0,${MESSAGE_LENGTH_MAX}}`,
   'y',
 )
-/** A prefix of the log, such as the name of a pod, can begin in lower case, too. */
+/**
+ * Matches the rest of a message in the server's log. Unlike `REST`, it stops at a line that has its own log level,
+ * because a new log line can also begin in lower case, for example with the name of a pod.
+ */
 const REST_OF_LOG = new RegExp(
   String.raw`(?:[^\n\r]|[\n\r](?![^\n\r]{0,200}(?:\[[A-Z]{3,5} ?\]|"@level"|panic: |fatal error: ))(?=[a-z*|"]|URL: |Code: )){0,${MESSAGE_LENGTH_MAX}}`,
   'y',
 )
 const REST_OF_LIST = new RegExp(String.raw`(?:(?!["']\s?\])[^]){0,${MESSAGE_LENGTH_MAX}}(?=["']\s?\])`, 'y')
 
-/** After a status and its standard phrase come a colon and at least two words, or a field with such words. */
+/**
+ * Matches the text between an HTTP status and the message that explains it, such as ` Forbidden: ` or `, "message": "`.
+ * The message must have at least two words.
+ */
 const REASON = new RegExp(
   String.raw`(?:\.\sRaw Message:\s|[ "'(]{0,2}(?:(?:${REASONS})[ "')]{0,2})?(?:\[[^\]\s]{1,200}\])?(?::| -|,? ?["']?(?:message|body|reason)["']?[:=]) ?["']?)${SEVERAL}(?!${REASONS}|None\b)(?=[A-Za-z][\w'-]{0,40},? [A-Za-z"'])`,
   'iy',
@@ -111,7 +147,7 @@ function findEnd(text: string, start: number, rest: RegExp): number | null {
   return rest.test(text) ? rest.lastIndex : null
 }
 
-/** The messages in their order. One that is quoted inside another is left out. */
+/** Returns the server messages in the text, in order. A message that is quoted inside another message is left out. */
 export function findMessages(text: string, statuses: readonly Status[]): readonly Message[] {
   const logged = Array.from(text.matchAll(LOG_LINE), ({ 0: all, 1: level, 2: jsonLevel, index }): Message => {
     const start = index + all.length
@@ -129,7 +165,7 @@ export function findMessages(text: string, statuses: readonly Status[]): readonl
     },
   )
   const reasons = statuses.flatMap(({ status, start: head, end }): Message[] => {
-    // Vault sends no message with a redirect, so the words after one are the client's.
+    // Vault sends no message with a redirect, so any text after a 3xx status is the client's own.
     const start = status < 400 ? null : findEnd(text, end, REASON)
     return start === null ? [] : [{ kind: 'reason', head, start, end: findEnd(text, start, REST) ?? start, status }]
   })
@@ -137,9 +173,10 @@ export function findMessages(text: string, statuses: readonly Status[]): readonl
   for (const message of [...logged, ...responses, ...reasons].toSorted((a, b) => a.head - b.head)) {
     const last = messages.at(-1)
     if (last === undefined || message.head >= last.end) messages.push(message)
-    // A program that wraps Vault's error in its own says less than Vault.
+    // If a program wraps Vault's error in its own message, keep Vault's error, which is more specific.
     else if (last.kind === 'reason' && message.kind === 'response') messages[messages.length - 1] = message
-    // Errors that are joined in one line, or in lines that begin in lower case, are each one message.
+    // If another message of the same kind starts on a later line of the previous one, it was mistaken for a
+    // continuation. Split the two into separate messages.
     else if (last.kind === message.kind && /[\n\r]/.test(text.slice(last.start, message.head)))
       messages.splice(-1, 1, { ...last, end: message.head }, message)
   }

@@ -1,4 +1,7 @@
-/** The errors of a request that has reached a node that may not serve it. */
+/**
+ * The errors that `explain` knows for a request that reached a node that cannot serve it, such as a standby or a DR
+ * secondary.
+ */
 
 import { MAYBE_EXECUTED, type KnownError } from './known-error.ts'
 

@@ -1,10 +1,13 @@
-/** The statuses with which sys/health reports the role or the condition of a node. */
+/** The HTTP statuses with which sys/health reports the role or the condition of a node, as `explain` describes them. */
 
 import type { KnownError } from './known-error.ts'
 
 const HEALTH_CHECK = /sys\/health|health.?check|(?:[Ll]iveness|[Rr]eadiness|[Ss]tartup) probe|Layer7 wrong status/
 
-/** The parameters of sys/health that replace a status. */
+/**
+ * Maps each query parameter of sys/health that overrides a status, such as `standbycode`, to the default status that it
+ * overrides.
+ */
 const PARAMETERS: ReadonlyMap<string, number> = new Map([
   ['standbycode', 429],
   ['drsecondarycode', 472],
@@ -15,7 +18,10 @@ const PARAMETERS: ReadonlyMap<string, number> = new Map([
   ['removedcode', 530],
 ])
 
-/** Whether the query gives this status to another state, or another status to its usual state. */
+/**
+ * Returns whether the query of a sys/health request changes what the status means. For example, `?standbycode=503`
+ * changes the meaning of both 503 and 429.
+ */
 export const isMovedByQuery = (status: number, request: string): boolean =>
   [...request.matchAll(/(?<=[?&;]|u0026)([a-z]{1,20}code)=(\d{3})/g)].some(
     ([, name = '', code]) => (PARAMETERS.get(name) === status) !== (Number(code) === status),
@@ -35,7 +41,10 @@ const describe = (status: number, name: string, title: string, meaning: string):
   page: 'docs/vault/system.md#health',
 })
 
-/** Other programs use 429, 501, 503 and 530, too, so these need the path beside them. */
+/**
+ * The known statuses of sys/health. The statuses 429, 501, 503 and 530 have other uses too, so they match only if the
+ * nearby text mentions a health check.
+ */
 export const HEALTH_CODES: readonly KnownError[] = [
   {
     ...describe(

@@ -1,4 +1,4 @@
-/** What an error, a token, an index header or the status of a node means. Pure. */
+/** Explains an error, a token, an index header or the status of a node. The code in this package does no I/O. */
 
 export { conclude, listMessages } from './conclude.ts'
 export { findAndDecodeIndex, findAndDecodeToken } from './decode-in-text.ts'

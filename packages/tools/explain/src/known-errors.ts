@@ -1,4 +1,4 @@
-/** All that is known, in the order in which it is looked for and shown. */
+/** Lists all errors and log lines that `explain` knows, in the order in which they are matched and displayed. */
 
 import { AUTH_ERRORS } from './auth-errors.ts'
 import { BACKGROUND_EVENTS, REVOCATION_FAILED, ROUTINE_EVENTS } from './background-events.ts'
@@ -32,7 +32,10 @@ export const KNOWN_ERRORS: readonly KnownError[] = [
   ...ROUTINE_EVENTS,
 ]
 
-/** What a status means without a message. The request is any text that has its path. */
+/**
+ * Returns the known error that explains an HTTP status without a message, or undefined if there is none. `request` is
+ * any text that contains the path of the request.
+ */
 export const findByStatus = (status: number, request: string): KnownError | undefined =>
   KNOWN_ERRORS.find(
     (error) =>

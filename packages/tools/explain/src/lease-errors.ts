@@ -1,4 +1,4 @@
-/** The ways in which a token or a lease ends, or cannot be renewed. */
+/** The errors that `explain` knows about tokens and leases that have ended or cannot be renewed. */
 
 import { NOT_EXECUTED, type KnownError } from './known-error.ts'
 
@@ -14,7 +14,10 @@ const describe = (
 
 const GET_ANOTHER: KnownError['retry'] = ['useless', 'Log in again, or request new credentials.']
 
-/** An error comes before the ones whose message is part of its own. */
+/**
+ * The known errors about renewals and expiry. The first match wins, so an error must come before any error whose
+ * message is a substring of its own.
+ */
 export const LEASE_ERRORS: readonly KnownError[] = [
   describe({
     name: 'no-lease-to-renew',
@@ -127,7 +130,8 @@ export const LEASE_ERRORS: readonly KnownError[] = [
   describe({
     name: 'token-not-found',
     title: 'token not found, or invalid accessor',
-    // Clients use the same words when they have no token to send.
+    // "token not found" matches only inside a Vault response, because clients print the same words when they have no
+    // token to send.
     pattern:
       /(?<=\* |\[["']|InvalidRequest: |Status 400[\w ]{0,12}: )token not found(?! [a-z])|token not found or fully used|parent token (?:not found|lookup failed)|invalid accessor|cannot renew lease, no valid associated token/,
     isGeneric: true,

@@ -74,7 +74,10 @@ export interface ErrorContext {
   readonly status: number | null
 }
 
-/** Returns null if 1.1.0 knew neither the message nor its status. */
+/**
+ * Returns the name that release 1.1.0 reported for this error, or null if that release recognized neither its message
+ * nor its status.
+ */
 export function findLegacyName(error: KnownError, context: ErrorContext | undefined): string | null {
   const status = context?.status ?? error.status
   if (LEGACY_NAMES.has(error.name) && status === error.status) return error.name

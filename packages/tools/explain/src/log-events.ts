@@ -1,4 +1,7 @@
-/** What a server logs about failovers, forwarding and replication, in the words of Vault and of hashicorp/raft. */
+/**
+ * The server log lines about failovers, forwarding and replication that `explain` knows, as Vault and hashicorp/raft
+ * word them.
+ */
 
 import { NO_REQUEST, type KnownError } from './known-error.ts'
 
@@ -11,7 +14,10 @@ export const describeEvent = (event: Omit<KnownError, 'status' | 'retry' | 'scen
   scenario: null,
 })
 
-/** The gravest come first. Consul and Nomad use the same library for Raft, so its lines are generic. */
+/**
+ * The known lines of a server's log, the most serious first. Lines from the Raft library are marked `isGeneric`,
+ * because Consul and Nomad use the same library and log the same words.
+ */
 export const LOG_EVENTS: readonly KnownError[] = [
   describeEvent({
     name: 'quorum-lost',
@@ -222,7 +228,10 @@ export const LOG_EVENTS: readonly KnownError[] = [
   }),
 ]
 
-/** What `cannot write to readonly storage` means in a line of the server's log that is about no request. */
+/**
+ * The explanation of `cannot write to readonly storage` when a background task of the server logs it, as opposed to a
+ * client receiving it.
+ */
 export const BACKGROUND_WRITE: KnownError = describeEvent({
   name: 'background-write',
   title: 'cannot write to readonly storage',

@@ -1,8 +1,14 @@
-/** The errors of a node that cannot serve requests now: in a failover, under load, or sealed. */
+/**
+ * The errors that `explain` knows for a node that temporarily cannot serve requests, because of a failover, overload or
+ * its seal.
+ */
 
 import { MAYBE_EXECUTED, NOT_EXECUTED, type KnownError } from './known-error.ts'
 
-/** What a failure of the network means when the server reports it, and not the client. */
+/**
+ * The explanation of a network error, such as a refused connection, that the Vault server reports about one of its own
+ * outgoing calls.
+ */
 export const SERVER_CALL_FAILED: KnownError = {
   name: 'server-call-failed',
   title: 'a call of the server failed or timed out',
@@ -50,13 +56,13 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/failover.md#failover-timeline',
   },
   LEADERSHIP_LOST,
-  // Consul and Nomad use the same library for Raft.
+  // This wording is marked as generic, because Consul and Nomad use the same Raft library and report it too.
   { ...LEADERSHIP_LOST, pattern: /leadership lost while committing log/, isGeneric: true },
   {
     name: 'not-leader',
     title: 'node is not the leader',
     status: 500,
-    // With Consul as the storage, its client words the same error of Consul's own Raft as a call.
+    // Do not match after "making call: ". With Consul storage, that prefix marks the same error from Consul's own Raft.
     pattern: /(?<!making call: )node is not the leader|leadership transfer in progress/,
     isGeneric: true,
     meaning: 'The node tried to write to Raft, but is not its leader.',
@@ -101,7 +107,8 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     name: 'openbao-behind',
     title: '429 without an error text',
     status: 429,
-    // The Go client prints a list of errors, each after an asterisk. With a health check, a body has no such list.
+    // Match a 429 whose list of errors is empty. The Go client prints an asterisk before each error, so none may
+    // follow. `near` excludes sys/health, whose 429 has no errors either.
     pattern: /Code: 429\. Errors:(?! ?\*)|429 Too Many Requests(?:(?!HTTP\/).){0,600}?\{ ?"errors": ?\[ ?\] ?\}/,
     near: /^(?![^]*sys\/health)/,
     meaning:
@@ -146,7 +153,7 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     name: 'no-healthy-node',
     title: 'no server is available',
     status: 503,
-    // HAProxy, Envoy and nginx
+    // These are the messages of HAProxy, Envoy and nginx.
     pattern:
       /No server is available to handle this request|no healthy upstream|no live upstreams|has no server available/,
     isGeneric: true,

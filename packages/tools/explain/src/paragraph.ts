@@ -1,11 +1,14 @@
-/** What all paragraphs of an explanation have in common. */
+/** Types and helpers that all paragraphs in the output of `explain` share. */
 
 import type { LagRole } from './known-error.ts'
 
-/** The first line is the headline. */
+/** The lines of one paragraph of output. The first line is its heading. */
 export type Paragraph = readonly string[]
 
-/** A log has thousands of tokens, and they all say the same. */
+/**
+ * The maximum number of items of one kind, such as tokens, that `explain` shows. A log can have thousands of tokens,
+ * whose explanations would all be alike.
+ */
 export const SHOWN_MAX: number = 3
 
 export const LAG_WORDS: Readonly<Record<LagRole, string>> = { yes: 'Yes.', possibly: 'Possibly.', no: 'No.' }

@@ -1,4 +1,7 @@
-/** A part of a text with its statuses and messages, and the ways to look around a place in it. */
+/**
+ * Defines a passage, which is a piece of the user's text with the HTTP statuses and server messages found in it. The
+ * functions here return the context around a position in a passage.
+ */
 
 import { MESSAGE_LENGTH_MAX, type Message, type Status } from './find-messages.ts'
 import { findSource, type Source } from './find-source.ts'
@@ -14,7 +17,7 @@ export type Sighting = { readonly at: number } & (
       readonly evidence: Evidence
       readonly isFromVault: boolean
       readonly words: string | null
-      /** The error that a line of the log gives as its reason. */
+      /** The underlying error that a line of the server's log gives, as in `error="connection refused"`. */
       readonly reason?: string | undefined
       readonly context?: ErrorContext
     }
@@ -23,12 +26,18 @@ export type Sighting = { readonly at: number } & (
       readonly status: number | null
       readonly text: string
       readonly subject: Subject | null
-      /** The line is no response and not from the server's log. It has a subject, or is an unknown error, or both. */
+      /**
+       * Set if the line is neither a Vault response nor from the server's log. Such a line is reported because it
+       * describes a failure on a known topic, because it is marked as an error (`isError`), or both.
+       */
       readonly loose?: { readonly isError: boolean }
     }
 )
 
-/** Whitespace is as in find-messages.ts. */
+/**
+ * A piece of the user's text, with the HTTP statuses and server messages found in it. Its whitespace is collapsed to a
+ * space within a line, `\n` between lines, and `\r` between paragraphs.
+ */
 export interface Passage {
   readonly text: string
   readonly statuses: readonly Status[]
@@ -42,10 +51,15 @@ export interface Match {
   readonly end: number
 }
 
-/** So far from an error, text is still taken to be about it. */
+/**
+ * The maximum distance, in characters, at which text before or after an error still counts as part of the error's line.
+ */
 const LINE_REACH = 300
 
-/** The list is sorted, so that the items that pass come first. */
+/**
+ * Returns the number of items that satisfy `passes`, using a binary search. The list must be sorted so that all of
+ * those items come first.
+ */
 export function countUpTo<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {
@@ -67,14 +81,17 @@ export function findLine({ text }: Passage, at: number): { readonly start: numbe
   }
 }
 
-/** The line of an error, and if that names no path, all from the last path before it. */
+/**
+ * Returns the text that describes the request behind the error at offset `at`. This is the error's line. If that line
+ * has no /v1/ path, the text is extended to the nearby line that names the request.
+ */
 export function findRequest(passage: Passage, at: number): string {
   const { start, end } = findLine(passage, at)
   const line = passage.text.slice(start, end)
   if (line.includes('/v1/')) return line
   const before = passage.text.slice(Math.max(0, start - MESSAGE_LENGTH_MAX), start)
   const path = before.lastIndexOf('/v1/')
-  // hvac names the request after a message of several lines.
+  // hvac prints the request after a multiline message, as in `, on get URL`.
   const after = /^[\n\r](?:\* [^\n\r]{1,200}[\n\r])?, on \w{1,6} \S{1,300}/.exec(passage.text.slice(end, end + 600))
   return (path < 0 || after !== null ? '' : before.slice(path)) + line + (after?.[0] ?? '')
 }
@@ -85,7 +102,8 @@ export function findSourceAt(passage: Passage, at: number): Source {
   const next = statuses[countUpTo(statuses, (status) => status.start <= end)]?.start ?? Infinity
   return findSource({
     line: text.slice(start, end),
-    // The title of a page repeats its status, so the markup before that is still part of this response.
+    // The response ends at the next status in the text. An HTML error page repeats its status in its title, but the
+    // markup before that is still included, and identifies the page.
     response: text.slice(start, Math.min(next, end + LINE_REACH)),
     around: text.slice(Math.max(0, start - MESSAGE_LENGTH_MAX), end + MESSAGE_LENGTH_MAX),
   })

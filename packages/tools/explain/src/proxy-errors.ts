@@ -1,8 +1,11 @@
-/** What a proxy answers in place of Vault, and what Vault Proxy logs about its event stream. */
+/**
+ * The errors that `explain` knows from proxies: a 503 page that a proxy returns in place of Vault, and Vault Proxy's
+ * failure to stream events.
+ */
 
 import { MAYBE_EXECUTED, NO_REQUEST, type KnownError } from './known-error.ts'
 
-/** A 503 whose body is markup. */
+/** The explanation of a 503 with an HTML body, which must come from a proxy, because Vault answers in JSON. */
 export const PROXY_UNAVAILABLE: KnownError = {
   name: 'proxy-unavailable',
   title: 'Service Unavailable, from a proxy',

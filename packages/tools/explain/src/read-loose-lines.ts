@@ -1,4 +1,7 @@
-/** Finds failures outside of responses and of the server's log, because clients word them in countless ways. */
+/**
+ * Finds lines that report a failure, but are neither a Vault response nor a line of the server's log. They are found by
+ * keywords, because clients word their failures in countless ways.
+ */
 
 import { findSource, isAboutVault } from './find-source.ts'
 import { countUpTo, findLine, findSourceAt, type Match, type Passage, type Sighting } from './passage.ts'
@@ -6,13 +9,21 @@ import { findSubject, SUBJECT_WORDS } from './subjects.ts'
 
 const FAILURE =
   /\b(?:fail(?:s|ed|ing|ures?)?|err(?:or)?(?!["']?[:=] ?(?:null|<?nil|""|None))|cannot|can['’]t|could(?: not|n['’]t)|unable|lost|expired|refused|denied|timed out|stuck|no (?:\w+ )?(?:leader|active|quorum)|(?<!(?:if|whether|when|while|until|unless) (?:\w{1,20} ){1,2})(?:is|are) (?:still )?(?:sealed|read[ -]?only)|not (?:be |been )?(?:renewed|unsealed|elected|forwarded))\b|Exception\b|", line \d{1,6}, in \w{0,40}health/i
-/** A comment in a configuration can speak of failures, too, and a command only says what was asked. */
+/**
+ * Matches a comment or a shell command. Such lines are skipped, because they can mention a failure without reporting
+ * one.
+ */
 const COMMENT_OR_COMMAND = /^\s?(?:#|\/\/|(?:\S{1,80} ?)?[$#] (?:\w{1,40}=\S{0,200} ){0,4}(?:vault|bao|curl|kubectl) )/
-/** A line with one of these is an error, whatever its other words are. */
+/**
+ * Matches the markers that identify a line as an error regardless of its other words, such as `[ERROR]` or `panic:`.
+ */
 const ERROR_MARK =
   /\b(?:panic|fatal error): |\[(?:ERROR|ERR|FATAL)\]|\blevel"?[=:] ?"?(?:error|fatal)\b|\bOOMKilled\b|Out of memory/
 const SIGNS = new RegExp(`${SUBJECT_WORDS.source}|${ERROR_MARK.source}`, 'gi')
-/** Such a line only announces the error that follows it, before the next line with a level. */
+/**
+ * Matches a line that only introduces an error on the following lines. Either it ends with a colon or `error=`, or
+ * "Error making API request" follows before the next log line.
+ */
 const INTRODUCTION =
   /^[^\n\r]{0,600}(?:(?::|error=) ?(?:[\n\r]|$)|(?:[\n\r](?:(?!\[[A-Z]{3,5} ?\]|level=)[^]){0,120})?Error making API request)/
 const INTRODUCTION_REACH = 800
@@ -22,7 +33,8 @@ export function readLooseLines(passage: Passage, matches: readonly Match[]): rea
   const sightings: Sighting[] = []
   const mentionsVault = isAboutVault(text)
   let readUpTo = 0
-  // Only a text about Vault can have a subject, and the words of all subjects take long to compile.
+  // Search for topic keywords only if the text mentions Vault. Topics apply only to Vault's messages, and the pattern
+  // with all keywords is slow to compile.
   for (const { index: at } of text.matchAll(mentionsVault ? SIGNS : new RegExp(ERROR_MARK, 'g'))) {
     if (at < readUpTo || at < (messages[countUpTo(messages, ({ head }) => head <= at) - 1]?.end ?? 0)) continue
     const { start, end } = findLine(passage, at)

@@ -1,4 +1,7 @@
-/** Reads what commands print about the members of a cluster, its replication, or a token. */
+/**
+ * Recognizes and explains the pasted output of commands such as `vault operator raft list-peers` and `vault token
+ * lookup`.
+ */
 
 import { count } from '@fourtwelve/text'
 
@@ -7,12 +10,15 @@ export interface CommandOutput {
   readonly facts: readonly string[]
 }
 
-/** So much text after the sign of an output is read. */
+/** The maximum number of characters that are read after the point at which a command's output is recognized. */
 const OUTPUT_REACH = 8_000
 
 type Facts = readonly (string | false)[]
 
-/** Tables, JSON and dictionaries differ only in their quotes and separators. */
+/**
+ * Returns the value of a field in a command's output. It works for tables, JSON and Python dictionaries, which differ
+ * only in their quotes and separators.
+ */
 const readField = (text: string, key: string): string | undefined =>
   new RegExp(String.raw`(?<![\w-])${key}(?:["']?: {0,40}["']?|[ \t]{1,40}(?=\S))([\w<>/.-]{1,60})`).exec(text)?.[1]
 
@@ -106,7 +112,10 @@ const READERS: readonly (readonly [command: string, sign: RegExp, read: (text: s
   ['service_registration "kubernetes"', /\b(?:vault|openbao)-active["']?[:=] ?["']?(?:true|false)/, readLabels],
 ]
 
-/** The text must be unquoted. Of several outputs of one command, the first is read. */
+/**
+ * Returns the facts from each command output that is recognized in the text, which must already have had its quoting
+ * and escapes removed. If a command's output appears several times, only the first is read.
+ */
 export const readOutputs = (text: string): readonly CommandOutput[] =>
   READERS.flatMap(([command, sign, read]) => {
     const at = text.search(sign)
@@ -114,9 +123,10 @@ export const readOutputs = (text: string): readonly CommandOutput[] =>
     const rest = text.slice(at, at + OUTPUT_REACH)
     const isWhole = read === readReplication
     const next = isWhole ? -1 : rest.slice(1).search(sign)
-    // Autopilot prints the health of the cluster in the line before its sign.
+    // Include some text before the match, because autopilot prints the cluster's health on the line before it. A
+    // replication status can have relevant fields even further back.
     const before = text.slice(Math.max(0, at - (isWhole ? OUTPUT_REACH : read === readAutopilot ? 80 : 0)), at)
-    // The labels of other pods can be anywhere in the text.
+    // For Kubernetes labels, read the whole text, because the labels of other pods can be anywhere in it.
     const output = read === readLabels ? text : before + (next < 0 ? rest : rest.slice(0, next))
     const facts = read(output).filter((fact) => fact !== false)
     return facts.length === 0 ? [] : [{ command, facts }]

@@ -1,12 +1,15 @@
 /**
- * Decides what each error in a passage of text is.
+ * Identifies each error in a piece of the user's text.
  *
  * Invariants:
- * - A message outranks a status: a status counts only if no message belongs to it, known or not.
- * - Words and statuses that other programs use, too, are not taken for Vault's against a sign of another service.
- * - Who has answered outranks what was asked: a proxy's 503 says nothing about the seal.
- * - A cause outranks the words that a client has wrapped it in.
- * - What a server quotes in its message is that server's trouble, not the client's.
+ * - A message takes precedence over an HTTP status. A status is explained only if no message, known or unknown, belongs
+ * to it.
+ * - Words and statuses that other programs also use are not attributed to Vault if the text points to another service.
+ * - Who answered matters more than what was requested. For example, a proxy's 503 for sys/health does not mean that
+ * Vault is sealed.
+ * - The underlying cause takes precedence over the message that a client has wrapped it in.
+ * - An error that a server quotes in its message, such as a refused connection, is the server's problem and not the
+ * client's.
  */
 
 import { REVOCATION_FAILED } from './background-events.ts'
@@ -28,9 +31,15 @@ const NETWORK_ERRORS: ReadonlySet<string> = new Set([
   'certificate-refused',
   'wrong-scheme',
 ])
-/** A load balancer has its own words and pages for these, and they are about Vault all the same. */
+/**
+ * The HTTP statuses for which a load balancer returns its own error page. Such a page still concerns Vault, because it
+ * means that the load balancer got no usable response from a node.
+ */
 const BALANCER_STATUSES: ReadonlySet<number | null> = new Set([502, 503, 504])
-/** After these words, a program or a person only supposes what follows. */
+/**
+ * Matches words such as "maybe" or "check if" directly before an error text. They show that the error is only a guess,
+ * so it is not reported.
+ */
 const SUPPOSITION =
   /\b(?:maybe|perhaps|possibly|probably|whether|unless|in case|check(?:ing)? if) (?:the |your |an? )?$/i
 const SUPPOSITION_REACH = 24
@@ -58,12 +67,16 @@ export function readPassage(text: string): readonly Sighting[] {
   ]
 }
 
-/** The known messages in their order. No text is part of two. */
+/**
+ * Returns the places where the pattern of a known error matches, in the order of the text. Where matches overlap, the
+ * error that comes first in `KNOWN_ERRORS` wins.
+ */
 function findMatches(passage: Passage): readonly Match[] {
-  // Terminals wrap a message anywhere.
+  // Replace line breaks with spaces, because a terminal can wrap a message between any two words.
   const flat = passage.text.replaceAll(/[\n\r]/g, ' ')
   const taken = new Uint8Array(flat.length)
-  // Older versions begin some messages with a capital. Patterns that ignore case take twice as long to compile.
+  // Older versions of Vault capitalize some messages. Case is ignored only if the text has such a message, because
+  // case-insensitive patterns take twice as long to compile.
   const hasCapital = /(?:\* |\[")(?!Vault)[A-Z][a-z]/.test(flat)
   const matches: Match[] = []
   for (const error of KNOWN_ERRORS) {
@@ -74,7 +87,8 @@ function findMatches(passage: Passage): readonly Match[] {
       if (taken[start] === 1 || taken[end - 1] === 1 || error.near?.test(findRequest(passage, start)) === false)
         continue
       if (SUPPOSITION.test(flat.slice(Math.max(0, start - SUPPOSITION_REACH), start))) continue
-      // The rest of an event's line is its detail, such as a refused connection.
+      // A log event claims the rest of its line, so that a detail there, such as "connection refused", is not reported
+      // as a separate error.
       taken.fill(1, start, error.retry[0] === 'none' ? Math.max(end, findLine(passage, end).end) : end)
       matches.push({ error, words, start, end })
     }
@@ -82,7 +96,10 @@ function findMatches(passage: Passage): readonly Match[] {
   return matches.toSorted((a, b) => a.start - b.start)
 }
 
-/** `seen` is the words of a message, or a status. */
+/**
+ * Decides whether an error that was found outside a server message comes from Vault or from another service. `seen` is
+ * what was found: the matched words, or an HTTP status.
+ */
 function attribute(passage: Passage, at: number, error: KnownError, seen: string | number): Sighting {
   const [evidence, words, status] =
     typeof seen === 'string' ? (['message', seen, null] as const) : (['status', null, seen] as const)
@@ -118,7 +135,8 @@ function readMessage(passage: Passage, message: Message, matches: readonly Match
   const isRelayed = kind === 'response' || status === 500 || status === 400
   const causes = matches.filter(({ error }) => error.isWrapper !== true)
   const own = (causes.length > 0 ? causes : matches).filter(({ error }) => error.isGeneric !== true)
-  // Common words in the middle of a message with another status are about something else.
+  // Accept a generic phrase in the middle of a message only if the HTTP status fits its error, because otherwise it is
+  // about something else. A network error that Vault relays means that a call of the server failed.
   const common = causes.flatMap(({ error, start: from }) =>
     isRelayed &&
     NETWORK_ERRORS.has(error.name) &&
@@ -130,7 +148,8 @@ function readMessage(passage: Passage, message: Message, matches: readonly Match
         : [],
   )
   const errors = [...new Set(own.length > 0 ? own.map(({ error }) => error) : common.slice(0, 1))]
-  // Other services have lists of errors in JSON, too.
+  // A JSON list of errors counts as Vault's format only if the text before it mentions Vault, because other services
+  // return such lists too.
   const isList = /["']/.test(passage.text.charAt(at))
   const isVaultForm =
     kind === 'response' && (!isList || isAboutVault(passage.text.slice(Math.max(0, at - MESSAGE_LENGTH_MAX), at)))
@@ -152,7 +171,10 @@ function readMessage(passage: Passage, message: Message, matches: readonly Match
   ]
 }
 
-/** Vault can list several errors in one response, and a known one must not hide the others. */
+/**
+ * Returns the items of a Vault response with several errors ("2 errors occurred") that match no known error, so that a
+ * known error does not hide the others.
+ */
 function listUnknownItems(
   { text }: Passage,
   { head, start, end }: Message,
@@ -175,7 +197,11 @@ function findReason(line: string): string | undefined {
   return (found?.[1] ?? found?.[2])?.replaceAll(/(?:^|[\n\r])[^|\n\r]{0,80}\| ?/g, ' ')
 }
 
-/** Some errors have no words of their own, and are what the words of another one mean in their place. */
+/**
+ * Returns the matched words to quote for an error, or null if there are none. Two errors have no pattern of their own,
+ * and use another error's match: `SERVER_CALL_FAILED` quotes the network error, and `BACKGROUND_WRITE` quotes "cannot
+ * write to readonly storage".
+ */
 function findWords(error: KnownError, matches: readonly Match[]): string | null {
   const isSource = ({ name }: KnownError): boolean =>
     error === SERVER_CALL_FAILED
@@ -184,11 +210,15 @@ function findWords(error: KnownError, matches: readonly Match[]): string | null 
   return matches.find((match) => isSource(match.error))?.words ?? null
 }
 
-/** A line of the log is one event. */
+/**
+ * Chooses the one known error that best explains a line of the server's log, or returns undefined if none fits. A line
+ * reports a single event, even if several patterns match it.
+ */
 function chooseForLog(line: string, matches: readonly Match[], kind: Message['kind']): KnownError | undefined {
   const errors = matches.map(({ error }) => error)
   const error = errors.find(({ retry }) => retry[0] === 'none') ?? errors.find(({ isGeneric }) => isGeneric !== true)
-  // What a task of the server runs into does not mean what it would in the response to a client.
+  // An error in a background task, such as lease expiration or rollback, does not mean the same as in a response to a
+  // client, so it is handled separately.
   const isTask = /^(?:expiration|rollback)\b|"@module": ?"(?:expiration|rollback)|failed to revoke/.test(line)
   if (error?.name === 'readonly-storage' && (isTask || !/lease|token/i.test(line))) return BACKGROUND_WRITE
   const isCall = errors.some(({ name }) => NETWORK_ERRORS.has(name))
@@ -196,13 +226,17 @@ function chooseForLog(line: string, matches: readonly Match[], kind: Message['ki
   if (isTask && error !== undefined && error.lag[0] !== 'no') return undefined
   if (error !== undefined || kind === 'log-note') return error
   if (isCall) return SERVER_CALL_FAILED
-  // Any other common words, such as "permission denied", can be the answer of a service that the server has called.
+  // Accept only these generic errors in the server's log. Others, such as "permission denied", may be the response of a
+  // service that the server has called.
   return errors.find(({ name }) =>
     ['not-leader', 'leadership-lost', 'lease-not-found', 'write-not-queued', 'canceled'].includes(name),
   )
 }
 
-/** The body of a response follows its status and its headers. */
+/**
+ * Returns the last HTTP status shortly before offset `at`, or null if there is none. This finds the status of a
+ * response body, which follows the status line and the headers.
+ */
 function findStatusBefore({ statuses }: Passage, at: number): number | null {
   const last = statuses[countUpTo(statuses, ({ start }) => start < at) - 1]
   return last !== undefined && at - last.end <= MESSAGE_LENGTH_MAX ? last.status : null
@@ -213,14 +247,17 @@ function isAlone(passage: Passage, status: Status, loose: readonly Match[]): boo
   const before = countUpTo(messages, ({ head }) => head < status.end)
   if (status.start < (messages[before - 1]?.end ?? 0)) return false
   const { start, end } = findLine(passage, status.start)
-  // The Go client puts the status of Vault after these words, so one before them is the wrapping program's.
+  // Ignore a status before "Error making API request". The Go client prints Vault's status after these words, so an
+  // earlier one belongs to the program that wraps the error.
   if (passage.text.slice(status.end, end).includes('Error making API request')) return false
   if ((loose[countUpTo(loose, (match) => match.end <= start)]?.start ?? Infinity) < end) return false
   const body = messages[before]
   if (body?.kind !== 'response' || body.head - status.end > MESSAGE_LENGTH_MAX) return true
-  // A program that wraps Vault's error gives it a status of its own.
+  // Ignore a status that precedes Vault's error on the same line, because it belongs to the program that wraps the
+  // error.
   if (body.head < end) return false
-  // Clients repeat the status before they quote the body.
+  // Some clients print the status several times before the body. The status belongs to that body if only the same
+  // status appears in between.
   const isLast = statuses
     .slice(
       countUpTo(statuses, (other) => other.start <= status.start),
@@ -233,7 +270,8 @@ function isAlone(passage: Passage, status: Status, loose: readonly Match[]): boo
 function readStatus(passage: Passage, { status, start }: Status): readonly Sighting[] {
   const [rest = ''] = passage.text.slice(start + 1, start + MESSAGE_LENGTH_MAX).split(/HTTP\/\d|URL: |\/v1\//, 1)
   const response = passage.text.slice(findLine(passage, start).start, start + 1) + rest
-  // A proxy also puts its name on what it passes on, so the name alone leaves open who has answered.
+  // If a 503 names a proxy, ignore the request's path, so that the status is not explained as a sealed node. Either the
+  // proxy or Vault may have answered, because a proxy also adds its name to responses that it passes on.
   const request = status === 503 && PROXY.test(rest) ? '' : findRequest(passage, start)
   const error = status === 503 && MARKUP.test(response) ? PROXY_UNAVAILABLE : findByStatus(status, request)
   return error === undefined ? [] : [attribute(passage, start, error, status)]

@@ -1,15 +1,21 @@
-/** The errors with which a working node refuses a request, as servers and clients word them. */
+/**
+ * The errors that `explain` knows with which a working node refuses a request, in the wordings of both servers and
+ * clients.
+ */
 
 import { MAYBE_EXECUTED, NOT_EXECUTED, type KnownError } from './known-error.ts'
 import { TRANSIT_ERRORS } from './transit-errors.ts'
 
-/** Most clients turn a 404 into an empty result, and then word an error of their own. */
+/**
+ * The messages that clients print for a 404. Most clients turn a 404 into an empty result, and then report an error in
+ * their own words.
+ */
 const NOT_FOUND_WORDS = [
-  // The vault CLI, Terraform's provider, and the templates of Vault Agent, Consul Template and Nomad
+  // These come from the vault CLI, the Terraform provider, and the templates of Vault Agent, Consul Template and Nomad.
   /No value found at|[Nn]o secret found at|no secret exists at/,
-  // The Secrets Operator, the CSI provider, and Spring
+  // These come from the Secrets Operator, the CSI provider, and Spring.
   /empty response from (?:Vault, path|"\S{1,300}", warnings)|Vault location \[[^\]]{1,300}\] not resolvable: Not found/,
-  // vault-action, Jenkins, and Ansible
+  // These come from vault-action, Jenkins, and Ansible.
   /Unable to retrieve result for \S{1,300} because it was not found|Vault credentials not found for '/,
   /Invalid or missing path \[/,
 ]
@@ -31,7 +37,10 @@ const NOT_FOUND: KnownError = {
   page: 'docs/mitigations.md#read-your-writes',
 }
 
-/** An error comes before the ones whose message is part of its own. */
+/**
+ * The known errors with which a working node refuses a request. The first match wins, so an error must come before any
+ * error whose message is a substring of its own.
+ */
 export const REQUEST_ERRORS: readonly KnownError[] = [
   {
     name: 'missing-request-header',
@@ -48,7 +57,7 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     name: 'index-not-present',
     title: 'required index state not present',
     status: 412,
-    // vault-ruby has its own words for it.
+    // The pattern also matches vault-ruby's own wording of this error.
     pattern:
       /required index state not present|(?:MissingRequiredStateError\W{1,4})?The performance standby node does not yet have the most recent index state|MissingRequiredStateError/i,
     explainsStatus: true,
@@ -254,7 +263,8 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/system.md#namespaces',
   },
   { ...NOT_FOUND, pattern: new RegExp(NOT_FOUND_WORDS.map(({ source }) => source).join('|')), explainsStatus: true },
-  // The Go client, External Secrets for any of its stores, and older versions of Ansible
+  // These wordings come from the Go client, older versions of Ansible, and External Secrets, which also uses them for
+  // stores other than Vault.
   {
     ...NOT_FOUND,
     pattern: /[Ss]ecret not found|Secret does not exist|The secret \S{1,300} doesn't seem to exist/,

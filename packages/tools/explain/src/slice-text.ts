@@ -1,8 +1,14 @@
-/** Cuts a long text into slices: replacing in all of it at once takes many times its size in memory. */
+/**
+ * Cuts a long text into slices, because running a replacement on the whole text at once takes many times its size in
+ * memory.
+ */
 
 export const SLICE_LENGTH: number = 2 ** 18
 
-/** A slice ends before a run of spaces, if it has one. An empty text has one slice. */
+/**
+ * Splits a text into slices of at most `SLICE_LENGTH` characters. Where possible, a slice ends just before a run of
+ * whitespace, so that no word is split. An empty text gives one empty slice.
+ */
 export function sliceText(text: string): readonly string[] {
   const slices: string[] = []
   let rest = text

@@ -1,4 +1,7 @@
-/** Tells what an unknown message of Vault is about. All that is said of a subject holds for any message about it. */
+/**
+ * Finds the topic ("subject") of a Vault message that `explain` does not know, such as replication or sealing. The
+ * advice for a topic must be true of any message on that topic.
+ */
 
 import type { LagRole } from './known-error.ts'
 
@@ -14,15 +17,21 @@ export interface Subject {
 interface Rule {
   readonly subject: Subject
   readonly words: RegExp
-  /** With these words in the message, the others mean something else. */
+  /**
+   * The rule's `words` are ignored if the message matches this pattern, because they then mean something else, as in
+   * PostgreSQL's "replication slot".
+   */
   readonly unless?: RegExp
-  /** Any warning or error that the server logs in such a module has this subject. */
+  /** Matches the modules of the server's log whose warnings and errors always have this topic, whatever their words. */
   readonly module?: RegExp
-  /** In the line of a client, the words are about the client's own surroundings. */
+  /**
+   * Whether the rule applies only to messages from the server. In a client's own output, the same words would be about
+   * the client's environment, such as its disk.
+   */
   readonly isServerOnly?: true
 }
 
-/** If one clause has the words of several, the first of them counts. */
+/** The rules that map keywords to topics. If one clause of a message matches several rules, the first rule wins. */
 const RULES: readonly Rule[] = [
   {
     words:
@@ -179,18 +188,23 @@ const RULES: readonly Rule[] = [
   },
 ]
 
-/** A word does not count as a part of a name or a path, or as the key of a field. */
+/**
+ * Builds a pattern that matches the keywords only as whole words. It does not match a keyword that is part of a name or
+ * a path, or that is the key of a field.
+ */
 const matchWords = (source: string, flags: string): RegExp =>
   new RegExp(String.raw`\b(?:${source})(?![\w/=]|[.-]\w|["']: ?|: ?(?:true|false)\b)`, flags)
 const NAME = /(?<![^\s"'])[^\s"']*\/[^\s"']*|\b(?:vault|openbao)[.-][\w.-]{1,200}/gi
 const MATCHERS = RULES.map((rule) => ({ ...rule, words: matchWords(rule.words.source, 'i') }))
 
-/** Finds the lines of a text that may have a subject. */
+/** Matches the keywords of all topics. It is used to find the lines of a text that may have a topic. */
 export const SUBJECT_WORDS: RegExp = matchWords(RULES.map(({ words }) => words.source).join('|'), 'gi')
 
 /**
- * The module of a line in the server's log decides. Otherwise the last clause with a subject does, because programs put
- * their words before the error that they pass on. A path or a command never counts: any error can answer it.
+ * Returns the topic of an unknown message, or null if it has none. For a line of the server's log, its module decides
+ * if a rule names that module. Otherwise the last clause with a keyword decides, because programs put their own words
+ * before the error that they pass on. Keywords in a path or a name are ignored, because a request to any path can get
+ * any error.
  */
 export function findSubject(message: string, origin: 'log' | 'response' | 'client'): Subject | null {
   const module = origin === 'log' ? (/"@module": ?"([^"]{1,200})/.exec(message)?.[1] ?? message) : ''

@@ -1,4 +1,7 @@
-/** The errors of the transit engine that depend on a node's copy of a key. */
+/**
+ * The errors of the transit engine that `explain` knows. They depend on a node's copy of a key, which can be out of
+ * date on a standby.
+ */
 
 import { NOT_EXECUTED, type KnownError } from './known-error.ts'
 

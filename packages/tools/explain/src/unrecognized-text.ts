@@ -1,4 +1,4 @@
-/** What is said of messages that are not known, and of the errors of other services. */
+/** Formats the paragraphs of `explain` about messages that it does not know, and about errors of other services. */
 
 import type { UnrecognizedError } from './find-errors.ts'
 import { isKeyInConsul } from './find-source.ts'
@@ -47,7 +47,9 @@ export function describeUnknownLines(lines: readonly UnrecognizedError[], hasKno
   ]
 }
 
-/** The messages about one subject share a paragraph. */
+/**
+ * Returns one paragraph for each topic of the unknown messages, which quotes the messages and suggests what to check.
+ */
 export function describeSubjects(unrecognized: readonly UnrecognizedError[]): readonly Paragraph[] {
   return [...new Set(unrecognized.flatMap(({ subject }) => subject ?? []))].map((subject) => {
     const messages = unrecognized.filter((one) => one.subject === subject)
