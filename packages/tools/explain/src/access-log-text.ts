@@ -2,7 +2,7 @@
 
 import { count, joinWords } from '@fourtwelve/text'
 import type { AccessFormat } from './access-line.ts'
-import { listNotable, NO_NODE, OTHERS, type AccessLog, type Part, type StatusCount } from './access-log.ts'
+import { listNotable, NO_NODE, OTHERS, type AccessLog, type GroupCount, type StatusCount } from './access-log.ts'
 
 type Paragraph = readonly string[]
 
@@ -102,7 +102,7 @@ function describeStatus(found: StatusCount, log: AccessLog): Paragraph {
  * Formats aligned rows such as `3 of 100 3% node n1`. The name comes last, because it can be a path that is longer than
  * the line.
  */
-function listParts(parts: readonly Part[]): Paragraph {
+function listParts(parts: readonly GroupCount[]): Paragraph {
   const rows = parts.map(({ name, count: times, requests }) => ({
     name,
     cells: [formatNumber(times), formatNumber(requests), formatShare(times, requests)],

@@ -8,7 +8,7 @@ import { hideSecrets } from './hide-secrets.ts'
  * How often one HTTP status occurred in a group of requests, such as those of one node, path or minute. `requests` is
  * the size of the group, and `count` is the number that got the status.
  */
-export interface Part {
+export interface GroupCount {
   readonly name: string
   readonly count: number
   readonly requests: number
@@ -24,9 +24,9 @@ export interface StatusCount {
   /** The number of distinct minutes in which the status occurs. */
   readonly minutes: number
   /** The count for each node, including nodes that never returned this status. */
-  readonly nodes: readonly Part[]
-  readonly top_paths: readonly Part[]
-  readonly top_minutes: readonly Part[]
+  readonly nodes: readonly GroupCount[]
+  readonly top_paths: readonly GroupCount[]
+  readonly top_minutes: readonly GroupCount[]
 }
 
 export interface AccessLog {
@@ -91,7 +91,7 @@ class Tally {
   }
 
   /** Returns each name with its count of the given status, the highest count first. */
-  list(status: number): readonly Part[] {
+  list(status: number): readonly GroupCount[] {
     return Array.from(this.#counts, ([name, counts]) => ({
       name,
       count: counts.get(status) ?? 0,
@@ -143,7 +143,7 @@ export class AccessLogCounter {
     if (this.#formats.size === 0) return null
     const requests = [...this.#statuses.values()].reduce((sum, { count }) => sum + count, 0)
     const statuses = Array.from(this.#statuses, ([status, seen]): StatusCount => {
-      const listHit = (tally: Tally): readonly Part[] => tally.list(status).filter(({ count }) => count > 0)
+      const listHit = (tally: Tally): readonly GroupCount[] => tally.list(status).filter(({ count }) => count > 0)
       const [nodes, minutes] = [this.#nodes.list(status), listHit(this.#minutes)]
       return {
         status,

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 
 export const PAGE_FOLDER: string = fileURLToPath(new URL('../..', import.meta.url))
 
-export interface Step<Result> {
+export interface BuildStep<Result> {
   readonly result: Result
   /** The files and folders that the result depends on, relative to the folder of the page's package. */
   readonly inputs: readonly string[]
@@ -18,14 +18,14 @@ export interface Step<Result> {
   readonly outputs?: readonly string[]
 }
 
-interface StoredStep<Result> extends Step<Result> {
+interface StoredBuildStep<Result> extends BuildStep<Result> {
   readonly digest: string
 }
 
 const locateStep = (name: string, root: string): string => join(root, 'dist/steps', `${name}.json`)
 
 /** Hashes the content of each file, and the names in each folder. Returns null if one of them is missing. */
-function hashFiles({ inputs, outputs = [] }: Step<unknown>, root: string): string | null {
+function hashFiles({ inputs, outputs = [] }: BuildStep<unknown>, root: string): string | null {
   const hash = createHash('sha1')
   for (const file of [...inputs, ...outputs]) {
     const path = resolve(root, file)
@@ -37,9 +37,9 @@ function hashFiles({ inputs, outputs = [] }: Step<unknown>, root: string): strin
 }
 
 /** Returns the cached result of a build step, or null if the step has never run or one of its files has changed. */
-export function findStep<Result>(name: string, root: string = PAGE_FOLDER): Step<Result> | null {
+export function findStep<Result>(name: string, root: string = PAGE_FOLDER): BuildStep<Result> | null {
   try {
-    const stored = JSON.parse(readFileSync(locateStep(name, root), 'utf8')) as StoredStep<Result>
+    const stored = JSON.parse(readFileSync(locateStep(name, root), 'utf8')) as StoredBuildStep<Result>
     return hashFiles(stored, root) === stored.digest ? stored : null
   } catch {
     return null
@@ -49,9 +49,9 @@ export function findStep<Result>(name: string, root: string = PAGE_FOLDER): Step
 /** Returns the stored step if it is up to date. Otherwise, runs the step and stores it. */
 export async function runStep<Result>(
   name: string,
-  run: () => Promise<Step<Result>>,
+  run: () => Promise<BuildStep<Result>>,
   root: string = PAGE_FOLDER,
-): Promise<Step<Result>> {
+): Promise<BuildStep<Result>> {
   const stored = findStep<Result>(name, root)
   if (stored !== null) return stored
   const began = Date.now()

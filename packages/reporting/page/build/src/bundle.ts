@@ -2,7 +2,7 @@
 
 import { dirname, isAbsolute, relative } from 'node:path'
 import type { Plugin } from 'vite'
-import { PAGE_FOLDER, type Step } from './build-steps.ts'
+import { PAGE_FOLDER, type BuildStep } from './build-steps.ts'
 
 export interface Bundle {
   readonly code: string
@@ -29,7 +29,7 @@ const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
 /** Bundles the entry file with everything that it imports, into code that can be inlined in a `<script>` element. */
-export async function bundle(entry: string): Promise<Step<Bundle>> {
+export async function bundle(entry: string): Promise<BuildStep<Bundle>> {
   const { build } = await import('vite')
   let inputs: readonly string[] = []
   // Record every loaded module as an input of the build step, including modules that only re-export others. Those are

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, relative, resolve } from 'node:path'
-import { PAGE_FOLDER as ROOT, runStep, writeWhole, type Step } from './build-steps.ts'
+import { PAGE_FOLDER as ROOT, runStep, writeWhole, type BuildStep } from './build-steps.ts'
 import { bundle, type Bundle } from './bundle.ts'
 import { collectLicenses } from './licenses.ts'
 
@@ -47,16 +47,16 @@ async function font(family: string, file: string, text: string, weights: Weights
 
 const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
-async function makeFonts(): Promise<Step<string>> {
+async function makeFonts(): Promise<BuildStep<string>> {
   const inter = await font('Inter', INTER, ASCII + SIGNS, { min: 400, max: 650 })
   const mono = await font('JetBrains Mono', MONO, ASCII, 400)
   return { result: inter + mono, inputs: FONT_FILES }
 }
 
-async function makePages(): Promise<Step<null>> {
+async function makePages(): Promise<BuildStep<null>> {
   const styles = readdirSync(STYLES).toSorted()
   const inputs = ['src/style', ...styles.map((name) => `src/style/${name}`), 'dist/render-page.js']
-  async function makePart<Result>(name: string, make: () => Promise<Step<Result>>): Promise<Result> {
+  async function makePart<Result>(name: string, make: () => Promise<BuildStep<Result>>): Promise<Result> {
     const step = await runStep(name, async () => {
       const made = await make()
       return { result: made.result, inputs: [...made.inputs, ...TOOLS] }

@@ -15,7 +15,7 @@ import { MissedWrites } from './missed-writes.ts'
 import { PrimaryPositions } from './primary-positions.ts'
 import type { Applied, RecordedFault, RecordedJob, RecordedRequest, Recording } from './recording.ts'
 import { SEVERITY } from './worst-job.ts'
-import { copyPart, ratePart, type Part } from './worst-part.ts'
+import { copyPart, ratePart, type RecordedPeriod } from './worst-part.ts'
 
 export interface Recorder {
   observe(record: HistoryRecord): void
@@ -83,14 +83,14 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   let called = new Map<number, number>()
   /** All is known from this time on. */
   let since = 0
-  let worst: { readonly part: Part; readonly severity: number } | null = null
+  let worst: { readonly part: RecordedPeriod; readonly severity: number } | null = null
 
   const addJob = (job: FinishedJob): void => {
     const { client, nth, outcome, operations } = job
     missedWrites.judge(job)
     jobs.push({ client, nth, outcome, began: toMs(job.began), ended: toMs(job.ended), operations })
   }
-  const getPart = (): Part => {
+  const getPart = (): RecordedPeriod => {
     if (listJobs !== undefined) {
       jobs = []
       listJobs().forEach(addJob)

@@ -7,7 +7,7 @@ import type { Recording } from './recording.ts'
 import { listWorstJobs, SEVERITY } from './worst-job.ts'
 
 /** The fields of a recording that cover only a limited time range if the run is long. */
-export type Part = Pick<Recording, 'firstIndex' | 'written' | 'applied' | 'requests' | 'kept'>
+export type RecordedPeriod = Pick<Recording, 'firstIndex' | 'written' | 'applied' | 'requests' | 'kept'>
 
 /**
  * The severities of a stale read and of an error response that harmed no job. Both are lower than the severity of any
@@ -19,7 +19,7 @@ const [STALE_READ, ERROR] = [0.1, 0.2]
  * Returns the severity of the worst problem in this time range of the recording, from 0 for no problem up to the
  * severity of a failed job.
  */
-export function ratePart(part: Part, jobs: Recording['jobs']): number {
+export function ratePart(part: RecordedPeriod, jobs: Recording['jobs']): number {
   const [job] = listWorstJobs({ ...part, jobs })
   if (job !== undefined) return SEVERITY[job.outcome]
   if (part.requests.some(({ ended, status }) => ended !== null && (status < 200 || status >= 400))) return ERROR
@@ -30,7 +30,7 @@ export function ratePart(part: Part, jobs: Recording['jobs']): number {
  * Returns a copy of the recorded time range with its own `written` and `applied` lists, because the recorder keeps
  * modifying the originals.
  */
-export const copyPart = (part: Part): Part => ({
+export const copyPart = (part: RecordedPeriod): RecordedPeriod => ({
   ...part,
   written: [...part.written],
   applied: Object.fromEntries(Object.entries(part.applied).map(([node, list = []]) => [node, [...list]])),
