@@ -1,10 +1,15 @@
-/** The connection of a client that has asked for event notifications, as the runtime of a node sees it. */
+/**
+ * The connection to a client that has subscribed to event notifications. A node's runtime sends the events through it.
+ */
 
 export interface Subscriber {
-  /** Sends one event as JSON. It never waits for the client. */
+  /** Sends one event as JSON. It returns at once, and never waits for the client to read. */
   send(json: string): void
-  /** Closes the connection after the events that were sent. */
+  /** Closes the connection with this reason, after delivering the events that were already sent. */
   end(reason: string): void
-  /** Calls the listener later, when the connection has closed, or when it is certain that it will never open. */
+  /**
+   * Registers a listener that is called asynchronously when the connection has closed, or when it is certain never to
+   * open.
+   */
   onClosed(listener: () => void): void
 }

@@ -1,6 +1,6 @@
 /**
- * Vault's HTTP API in front of a node, a load balancer, and the control API. The HTTP client is
- * `@fourtwelve/http/transport`. Servers do not load it.
+ * This package serves Vault's HTTP API for a node, and provides the load balancer and the control API. The HTTP client
+ * has its own entry point, `@fourtwelve/http/transport`, so that servers do not have to load it.
  */
 
 export { DEFAULT_LIMITS, type VaultServerOptions } from './server/options.ts'

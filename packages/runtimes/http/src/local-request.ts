@@ -1,6 +1,7 @@
 /**
- * Single requests to the nodes and the control API of a live cluster. Its certificate is not checked, because it is
- * self-signed or has another name. So a real cluster must never be reached through this file.
+ * Sends single requests to the nodes and the control API of a live fourtwelve cluster. The TLS certificate is not
+ * verified, because it is self-signed or issued for another name, so never use this file to contact a real Vault
+ * cluster.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
@@ -9,7 +10,10 @@ import { request as tlsRequest } from 'node:https'
 
 type Options = Pick<RequestOptions, 'method' | 'headers' | 'timeout'>
 
-/** Each request opens a new connection, because an old one may still work when a node accepts no more. */
+/**
+ * Sends one request, and resolves with its response. It always opens a new connection, because an existing one may
+ * still work when the node has stopped accepting connections.
+ */
 export function requestLocally(url: string, options: Options, body?: JsonObject): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const send = url.startsWith('https:') ? tlsRequest : plainRequest
@@ -21,7 +25,7 @@ export function requestLocally(url: string, options: Options, body?: JsonObject)
   })
 }
 
-/** Resolves to null without a response. */
+/** Sends a request, and resolves with its HTTP status, or with null if there was no response. */
 export const fetchStatus = (url: string, options: Options = {}): Promise<number | null> =>
   requestLocally(url, options).then(
     (reply) => reply.resume().statusCode ?? null,

@@ -1,13 +1,19 @@
-/** Connects a client of the load balancer with a node that has accepted the client's WebSocket. */
+/** Passes a WebSocket through the load balancer, by piping the client's connection to the node that has accepted it. */
 
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { headerLines, type HttpResponse } from './server/http-response.ts'
 
-/** A node sends a ping every 30 s, so a tunnel is idle for this long only if its client has stopped reading. */
+/**
+ * How long a tunnel may be idle before it is closed. A node sends a ping every 30 s, so this happens only if the client
+ * has stopped reading.
+ */
 const IDLE_MS_MAX = 120_000
 
-/** `received` holds the bytes that the node has sent after the headers of its `reply`. */
+/**
+ * Returns a 101 response that takes over the client's connection and pipes it to and from the socket `node`. `reply` is
+ * the node's own 101 response, and `received` holds the bytes that followed its headers.
+ */
 export function createTunnel(reply: IncomingMessage, node: Socket, received: Buffer): HttpResponse {
   node.on('error', () => node.destroy())
   return {

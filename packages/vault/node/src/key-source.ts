@@ -1,4 +1,7 @@
-/** Tells a runtime about the keys at a URL that a plugin will need, so that fetching them can leave `step`. */
+/**
+ * Lets a runtime find out which URL's keys a plugin will need for a request, so that it can fetch them beforehand and
+ * the node's `step` function does no I/O.
+ */
 
 import type { CryptoPort, KeySource, Micros, VaultRequest } from '@fourtwelve/protocol'
 import { viewMount } from './backend/storage-view.ts'
@@ -7,7 +10,11 @@ import { isPermitted } from './is-permitted.ts'
 import type { NodeState } from './state/node-state.ts'
 import { route } from './router/router.ts'
 
-/** Returns where to fetch keys before the node handles the request, or null. A stranger cannot choose that URL. */
+/**
+ * Returns where to fetch keys before the node handles the request, or null if nothing has to be fetched. A URL from the
+ * request itself is returned only if the request is authorized, so an anonymous client cannot make the node contact a
+ * URL of its choice.
+ */
 export function findKeySource(
   node: NodeState,
   request: VaultRequest,

@@ -1,6 +1,6 @@
 /**
- * The definition of a stale read (docs/412.md#stale-reads). A read is stale if the node that answered lacked a write
- * that was acknowledged before the read began, and that changed a key or a listing which the read consulted.
+ * Defines and detects stale reads (docs/412.md#stale-reads). A read is stale if the node that served it had not applied
+ * a write that was acknowledged before the read began, and that write changed a key or a listing that the read used.
  */
 
 import { DIGEST_START, mixText } from './digest.ts'
@@ -8,33 +8,52 @@ import type { CallRecord, ReplyRecord } from './history.ts'
 import type { ServeInfo } from './vault-reply.ts'
 import { clusterOf, epoch, NO_INDEX } from './wal.ts'
 
-/** What a request has done with the storage. It is a write if `lastWritten` is above 0, and otherwise a read. */
+/**
+ * How a request has accessed the storage: on which node, at which index, and which keys. The request is a write if
+ * `lastWritten` is above 0, and otherwise a read.
+ */
 export type StorageAccess = Pick<
   ServeInfo,
   'servedBy' | 'applied' | 'epoch' | 'lastWritten' | 'keys' | 'primaryApplied'
 >
 
-/** A response names at most so many keys, so that its header stays short. */
+/** The maximum number of accessed storage keys that a response reports, so that its debug header stays short. */
 export const ACCESSED_KEYS_MAX = 64
 
-/** A listing is the key that ends in `/`. */
+/**
+ * Returns a numeric hash of a storage key. The listing of a folder is represented by the folder's key, which ends in
+ * `/`.
+ */
 export const digestKey = (key: string): number => mixText(DIGEST_START, key)
 
-/** Tells whether the read consulted something that the write changed, whether or not its node had the write. */
+/**
+ * Returns whether the read (the first argument) used a key that the write (the second) changed, whether or not the
+ * read's node had applied the write.
+ */
 export const sharesKey = ({ keys: consulted = [] }: StorageAccess, { keys: changed = [] }: StorageAccess): boolean =>
   consulted.some((key) => changed.includes(key))
 
-/** Tells whether a read that began after the write was acknowledged is stale because of that write. */
+/**
+ * Returns whether `read` is stale because its node lacked `write`. The caller must check that the write was
+ * acknowledged before the read began.
+ */
 export const missesWrite = (read: StorageAccess, write: StorageAccess): boolean =>
   read.lastWritten === NO_INDEX && lacksIndex(read, write) && sharesKey(read, write)
 
-/** Each cluster has a log of its own, and a promotion starts a log again. */
+/**
+ * Returns whether the read's node had not yet applied the write. Indexes are comparable only within one log, so a read
+ * in another cluster is judged by how much of the primary's log it had applied. Different epochs are not compared,
+ * because a promotion restarts the log.
+ */
 const lacksIndex = (read: StorageAccess, write: StorageAccess): boolean =>
   clusterOf(read.servedBy) === clusterOf(write.servedBy)
     ? read.epoch === write.epoch && read.applied < write.lastWritten
     : (read.primaryApplied ?? Infinity) < write.lastWritten
 
-/** Histories before format 5 name no keys, so there the path of a request stands for them. */
+/**
+ * Extracts the storage access from a request's records in a history. Histories before format 5 do not record storage
+ * keys, so the request's path is used as its only key.
+ */
 export function readAccess({ node, path }: Pick<CallRecord, 'node' | 'path'>, reply: ReplyRecord): StorageAccess {
   const { servedBy = node, applied, lastWritten = NO_INDEX, status } = reply
   const isAnswered = applied !== undefined && (status === 404 || (status >= 200 && status < 300))
@@ -53,17 +72,26 @@ interface AcknowledgedWrite {
   readonly at: number
 }
 
-/** Beyond twice as many keys, those that were changed longest ago are forgotten. */
+/**
+ * The number of keys in each of the two generations that `StaleReads` remembers. When the newer generation is full, the
+ * older one, with the keys that were written longest ago, is dropped.
+ */
 const KEYS_MAX = 200_000
-/** A node that lacks an older write to a key lacks the newer ones, too. */
+/**
+ * The number of most recent writes that are remembered for each key. Older ones can be dropped, because a node that
+ * lacks an older write also lacks the newer ones.
+ */
 const WRITES_OF_KEY_MAX = 32
 
-/** Remembers the acknowledged writes of all clients, and tells which reads are stale. */
+/** Remembers the acknowledged writes of all clients, and decides which reads are stale. */
 export class StaleReads {
   #newer = new Map<number, AcknowledgedWrite[]>()
   #older = new Map<number, AcknowledgedWrite[]>()
 
-  /** Takes each response in the order of their arrival, and returns whether it is that of a stale read. */
+  /**
+   * Records a response, and returns whether it was a stale read. Call this for every response, in the order of their
+   * arrival.
+   */
   add(access: StorageAccess, status: number, began: number, ended: number): boolean {
     const { keys = [], lastWritten } = access
     if (lastWritten === NO_INDEX) return status < 500 && this.listMissed(access, began).length > 0
@@ -71,7 +99,10 @@ export class StaleReads {
     return false
   }
 
-  /** Returns the writes that make a read stale. Those of each key are in the order of their responses. */
+  /**
+   * Returns the writes that the read missed although they were acknowledged before `began`. The writes to each key are
+   * listed in the order in which they were acknowledged.
+   */
   listMissed(read: StorageAccess, began: number): readonly StorageAccess[] {
     const missed: StorageAccess[] = []
     for (const key of read.keys ?? [])
@@ -79,7 +110,7 @@ export class StaleReads {
     return missed
   }
 
-  /** For a log that starts again. */
+  /** Forgets all writes. Call this when the log's indexes start over, as after a promotion or a restore. */
   clear(): void {
     this.#newer.clear()
     this.#older.clear()

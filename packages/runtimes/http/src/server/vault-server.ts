@@ -1,6 +1,7 @@
 /**
- * The HTTP server of one node: translates Vault's HTTP API into VaultRequest and back.
- * A request to upgrade the connection has no effect, unless the node accepts it as a subscription to events.
+ * The HTTP server of one node. It translates requests of Vault's HTTP API into `VaultRequest` objects, and the node's
+ * replies into HTTP responses. An Upgrade header is ignored, unless the node accepts the request as a subscription to
+ * events.
  */
 
 import { vaultRequest, type ServerConfig } from '@fourtwelve/protocol'
@@ -16,7 +17,10 @@ export type VaultServer = HttpServer
 export const createVaultServer = (options: VaultServerOptions): VaultServer =>
   createHttpServer(configureVaultServer(options))
 
-/** Also for connections that come from no port. */
+/**
+ * Returns the HTTP server options for one node. They are exported separately so that `simulate` can serve in-memory
+ * connections without listening on a port.
+ */
 export const configureVaultServer = (options: VaultServerOptions): HttpServerOptions => ({
   limits: { ...DEFAULT_LIMITS, ...options.limits },
   handle: createRequestHandler(options),
@@ -29,7 +33,10 @@ export const configureVaultServer = (options: VaultServerOptions): HttpServerOpt
   tls: options.tls,
 })
 
-/** The value of `nodeHeaders` for a configuration. */
+/**
+ * Returns the names of the optional response headers that identify a node and that this configuration enables. The
+ * result is meant for the `nodeHeaders` option.
+ */
 export function listNodeHeaders(config: ServerConfig): readonly string[] {
   return [
     ...(config.enable_response_header_hostname === true ? ['X-Vault-Hostname'] : []),

@@ -1,6 +1,8 @@
 /**
- * The WebSocket of a subscriber to event notifications. The library `ws` is loaded when the first one opens.
- * Invariant: sending never waits. A subscriber that is more than UNSENT_BYTES_MAX behind is disconnected.
+ * Implements the WebSocket connection to a client that subscribes to event notifications. The `ws` library is loaded
+ * only when the first such connection opens.
+ *
+ * Invariant: sending never blocks. A subscriber with more than UNSENT_BYTES_MAX of unsent events is disconnected.
  */
 
 import type { IncomingMessage } from 'node:http'
@@ -9,11 +11,17 @@ import type { Subscriber } from '@fourtwelve/runtime-contract'
 import type { WebSocket } from 'ws'
 import type { HttpRequest } from './request-reader.ts'
 
-/** The bytes of events that may wait for one subscriber, in addition to what the operating system buffers. */
+/**
+ * The maximum number of bytes of events that are buffered for one subscriber, in addition to what the operating system
+ * buffers.
+ */
 const UNSENT_BYTES_MAX = 1024 * 1024
-/** A subscriber has nothing to send, so a larger message closes its connection. */
+/**
+ * The maximum size of a message from a subscriber. A subscriber has no reason to send any, so a larger one closes the
+ * connection.
+ */
 const RECEIVED_BYTES_MAX = 1024
-/** Vault's interval between pings, which keeps a load balancer from closing an idle connection. */
+/** The interval between pings, the same as in Vault. Pings keep a load balancer from closing an idle connection. */
 const PING_INTERVAL_MS = 30_000
 const NORMAL_CLOSURE = 1000
 
@@ -29,7 +37,10 @@ export class WebSocketSubscriber implements Subscriber {
   readonly #request: HttpRequest
   #onClosed = (): void => undefined
   #webSocket: WebSocket | null = null
-  /** The events that the node has sent before the handshake was complete. Null once there were too many. */
+  /**
+   * Buffers the events that the node sends before the handshake is complete. It becomes null if they exceed the limit,
+   * and the connection is then dropped.
+   */
   #early: string[] | null = []
   #earlyBytes = 0
   #endReason: string | null = null
@@ -58,7 +69,10 @@ export class WebSocketSubscriber implements Subscriber {
     this.#webSocket?.close(NORMAL_CLOSURE, reason)
   }
 
-  /** Completes the handshake with these headers. Without a socket, the subscription is abandoned. */
+  /**
+   * Completes the WebSocket handshake on `socket`, and adds `headers` to the response. If `socket` is null, the
+   * subscription is treated as closed.
+   */
   open(socket: Duplex | null, headers: readonly string[] = []): void {
     if (socket === null) return this.#onClosed()
     socket.once('close', this.#onClosed)
@@ -69,7 +83,8 @@ export class WebSocketSubscriber implements Subscriber {
     const { WebSocketServer } = await import('ws')
     const server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: RECEIVED_BYTES_MAX })
     server.on('headers', (lines) => lines.push(...toPairs(headers).map(([name, value]) => `${name}: ${value}`)))
-    // `ws` expects a request of node:http, which our server does not use. It reads only these fields.
+    // `ws` expects a request object from node:http, which our server does not use. These are the only fields that `ws`
+    // reads.
     const request: Pick<IncomingMessage, 'method' | 'url' | 'headers'> = {
       method: this.#request.method,
       url: this.#request.target,
@@ -83,7 +98,7 @@ export class WebSocketSubscriber implements Subscriber {
     const pings = setInterval(() => webSocket.ping(), PING_INTERVAL_MS).unref()
     webSocket.on('close', () => clearInterval(pings))
     webSocket.on('error', () => webSocket.terminate())
-    // A client that sends pings and does not read would otherwise fill the memory with pongs.
+    // Disconnect a client that sends pings but does not read, because the buffered pongs would fill our memory.
     webSocket.on('ping', () => {
       if (webSocket.bufferedAmount > UNSENT_BYTES_MAX) webSocket.terminate()
     })

@@ -1,7 +1,8 @@
 /**
- * Fetches a JSON Web Key Set, also by OpenID discovery.
- * Invariant: without `allowsRemote`, no name is resolved and no connection is opened but for loopback, wherever a
- * redirect or a discovery document points.
+ * Fetches a JSON Web Key Set, either directly or through OpenID discovery.
+ *
+ * Invariant: unless `allowsRemote` is set, only loopback addresses are resolved and contacted, wherever a redirect or a
+ * discovery document points.
  */
 
 import {
@@ -16,14 +17,20 @@ import { createPublicKey, type JsonWebKey } from 'node:crypto'
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getTls } from 'node:https'
 
-/** For all requests of one fetch together. */
+/** The time limit for fetching one key set, including discovery and all redirects. */
 const FETCH_SECONDS_MAX = 5
 const DOCUMENT_BYTES_MAX = 1024 * 1024
 const REDIRECTS_MAX = 10
-/** A login tries each key in the node's own thread. */
+/**
+ * The maximum number of keys in a set. There is a limit because a login may try every key, and blocks the node's thread
+ * meanwhile.
+ */
 const KEYS_MAX = 100
 
-/** `URL` has brought every other spelling of an address into these forms. */
+/**
+ * Matches the host name of a loopback address. These forms are enough, because `URL` normalizes other spellings, such
+ * as `0x7f.1`.
+ */
 const LOOPBACK = /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])$/
 
 class RemoteAddress extends Error {}
@@ -55,7 +62,10 @@ function findKeysUrl(url: string, { issuer, jwks_uri: keysUrl }: JsonObject): st
   return typeof keysUrl === 'string' ? keysUrl : ''
 }
 
-/** A set may also have keys of other kinds, which sign no token. */
+/**
+ * Converts a JSON Web Key to PEM, and returns it as a list of one. Returns an empty list for an entry that is not a
+ * supported public key, because a set may also contain keys that are not used to sign tokens.
+ */
 function readKey(key: JsonValue): FetchedKeys['keys'] {
   if (!isJsonObject(key)) return []
   try {

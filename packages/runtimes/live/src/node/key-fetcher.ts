@@ -1,23 +1,33 @@
 /**
- * Keys at the URLs of jwt mounts. A request that needs them waits here before the node sees it, as if the network were
- * slow, so that `step` does no I/O.
+ * Fetches and caches the signing keys from the URLs that JWT auth mounts are configured with. A request that needs keys
+ * waits here before it reaches the node, as if the network were slow, so that the node's `step` function does no I/O.
  */
 
 import type { FetchedKeys, KeySource, VaultRequest } from '@fourtwelve/protocol'
 import type { NodeEvent } from '@fourtwelve/vault-node'
 
 export interface KeyFetcher {
-  /** Whether the event needs a fetch first. If so, one runs, and `onFetched` follows. It waits only once. */
+  /**
+   * Returns whether the event must be held back because its request needs keys that are being fetched. It starts the
+   * fetch if necessary, and `onFetched` is called when that ends. An event waits for at most one fetch.
+   */
   mustWait(event: NodeEvent): boolean
   readonly find: (source: KeySource) => FetchedKeys | undefined
 }
 
-/** Sources whose keys a node remembers. After that, the oldest is fetched again when it is needed. */
+/**
+ * The maximum number of key URLs whose keys a node caches. Beyond that, the oldest entry is dropped, and is fetched
+ * again when it is needed.
+ */
 const SOURCES_MAX = 1_000
 
 const nameSource = ({ kind, url, caPem }: KeySource): string => JSON.stringify([kind, url, caPem])
 
-/** `findSource` returns where to fetch for a request, or null. `isAuthorized`: a secondary has checked its token. */
+/**
+ * Creates the key fetcher of one node. `findSource` returns where to fetch keys for a request, or null if the request
+ * needs no fetch. Its argument `isAuthorized` is true for a request whose token a performance secondary has already
+ * checked.
+ */
 export function createKeyFetcher(
   findSource: (request: VaultRequest, isAuthorized: boolean) => KeySource | null,
   allowsRemote: boolean,
@@ -27,10 +37,10 @@ export function createKeyFetcher(
   const running = new Map<string, Fetch>()
   const awaited = new WeakMap<NodeEvent, Fetch>()
   async function complete(source: KeySource, name: string, fetch: Fetch): Promise<void> {
-    // Few clusters need an HTTP client, and loading it would slow the start of all.
+    // Import the HTTP client on demand, because few clusters need it and loading it would slow down every start.
     const { fetchKeys } = await import('./fetch-keys.ts')
     const result = await fetchKeys(source, allowsRemote)
-    // Like Vault, a node goes on with the keys that it has while their server is down.
+    // If the fetch fails, keep the keys that were fetched earlier, as Vault does.
     const keys = result.failure === null ? result.keys : (fetched.get(name)?.keys ?? [])
     fetched.delete(name)
     fetched.set(name, { ...result, keys })

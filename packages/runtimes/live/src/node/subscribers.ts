@@ -1,4 +1,7 @@
-/** Delivers event notifications to the connections of a live node. The node has decided who gets them. */
+/**
+ * Delivers event notifications to the subscribers' connections on a live node. The node itself decides which
+ * subscribers get each event.
+ */
 
 import type { Subscriber } from '@fourtwelve/runtime-contract'
 import type { Effect, NodeEvent, RequestId } from '@fourtwelve/vault-node'

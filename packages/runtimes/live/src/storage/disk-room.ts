@@ -1,22 +1,34 @@
-/** Checks for free space before nodes start: without room for its first pages, LMDB crashes the process. */
+/**
+ * Checks for free disk space before nodes start, because LMDB crashes the process if it has no room for its first
+ * pages.
+ */
 
 import { statfsSync } from 'node:fs'
 import { tryIfSupported } from './file-system.ts'
 
-/** The lock file, the first pages of the database, and those of a small checkpoint or an election. */
+/**
+ * The space that a new node needs apart from its state: for LMDB's lock file, the first pages of the database, and a
+ * small checkpoint or an election.
+ */
 const NEW_DISK_BYTES = 96 * 1024
-/** LMDB writes the state of a new node once, but in whole pages. */
+/**
+ * The bytes of disk space to allow for each byte of a new node's state. LMDB writes the state only once, but rounds it
+ * up to whole pages.
+ */
 const STATE_FACTOR = 2
 
-/** Returns null if the directory has room for the disks of so many nodes, each with a new state of this size. */
+/**
+ * Checks that `folder` has room for the storage of `disks` nodes, each with an initial state of `stateBytes`. Returns
+ * an error message if it does not, and null if it does or if the free space is unknown.
+ */
 export function describeMissingRoom(folder: string, disks: number, stateBytes = 0): string | null {
   const sizes = tryIfSupported(() => statfsSync(folder))
   if (sizes === null) return null
   const { blocks, bfree, bavail, bsize } = sizes
-  // Root may use the blocks that a file system reserves.
+  // The root user may also use the blocks that the file system reserves.
   const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize
   const needed = disks * (NEW_DISK_BYTES + STATE_FACTOR * stateBytes)
-  // Some file systems do not tell their size.
+  // Skip the check on a file system that does not report its size.
   if (blocks === 0 || free >= needed) return null
   return `the disk of ${folder} is full: ${Math.floor(free / 1024)} KiB are free, but ${Math.ceil(needed / 1024)} KiB are needed. Free some space, or use another disk.`
 }

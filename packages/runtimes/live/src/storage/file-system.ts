@@ -1,10 +1,13 @@
-/** The file operations of a data directory that Windows, or a network share, may refuse. */
+/** Wraps the file operations on a data directory that can fail on Windows or on a network share. */
 
 import { chmodSync, closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
 
-/** File systems report an operation that they do not offer with any of these codes. */
+/** The error codes with which file systems report an operation that they do not support. */
 const UNSUPPORTED = ['EACCES', 'EINVAL', 'ENOSYS', 'ENOTSUP', 'EPERM']
-/** Windows reports a file that is mapped, or that a virus scanner has opened, with any of these codes. */
+/**
+ * The error codes with which Windows reports a file that is in use, for example because it is memory-mapped or a virus
+ * scanner has opened it.
+ */
 const IN_USE = ['EACCES', 'EBUSY', 'ENOTEMPTY', 'EPERM']
 
 const IN_USE_ATTEMPTS_MAX = 20
@@ -13,7 +16,10 @@ const IN_USE_PAUSE_MS = 50
 const hasCode = (error: unknown, codes: readonly string[]): boolean =>
   error instanceof Error && 'code' in error && codes.includes(String(error.code))
 
-/** Returns null if the file system does not offer the operation. Other errors, such as EIO, are thrown. */
+/**
+ * Runs `operation` and returns its result, or null if the file system does not support it. Other errors, such as EIO,
+ * are rethrown.
+ */
 export function tryIfSupported<Result>(operation: () => Result): Result | null {
   try {
     return operation()
@@ -28,7 +34,10 @@ export function restrictToOwner(file: string): void {
   tryIfSupported(() => chmodSync(file, 0o600))
 }
 
-/** Makes a rename or removal durable. Windows and some shares cannot flush directories. */
+/**
+ * Flushes a directory to disk, so that a rename or removal in it survives a crash. Does nothing on Windows and on
+ * shares that cannot flush directories.
+ */
 export function flushDirectory(folder: string): void {
   if (process.platform === 'win32') return
   const opened = openSync(folder, 'r')
@@ -39,14 +48,20 @@ export function flushDirectory(folder: string): void {
   }
 }
 
-/** The caller must have closed both files, because Windows cannot rename or replace a file that LMDB maps. */
+/**
+ * Renames a file, and retries while it is in use. The caller must have closed both files, because Windows cannot rename
+ * or replace a file that LMDB has mapped.
+ */
 export const renameClosed = (from: string, to: string): void => retryWhileInUse(() => renameSync(from, to))
 
 /** Removes a file or a directory, if it exists. The caller must have closed every LMDB file in it. */
 export const removeClosed = (path: string, options: { readonly recursive?: true } = {}): void =>
   retryWhileInUse(() => rmSync(path, { ...options, force: true }))
 
-/** Windows, also under WSL or behind a share, may keep a file in use for a moment after it was closed. */
+/**
+ * Runs `operation`, and retries it for about a second while it fails because a file is in use. Windows, even under WSL
+ * or behind a share, may keep a file locked for a moment after it was closed.
+ */
 function retryWhileInUse(operation: () => void): void {
   for (let attempt = 1; ; attempt++) {
     try {

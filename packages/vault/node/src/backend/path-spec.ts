@@ -1,4 +1,7 @@
-/** A path as the router knows it. Unlike a plugin's, its handlers get the node, and it may have every trait. */
+/**
+ * The definition of an API path in the node's router. Unlike a path that a plugin defines, its handlers have access to
+ * the whole node, and it may use all of `PathTraits`.
+ */
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import type { Catalog, OperationSpec as Operation, PathSpec as Path } from '@fourtwelve/vault-sdk'
@@ -9,6 +12,9 @@ import type { RequestContext } from './context.ts'
 export type OperationSpec = Operation<RequestContext, Outcome>
 export type PathSpec = Path<RequestContext, Outcome> &
   PathTraits & {
-    /** Names the feature of this path that a request needs and that is not simulated, or returns null. */
+    /**
+     * Returns the name of a feature that the request needs but that is not simulated, or null if the request is fully
+     * supported.
+     */
     readonly findUnsupported?: (catalog: Catalog, http: VaultRequest, params: RequestContext['params']) => string | null
   }

@@ -1,4 +1,7 @@
-/** Turns what a plugin reports about a write into Vault's JSON format (docs/vault/events.md#format). */
+/**
+ * Converts a plugin's report of a write into an event notification in Vault's JSON format
+ * (docs/vault/events.md#format).
+ */
 
 import { randomUuid, sortKeys, type WalIndex } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
@@ -9,7 +12,7 @@ import { pathWithin } from '../mounts/mount.ts'
 import { encodeWrittenIndex } from '../response/reply.ts'
 import { isVersionAtLeast } from '../state/version.ts'
 
-/** `wrote` is the index of the last entry that the write has appended. */
+/** Builds the event notification for a write. `wrote` is the index of the last log entry that the write appended. */
 export function createEvent(context: RequestContext, reported: PluginEvent, wrote: WalIndex): EventNotification {
   const { turn, request, mount } = context
   const { node, crypto, now } = turn

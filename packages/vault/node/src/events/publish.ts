@@ -1,9 +1,9 @@
 /**
- * Brings the event of a write to every node that has subscribers (docs/vault/events.md#delivery).
+ * Delivers the event for a write to every node that has subscribers (docs/vault/events.md#delivery).
  *
  * Invariants:
- * - An event leaves the active node only when its write is committed. The replication lag does not delay it.
- * - Without subscribers, a write creates no event, draws no random bytes and sends no message.
+ * - The active node sends an event only after its write is committed. Replication lag does not delay the event.
+ * - If there are no subscribers, a write creates no event, uses no random bytes and sends no message.
  */
 
 import type { NodeId, WalIndex } from '@fourtwelve/protocol'
@@ -14,7 +14,10 @@ import { lastWritten, type Turn } from '../state/turn.ts'
 import { createEvent } from './create-event.ts'
 import { confirmSubscription, notifySubscribers, sendToPeer } from './subscriptions.ts'
 
-/** Keeps an event until the entries that its request has written are committed. */
+/**
+ * Creates the event for a write, and queues it until the write's log entries are committed. Does nothing if no node has
+ * subscribers.
+ */
 export function queueEvent(context: RequestContext, reported: PluginEvent): void {
   const { subscriptions, wantedBy, uncommitted } = context.turn.node.events
   if (subscriptions.size === 0 && wantedBy.size === 0) return
@@ -22,7 +25,10 @@ export function queueEvent(context: RequestContext, reported: PluginEvent): void
   uncommitted.push({ index, event: createEvent(context, reported, index) })
 }
 
-/** Sends the events of all writes up to the index `committed`. */
+/**
+ * Sends the queued events of all writes up to the index `committed`, both to this node's subscribers and to the peers
+ * that have subscribers.
+ */
 export function publishEvents(turn: Turn, committed: WalIndex): void {
   const { uncommitted, wantedBy } = turn.node.events
   for (let next = uncommitted.peek(); next !== undefined && next.index <= committed; next = uncommitted.peek()) {

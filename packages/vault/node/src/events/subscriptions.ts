@@ -1,10 +1,11 @@
 /**
- * The subscriptions of a node's own clients: when they begin, which events they get, and when they end
+ * Manages the event subscriptions of a node's own clients: when they begin, which events they get, and when they end
  * (docs/vault/events.md#policies).
  *
  * Invariants:
- * - A write that begins after the response to a subscription causes an event, unless a node or a link fails.
- * - The token and its policies are checked before each event, by this node's own state.
+ * - Once a subscription has been confirmed to the client, every later write causes an event, unless a node or a link
+ * fails.
+ * - Before each event, the subscriber's token and its policies are checked against this node's own state.
  */
 
 import { micros, seconds, type Micros, type NodeId } from '@fourtwelve/protocol'
@@ -21,12 +22,15 @@ import type { NodeState } from '../state/node-state.ts'
 import type { Turn } from '../state/turn.ts'
 import { findToken } from '../tokens/find-token.ts'
 
-/** A subscription that gets no events ends at most this long after its token. */
+/**
+ * The interval at which the tokens of all subscriptions are checked. A subscription that gets no events therefore ends
+ * at most this long after its token does.
+ */
 const TOKEN_CHECK_INTERVAL: Micros = seconds(1)
 
 /**
- * Adds a subscription, and responds to its request once the active node knows of it. Every peer is notified, so that
- * the next active node knows of it before its first write.
+ * Adds a subscription, and responds to its request once the active node knows about it. All peers are notified, so that
+ * whichever becomes active next already knows about it at its first write.
  */
 export function subscribe(turn: Turn, subscription: Subscription): void {
   const { events, raft, active } = turn.node
@@ -37,7 +41,7 @@ export function subscribe(turn: Turn, subscription: Subscription): void {
   else confirmSubscription(turn, id)
 }
 
-/** Responds with `101 Switching Protocols`. */
+/** Completes a pending subscription by responding to its request with `101 Switching Protocols`. */
 export function confirmSubscription(turn: Turn, id: RequestId): void {
   const { subscriptions, unconfirmed } = turn.node.events
   const subscription = subscriptions.get(id)
@@ -46,8 +50,8 @@ export function confirmSubscription(turn: Turn, id: RequestId): void {
 }
 
 /**
- * Sends `want-events` to a peer again. The peer may have restarted, and a link that breaks loses messages, even after
- * this end of it has reconnected.
+ * Reminds a peer that this node has subscribers, by sending `want-events` again. The peer may have restarted, or the
+ * earlier message may have been lost on a broken link, even after this end had reconnected.
  */
 export function repeatWantEvents(turn: Turn, peer: NodeId): void {
   const { subscriptions, unconfirmed } = turn.node.events
@@ -82,7 +86,7 @@ export function checkSubscriptionsIfDue(turn: Turn): void {
   const { events } = node
   if (events.subscriptions.size === 0 || monotonicNow < events.checkAt) return
   events.checkAt = micros(monotonicNow + TOKEN_CHECK_INTERVAL)
-  // A node that is unreachable, or is no longer the active node, may never confirm a subscription.
+  // Stop waiting for a node that is unreachable or no longer active, because it may never confirm the subscription.
   for (const [id, awaited] of events.unconfirmed)
     if (awaited !== node.active || !isConnected(node, awaited)) confirmSubscription(turn, id)
   for (const subscription of events.subscriptions.values()) checkSubscription(turn, subscription)

@@ -1,4 +1,7 @@
-/** An event notification, and the messages that bring it from the active node to a standby (docs/vault/events.md). */
+/**
+ * Defines an event notification, and the messages that carry it from the active node to a standby
+ * (docs/vault/events.md).
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { RequestId } from './resolved-request.ts'
@@ -6,24 +9,30 @@ import type { RequestId } from './resolved-request.ts'
 export interface EventNotification {
   /** An event type such as `kv-v2/data-write`. */
   readonly type: string
-  /** The path of the namespace in which the write happened: empty, or `team/`. */
+  /** The path of the namespace in which the write happened, such as `team/`. It is empty for the root namespace. */
   readonly namespace: string
-  /** The path, with its namespace, on which a token needs `subscribe`. */
+  /** The path, including its namespace, on which a token needs the `subscribe` capability to receive this event. */
   readonly policyPath: string
   /** The CloudEvents document that a subscriber receives. */
   readonly body: JsonObject
 }
 
 export type EventMessage =
-  /** The sender has subscribers, so the receiver sends it events whenever the receiver is the active node. */
+  /**
+   * Announces that the sender has subscribers. The receiver must send it events whenever the receiver is the active
+   * node.
+   */
   | { readonly kind: 'want-events'; readonly id: RequestId }
-  /** The reply to `want-events`. Every later write on the sender causes an event. */
+  /** Confirms a `want-events` message. From now on, the confirming node sends an event for each of its writes. */
   | { readonly kind: 'events-wanted'; readonly id: RequestId }
-  /** The reply to an event that has reached a node without subscribers. */
+  /** Asks the receiver to stop sending events. A node sends this when it gets an event but has no subscribers left. */
   | { readonly kind: 'stop-events' }
   | { readonly kind: 'event'; readonly event: EventNotification }
 
-/** What a runtime passes on to a subscriber. Nothing follows the end of a subscription. */
+/**
+ * What a node asks its runtime to deliver to a subscriber: an event, or the end of the subscription. Nothing follows an
+ * `end`.
+ */
 export type SubscriberNotice =
   | { readonly kind: 'event'; readonly body: JsonObject }
   | { readonly kind: 'end'; readonly reason: string }

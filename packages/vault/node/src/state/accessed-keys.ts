@@ -1,4 +1,4 @@
-/** Notes what a request changes or consults in the storage, so that a stale read can be told from a fresh one. */
+/** Records which storage keys a request changes or reads, so that stale reads can be detected. */
 
 import { ACCESSED_KEYS_MAX, digestKey } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
@@ -13,14 +13,21 @@ interface Noting {
   readonly consulted: number[]
 }
 
-/** What stays in a cluster has the same key in each, so its digest includes the cluster. */
+/**
+ * Adds the digest of `key` to `digests`, unless it is already there or the list is full. With several clusters, the
+ * digest of a key that is not replicated includes the cluster's name, because the same key holds different data in each
+ * cluster.
+ */
 function note(digests: number[], { others, cluster }: NodeState, key: string): void {
   if (digests.length >= ACCESSED_KEYS_MAX) return
   const digest = digestKey(others.length > 0 && scopeOf(key) === 'local' ? cluster + key : key)
   if (!digests.includes(digest)) digests.push(digest)
 }
 
-/** Call it before the change is applied. A listing changes only if a name appears in it or disappears from it. */
+/**
+ * Records the key that a write changes, and each folder whose listing changes because a name appears in it or
+ * disappears from it. Call this before the change is applied.
+ */
 export function noteChange({ node, changed }: Noting, { key, value }: KeyChange): void {
   if (changed.length >= ACCESSED_KEYS_MAX) return
   const { store } = node
@@ -35,11 +42,16 @@ export function noteChange({ node, changed }: Noting, { key, value }: KeyChange)
   }
 }
 
-/** Over Consul, all nodes of a cluster read the same storage. */
+/**
+ * Returns whether this node can be missing an acknowledged write, as a standby or a node of a secondary cluster can.
+ * With Consul storage, a standby cannot be behind its own active node, because they read the same storage.
+ */
 const canLackWrite = (node: NodeState): boolean =>
   (node.role !== 'active' && node.config.switches.storage !== 'consul') || (node.others.length > 0 && isSecondary(node))
 
-/** Runs the handler of a path, and notes what it reads if this node can lack a write. */
+/**
+ * Runs a path's handler, and records the keys that it reads. Nothing is recorded on a node whose reads cannot be stale.
+ */
 export function noteReads<Result>({ node, consulted }: Noting, handle: () => Result): Result {
   if (!canLackWrite(node)) return handle()
   node.store.onRead = (key) => note(consulted, node, key)

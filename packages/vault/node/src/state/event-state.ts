@@ -1,4 +1,4 @@
-/** What a node knows about event notifications. None of it is stored, so subscriptions end with their node. */
+/** A node's state for event notifications. It is kept only in memory, so all subscriptions end when the node stops. */
 
 import { micros, type Micros, type NodeId, type WalIndex } from '@fourtwelve/protocol'
 import { Queue } from '@fourtwelve/raft'
@@ -7,20 +7,26 @@ import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts
 
 export interface Subscription {
   readonly request: ResolvedRequest
-  /** The event types that the client wants. A `*` stands for any text. */
+  /** The pattern of the event types that the client has subscribed to. A `*` matches any text. */
   readonly typePattern: string
-  /** Patterns of namespace paths, without a `/` at the end. */
+  /** The patterns of the namespaces whose events the client has subscribed to, without a trailing slash. */
   readonly namespacePatterns: readonly string[]
 }
 
 export interface EventState {
   /** The subscriptions of this node's clients, by the id of the request that began them. */
   readonly subscriptions: Map<RequestId, Subscription>
-  /** The subscriptions whose response waits for a node, which is the active node, to confirm `want-events`. */
+  /**
+   * The subscriptions that have not been confirmed to their clients yet. Each maps to the active node whose reply to
+   * `want-events` it is waiting for.
+   */
   readonly unconfirmed: Map<RequestId, NodeId>
   /** The other nodes that have subscribers. */
   readonly wantedBy: Set<NodeId>
-  /** Events that wait for the commit of their writes. The limit on uncommitted entries also limits this queue. */
+  /**
+   * The events whose writes are not committed yet. This queue needs no limit of its own, because the number of
+   * uncommitted log entries is limited.
+   */
   readonly uncommitted: Queue<{ readonly index: WalIndex; readonly event: EventNotification }>
   /** When the tokens of all subscriptions are checked next, in monotonic time. */
   checkAt: Micros

@@ -1,4 +1,7 @@
-/** The state of a node on its way to a disk and back, with tokens in one piece: most of a large state is tokens. */
+/**
+ * Loads a node's state from disk, and lists it for saving. Each token is handled as one unit instead of as its separate
+ * storage keys, because most of a large state consists of tokens.
+ */
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
@@ -17,11 +20,17 @@ import type { NodeState } from './node-state.ts'
 
 export interface StateLoader {
   change(change: KeyChange): void
-  /** The same as its changes, without joining and splitting their keys. Its ids must not be parts of a longer text. */
+  /**
+   * Adds all storage keys of a token. This has the same effect as calling `change` for each, but is faster. The token's
+   * IDs must not be slices of a longer string, which they would keep in memory.
+   */
   addToken(token: WholeToken): void
 }
 
-/** What the tokens of one model share in the store. */
+/**
+ * The values that are computed once for all tokens with the same model (the template of a token's entry and lease), and
+ * shared between them.
+ */
 interface Shared {
   readonly given: TokenModel
   readonly model: TokenModel
@@ -33,12 +42,12 @@ interface LoadedToken extends WholeToken {
   readonly shared: Shared
 }
 
-/** Tokens that are read before they are stored. */
+/** The maximum number of loaded tokens that are collected before they are stored as one batch. */
 const BATCH_MAX = 8_192
 
 /**
- * Returns what `load` returns. For a node that does not run yet: it queues the expiry of the leases when it becomes
- * active.
+ * Calls `load` with a loader that fills the node's state, and returns what `load` returns. Use it only on a node that
+ * has not started: it does not schedule the expiry of leases, which the node does when it becomes active.
  */
 export function loadNodeState<Result>(node: NodeState, load: (loader: StateLoader) => Result): Result {
   const batch: LoadedToken[] = []
@@ -59,12 +68,16 @@ export function loadNodeState<Result>(node: NodeState, load: (loader: StateLoade
   return result
 }
 
-/** One kind of key after the other, so that the table of its prefix stays in the processor's cache. */
+/**
+ * Stores a batch of tokens. It writes one kind of key for all tokens before the next kind, so that the table for each
+ * prefix stays in the CPU cache.
+ */
 function storeTokens(store: Store, tokens: readonly LoadedToken[]): void {
   for (const { accessor, saltedId } of tokens) store.setIn(ACCESSOR_PREFIX, accessor, { saltedId })
   for (const { shared, saltedId } of tokens)
     if (shared.children !== null) store.setIn(shared.children, saltedId, CHILD_ENTRY)
-  // Together, so that both have the same copy of their time, which V8 keeps as an object.
+  // The entry and the lease are created together so that they share one copy of the creation time, which V8 stores as a
+  // heap object.
   for (const { shared, model, saltedId, accessor, creationTime } of tokens) {
     const token = { model, saltedId, accessor, creationTime }
     store.setIn(TOKEN_PREFIX, saltedId, toTokenEntry(token))
@@ -78,12 +91,18 @@ function shareModel({ compactor }: NodeState, given: TokenModel): Shared {
   return { given, model, children: parent === '' ? null : childPrefix(parent), leases: leasePrefix(path) }
 }
 
-/** Null stands for a key that came with its token, so that the caller can pause between any two keys. */
+/**
+ * One piece of a node's state: a whole token, or a key with its value. Null stands for a key that was already listed as
+ * part of its token, and gives the caller a chance to pause at every key.
+ */
 export type StatePart = WholeToken | readonly [string, StoredValue] | null
 
-/** Like `store.entries()`. A key that changes meanwhile may have its earlier value, or be missing. */
+/**
+ * Lists a store's contents like `store.entries()`, but combines the keys of each token into one part. If a key changes
+ * during the iteration, it may be listed with its earlier value or not at all.
+ */
 export function* listStateParts(store: Store): Generator<StatePart> {
-  /** The tokens that were listed in one piece, by their salted ids. */
+  /** The tokens that were already listed as whole tokens, keyed by their salted IDs. */
   const listed = new Map<string, TokenEntry>()
   let like: TokenModel | null = null
   for (const { prefix, name, value } of store.items()) {

@@ -1,4 +1,7 @@
-/** `sys/events/subscribe/:type` begins a subscription to event notifications (docs/vault/events.md#subscribing). */
+/**
+ * Implements `sys/events/subscribe/:type`, which starts a subscription to event notifications
+ * (docs/vault/events.md#subscribing).
+ */
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import { matchesGlob, weakBool } from '@fourtwelve/vault-sdk/formats'
@@ -8,9 +11,12 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import { subscribe } from '../events/subscriptions.ts'
 import type { Outcome } from '../messages/outcome.ts'
 
-/** A node with this many subscribers answers the next one with 503. */
+/** The maximum number of subscribers on one node. Further subscriptions get a 503. */
 const SUBSCRIBERS_MAX = 1_000
-/** Every event is compared with each of a subscription's `namespaces`. */
+/**
+ * The maximum number of `namespaces` patterns in one subscription. There is a limit because every event is matched
+ * against each of them.
+ */
 const NAMESPACE_PATTERNS_MAX = 100
 
 const NO_WEBSOCKET =
@@ -20,7 +26,7 @@ const NO_WEBSOCKET =
 export const EVENTS_SUBSCRIBE: PathSpec = {
   path: 'events/subscribe/:type*',
   enterpriseOnly: true,
-  // A standby cannot forward a WebSocket.
+  // A standby that cannot serve this path redirects to the active node, because a WebSocket cannot be forwarded.
   redirects: true,
   findUnsupported,
   operations: { read: { on: 'any', handle: beginSubscription } },

@@ -136,7 +136,8 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       node,
       dialect: config.dialect,
       serve: serveNode,
-      // Permit every request. This check only protects a live server's memory from unauthenticated clients.
+      // Always permit. The check only keeps an unauthorized client from filling a live server's memory with a snapshot
+      // upload.
       isPermitted: () => true,
       addressOf: (id) => addresses[id] ?? null,
       hasDebugHeaders: true,

@@ -1,4 +1,7 @@
-/** The keys of a jwt mount: configured, of this cluster, or fetched (docs/vault/auth.md#jwt). */
+/**
+ * Finds the keys with which a JWT auth mount verifies signatures. They are in its configuration, published by this
+ * cluster's identity engine, or fetched from a URL (docs/vault/auth.md#jwt).
+ */
 
 import type { CryptoPort, JsonObject, KeySource } from '@fourtwelve/protocol'
 import type { PluginContext } from '@fourtwelve/vault-sdk'
@@ -13,7 +16,10 @@ const FIELDS = {
   discovery: { url: 'oidc_discovery_url', ca: 'oidc_discovery_ca_pem' },
 } as const
 
-/** `fields` are those of `config`. Null if they name no URL. */
+/**
+ * Returns the JWKS or OIDC discovery URL in the fields of a mount's `config`, with its CA certificate, or null if
+ * neither URL is set.
+ */
 export function readKeySource(fields: JsonObject): KeySource | null {
   for (const kind of ['jwks', 'discovery'] as const) {
     const [url, caPem] = [fields[FIELDS[kind].url], fields[FIELDS[kind].ca]]
@@ -22,7 +28,10 @@ export function readKeySource(fields: JsonObject): KeySource | null {
   return null
 }
 
-/** Returns why a configuration with this source is rejected, or null. Vault's error is followed by the reason. */
+/**
+ * Validates the key URL of a new configuration, and returns an error message, or null if the URL is acceptable. Where
+ * Vault has its own error text, the message starts with that text and adds the reason.
+ */
 export function checkKeySource(source: KeySource, { keysPublishedAt, crypto, isActive }: PluginContext): string | null {
   const { kind, url, caPem } = source
   if (caPem !== '' && !hasCertificate(caPem))
@@ -30,7 +39,8 @@ export function checkKeySource(source: KeySource, { keysPublishedAt, crypto, isA
   if (keysPublishedAt(url) !== null) return null
   if (crypto.findFetchedKeys === undefined) return `${FIELDS[kind].url} ${NO_NETWORK}`
   const failure = isActive ? (crypto.findFetchedKeys(source)?.failure ?? null) : null
-  // Vault follows a discovery document to its keys only at the first login.
+  // With discovery, a failure to fetch the keys themselves is not an error yet, because Vault fetches them only at the
+  // first login.
   if (failure === null || failure.stage !== kind) return null
   if (failure.isRemote) return `${FIELDS[kind].url} ${NO_NETWORK}. ${failure.reason}`
   return `error checking ${kind === 'jwks' ? `jwks URL ${url}` : 'oidc discovery URL'}: ${failure.reason}`
@@ -41,7 +51,10 @@ export function isSignedByFetchedKey(token: SignedToken, source: KeySource, cryp
   return isSignedBy(token, named?.flatMap(({ pem }) => parsePublicKey(pem) ?? []) ?? [], crypto.rsa)
 }
 
-/** Returns the error, or null. `pems` count if there is no source. */
+/**
+ * Verifies a JWT's signature, and returns an error message, or null if the signature is valid. It uses the keys from
+ * `source`, or the configured public keys in `pems` if `source` is null.
+ */
 export function checkSignature(
   token: SignedToken,
   pems: readonly string[],

@@ -20,7 +20,10 @@ export const KV_EVENT_TYPES = [
 
 export type KvEventType = (typeof KV_EVENT_TYPES)[number]
 
-/** `dataPath` is where a subscriber can read what was written. A deletion has none. */
+/**
+ * Sends an event notification for the current KV request. `dataPath` is the path at which a subscriber can read the new
+ * data, and is left out for a deletion.
+ */
 export function sendKvEvent(
   context: PluginContext,
   type: KvEventType,
