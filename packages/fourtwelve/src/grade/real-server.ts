@@ -50,7 +50,7 @@ const runRealServer =
       const nodes = nodesOfTopology(topology)
       const warn = (warning: string): void => io.stderr.write(`fourtwelve: ${warning}\n`)
       // Choose the server's certificate separately from the gateway's. The server's private key is written to a file,
-      // so it should not be the key that clients trust.
+      // so it must not be the key that clients trust.
       const ownTls = await chooseTls(flags, host, io.readText)
       const options = { program, allowsOutsideSystems, tls: ownTls, nodes, config, given, rootToken, warn }
       return await withRealStage(options, (stage) =>
