@@ -1,4 +1,4 @@
-/** Recognizes each input by its content, and reads it. */
+/** Detects the type of each input file from its content, and reads the file. */
 
 import { AccessLogCounter, type AccessLog } from '@fourtwelve/explain'
 import {
@@ -35,7 +35,10 @@ export interface ReadInputs {
   readonly dialect: DialectName
   readonly files: readonly ReadFile[]
   readonly log: RequestLog | null
-  /** Lines of logs that are cut, or no entries. */
+  /**
+   * The number of lines in the audit logs that were skipped, because they are truncated, are not audit entries, or have
+   * no time.
+   */
   readonly skippedLines: number
   readonly config: VaultConfig | null
   readonly probe: SavedProbe | null
@@ -43,10 +46,16 @@ export interface ReadInputs {
 }
 
 const HEAD_LENGTH = 1 << 18
-/** The keys that Vault's configuration shares with that of `serve` do not identify a file for other commands. */
+/**
+ * Matches a JSON file that begins with a Vault setting which the configuration of `serve` also has. `recognizeText`
+ * does not identify a file by such a key, but for `import` the file can only be a server's configuration.
+ */
 const SETTING_IN_JSON = /^\s*\{\s*"(?:replication|disable_\w+|enable_\w+|\w+_lease_ttl)"/
 
-/** Unless the dialect is stated, the probe tells it, or else the configuration. Throws UserError. */
+/**
+ * Reads all input files. The dialect is `stated` if given, and otherwise comes from the probe, then from the
+ * configuration, and defaults to Vault. Throws UserError if a file is invalid or none is usable.
+ */
 export async function readInputs(
   inputs: readonly Input[],
   warn: (text: string) => void,
@@ -62,12 +71,14 @@ export async function readInputs(
     const { head, all } = await peek(decodeChunks(name, chunks, warn), HEAD_LENGTH)
     const start = head.join('')
     const isEmpty = start.length < HEAD_LENGTH && start.trim() === ''
-    // The entries of a log may come after many other lines, as in the output of a container.
+    // An unrecognized file is tried as an audit log, because its entries may come after many other lines, as in the
+    // output of a container.
     const kind = isEmpty
       ? 'empty'
       : (recognizeText(start) ??
         (SETTING_IN_JSON.test(start) ? 'server-config' : isAccessLog(start) ? 'access-log' : 'audit-log'))
-    // Some shippers give every entry the same host, so the same host in another file counts as another node.
+    // A node is identified by both file and host, because some log shippers put the same host on the entries of all
+    // nodes.
     const add = (entry: JsonObject, host: string = ''): boolean =>
       (log ??= new RequestLog()).add(entry, digest(`${files.length} ${host}`))
     const reader = new AuditReader(name, add, warn)
@@ -100,7 +111,7 @@ export async function readInputs(
   const config =
     configs.length === 0 ? null : readVaultConfig(configs, known, files.length > unused.length + configs.length)
   const accessLog = useless === null ? counted : null
-  // An access log may have had nothing but entries without a time.
+  // `log` may exist but be empty, if the only audit entries were in an access log and had no time.
   if (!files.some(({ kind }) => kind === 'audit-log')) log = null
   return { dialect: known ?? config?.dialect ?? 'vault', files, log, skippedLines, config, probe, accessLog }
 }
@@ -137,7 +148,10 @@ async function readLog(name: string, texts: AsyncIterable<string>, reader: Audit
   if (!reader.hasEntries) refuse()
 }
 
-/** The file of syslog may have the lines of a load balancer first, and audit entries later. */
+/**
+ * Counts the lines of an access log, and passes all other lines to the audit reader. A syslog file may have the lines
+ * of a load balancer first, and audit entries later.
+ */
 async function readAccessLog(
   texts: AsyncIterable<string>,
   counter: AccessLogCounter,

@@ -10,7 +10,10 @@ import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 
 export type NodeRole = 'active' | 'standby' | 'unknown'
 
-/** The time from the first to the last sign that one node was active, in milliseconds. */
+/**
+ * A period in which one node was active. It lasts from the first to the last request that shows this, in milliseconds
+ * since 1970, and `signs` is the number of such requests.
+ */
 interface Term {
   readonly node: number
   readonly from: number
@@ -18,11 +21,15 @@ interface Term {
   signs: number
 }
 
-/** A file has the entries of several nodes if it has both entries of more than this share of its forwarded requests. */
+/**
+ * A file is assumed to mix the entries of several nodes if, for more than this share of its forwarded requests, it
+ * contains both the standby's and the active node's entry.
+ */
 const MIXED_SHARE_MIN = 0.1
 /**
- * A file counts as a random part of one log if it seems to become the active node at least `termsMin` times, with at
- * most `signsPerTermMax` signs per term on average.
+ * The limits for recognizing a file that is a random slice of a combined log, and not the log of one node. Such a file
+ * appears to become the active node at least `termsMin` times, each time for at most `signsPerTermMax` writes on
+ * average.
  */
 const INTERLEAVED = { termsMin: 4, signsPerTermMax: 4 }
 
@@ -32,7 +39,7 @@ export class ActiveNodes {
   readonly hasWrites: boolean
   readonly #terms: Term[] = []
   readonly #mixed = new Set<number>()
-  /** For each node, the times at which it forwarded a request. */
+  /** Maps each node to the times at which it forwarded a request. */
   readonly #forwardings = new Map<number, number[]>()
 
   constructor(log: RequestLog, { all: rows, twins }: History) {
@@ -60,7 +67,8 @@ export class ActiveNodes {
     this.#findInterleavedFiles()
     this.hasWrites = this.#terms.length > 0
     const isOfStandby = (row: number): boolean => this.roleOf(log.detailsAt(row).node, log.at(row).began) === 'standby'
-    // Without the log of a standby beside it, a file with writes may as well have the entries of all nodes.
+    // If no file shows a standby, a file with writes may contain the entries of all nodes, so its node's role is
+    // unknown.
     if (!log.hasIdleStandbys && !rows.some(isOfStandby)) for (const { node } of this.#terms) this.#mixed.add(node)
     this.areKnown = this.hasWrites && this.#mixed.size === 0
   }
@@ -73,7 +81,7 @@ export class ActiveNodes {
     const mayStillLead = before?.node === node && !this.#hasForwarded(node, before.to, time)
     const mayLeadAlready = after?.node === node && !this.#hasForwarded(node, time, after.from)
     if (!mayStillLead && !mayLeadAlready) return 'standby'
-    // The log does not show the moment at which one term ended and the next began.
+    // Between two periods with a known active node, the log does not show when the leadership changed.
     return before === undefined || after === undefined ? 'active' : 'unknown'
   }
 
@@ -103,8 +111,8 @@ export class ActiveNodes {
 }
 
 /**
- * Whether a request is a sure sign that the active node handled it. Not every write is such a sign: an unknown engine
- * may only compute, and a standby of Vault handles logins. A standby also accepts a request to delete or undelete
+ * Whether only the active node can have handled a request. Not every write proves this: an unknown engine may only
+ * compute a result, and a Vault standby handles logins. A standby also accepts a request to delete or undelete
  * something that it does not have.
  */
 function needsActiveNode({ isForwarded, method, operation, refusal, wrapping }: LoggedRequest): boolean {
@@ -117,8 +125,8 @@ function needsActiveNode({ isForwarded, method, operation, refusal, wrapping }: 
 }
 
 /**
- * Whether a request is a weak sign of the active node: a deletion, a write to any engine, or a login for a service
- * token. Weak signs are used only if the log has no sure sign.
+ * Whether a request was probably handled by the active node: a deletion, a write to any engine, or a login for a
+ * service token. This test is used only if no request in the log passes `needsActiveNode`.
  */
 const mayNeedActiveNode = ({ operation, refusal, caller }: LoggedRequest): boolean =>
   refusal === null &&

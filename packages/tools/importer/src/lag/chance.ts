@@ -1,11 +1,14 @@
-/** Says how likely it is that chance alone has put so many refusals on the standbys. */
+/** Calculates how likely it is that the standbys refused more requests than the active node by chance alone. */
 
 export interface Share {
   readonly refused: number
   readonly requests: number
 }
 
-/** Returns the p-value of Fisher's exact test, one-sided: the standbys refuse more often than the active node. */
+/**
+ * Returns the one-sided p-value of Fisher's exact test. A small value means that the standbys refuse requests
+ * significantly more often than the active node.
+ */
 export function findChance(active: Share, standbys: Share): number {
   const requests = active.requests + standbys.requests
   const refused = active.refused + standbys.refused

@@ -3,9 +3,12 @@
 import type { LagErrorKind, LagErrors } from './lag-errors.ts'
 
 export interface LagCount {
-  /** Counts the errors that lag has certainly caused. It is null if the files do not show the responses of standbys. */
+  /**
+   * The number of errors that lag has certainly caused, or null if the files do not show which responses came from
+   * standbys.
+   */
   readonly certain: number | null
-  /** The errors that point to lag without proving it. They are not among the certain ones. */
+  /** The number of further errors that lag has probably caused. They are not included in `certain`. */
   readonly likely: number
   readonly kinds: readonly LagErrorKind[]
 }
@@ -17,7 +20,8 @@ export function countLagErrors(
   const { showsNodes, isReadOnly, kinds } = log.lagErrors
   const add = (isCertain: boolean): number =>
     kinds.reduce((sum, kind) => sum + (kind.isCertain === isCertain ? kind.errors : 0), 0)
-  // The logs of several nodes show no active node if nothing was written, and then no standby was behind.
+  // If the logs of several nodes contain no write, they cannot show which node was active. But no standby can have been
+  // behind either, so the count is known to be 0.
   const hadNoLag = isReadOnly && !log.hasStandby && files.filter(({ kind }) => kind === 'audit-log').length > 1
   const canTell = showsNodes || add(true) > 0 || (hadNoLag && kinds.length === 0)
   return { certain: canTell ? add(true) : null, likely: add(false), kinds }

@@ -1,6 +1,6 @@
 /**
- * Counts the errors that lag has caused, without a model of any engine. The active node never lags, so it is the
- * control group: what standbys refuse and the active node accepts has failed because of lag.
+ * Counts the errors that lag has caused, without needing a model of any secrets engine. The active node never lags, so
+ * it serves as the control group: if standbys refuse requests that the active node accepts, lag is the cause.
  */
 
 import { count } from '@fourtwelve/text'
@@ -14,33 +14,42 @@ import { describePath, groupRequests, isAnonymous, type RequestKind } from './re
 import { findSilentRequests, type SilentKind } from './silent-requests.ts'
 import { TokenUses } from './token-uses.ts'
 
-/** The lag errors of one client in one kind of request. */
+/** Summarizes the errors that lag has caused in the requests of one role with one method and path pattern. */
 export interface LagErrorKind {
   readonly role: string
   readonly method: Method
-  /** The path has `*` for the parts in which the requests differ. */
+  /** The path of the requests, with `*` for each segment in which they differ. */
   readonly path: string
-  /** What the requests of this kind do. */
+  /** The actions of these requests, such as `read` or `login`. */
   readonly actions: ReadonlySet<Action>
   /** The most frequent refusal among these errors. */
   readonly refusal: Refusal
   readonly errors: number
-  /** All requests of this kind, on all nodes. */
+  /** The total number of requests with this role, method and path pattern, on all nodes. */
   readonly requests: number
-  /** The errors after which the same request succeeded. */
+  /** The number of errors after which the client retried the request with success. */
   readonly retried: number
-  /** False if the node is unknown, if there is too little to compare, or if the log has no related write. */
+  /**
+   * Whether lag certainly caused these errors. It is false if the log does not show which node answered, has too few
+   * requests to compare, or has no related write.
+   */
   readonly isCertain: boolean
-  /** True if each of these errors was the refusal of an optional request, and the client went on with success. */
+  /**
+   * Whether all of these errors were refusals of an optional request, such as an Agent's KV version check, after which
+   * the client continued with success.
+   */
   readonly isHarmless: boolean
 }
 
 export interface LagErrors {
-  /** Whether the log shows which requests the active node has answered, and which the standbys. */
+  /** Whether the log shows which requests were answered by the active node and which by standbys. */
   readonly showsNodes: boolean
   /** Whether the log has accepted requests, and no write among them. */
   readonly isReadOnly: boolean
-  /** The certain kinds come first, each group sorted by its number of errors. */
+  /**
+   * The lag errors, grouped by role, method and path pattern. The certain groups come before the likely ones, and
+   * within each, those with the most errors come first.
+   */
   readonly kinds: readonly LagErrorKind[]
   readonly silent: readonly SilentKind[]
 }
@@ -53,11 +62,11 @@ const VERBS: Readonly<Record<Method, string>> = {
   delete: 'DELETE',
 }
 
-/** Returns a text such as `GET pki/cert/*`. */
+/** Returns the HTTP method and the path pattern as one string, such as `GET pki/cert/*`. */
 export const describeRequest = ({ method, path }: Pick<LagErrorKind, 'method' | 'path'>): string =>
   `${VERBS[method]} ${path}`
 
-/** Returns a sentence about the errors that have failed no job, or null if there are none. */
+/** Returns a sentence about the lag errors that did not make any job fail, or null if there are none. */
 export function describeHarmless(kinds: readonly LagErrorKind[]): string | null {
   const errors = kinds.reduce((sum, kind) => sum + (kind.isHarmless ? kind.errors : 0), 0)
   if (errors === 0) return null
@@ -65,16 +74,16 @@ export function describeHarmless(kinds: readonly LagErrorKind[]): string | null 
 }
 
 /**
- * Sets the highest p-values at which refusals are blamed on lag. `alone` is divided by the number of kinds of requests
- * with refusals. `afterWrites` applies to errors that follow writes closely on the standbys, and not on the active
- * node.
+ * The highest p-values at which refusals are blamed on lag. `alone` applies if the statistics are the only evidence,
+ * and is divided by the number of request groups that are tested. The looser `afterWrites` applies if the errors
+ * closely follow related writes on the standbys, but not on the active node.
  */
 const CHANCE_MAX = { alone: 0.01, afterWrites: 0.25 }
 /** A group of refusals counts as following writes if at least this share of them comes soon after a related write. */
 const CLOSE_SHARE_MIN = 0.75
 /**
- * A sender counts as broken if it is never accepted, and is refused `refusalsMin` times or more over at least `timeMin`
- * milliseconds.
+ * The limits for treating a token, path or address as permanently broken, so that its errors are not blamed on lag. It
+ * must never be accepted, and be refused at least `refusalsMin` times over at least `timeMin` milliseconds.
  */
 const BROKEN = { refusalsMin: 3, timeMin: 5_000 }
 /** A successful request counts as a retry only if it begins within this many milliseconds of the refused request. */
@@ -82,7 +91,7 @@ const RETRY_TIME_MAX = 30_000
 
 interface Refused {
   readonly request: LoggedRequest
-  /** The role of the node that refused the request. */
+  /** Whether the node that refused the request was the active node or a standby. */
   readonly role: NodeRole
   readonly write: RelatedWrite | null
 }
@@ -154,12 +163,14 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     return { chance: findChance(active, standbys), excess: Math.round(standbys.refused - expected) }
   }
   const ofActive = refusals.filter(({ role }) => role === 'active').map(({ request }) => request)
-  // If even the active node seems to lack a write or a token, these expire at once, or the log hides their data.
+  // A missing secret or an unknown token counts as evidence of lag only if it never happens on the active node.
+  // Otherwise the secrets or tokens expire at once, or the log hides the data of responses.
   const showsData = !ofActive.some((request) => writes.isPresent(request))
   const showsTokens = !ofActive.some(lacksToken)
   const showsLack = ({ request }: Refused): boolean =>
     (showsData && writes.isPresent(request)) || (showsTokens && lacksToken(request))
-  // A token that is refused in all requests of a kind may simply not be allowed to send them.
+  // An unknown new token proves lag only if some of these requests were accepted. Otherwise the token may simply not be
+  // allowed to send them.
   const isProven = (one: Refused): boolean =>
     one.role === 'standby' && showsLack(one) && (accepted > 0 || !lacksToken(one.request))
 
@@ -184,7 +195,8 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
       .filter(({ role }) => isLikely && role === 'standby')
       .toSorted((a, b) => (a.write?.age ?? Number.MAX_VALUE) - (b.write?.age ?? Number.MAX_VALUE))
       .slice(0, Math.max(0, excess - proven.length))
-    // Without a related write, the standby may also have a fault of its own, such as a database that it cannot reach.
+    // A refusal is certain to be lag only if a related write precedes it. Otherwise the standby may have a fault of its
+    // own, such as a database that it cannot reach.
     const explained = new Set(surplus.filter(({ write }) => isCertain && write !== null))
     const inSurplus = new Set(surplus)
     const isSuspect = (one: Refused): boolean =>
@@ -208,14 +220,14 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
 const isClose = ({ write }: Refused): boolean => write?.isClose === true
 
 /**
- * Returns a test for requests whose token, host or path is refused again and again, and never accepted. Lag ends, so it
- * cannot explain such refusals.
+ * Returns a function that checks whether a request's token, address or path is refused repeatedly and never accepted.
+ * Lag is temporary, so it cannot explain such refusals.
  */
 function findBrokenSenders({ rows }: RequestKind, log: RequestLog): (request: LoggedRequest) => boolean {
   const listSenders = (request: LoggedRequest): readonly string[] => {
     const { row, token, path } = request
     const { address, body, name } = log.detailsAt(row)
-    // The credentials of a login are in its body.
+    // A request without a token is identified by its body, which has the credentials of a login.
     return [isAnonymous(request) ? `body ${body}` : `token ${token}`, `path ${path} ${name}`, `address ${address}`]
   }
   const senders = new Map<string, { readonly from: number; to: number; refusals: number }>()

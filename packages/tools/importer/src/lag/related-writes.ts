@@ -17,17 +17,20 @@ export interface RelatedWrite {
 }
 
 /**
- * Identifies what a write changes. A number stands for a token, a path or a name, and a string for a mount or for all
- * policies.
+ * Identifies what a write changes. It is a number (a hash) for a token, a path or a name, and a string for a whole
+ * mount or for all policies.
  */
 type Subject = number | string
 
-/** A write is related to a refusal for at most this many milliseconds. After that, lag is an unlikely cause. */
+/**
+ * The longest time after a write, in milliseconds, for which a refusal can be related to it. After that, lag is an
+ * unlikely cause.
+ */
 const LAG_MAX = 600_000
 /**
- * Defines when a request is close to a write. A write of the very token, path or name that the request needs is close
- * for `time` milliseconds. Any related write is close for up to `timeMax` milliseconds, provided that at most
- * `shareMax` of the log's duration lies equally soon after such a write.
+ * Defines when a request follows a write too closely to be a coincidence. Within `time` milliseconds, a write of the
+ * exact token, path or name that the request needs is close. Within `timeMax` milliseconds, any related write is close
+ * if such writes are rare: at most `shareMax` of the log's duration may lie equally soon after one.
  */
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
 const ACCESS_RULES = 'access rules'
@@ -38,7 +41,7 @@ export class RelatedWrites {
   /** Maps each subject that a refused request needs to the rows of the writes to that subject, sorted by time. */
   readonly #writes = new Map<Subject, number[]>()
 
-  /** `rows` are sorted by time. */
+  /** Indexes the writes that the `refused` rows may depend on. `rows` are all requests, and must be sorted by time. */
   constructor(log: RequestLog, rows: Uint32Array, refused: readonly number[]) {
     this.#log = log
     this.#logTime = Math.max(1, log.at(rows.at(-1) ?? 0).ended - log.at(rows[0] ?? 0).began)
@@ -47,44 +50,51 @@ export class RelatedWrites {
       for (const subject of this.#listWritten(log.at(row))) this.#writes.get(subject)?.push(row)
   }
 
-  /** Returns the latest related write that is close to the request, or else the latest related write, or null. */
+  /**
+   * Returns the latest write that the request may depend on, preferring writes that it follows closely, or null if
+   * there is none.
+   */
   find(request: LoggedRequest): RelatedWrite | null {
     const found = this.#listNeeded(request).flatMap((subject): RelatedWrite[] => {
       const { before, total } = this.#findAround(subject, request.began)
       if (before === null) return []
       const age = Math.max(0, request.began - before.ended)
       if (age > LAG_MAX) return []
-      // A standby that knows a token may still lack the groups of its login. But all requests of a short job are close
-      // to its login, so their timing says nothing.
+      // If the node knew the token, its login is related but never close. A standby may still lack the groups that the
+      // login wrote, but every request of a short job comes soon after its login, so the timing proves nothing.
       if (subject === request.token && this.#log.detailsAt(request.row).isTokenKnown)
         return [{ row: before.row, subject, age, isClose: false }]
       const isRare = age <= CLOSE.timeMax && age * total <= CLOSE.shareMax * this.#logTime
-      // A key that is rotated all the time is always new, but its rotation still explains a failed decryption.
+      // A recent write of the exact path or name is close even if such writes are frequent. For example, a rotation
+      // explains a failed decryption even if the key is rotated all the time.
       const isJustChanged = typeof subject === 'number' && before.operation !== request.operation && age <= CLOSE.time
       return [{ row: before.row, subject, age, isClose: isRare || isJustChanged }]
     })
     return found.toSorted((a, b) => Number(b.isClose) - Number(a.isClose) || a.age - b.age)[0] ?? null
   }
 
-  /** Whether the same subject was written again before `time`. */
+  /** Whether the token, path or mount that a write changed was written again before `time`. */
   isRepeated({ row, subject }: RelatedWrite, time: number): boolean {
     return this.#findAround(subject, time).before?.row !== row
   }
 
-  /** Whether a 404 was right, because the path was deleted before, or was created only later. */
+  /** Whether a request correctly got a 404, because its path had been deleted, or was created only later. */
   isAbsent(request: LoggedRequest): boolean {
     if (request.refusal !== 'not found') return false
     const { before, after } = this.#findAround(request.path, request.began)
     if (before !== null) return isDeletion(before.operation)
-    // Many engines log a creation as an update. Only a later version of a KV secret shows that it existed before.
+    // The next write counts as the creation, because many engines log a creation as an update. Only a KV version above
+    // 1 shows that the secret existed before.
     return after !== null && !isDeletion(after.operation) && !(after.version > 1)
   }
 
-  /** Whether a 404 was wrong, because the active node had confirmed a write to that very path. */
+  /**
+   * Whether a request wrongly got a 404, because the active node had already confirmed a write to exactly that path.
+   */
   isPresent(request: LoggedRequest): boolean {
     const { refusal, method, operation, wantedVersion, began, ended, path } = request
     if (refusal !== 'not found' || method === 'list' || wantedVersion !== LATEST) return false
-    // Each token has its own cubbyhole.
+    // Each token has its own cubbyhole, so a write to the same path may have gone to another token's cubbyhole.
     if (operation.engine === 'cubbyhole') return false
     const { before, after } = this.#findAround(path, began)
     if (before === null || before.ended > began || began - before.ended > LAG_MAX) return false
@@ -92,7 +102,7 @@ export class RelatedWrites {
     return before.operation.key === operation.key
   }
 
-  /** Whether the node did not know a token that had just been issued. */
+  /** Whether the node that handled a request did not know its token, although that token had just been issued. */
   lacksNewToken(request: LoggedRequest): boolean {
     if (this.#log.detailsAt(request.row).isTokenKnown) return false
     const { before } = this.#findAround(request.token, request.began)
@@ -104,7 +114,7 @@ export class RelatedWrites {
     time: number,
   ): { before: LoggedRequest | null; after: LoggedRequest | null; total: number } {
     const rows = this.#writes.get(subject) ?? []
-    // A retry that writes must not count as its own predecessor.
+    // Search slightly before `time`, so that a retry that is itself a write is not found as the write before it.
     const next = countUpTo(rows, time - 1e-3, (row) => this.#log.at(row).began)
     const read = (row: number | undefined): LoggedRequest | null => (row === undefined ? null : this.#log.at(row))
     return { before: read(rows[next - 1]), after: read(rows[next]), total: rows.length }
@@ -115,7 +125,8 @@ export class RelatedWrites {
     const { namespace, mount, engine } = operation
     const subjects: Subject[] = [path, `mounted ${namespace} ${hideIds(mount)}`]
     if (token !== NO_TOKEN && (!isTokenKnown || refusal === 'permission denied')) subjects.push(token)
-    // The secrets of KV are independent. In any other engine, a request may need whatever was written to its mount.
+    // A KV secret depends on no other secret. In any other engine, a request may need anything that was written to its
+    // mount.
     if (engine === '' || !isKv(operation)) subjects.push(name, `in ${namespace} ${mount}`)
     if (refusal !== 'not found' && refusal !== 'invalid request') subjects.push(ACCESS_RULES)
     return subjects

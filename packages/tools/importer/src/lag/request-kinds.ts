@@ -1,4 +1,4 @@
-/** Groups the requests that can be compared: those of one client, with one method and one kind of path. */
+/** Groups the requests whose error rates can be compared: those with the same role, method and path pattern. */
 
 import { isKv, type Operation } from '../log/operation.ts'
 import type { Method } from '../log/outcome.ts'
@@ -9,7 +9,7 @@ import { ID } from '../log/safe-text.ts'
 export interface RequestKind {
   readonly role: string
   readonly method: Method
-  /** The rows of the requests are sorted by time. */
+  /** The rows of the requests in this group, sorted by time. */
   readonly rows: number[]
 }
 
@@ -19,16 +19,21 @@ const KNOWN_ROLE_LOGINS_MIN = 3
 
 const ANY = '*'
 /**
- * A path segment that occurs in fewer requests than this counts as the name of one job's secret, mount or namespace.
+ * The fewest requests in which a path segment must occur to be kept in a path pattern. A rarer segment is assumed to
+ * name one job's secret, mount or namespace, and becomes `*`.
  */
 const COMMON_PART_MIN = 10
 
-/** Whether a request was sent without a token. The entry of a successful login has a token, but it is the new one. */
+/**
+ * Whether a request was sent without a token. A successful login counts too, because the token in its audit entry is
+ * the one that it issued.
+ */
 export const isAnonymous = ({ token, operation }: LoggedRequest): boolean =>
   token === NO_TOKEN || operation.action === 'login'
 
 /**
- * Groups requests into kinds, and returns the kinds in which some request passes `isWanted`. `rows` are sorted by time.
+ * Groups requests by role, method and path pattern, and returns the groups in which at least one request passes
+ * `isWanted`. `rows` must be sorted by time.
  */
 export function groupRequests(
   log: RequestLog,
@@ -53,7 +58,7 @@ export function groupRequests(
     const { token, caller } = request
     // A refused login does not name its user, so users who rarely log in can only be compared as a group.
     if (isAnonymous(request) && (logins.get(caller.role) ?? 0) < KNOWN_ROLE_LOGINS_MIN) return ANYONE
-    // A wrapping token has no role of its own.
+    // A wrapping token has no role of its own, so its requests count for the role that asked for the wrapping.
     return wrappers.get(token) ?? caller.role
   }
   const nameKind = (request: LoggedRequest): string =>
@@ -70,7 +75,10 @@ export function groupRequests(
 const splitPath = ({ namespace, mount, key }: Operation): readonly string[] =>
   `${namespace}/${mount}/${key}`.split('/').filter((part) => part !== '')
 
-/** Replaces the parts that differ from job to job, as in `pki/cert/*` and `secret/data/*\/config`. */
+/**
+ * Returns a path pattern for each operation, with `*` for the segments that probably differ from job to job, as in
+ * `pki/cert/*`. `uses` has the number of requests of each operation.
+ */
 function findPatterns(uses: ReadonlyMap<Operation, number>): ReadonlyMap<Operation, string> {
   const partUses = new Map<string, number>()
   for (const [operation, requests] of uses)
@@ -78,7 +86,8 @@ function findPatterns(uses: ReadonlyMap<Operation, number>): ReadonlyMap<Operati
   const patterns = new Map<Operation, string>()
   for (const operation of uses.keys()) {
     const parts = splitPath(operation)
-    // A key of one part is a verb, such as `login`, except in KV. A mount that a standby lacks counts as KV.
+    // The last segment is usually a name. But outside KV, a single segment below the mount is a verb, such as `login`.
+    // A mount that the standby did not know is treated as KV.
     const endsWithName = operation.key.includes('/') || isKv(operation)
     const isName = (part: string, at: number): boolean =>
       (endsWithName && at === parts.length - 1) || /\d/.test(part) || (partUses.get(part) ?? 0) < COMMON_PART_MIN
@@ -87,7 +96,10 @@ function findPatterns(uses: ReadonlyMap<Operation, number>): ReadonlyMap<Operati
   return patterns
 }
 
-/** Returns the path of the requests of one kind, with `*` for each part in which they differ. */
+/**
+ * Returns one path pattern for a group of operations, with `*` for each segment that differs between them or contains
+ * an ID.
+ */
 export function describePath(operations: readonly Operation[]): string {
   const [first = [], ...others] = operations.map(splitPath)
   const isShared = (part: string, at: number): boolean =>

@@ -11,31 +11,38 @@ import type { NodeRole } from './active-nodes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
 
 /**
- * Describes the silent requests of one client, method and kind of path. A request is silent if a standby accepted it
- * shortly after a write that it depends on, so that it may have done nothing or returned stale data without an error.
+ * Summarizes the silent requests of one role with one method and path pattern. A request is silent if a standby
+ * accepted it shortly after a write that it depends on, so that it may have done nothing or returned stale data without
+ * an error.
  */
 export interface SilentKind {
   readonly role: string
   readonly method: Method
-  /** The path has `*` for the parts in which the requests differ. */
+  /** The path of the requests, with `*` for each segment in which they differ. */
   readonly path: string
   readonly actions: ReadonlySet<Action>
   readonly silent: number
-  /** All requests of this kind, on all nodes. */
+  /** The total number of requests with this role, method and path pattern, on all nodes. */
   readonly requests: number
-  /** It is false if the log does not show that a standby has answered all the silent requests. */
+  /** Whether the log shows that a standby answered each of the requests that are counted in `silent`. */
   readonly isCertain: boolean
 }
 
 /**
- * A request counts as silent for at most this many milliseconds after the write. A change gets more time than a read,
- * because a standby forwards every change for which it finds something to store.
+ * The longest time after a write, in milliseconds, in which a dependent read or change that a standby accepted may have
+ * failed silently. A change gets more time because it is stronger evidence: a standby forwards every change for which
+ * it finds something to store.
  */
 const AGE_MAX = { read: 2_000, change: 10_000 }
-/** A client counts as polling if less than this share of its requests follows a write. */
+/**
+ * A client counts as polling if less than this share of its requests comes shortly after a write that they depend on.
+ */
 const FOLLOWING_SHARE_MIN = 0.5
 
-/** The kinds with the most silent requests come first. */
+/**
+ * Finds the requests that a standby accepted shortly after a write that they depend on, and groups them by role, method
+ * and path pattern. The groups with the most such requests come first.
+ */
 export function findSilentRequests(
   log: RequestLog,
   { answered: rows, twins }: History,
@@ -49,15 +56,18 @@ export function findSilentRequests(
     const request = log.at(row)
     const { name, outcome } = log.detailsAt(row)
     const { operation, path, folders, named, issued, returned } = request
-    // The secrets of KV are independent. In other engines, `issue/web` may need `roles/web`.
+    // A KV secret depends only on its own path. In other engines, the same name is enough: `issue/web` may need
+    // `roles/web`.
     const places = isKv(operation) || operation.mount === 'sys' ? [path] : [path, name]
     const [isChange, role] = [changesData(request), roleOf(request)]
-    // Only a log with both entries of forwarded requests can have the entries of standbys among the active node's.
+    // If the node is unknown, the request may be a standby's only if the log contains entries of standbys at all.
+    // Forwarded requests that were logged twice show that it does.
     const mayBeOnStandby = role === 'standby' || (role === 'unknown' && twins.size > 0 && mayStoreNothing(request))
     const isAccepted = request.refusal === null && outcome === OUTCOME.succeeded
     const write = writes.find([named, ...places], (earlier) => dependsOn(request, earlier))
     if (write !== undefined) following.add(row)
-    // The version number in a response of KV version 2 shows whether the read was stale.
+    // Reads of KV version 2 are skipped, because the version number in the response already shows whether they were
+    // stale.
     if (write !== undefined && isAccepted && mayBeOnStandby && Number.isNaN(request.version))
       silent.set(row, isChange || write.token === request.token)
     if (!isAccepted) continue
@@ -89,16 +99,20 @@ const mayStoreNothing = (request: LoggedRequest): boolean =>
 
 function dependsOn(request: LoggedRequest, write: LoggedRequest): boolean {
   const { operation, token, began } = request
-  // Each token has its own cubbyhole.
+  // Each token has its own cubbyhole, so another token's write cannot affect this request.
   if (operation.engine === 'cubbyhole' && write.token !== token) return false
   const age = began - write.ended
   if (isRead(operation.action)) return age >= 0 && age <= AGE_MAX.read
-  // A repetition needs nothing from the request before it, as when PKI issues certificates without storing them.
+  // A write that repeats the previous write does not depend on it, as when PKI issues certificates without storing
+  // them.
   const isRepetition = write.method === request.method && write.operation.key === operation.key
   return changesData(request) && !isRepetition && age <= AGE_MAX.change
 }
 
-/** Keeps the latest write of each token, path and name for at least the longest age. */
+/**
+ * Remembers the latest write of each token, path and name for at least `AGE_MAX.change` milliseconds. Older writes are
+ * dropped to save memory.
+ */
 class RecentWrites {
   #current = new Map<number, LoggedRequest>()
   #previous = new Map<number, LoggedRequest>()

@@ -1,4 +1,4 @@
-/** Follows the tokens of refused requests through the log. */
+/** Tracks what the tokens of refused requests do in the rest of the log. */
 
 import { NO_TOKEN } from '../log/digest.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
@@ -6,17 +6,19 @@ import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 export class TokenUses {
   /** Maps each token to the time at which its last accepted request began. */
   readonly #lastAccepted = new Map<number, number>()
-  /** The rows of the refused requests after which the client went on with success. */
+  /**
+   * The rows of the refused requests after which the same token's next request was a different one, and was accepted.
+   */
   readonly #survived = new Set<number>()
 
-  /** `rows` are sorted by time, and `refused` are those among them whose tokens are followed. */
+  /** Tracks the tokens of the `refused` rows. `rows` are all requests, and must be sorted by time. */
   constructor(log: RequestLog, rows: Uint32Array, refused: readonly number[]) {
     const tokens = new Set(refused.map((row) => log.at(row).token))
     tokens.delete(NO_TOKEN)
     const lastRefused = new Map<number, number>()
     for (const row of tokens.size === 0 ? [] : rows) {
       const { token, began, refusal, operation } = log.at(row)
-      // The entry of a login has the token that the login issues.
+      // Logins are skipped, because the token in a login's entry is the one that it issues, not one that it uses.
       if (!tokens.has(token) || operation.action === 'login') continue
       if (refusal !== null) {
         lastRefused.set(token, row)
@@ -34,7 +36,7 @@ export class TokenUses {
     return (this.#lastAccepted.get(token) ?? Infinity) < began
   }
 
-  /** Whether the client went on after this refusal to another request, which was accepted. */
+  /** Whether the client continued after this refused request with a different request, which was accepted. */
   goesOnAfter({ row }: LoggedRequest): boolean {
     return this.#survived.has(row)
   }

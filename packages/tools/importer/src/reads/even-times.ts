@@ -1,9 +1,12 @@
-/** Recognizes what a timer does. */
+/** Recognizes events that happen at regular intervals, such as requests that a timer sends. */
 
-/** Gaps are even if 8 of 10 are this close to their median. */
+/**
+ * The limits for calling intervals regular. There must be at least `gapsMin` intervals, and `share` of them must differ
+ * from their median by less than the fraction `tolerance`.
+ */
 const EVEN = { tolerance: 0.25, share: 0.8, gapsMin: 3 }
 
-/** The times are sorted. */
+/** Whether the times are evenly spaced. They must be sorted. */
 export function isEven(times: Float64Array): boolean {
   const gaps = times.slice(1).map((time, at) => time - (times[at] ?? 0))
   const median = gaps.toSorted()[gaps.length >> 1] ?? 0

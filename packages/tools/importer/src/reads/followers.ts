@@ -1,4 +1,7 @@
-/** Finds the requests whose timing shows that they follow a write to their path, or a change of their policy. */
+/**
+ * Uses timing to find the requests that are triggered by an earlier write: a write to the path that they read, or a
+ * change to their token's policy.
+ */
 
 import { findChangedPolicy, isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
@@ -8,26 +11,29 @@ import { isEven } from './even-times.ts'
 import { findWindow, GAP_MAX, type TimedRead } from './timing.ts'
 import { findFirst, readsShared, type WriteIndex } from './write-index.ts'
 
-/** At most this many combinations of a reader's role, a writer's role and a place are examined. */
+/** The most combinations of reading role, writing role and folder that are examined for dependencies. */
 export const PAIRS_MAX = 5_000
 /**
- * If at least this share of a client's reads is too close to writes to be chance, its other reads count as following
- * writes too, only more slowly.
+ * If at least this share of a client's reads comes too soon after writes to be chance, its slower reads are also
+ * treated as depending on those writes.
  */
 const MOST_READS = 0.5
 /**
- * A client that reads on a timer follows writes only if it reads once for each of at least `share` of the writes. A
- * constant delay proves nothing, because two unrelated timers also keep their distance.
+ * The limits for clients that read on a timer, which takes at least `readsMin` evenly spaced reads. Such a client
+ * depends on the writes only if at least `share` of the reads and writes pair up one to one. A constant delay proves
+ * nothing, because two unrelated timers also have one.
  */
 const TIMER = { share: 0.8, readsMin: 5 }
 /**
- * Reads and writes take turns if at least `share` of the writes get the same number of reads. By chance, at most 37% of
- * the writes would.
+ * The limits for `takesTurns`. At least `share` of the writes must be followed by the same number of reads, which
+ * chance would give for at most 37%. There must be at least `countMin` such writes, and `perPathMin` for each path on
+ * average.
  */
 const TURNS = { share: 0.9, countMin: 10, perPathMin: 2 }
 /**
- * Sets the limits for `keepsCount`. The request counts of two unrelated programs drift apart by chance, even at the
- * same rate. `waitingMax` limits the mean number of writes that have not been read yet.
+ * The limits for `keepsCount`, which relies on the fact that the request counts of two unrelated programs drift apart
+ * even at the same rate. `unmatchedShare` limits the reads and writes without a partner, and `waitingMax` limits the
+ * mean number of writes that have not been read yet.
  */
 const COUNT = { readsMin: 20, perPathMin: 10, unmatchedShare: 0.05, waitingMax: 4 }
 
@@ -50,7 +56,10 @@ const groupBy = <Value>(values: readonly Value[], findKey: (value: Value) => num
   return [...groups.values()]
 }
 
-/** Returns the reads of what other tokens write, for each pair of roles and each place. Timers have their own lists. */
+/**
+ * Returns the reads of paths that other tokens write, each with its timing relative to those writes. There is one list
+ * for each combination of reading role, writing role, action and folder.
+ */
 export function sampleReads(log: RequestLog, rows: Uint32Array, writes: WriteIndex): readonly (readonly Sample[])[] {
   const pairs = new Map<string, Sample[]>()
   for (const row of rows) {
@@ -78,7 +87,10 @@ export function sampleReads(log: RequestLog, rows: Uint32Array, writes: WriteInd
   return [...pairs.values()].map(endIntervals)
 }
 
-/** Returns the requests of tokens whose policies the log changes, for each pair of roles. */
+/**
+ * Returns the requests of tokens that have a policy which changes during the log, each with its timing relative to
+ * those changes. There is one list for each pair of requesting role and writing role.
+ */
 export function samplePolicyUses(
   log: RequestLog,
   rows: Uint32Array,
@@ -117,7 +129,10 @@ export function samplePolicyUses(
   return [...pairs.values()].map(endIntervals)
 }
 
-/** Returns the requests of each token after a change of its policy, up to the first one that was accepted. */
+/**
+ * Returns the requests that depend on a policy change: for each token and change, the requests up to and including the
+ * first accepted one. The list is empty unless their timing, or a denial that was blamed on lag, shows a dependency.
+ */
 export function choosePolicyUses(log: RequestLog, samples: readonly Sample[], writes: WriteIndex): readonly Sample[] {
   const recent = samples.filter(({ gap }) => gap < GAP_MAX)
   const wasDenied = recent.some(
@@ -134,8 +149,8 @@ export function choosePolicyUses(log: RequestLog, samples: readonly Sample[], wr
 }
 
 /**
- * Gives a finite interval to each read that no write follows. After the last write to a path, a read could have come at
- * any time until the client stopped reading.
+ * Gives a finite `interval` to each read that comes after the last write to its path. Such a read could have come at
+ * any time between that write and the moment when the client stopped reading.
  */
 function endIntervals(samples: readonly Sample[]): readonly Sample[] {
   const [from = 0, to = 0] = [samples[0]?.began, samples.at(-1)?.began]
@@ -176,8 +191,9 @@ function takesTurns(samples: readonly Sample[], writes: WriteIndex): boolean {
 }
 
 /**
- * Whether the number of reads keeps up with the number of writes on each path. Where jobs overlap on one path, the
- * latest write is often another job's, but each write still causes one read.
+ * Whether the number of reads keeps pace with the number of writes on each path, which suggests that each write
+ * triggers one read. This also works if jobs overlap on one path, where the latest write before a read is often another
+ * job's.
  */
 function keepsCount(samples: readonly Sample[], writes: WriteIndex): boolean {
   const paths = groupBy(samples, ({ path }) => path)

@@ -1,5 +1,6 @@
 /**
- * Finds the requests that need an earlier write: by their timing, or by a value that they name, such as a secret ID.
+ * Finds the requests that depend on an earlier write, either by their timing or by a value that they contain, such as a
+ * secret ID.
  */
 
 import { canGiveSecretId, isLoginAttempt, type Operation } from '../log/operation.ts'
@@ -17,13 +18,18 @@ import { findMountUses, findValueUses, type Need, type Prerequisite } from './pr
 import { GAP_MAX } from './timing.ts'
 import type { WriteIndex } from './write-index.ts'
 
-/** The hand-overs from one role to another, in one place. */
+/**
+ * A recurring dependency in the log: requests of one role need what another role, or the same one, has just written.
+ * For example, `deployer` reads the secrets that `rotator` writes in one folder.
+ */
 export interface Link {
   readonly id: number
   readonly need: Need
-  /** The role of the token that writes. */
+  /** The role of the token that sends the writes. */
   readonly writer: string
-  /** These two are examples. For a secret ID, `read` is the login. */
+  /**
+   * An example of the writes. `read` is an example of the requests that need them, which for a secret ID is the login.
+   */
   readonly write: Operation
   readonly read: Operation
 }
@@ -33,7 +39,10 @@ export interface Dependency {
   readonly write: LoggedRequest
 }
 
-/** A secret ID that many logins use is a new one only for a role that gets as many. */
+/**
+ * The fewest new secret IDs that a role must log in with before its reusable IDs count as dependencies. A secret ID
+ * that is used for only one login always counts.
+ */
 const SECRET_IDS_MIN = 3
 /**
  * Other tokens count as waiting for a new mount only if they use at least this many new mounts. A mount that is enabled
@@ -44,14 +53,19 @@ const MOUNTS_MIN = 2
 export class Links {
   readonly #log: RequestLog
   readonly #links: Link[] = []
-  /** By the row of a request, the ID of its link and the row of its write, each plus 1. */
+  /**
+   * For each row, the ID of the request's `Link` plus 1, or 0 if it depends on no write. `#writeOf` has the row of that
+   * write, also plus 1.
+   */
   readonly #linkOf: Uint32Array
   readonly #writeOf: Uint32Array
-  /** By the row of a write. Equal lists are one object. */
+  /**
+   * Maps the row of a write to the links of the requests that depend on it. Equal lists share one array to save memory.
+   */
   readonly #served = new Map<number, readonly Link[]>()
   readonly #lists = new Map<string, readonly Link[]>()
 
-  /** `rows` are sorted by time. */
+  /** Finds all dependencies among the requests in `rows`, which must be sorted by time. */
   constructor(log: RequestLog, rows: Uint32Array, writes: WriteIndex) {
     this.#log = log
     const size = rows.reduce((max, row) => Math.max(max, row + 1), 0)
@@ -69,7 +83,8 @@ export class Links {
   }
 
   #add(need: Need, followers: readonly Pick<Sample, 'row' | 'write'>[]): void {
-    // The first write to a path may create it, and the typical one comes later.
+    // Take the example from the middle of the list, because the first write to a path may be its creation, which is not
+    // typical.
     const accepted = followers.filter(({ row }) => this.#log.at(row).refusal === null)
     const example = accepted[accepted.length >> 1] ?? followers[0]
     if (example === undefined) return
@@ -101,12 +116,15 @@ export class Links {
 
 export const NO_LINKS: readonly Link[] = []
 
-/** Returns one list for each need and each pair of roles. */
+/**
+ * Groups dependencies by what is needed, the two roles, and the mount of the write. Groups in which other tokens use
+ * fewer than MOUNTS_MIN new mounts are dropped.
+ */
 function groupByRoles(log: RequestLog, uses: readonly Prerequisite[]): readonly (readonly Prerequisite[])[] {
   const pairs = new Map<string, Prerequisite[]>()
   for (const use of uses) {
     const [read, write] = [log.at(use.row), log.at(use.write)]
-    // A wrapping token has no role.
+    // A request that is sent with the wrapping token itself has no role to group by.
     const reader = read.token === write.wrapping ? '' : read.caller.role
     const key = [use.need, reader, write.caller.role, write.operation.mount, read.token === write.token].join()
     if (pairs.size < PAIRS_MAX || pairs.has(key)) addTo(pairs, key, use)
@@ -118,7 +136,7 @@ function groupByRoles(log: RequestLog, uses: readonly Prerequisite[]): readonly 
   )
 }
 
-/** Returns, for each role, the logins that are the first to use a secret ID which was just made. */
+/** Returns the logins that are the first to use a newly created secret ID, with one list for each role. */
 function findNewSecretIds(log: RequestLog, rows: Uint32Array): readonly (readonly Pick<Sample, 'row' | 'write'>[])[] {
   const made = new Map<number, { readonly write: number; logins: number }>()
   for (const row of rows) {

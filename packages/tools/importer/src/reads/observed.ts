@@ -1,6 +1,6 @@
 /**
- * Tells from version numbers which reads of KV 2 data really were stale.
- * Invariant: a write counts against a read only if it was answered before the read began.
+ * Uses the version numbers in an audit log to find the reads of KV version 2 that were stale. Invariant: a read is
+ * stale only with respect to a write that was answered before the read began.
  */
 
 import { isDeletion, isVersionedData } from '../log/operation.ts'
@@ -9,11 +9,14 @@ import { LATEST, NOTHING_FOUND } from '../log/versions.ts'
 import { findFirst, type WriteIndex } from './write-index.ts'
 
 export interface Observed {
-  /** Reads of KV 2 data whose result the log shows. Without any, it cannot tell. */
+  /**
+   * The number of KV version 2 reads whose result the log shows. If it is 0, the log cannot show whether any read was
+   * stale.
+   */
   readonly reads: number
-  /** They got an older version than one that was written before, or one that was deleted before. */
+  /** The number of reads that returned a version that had already been replaced or deleted. */
   readonly oldReads: number
-  /** They found nothing after a write. */
+  /** The number of reads that got a 404 although the secret had already been written. */
   readonly missingReads: number
 }
 
@@ -22,7 +25,10 @@ const FRESH: Observed = { ...NOT_OBSERVED, reads: 1 }
 const OLD: Observed = { ...FRESH, oldReads: 1 }
 const MISSING: Observed = { ...FRESH, missingReads: 1 }
 
-/** In milliseconds. After a longer time, a change that the log lacks is more likely than lag. */
+/**
+ * The longest time after a write or a deletion, in milliseconds, for which a read that contradicts it counts as stale.
+ * After that, a change that is missing from the log is a more likely cause than lag.
+ */
 const MISSING_TIME_MAX = 600_000
 
 export const addObserved = (a: Observed, b: Observed): Observed =>
@@ -34,25 +40,27 @@ export const countStale = ({ oldReads, missingReads }: Observed): number => oldR
 
 export function observeRead(read: LoggedRequest, writes: WriteIndex): Observed {
   const { operation, version, wantedVersion } = read
-  // The 404 of a version that a standby still takes for deleted has no version number.
+  // A 404 that was blamed on lag is a stale read. It is checked first, because the 404 for a version that a standby
+  // still considers deleted has no version number.
   if (read.blame === 'lag' && read.refusal === 'not found' && operation.action === 'read' && isVersionedData(operation))
     return MISSING
   if (operation.action !== 'read' || Number.isNaN(version)) return NOT_OBSERVED
   if (version > 0 && wantedVersion === LATEST && isDeleted(read, writes)) return OLD
   const last = findFirst(writes.listBefore(read), (write) => write.version > 0)
-  // A log whose responses were stripped of their data looks as if no read had found anything.
+  // Without an earlier write, an empty response is not counted, because the log may have been stripped of its data.
   if (last === null) return version === NOTHING_FOUND ? NOT_OBSERVED : FRESH
   const { newest, deletions } = surveyWrites(read, last, writes)
-  // Without its metadata, a secret starts again at version 1.
+  // Deleting the metadata resets a secret to version 1, so a lower version or a 404 is not stale.
   if (deletions.some((deletion) => deletion.operation.key.startsWith('metadata/'))) return FRESH
   if (version !== NOTHING_FOUND) return wantedVersion === LATEST && version < newest ? OLD : FRESH
   if (Number.isNaN(wantedVersion) || read.began - last.ended > MISSING_TIME_MAX) return NOT_OBSERVED
-  // An earlier version may have been pruned, and a later one is not written yet.
+  // A 404 is stale only for a version that must exist. An earlier version may have been pruned, and a later one has not
+  // been written yet.
   const isDue = wantedVersion === LATEST || (wantedVersion >= last.version && wantedVersion <= newest)
   return isDue && deletions.length === 0 ? MISSING : FRESH
 }
 
-/** Tells whether the last change before the read deleted the secret, and no write can have brought it back. */
+/** Whether the last change before a read deleted the secret, and no concurrent write can have restored it. */
 function isDeleted(read: LoggedRequest, writes: WriteIndex): boolean {
   const [deletion, before] = writes.listBefore(read)
   if (deletion?.operation.action !== 'delete' || read.began - deletion.ended > MISSING_TIME_MAX) return false
@@ -60,7 +68,10 @@ function isDeleted(read: LoggedRequest, writes: WriteIndex): boolean {
   return (before === undefined || before.ended < deletion.began) && findFirst(writes.listAfter(read), overlaps) === null
 }
 
-/** Looks at the time from the start of the last write to the end of the read. Writes in it may come in any order. */
+/**
+ * Returns the newest version that was confirmed before the read, and the deletions that may have happened between the
+ * start of the `last` write and the end of the read. Concurrent writes may have been applied in any order.
+ */
 function surveyWrites(
   read: LoggedRequest,
   last: LoggedRequest,
@@ -80,5 +91,8 @@ function surveyWrites(
   return { newest, deletions }
 }
 
-/** In milliseconds. A write that begins so much later than another is also answered later. */
+/**
+ * The longest time by which a write is assumed to overtake another, in milliseconds. A write that begins more than this
+ * after another is also answered after it, so the search for concurrent writes can stop there.
+ */
 const OVERTAKING_TIME_MAX = 1_000

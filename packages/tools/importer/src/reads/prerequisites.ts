@@ -1,4 +1,4 @@
-/** Finds the requests that name what an earlier request has created: a token, a ciphertext or a mount. */
+/** Finds the requests that refer to a token, a ciphertext or a mount that an earlier request has created. */
 
 import { findEnabledMount, isUnwrap, type Operation } from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
@@ -12,9 +12,9 @@ export type Need = 'path' | 'secret-id' | 'wrapping' | 'token' | 'ciphertext' | 
 
 export interface Prerequisite {
   readonly need: Need
-  /** The row of the request that has the need. */
+  /** The row of the request that depends on the write. */
   readonly row: number
-  /** The row of the request that meets the need. */
+  /** The row of the earlier request that created what is needed. */
   readonly write: number
 }
 
@@ -29,9 +29,12 @@ function findWantedValue({ operation, named, token }: LoggedRequest): readonly [
   return namesOtherToken(operation) ? ['token', named] : null
 }
 
-/** Matches the hashes in requests with those in responses. `rows` are sorted by time. */
+/**
+ * Finds the requests that use a token, a wrapping token or a ciphertext from a recent response, by matching their
+ * hashes. `rows` must be sorted by time.
+ */
 export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteIndex): readonly Prerequisite[] {
-  // Every standby can decrypt with a key that has not changed lately.
+  // A decryption is at risk only if its key changed recently, because every standby has the older key versions.
   const usesNewKey = (request: LoggedRequest): boolean => {
     const [change] = writes.listBefore(request)
     return change !== undefined && request.began - change.ended <= GAP_MAX
@@ -42,7 +45,7 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
     const request = log.at(row)
     const wanted = findWantedValue(request)
     if (wanted === null || wanted[1] === NO_VALUE || opened.has(wanted[1])) continue
-    // Every node refuses a wrapping token once it has been opened.
+    // Later uses of an unwrapped token are ignored, because every node refuses them regardless of lag.
     if (wanted[0] === 'wrapping' && request.refusal === null) opened.add(wanted[1])
     if (wanted[0] !== 'ciphertext' || usesNewKey(request)) uses.push([row, ...wanted])
   }
@@ -50,7 +53,8 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
   const sources = new Map<number, number>()
   for (const row of uses.length === 0 ? [] : rows) {
     const { operation, issued, wrapping, returned } = log.at(row)
-    // The response to a renewal repeats the accessor of an old token.
+    // An accessor counts as new only if the response also issues a token. A renewal returns the accessor of an old
+    // token.
     const isNew = issued !== NO_VALUE || operation.engine === 'transit'
     for (const value of [issued, wrapping, isNew ? returned : NO_VALUE])
       if (unmatched.delete(value)) sources.set(value, row)
@@ -59,7 +63,8 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
     const write = sources.get(value)
     if (write === undefined || write === row) return []
     const [request, source] = [log.at(row), log.at(write)]
-    // A job that decrypts what it has encrypted depends on the change of the key, which its path already shows.
+    // A token that decrypts its own ciphertext is skipped. It depends on the change of the key, and that dependency is
+    // found by the path.
     const isOwnCiphertext = need === 'ciphertext' && source.token === request.token
     return isOwnCiphertext || request.began - source.ended > GAP_MAX ? [] : [{ need, row, write }]
   })
@@ -75,7 +80,8 @@ export function findMountUses(log: RequestLog, rows: Uint32Array): readonly Prer
     const enabled = findEnabledMount(operation)
     if (enabled !== null && refusal === null) unused.set(`${operation.namespace} ${enabled}`, request)
     if (unused.size === 0 || operation.engine === 'system') continue
-    // A node that lacks a mount cannot say where the mount ends in the path.
+    // Try each prefix of the path as the mount, because a node that lacks the mount cannot log where the mount's path
+    // ends.
     const parts = `${hideIds(operation.mount)}/${operation.key}`.split('/')
     const place = parts
       .map((_, at) => `${operation.namespace} ${parts.slice(0, at + 1).join('/')}`)

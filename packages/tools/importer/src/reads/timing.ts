@@ -1,42 +1,61 @@
 /**
- * Decides whether reads follow writes more closely than chance allows. A reader that knows nothing of the writes is as
- * likely to come at one moment between two of them as at another. All times are in milliseconds.
+ * Decides whether reads come sooner after writes than chance would explain. The test assumes that an unrelated reader
+ * is equally likely to read at any moment between two writes. All times are in milliseconds.
  */
 
 export interface TimedRead {
-  /** Since the last write of another token. It is Infinity before the first. */
+  /** The milliseconds from the previous write by another token to this read, or Infinity if there was no such write. */
   readonly gap: number
-  /** Until the next one. It is Infinity after the last. */
+  /** The milliseconds from this read to the next write by another token, or Infinity if there is no such write. */
   readonly lead: number
-  /** The time around the read in which that last write stays the last. */
+  /**
+   * The milliseconds between the previous and the next write, which is the period in which the read could have come.
+   */
   readonly interval: number
-  /** Tells the writes apart. */
+  /** A number that identifies the previous write, or the next write if there is no previous one. */
   readonly write: number
 }
 
-/** No read is taken to wait longer for a write. */
+/** The longest time after a write, in milliseconds, at which a request can still count as depending on it. */
 export const GAP_MAX = 30_000
-/** The windows of gaps that are tried begin and end at these times. */
+/**
+ * The possible bounds of the time windows after a write in which `findWindow` counts reads. They grow by a factor of
+ * √2, from 2 ms to GAP_MAX.
+ */
 const EDGES = [0, ...Array.from({ length: 28 }, (_, at) => 2 ** (1 + at / 2)), GAP_MAX]
-/** A window begins at 0, or spans at most so many edges. */
+/** The widest time window that does not begin at 0, as a number of steps in EDGES. */
 const BAND_EDGES_MAX = 6
-/** Chance fills a window like this less often than once in e^7 times, which is 1,100. */
+/**
+ * The threshold for significance, as the negative logarithm of a probability. A time window counts only if chance would
+ * put that many reads into it less than once in e^7 (about 1,100) times.
+ */
 const SURPRISE_MIN = 7
-/** One write and one read are a coincidence. */
+/**
+ * The fewest different writes that must be followed by a read within a time window. A single write and read may be a
+ * coincidence.
+ */
 const WRITES_MIN = 2
-/** A reader and a writer that are merely busy at the same time have as many reads just before a write as just after. */
+/**
+ * The lowest ratio of reads just after a write to reads just before a write that shows a dependency. A reader and a
+ * writer that are merely busy at the same time have a ratio of about 1.
+ */
 const AFTER_TO_BEFORE_MIN = 2
-/** An even sample of more reads tells no more. */
+/**
+ * The most reads that are examined. A longer list is sampled evenly, because more reads would add little information.
+ */
 const READS_MAX = 2_000
 
 export interface Window {
-  /** The longest gap in it. */
+  /** The time after a write at which the window ends, in milliseconds. */
   readonly end: number
-  /** Of the reads. */
+  /** The share of all reads that fall into the window. */
   readonly share: number
 }
 
-/** Returns the fullest window of gaps that chance does not explain, or null. */
+/**
+ * Looks for time windows after a write, such as 16 to 64 ms, that contain more reads than chance explains. Returns the
+ * window with the most reads, or null if there is none.
+ */
 export function findWindow(all: readonly TimedRead[]): Window | null {
   const stride = Math.ceil(all.length / READS_MAX)
   const reads = all.filter((_, at) => at % stride === 0)
@@ -49,7 +68,10 @@ export function findWindow(all: readonly TimedRead[]): Window | null {
   return best
 }
 
-/** Returns the share of the reads in the window, or 0 if chance explains it. */
+/**
+ * Returns the share of the reads that come between `start` and `end` milliseconds after a write, or 0 if chance
+ * explains that share.
+ */
 function measureWindow(reads: readonly TimedRead[], start: number, end: number): number {
   const writes = new Set<number>()
   let [inside, expected, onlyAfter, onlyBefore] = [0, 0, 0, 0]
@@ -62,7 +84,8 @@ function measureWindow(reads: readonly TimedRead[], start: number, end: number):
     writes.add(write)
   }
   if (writes.size < WRITES_MIN || inside <= expected || onlyAfter < AFTER_TO_BEFORE_MIN * onlyBefore) return 0
-  // This is Chernoff's bound. Many readers of one write may have come together, so they count as one.
+  // Chernoff's bound limits the probability that so many reads are in the window by chance. The result is scaled to
+  // count the reads of one write as one, because they may not be independent.
   const weigh = (seen: number, due: number): number => (seen === 0 ? 0 : seen * Math.log(seen / due))
   const surprise = weigh(inside, expected) + weigh(reads.length - inside, reads.length - expected)
   return (surprise * writes.size) / inside >= SURPRISE_MIN ? inside / reads.length : 0

@@ -1,18 +1,27 @@
-/** Finds the writes of a log that touch what a read consults. */
+/** Indexes the writes of a log by path, to find the writes before and after a read. */
 
 import { consultsPath, isDeletion, isWrite } from '../log/operation.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 
-/** So many writes to one path are looked at around a read. Only a path in a tight loop has more at the same time. */
+/**
+ * The most writes to one path that are examined before or after a read. Only a path that is written in a tight loop has
+ * more concurrent writes.
+ */
 const NEIGHBORS_MAX = 64
 
-/** Each token has a cubbyhole of its own. */
+/**
+ * Whether a request depends on data that other tokens can write. A cubbyhole is excluded, because each token has its
+ * own.
+ */
 export const readsShared = ({ operation }: LoggedRequest): boolean =>
   consultsPath(operation) && operation.engine !== 'cubbyhole'
 
 export class WriteIndex {
   readonly #log: RequestLog
-  /** These three are sorted by path, then by the time of the response. A deletion counts as a write. */
+  /**
+   * The path of each write. `#paths`, `#ends` and `#rows` are parallel arrays, sorted by path and then by the time of
+   * the response. A deletion counts as a write.
+   */
   readonly #paths: Float64Array
   readonly #ends: Float64Array
   readonly #rows: Uint32Array
@@ -37,7 +46,10 @@ export class WriteIndex {
     this.#rows = order.map((at) => written[at] ?? 0)
   }
 
-  /** Returns the position of the first write to the path that was not answered before that time. */
+  /**
+   * Returns the index of the first write to `path` that was answered at or after `time`, or the index at which it would
+   * be inserted.
+   */
   #search(path: number, time: number): number {
     let [low, high] = [0, this.#rows.length]
     while (low < high) {
@@ -54,17 +66,17 @@ export class WriteIndex {
       yield this.#log.at(this.#rows[at] ?? 0)
   }
 
-  /** Those that were answered before the read began, the latest first. */
+  /** Lists the writes to a request's path that were answered before the request began, the latest first. */
   listBefore({ path, began }: LoggedRequest): Iterable<LoggedRequest> {
     return this.#walk(path, this.#search(path, began) - 1, -1)
   }
 
-  /** The others, the earliest first. */
+  /** Lists the writes to a request's path that were answered after the request began, the earliest first. */
   listAfter({ path, began }: LoggedRequest): Iterable<LoggedRequest> {
     return this.#walk(path, this.#search(path, began), 1)
   }
 
-  /** Counts those that were answered before that time. */
+  /** Returns the number of writes to `path` that were answered before the time `before`. */
   count(path: number, before: number = Infinity): number {
     return this.#search(path, before) - this.#search(path, -Infinity)
   }

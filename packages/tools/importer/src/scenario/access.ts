@@ -1,6 +1,6 @@
 /**
- * Writes the changes to policies and mounts that another request depends on. Each job changes a policy or a mount of
- * its own, because jobs that overlap would otherwise undo each other's changes.
+ * Generates the scenario's requests that change a policy or enable a mount which another request depends on. Each job
+ * gets a policy or a mount of its own, because overlapping jobs would otherwise undo each other's changes.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
@@ -9,9 +9,12 @@ import { cleanName } from '../log/safe-text.ts'
 import type { Written } from './flow-line.ts'
 import { ALLOW_ALL, inNamespace } from './setup.ts'
 
-/** The name of the token whose only policies are the new ones that the job needs. */
+/** The name under which a job saves the token that has only the newly written policies. */
 export const GRANTED_TOKEN = 'granted'
-/** The root token sends these requests, because `run --against` lets no other token change policies and mounts. */
+/**
+ * The name of the root token in a scenario. It sends the changes to policies and mounts, because `run --against` allows
+ * no other token to do so.
+ */
 const ROOT = 'root'
 const NAME_LENGTH_MAX = 32
 
@@ -42,8 +45,8 @@ export const createGrantedToken = (policies: readonly string[]): JsonObject => (
 })
 
 /**
- * Writes a request that enables a mount. KV version 1 stands in for every type of mount, because the log hides the
- * type, and version 1 is ready at once.
+ * Generates a request that enables a mount. The mount is always KV version 1, because the log hides the real type, and
+ * version 1 can be used as soon as it is enabled.
  */
 export function writeMounting(operation: Operation, label: string): Written {
   const logged = findEnabledMount(operation) ?? ''

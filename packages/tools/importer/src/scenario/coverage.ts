@@ -1,17 +1,18 @@
-/**
- * Accounts for each request of the log: the scenario simulates it, has a similar one in its place, or leaves it out.
- */
+/** Counts how many requests of the log the scenario simulates, replaces with similar requests, or leaves out. */
 
 import { findCategory, nameStep } from '../jobs/request-counts.ts'
 import type { Flow } from './flows.ts'
 
-/** The three numbers add up to the requests of the log. */
+/**
+ * The numbers of logged requests that the scenario simulates, replaces and leaves out. They add up to all requests of
+ * the log.
+ */
 export interface Coverage {
   /** Counts the requests whose client has a flow with the same operation on the same mount. */
   readonly simulated: number
   /**
-   * Counts the requests for which the flow has only a stand-in or another read or write, or whose jobs were merged into
-   * another client.
+   * The number of requests that the scenario replaces with something similar: a request to another engine, another read
+   * or write, or the flow of a client into which their jobs were merged.
    */
   readonly replaced: number
   readonly leftOut: number

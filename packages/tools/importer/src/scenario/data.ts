@@ -1,4 +1,4 @@
-/** Writes the requests of a job to KV, which also stands for the engines that are not simulated. */
+/** Generates the scenario's requests to KV. KV also replaces the secrets engines that are not simulated. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { Kind, TypicalStep } from '../jobs/kinds.ts'
@@ -17,25 +17,37 @@ import { inNamespace, type Setup } from './setup.ts'
 
 export interface DataState {
   readonly setup: Setup
-  /** By the position of a write, where it is played. */
+  /** Maps the index of each step that writes to what that step writes in the scenario. */
   readonly written: Map<number, Place>
-  /** The names of the saved values that work only once: replaced versions, and opened wrapping tokens. */
+  /**
+   * The names of the saved single-use values that the flow has already used: versions that it replaced, and wrapping
+   * tokens that it unwrapped.
+   */
   readonly usedUp: Set<string>
   readonly isVersioned: (operation: Operation) => boolean
   readonly isApart: (read: TypicalStep) => boolean
-  /** Whether another step gets another response from the path of this refused step. */
+  /**
+   * Whether some other step gets a different response from the same path as this refused step. The refused step then
+   * needs a path of its own.
+   */
   readonly isContested: (refused: TypicalStep) => boolean
 }
 
-/** Built-in mounts and transit keep their engine, so their stand-ins are below this one. */
+/**
+ * The KV mount that receives the replacements for unsimulated requests to `sys/`, `auth/`, `identity/` and transit.
+ * Those mounts keep their real engine in the scenario, so KV cannot be mounted there.
+ */
 const STAND_IN_MOUNT = 'stand-in'
 
-/** The log does not tell the version of a KV mount, but the paths of version 2 do. */
+/**
+ * Returns a function that checks whether an operation's mount is KV version 2. The log does not state the version, so a
+ * mount counts as version 2 if all its accepted paths have a prefix such as `data/`.
+ */
 export function detectVersions(kinds: readonly Kind[]): DataState['isVersioned'] {
   const plain = kinds
     .flatMap(({ steps }) => steps)
     .flatMap(({ operation: { namespace, mount, key }, expected }) =>
-      // A wrong path on a mount of version 2 is refused, and says nothing about the version.
+      // Refused requests are ignored, because a client may have used a version 1 path on a version 2 mount.
       VERSIONED_KEY.test(key) || expected !== null ? [] : inNamespace(namespace, mount),
     )
   return (operation) => isKv(operation) && !plain.includes(inNamespace(operation.namespace, operation.mount))
@@ -44,7 +56,10 @@ export function detectVersions(kinds: readonly Kind[]): DataState['isVersioned']
 const locate = (operation: Operation): string =>
   `${operation.namespace} ${operation.mount} ${findStoredPath(operation)}`
 
-/** One path stands for the many of a step. A read on that path would meet the writes to all of them. */
+/**
+ * Returns a function that checks whether a read must get a separate path in the scenario. A step that uses many paths
+ * in the log gets only one in the scenario, so a read of that path would see far more updates than a real read does.
+ */
 export function detectCrowding(kinds: readonly Kind[]): DataState['isApart'] {
   const updates = kinds.flatMap(({ steps }) => steps).filter(({ operation }) => operation.action === 'update')
   return (read) =>
@@ -57,7 +72,10 @@ export function detectContests(kinds: readonly Kind[]): DataState['isContested']
   return (refused) => all.some((step) => step.expected !== refused.expected && name(step) === name(refused))
 }
 
-/** Writes a request that all nodes refuse with the status of the logged error. */
+/**
+ * Generates a request that every node refuses, for a logged error that lag did not cause. A 403 or 404 keeps its
+ * status, and any other error becomes a 400.
+ */
 export function writeRefusedStep(step: TypicalStep, state: DataState): Written {
   const { operation, expected } = step
   const { action, namespace, mount, key } = operation
@@ -76,7 +94,7 @@ export function writeRefusedStep(step: TypicalStep, state: DataState): Written {
   const readVerb = isList ? 'list' : 'get'
   if (expected === 'not found')
     return { request: { [readVerb]: pathFor('missing'), expect: 404 }, comment, isSimilar: !isOwnMount }
-  // A write without data is the one request that KV always answers with 400.
+  // Any other error is simulated as a write without data, which KV always answers with 400.
   if (expected !== 'permission denied')
     return { request: { post: pathFor('invalid'), expect: 400 }, comment, isSimilar: true }
   const path = pathFor('denied')
@@ -85,7 +103,10 @@ export function writeRefusedStep(step: TypicalStep, state: DataState): Written {
   return { request: { [verb]: path, expect: 403 }, comment, isSimilar: !isOwnMount }
 }
 
-/** Writes a request to the KV mount that stands for a mount which the job has just enabled or waited for. */
+/**
+ * Generates a request to a mount that was just enabled by this job or by the job that it waited for. In the scenario,
+ * that mount is always KV.
+ */
 export function writeNewMountStep(step: TypicalStep, mount: string, state: DataState): Written {
   const { operation, readsBack, need } = step
   const back = need === 'path' ? state.written.get(readsBack ?? -1) : undefined
@@ -93,7 +114,8 @@ export function writeNewMountStep(step: TypicalStep, mount: string, state: DataS
   if (back !== undefined && operation.action === 'read')
     return { request: { get: back.path }, comment: 'reads back its own write', isSimilar }
   const path = `${mount}/${operation.key.replace(VERSIONED_KEY, '') || 'example'}`
-  // A read of an empty mount gets a 404 from every node, so only a write shows whether the node has the mount.
+  // Send a write even if the log has a read. Every node answers a read of an empty mount with 404, so only a write
+  // shows whether the node has the mount.
   return {
     request: { post: path, body: { value: '${session}' } },
     comment: 'needs the new mount',
@@ -102,14 +124,20 @@ export function writeNewMountStep(step: TypicalStep, mount: string, state: DataS
   }
 }
 
-/** Returns what a request to KV stands for, unless the log says that it was one. */
+/**
+ * Returns the name of the engine, mount or path that a KV request replaces in the scenario, or null if the logged
+ * request also went to KV.
+ */
 function nameReplaced(operation: Operation, keepsMount: boolean): string | null {
   const { engine, mount, key } = operation
   if (engine === 'transit') return `${mount}/${key}`
   return keepsMount || engine === '' ? mount : isKv(operation) ? null : engine
 }
 
-/** Writes a step that reads or writes data. The operation of `step` must be one that the job's token can reach. */
+/**
+ * Generates the KV request for a step that reads or writes data. The step's namespace must be one that the job's token
+ * can reach.
+ */
 export function writeDataStep(step: TypicalStep, { handed, uses, label }: StepTies, state: DataState): Written {
   const { operation, readsBack, varies, need } = step
   const { action, namespace, engine, mount, key, variant } = operation
@@ -125,7 +153,7 @@ export function writeDataStep(step: TypicalStep, { handed, uses, label }: StepTi
     replaces === null ? { comment } : { comment: `KV stands for ${replaces}`, replaces }
   const value = { value: '${session}' }
   const post = (path: string): JsonObject => ({ post: path, body: isVersioned ? { data: value } : value })
-  // An engine that stores a write under an ID of its own does so at the path of the read.
+  // If a later request reads this write by a generated ID, such as a serial number, write to the path of that read.
   const storedAt = uses.find((use) => use.operation.variant === 'by-id')?.operation.key
   const path = pathOf('data', (keepsMount ? name : (storedAt ?? name)) || 'example')
   const own = `${base}/${nameAfterSession(path.slice(base.length + 1))}`
@@ -136,7 +164,8 @@ export function writeDataStep(step: TypicalStep, { handed, uses, label }: StepTi
   const reason = back === undefined ? 'needs the hand-over' : 'reads back its own write'
   if (action === 'list') {
     const list = known?.folder ?? pathOf('metadata', name)
-    // An empty folder is a 404, and a real one has older secrets.
+    // Put a secret into the folder during setup, because listing an empty folder gives a 404, and the real folder has
+    // older secrets.
     setup.addSecret(pathOf('data', list.slice(pathOf('metadata').length + 1), 'example'), isVersioned)
     if (known?.folder != null) return { request: { list }, ...said(), comment: reason }
     return { request: { list }, ...said(), shared: { path: list, write: post(pathOf('data', name, '${session}')) } }
@@ -165,14 +194,14 @@ export function writeDataStep(step: TypicalStep, { handed, uses, label }: StepTi
   if (isVersioned && variant === 'patch' && known !== null && !isCompared)
     return write({ patch: known.path, body: { data: value } }, { path: known.path, folder: null }, 'needs that secret')
   const isChecked = isVersioned && (variant === 'cas' || variant === 'cas-new')
-  // A standby that lacks an undeletion returns a 404, as it does for a new key.
+  // An undeletion is simulated as the creation of a secret, because a standby that lacks either one returns a 404.
   const isRestored = isUndeletion(operation)
   if (action === 'update' && !isRestored && !isChecked && !isCompared && storedAt === undefined) {
     setup.addSecret(path, isVersioned)
     const request = isVersioned && variant === 'patch' ? { patch: path, body: { data: value } } : post(path)
     return write(request, { path, folder: null })
   }
-  // Any other write to the path of a check-and-set would make it fail, even without lag.
+  // A check-and-set gets a path of its own, because any other write to that path would make it fail even without lag.
   const target = isChecked || isCompared ? `${own}-${label}` : own
   const folder = pathOf('metadata', ...name.split('/').slice(0, -1))
   const created = write(

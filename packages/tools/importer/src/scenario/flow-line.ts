@@ -1,4 +1,4 @@
-/** A request of a flow, with what other flows must know about it. */
+/** Defines a generated request of a flow, together with what other steps and flows need to know about it. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { Operation } from '../log/operation.ts'
@@ -6,19 +6,22 @@ import type { Need } from '../reads/prerequisites.ts'
 
 export interface PlayedKey {
   readonly name: string
-  /** Whether each job creates a key of its own. */
+  /** Whether each job creates its own transit key. */
   readonly isOwn: boolean
   readonly canSign: boolean
 }
 
-/** Where a write is played. */
+/** Describes what a request writes in the scenario, so that later requests can refer to it. */
 export interface Place {
   readonly path: string
-  /** The path of the listing that it changes, if it creates a secret. */
+  /** The path of the folder listing that the write changes by creating a secret, or null if it creates none. */
   readonly folder: string | null
-  /** Set for a key of transit. */
+  /** The transit key that the request writes or encrypts with, if any. */
   readonly key?: PlayedKey
-  /** This field and the next four are the names under which the request saves values of its response. */
+  /**
+   * The variable in which the request saves the version from its response. The next four fields likewise name the
+   * variables for other values of the response.
+   */
   readonly version?: string
   readonly token?: string
   readonly accessor?: string
@@ -38,34 +41,41 @@ export interface Use {
   readonly operation: Operation
 }
 
-/** What ties a step to other steps and jobs. */
+/** Describes how a step depends on other steps and jobs, and which requests depend on it. */
 export interface StepTies {
-  /** What another job has just written for this step. */
+  /** What another job has just written and this step needs, or null. */
   readonly handed: Place | null
-  /** What the step needs, whether that was handed over or the job has written it. */
+  /** The write that this step needs, whether another job or this job sent it, or null if there is none. */
   readonly source: Place | null
   /** The requests that depend on this step. */
   readonly uses: readonly Use[]
-  /** A text that makes the step's names unique among all steps of the jobs that share one `${session}`. */
+  /**
+   * A suffix for the names that the step creates. It is unique among all steps of the jobs that share one `${session}`.
+   */
   readonly label: string
 }
 
 export interface Written {
   readonly request: JsonObject
-  /** The name of the token that sends the request, unless the job's own token does. */
+  /** The name of the token that sends the request. If it is absent, the job's own token sends it. */
   readonly token?: string
   readonly comment?: string
   /** Whether the request only resembles the one in the log, although its engine is simulated. */
   readonly isSimilar?: boolean
-  /** The engine or auth method that this request stands for, because it is not simulated. */
+  /** The name of the unsimulated engine or auth method that this request replaces, if any. */
   readonly replaces?: string
   readonly wrote?: Place
-  /** For a read that waits for no write: its path, and a request that changes what it gets. */
+  /**
+   * The path of a read that waits for no particular write, and a request that would change its result. That request is
+   * used to add background writes at the logged rate.
+   */
   readonly shared?: { readonly path: string; readonly write: JsonObject }
 }
 
 export interface FlowLine extends Written {
-  /** The position of its step in the job. It is null for a request that the job's own token did not send. */
+  /**
+   * The index of the job's step that this request simulates, or null for an extra request that only prepares the job.
+   */
   readonly at: number | null
   /** Whether the scenario has the write that this request depends on. */
   readonly hasSource?: boolean

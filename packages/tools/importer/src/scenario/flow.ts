@@ -1,4 +1,7 @@
-/** Writes the steps of a kind of job as a flow, with their tokens, pauses and hand-overs. */
+/**
+ * Generates the flow of one client from the steps of its jobs, including its tokens, its pauses, and its dependencies
+ * on other clients.
+ */
 
 import { asObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { Client } from '../jobs/clients.ts'
@@ -16,17 +19,23 @@ interface SharedState extends Pick<FlowState, 'setup' | 'isVersioned' | 'isApart
   readonly hasRaftLag: boolean
 }
 
-/** How a flow is tied to others. */
+/** Describes which write of another client a flow waits for, and which of its own writes other clients wait for. */
 export interface Ties {
-  /** The hand-over that it waits for. A secret ID has no place. */
+  /**
+   * The `hand_over` name of the write that the flow waits for, and what that write stores, or null if the flow waits
+   * for none. `place` is null for a secret ID.
+   */
   readonly after: { readonly name: string; readonly place: Place | null } | null
-  /** By the position of a write, the name of its hand-over. */
+  /** Maps the index of each step that other clients wait for to the name in its `hand_over` key. */
   readonly handOvers: ReadonlyMap<number, string>
-  /** The positions of the writes that no standby has forwarded, so that none has waited for them either. */
+  /**
+   * The indexes of the writes that are sent directly to the active node. No standby forwarded them in the log, so no
+   * standby delayed their responses either.
+   */
   readonly onActive: ReadonlySet<number>
-  /** By the position of a write, the login whose secret ID it makes. */
+  /** Maps the index of each step that creates a secret ID to the login that uses the ID. */
   readonly secretIds: ReadonlyMap<number, SecretIdUse>
-  /** By the position of a write, the requests of other jobs that wait for it. */
+  /** Maps the index of each step that other jobs wait for to the requests of those jobs that need it. */
   readonly uses: ReadonlyMap<number, readonly Use[]>
 }
 
@@ -55,12 +64,14 @@ export function writeFlow(client: Client, role: Role, ties: Ties, shared: Shared
     hasLease: false,
   }
   const hasNewSecretId = login?.engine === 'approle' && steps[0]?.readsBack === BEFORE_JOB
-  // All that the job needs from one writer is played as the one write that it waits for.
+  // A job can wait for only one write. If it needs several paths that one role writes in one mount, all those steps use
+  // that one write.
   const findHanded = ({ follows }: TypicalStep, at: number): Place | null =>
     wait !== null && at >= wait.at && follows !== null && isAlike(follows, wait.link)
       ? (ties.after?.place ?? null)
       : null
-  // A standby that has a service token also has the policies that were written before the login.
+  // A job that logs in after a policy change keeps its own service token. A standby that has that token also has the
+  // earlier change.
   const logsInAfterWrite = login !== null && !role.isBatch && wait?.at === 0
   const grantedPolicies = new Set<string>()
   const lines = steps.map((step, at): FlowLine => {
@@ -80,7 +91,8 @@ export function writeFlow(client: Client, role: Role, ties: Ties, shared: Shared
     if (policy !== undefined) grantedPolicies.add(policy)
     const ownToken = isKnown || isOtherJob ? setup.addOldToken() : (tokens[step.token] ?? tokens[0])
     const written = writeWrappedStep(steps, tied, ties.secretIds.get(at), role, state)
-    // A batch token cannot create the token that stands for a wrapped login.
+    // A request that creates a token keeps the job's own token, because GRANTED_TOKEN is a batch token, which cannot
+    // create tokens.
     const createsToken = written.request['post'] === inNamespace(namespace, 'auth/token/create')
     const token = written.token ?? (policy === undefined || createsToken ? ownToken : GRANTED_TOKEN)
     if (written.wrote !== undefined) state.written.set(at, written.wrote)
@@ -96,7 +108,7 @@ export function writeFlow(client: Client, role: Role, ties: Ties, shared: Shared
       ...rest,
       ['body', at === 0 && hasNewSecretId ? useSecretId(written.request) : undefined],
       ['hand_over', ties.handOvers.get(at)],
-      // A long list at the end hides nothing.
+      // A list of pauses goes last, so that it does not push the other keys out of sight.
       ['pause', pause],
     ]
     const request = Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as JsonObject
@@ -110,7 +122,7 @@ export function writeFlow(client: Client, role: Role, ties: Ties, shared: Shared
     lines.unshift({ request: createGrantedToken([...grantedPolicies]), at: null, comment })
   }
   if (!hasNewSecretId || wait?.link.read.action === 'login') return lines
-  // A job waits only once, so one that also needs a secret makes its ID itself.
+  // A job can wait for only one write. This job already waits for something else, so it creates its secret ID itself.
   const request = { ...makeSecretId(login, role.name, setup), token: setup.addOldToken() }
   return [{ request, at: null, comment: 'another program may do this for the job' }, ...lines]
 }

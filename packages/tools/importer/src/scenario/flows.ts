@@ -1,4 +1,4 @@
-/** Writes the flows of all clients, and ties those that meet on a path to each other. */
+/** Generates the flows of all clients, and connects each client that waits for a write to the client that sends it. */
 
 import type { DialectName, JsonObject } from '@fourtwelve/protocol'
 import { takeName, type Client } from '../jobs/clients.ts'
@@ -15,15 +15,18 @@ import { findSigningKeys } from './transit.ts'
 export interface Flow {
   readonly client: Client
   readonly lines: readonly FlowLine[]
-  /** The client whose write it waits for. */
+  /** The client whose write this flow waits for, or null if it waits for none. */
   readonly writer: Client | null
 }
 
-/** A client that adds the writes which a reader meets in the log, and no other client plays on its path. */
+/**
+ * A made-up client that writes to a path which the client `reader` reads. It supplies the logged writes to that path
+ * that no other client of the scenario sends.
+ */
 export interface OtherWrites {
   readonly name: string
   readonly reader: string
-  /** In a second. */
+  /** The number of writes per second. */
   readonly rate: number
   readonly request: JsonObject
 }
@@ -34,12 +37,22 @@ export interface Flows {
   readonly otherWrites: readonly OtherWrites[]
 }
 
-/** In seconds. A token outlives its job, also if that has to retry. */
+/**
+ * The seconds by which a token's TTL must exceed the pauses of its job, so that the token stays valid even if the job
+ * retries.
+ */
 const TTL_MARGIN = 30
-/** A path that is written once in a log was only set up, and a run would not meet writes that are rarer than this. */
+/**
+ * The limits for adding made-up clients that write in the background. Unless its reader had stale reads, a path needs
+ * `countMin` writes in the log on average, because a single write is only setup. Writes below `rateMin` per second
+ * would hardly occur in a run. At most `clientsMax` such clients are added.
+ */
 const OTHER_WRITES = { countMin: 1.5, rateMin: 0.005, clientsMax: 5 }
 
-/** If none of so many writes was forwarded, the writer does not pass the load balancer. */
+/**
+ * If the log has at least this many writes of a client and none was forwarded, the client is assumed to bypass the load
+ * balancer and write directly to the active node.
+ */
 const UNFORWARDED_WRITES_MIN = 10
 
 export function writeFlows(
@@ -79,7 +92,8 @@ function findHandOver({ client, lines, handOvers }: Flow & Pick<Ties, 'handOvers
   const name = handOvers.get(at) ?? ''
   const place = lines.find((line) => line.at === at)?.wrote ?? null
   if (place === null) return { name, place }
-  // A reader cannot use a version that its writer goes on to replace, or a wrapping token that its writer opens.
+  // A reader cannot use a version that the writing job itself replaces later, or a wrapping token that the writing job
+  // unwraps.
   const isUsedUp =
     client.kind.steps.some(({ readsBack, need }) => readsBack === at && need === 'wrapping') ||
     (place.version !== undefined && lines.some((line) => (line.at ?? 0) > at && line.wrote?.path === place.path))
@@ -104,11 +118,13 @@ function tieToReaders(
     const { need, read } = kind.wait.link
     const operation = kind.steps.find(({ follows }) => follows === kind.wait?.link)?.operation ?? read
     ties.uses.set(wanted.at, [...(ties.uses.get(wanted.at) ?? []), { need, operation }])
-    // The secret ID that a job unwraps for a login is made by the request that asks for the wrapping.
+    // If a wrapped secret ID is unwrapped for a login, the request that asks for the wrapping must create the ID for
+    // that login's role.
     const loggingIn = need === 'wrapping' ? findUnwrapReader(reader, clients)?.kind : kind
     const login = loggingIn?.wait?.link.need === 'secret-id' ? findLogin(loggingIn.steps) : null
     if (login !== null) ties.secretIds.set(wanted.at, { login, role: loggingIn?.role })
-    // Only a standby of Vault waits for a write that it forwards, which spares many readers a stale read.
+    // On Vault, a writer that bypasses the standbys in the log must also do so in the scenario. A Vault standby waits
+    // for a write that it forwards, which would hide many stale reads.
     const gaps = kind.delays.map(({ handOver }) => handOver)
     const isDirect = gaps.every((times) => times.countHeld() === 0)
     if (
@@ -122,7 +138,7 @@ function tieToReaders(
   return ties
 }
 
-/** Returns the client that logs in with the secret ID which this client unwraps. */
+/** Returns the client that logs in with the secret ID which the given client unwraps, or undefined if there is none. */
 const findUnwrapReader = ({ kind }: Client, clients: readonly Client[]): Client | undefined =>
   clients.find(
     ({ writer, kind: { wait } }) =>
@@ -131,7 +147,10 @@ const findUnwrapReader = ({ kind }: Client, clients: readonly Client[]): Client 
       kind.steps.some(({ operation }, at) => at === writer.at && isUnwrap(operation)),
   )
 
-/** A role that issued both types of tokens is played with service tokens, which can do everything. */
+/**
+ * Returns the role that a client logs in with, including its token type and TTL. A role that issued both types of
+ * tokens in the log gets service tokens, because they support every request.
+ */
 function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
   const login = findLogin(kind.steps)
   const alike = clients.filter(
@@ -143,7 +162,10 @@ function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
   return { name: kind.role, isBatch: alike.every((client) => client.kind.isBatch), ttl }
 }
 
-/** A poller waits for no write, but how many of its reads are stale follows from how often its path is written. */
+/**
+ * Returns made-up clients that write to the paths which other clients poll, so that each path is written as often as in
+ * the log. A polling client waits for no write, but its share of stale reads depends on that rate.
+ */
 function findOtherWrites(flows: readonly Flow[], logSeconds: number, setup: Setup): readonly OtherWrites[] {
   const played = new Map<string, number>()
   for (const { client, lines } of flows)

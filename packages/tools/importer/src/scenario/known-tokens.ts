@@ -1,18 +1,25 @@
 /**
- * A standby of OpenBao learns of a commit with the next write. So once a write is answered, each standby that has
- * confirmed it has every older token, however far away it is, and answers that token's reads itself. A probed lag
- * delays the token as much as the write, and a simulated standby would forward those reads. They are simulated with an
- * old token instead. That overstates the stale reads of a standby that is too slow to be in the quorum.
+ * Finds the reads that must be simulated with an old token on OpenBao. A standby learns that an entry is committed when
+ * it receives the next write. So a standby that has confirmed a write has every older token, and answers that token's
+ * reads itself. A probed lag delays the token as much as the write, so a simulated standby would wrongly forward those
+ * reads. Using an old token avoids that, but overstates the stale reads of a standby that is too slow to be in the
+ * quorum.
  */
 
 import type { Client } from '../jobs/clients.ts'
 import { findLogin } from '../jobs/job.ts'
 import { countStale } from '../reads/observed.ts'
 
-/** If so many reads of a client were all fresh, its tokens may really have been forwarded. */
+/**
+ * If a client has at least this many logged reads and none was stale, its reads keep the job's own token, because the
+ * standbys may really have forwarded them.
+ */
 const FRESH_READS_MIN = 20
 
-/** Tells whether the step reads, with a token that the job has made, what was written after that. */
+/**
+ * Whether the step at index `at` uses a token that the job created to read something that was written after the token
+ * was created. `isHanded` says that the write came from another job.
+ */
 export function readsAfterToken({ kind: { steps, wait }, observed }: Client, at: number, isHanded: boolean): boolean {
   const step = steps[at]
   if (step === undefined || step.operation.engine === 'cubbyhole') return false

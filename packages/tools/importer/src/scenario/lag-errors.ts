@@ -1,4 +1,7 @@
-/** Keeps the lag errors of the log in the scenario, each with the requests of the flows that stand for it. */
+/**
+ * Generates the scenario's key `lag_errors`, which lists the logged errors that lag caused, each with the requests of
+ * the flows that simulate it.
+ */
 
 import { asText, type JsonObject } from '@fourtwelve/protocol'
 import { LAG_ERRORS_MAX } from '@fourtwelve/scenario'
@@ -18,7 +21,10 @@ const SILENT =
   'A row with `silent` counts requests that a standby accepted right after a write that they depend on. They got no ' +
   'error, but may have done nothing or returned stale data, and no flow simulates that.'
 
-/** Returns the kinds of silent requests whose dependency on a write no flow simulates. */
+/**
+ * Returns the groups of silent requests (accepted by a standby right after a write that they depend on) for which no
+ * flow simulates that dependency.
+ */
 export const findUnsimulated = (kinds: readonly SilentKind[], flows: readonly Flow[]): readonly SilentKind[] =>
   kinds.filter((kind) => !flows.some((flow) => simulatesDependency(kind, flow)))
 
@@ -32,7 +38,8 @@ function simulatesDependency({ role, path, actions }: SilentKind, { client, line
     lines.some(({ at, hasSource, replaces, isSimilar }) => {
       const action = client.kind.steps[at ?? -1]?.operation.action
       if (action === undefined || !actions.has(action) || hasSource !== true) return false
-      // A read of KV is as stale as the read that it stands for, but a stand-in for a change is never lost.
+      // A KV read that replaces another read is just as stale, so it counts. A replacement for a change does not,
+      // because it cannot be lost silently as the real change can.
       return isRead(action) || (replaces === undefined && isSimilar !== true)
     })
   )
@@ -90,7 +97,7 @@ function findRequests({ role, path, actions }: LagErrorKind, { client, lines }: 
   const requests = lines.flatMap(({ at, request }) => {
     const operation = client.kind.steps[at ?? -1]?.operation
     if (operation === undefined || !actions.has(operation.action) || !matchesPath(path, operation)) return []
-    // A wrapping token does not show who uses it.
+    // An unwrap matches for any role, because the log does not show who uses a wrapping token.
     if (client.kind.role !== role && role !== ANYONE && !isUnwrap(operation)) return []
     const [verb = '', written] = Object.entries(request)[0] ?? []
     return `${verb.toUpperCase()} ${asText(written).replace(/\?.*/, '')}`

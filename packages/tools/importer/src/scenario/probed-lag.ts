@@ -1,29 +1,42 @@
-/** What the file of a probe tells about the lag. All times are in milliseconds. */
+/** Derives the scenario's lag from the result of a probe. All times are in milliseconds. */
 
 import type { SavedProbe } from '@fourtwelve/probe'
 import type { DialectName, JsonValue } from '@fourtwelve/protocol'
 
-/** Raft tells a standby of a commit within this time, so more lag has another cause. */
+/**
+ * The longest lag that Raft itself causes, in milliseconds: the leader notifies a follower of a commit within this
+ * time. A longer lag has another cause.
+ */
 const RAFT_LAG_MAX = 100
-/** Above this median, a rough probe may have met more lag than raft alone causes. */
+/**
+ * The highest median lag, in milliseconds, at which an imprecise (low-rate) probe still indicates a healthy cluster
+ * whose only lag comes from Raft.
+ */
 const ROUGH_RAFT_LAG_MAX = 50
 
-/** A standby with at least this share of the slowest one's median lag gets the same lag. */
+/**
+ * A standby whose median lag is at least this share of the slowest standby's is simulated with the same lag as the
+ * slowest.
+ */
 const SAME_LAG_SHARE = 0.8
-/** A lag is constant if its 90th percentile is at most this share above its median. */
+/** A lag is simulated as constant if its 90th percentile is at most this fraction above its median. */
 const CONSTANT_SHARE = 0.1
 /** The 90th percentile of a normal distribution is this many standard deviations above the median. */
 const P90_DEVIATIONS = 1.28
 const SIGMA_MAX = 1
 
-/** Returns that of the slowest standby, or 0 if it is unknown. */
+/** Returns the median lag of the slowest standby in milliseconds, or 0 if no lag was measured. */
 export const findMedianLag = (probe: SavedProbe | null): number =>
   Math.max(0, ...(probe?.standbys ?? []).map(({ lag_ms }) => lag_ms?.p50 ?? 0))
 
 const isHealthyOpenBao = (dialect: DialectName, probe: SavedProbe | null): boolean =>
   dialect === 'openbao' && probe?.lag != null && findMedianLag(probe) <= RAFT_LAG_MAX
 
-/** The model of raft predicts a healthy cluster better than the range of a rough probe, but it can have no stalls. */
+/**
+ * Whether the scenario should use `lag: raft` instead of the probed lag. For a healthy OpenBao cluster, that model
+ * predicts better than the wide range of an imprecise probe. It is not used if the probe found stalls, because it
+ * cannot simulate them.
+ */
 export const needsRaftModel = (dialect: DialectName, probe: SavedProbe | null): boolean =>
   isHealthyOpenBao(dialect, probe) &&
   probe?.rough_lag !== undefined &&
@@ -31,13 +44,17 @@ export const needsRaftModel = (dialect: DialectName, probe: SavedProbe | null): 
   probe.standbys.some(({ lag_ms }) => lag_ms !== null) &&
   findMedianLag(probe) <= ROUGH_RAFT_LAG_MAX
 
-/** A probed lag delays every write alike, so it lacks Raft's rule that the next write announces a commit. */
+/**
+ * Whether the scenario simulates OpenBao with a probed lag instead of `lag: raft`. A probed lag delays all writes
+ * equally, so it misses Raft's rule that the next write announces a commit, and the flows must correct for that.
+ */
 export const hasProbedRaftLag = (dialect: DialectName, probe: SavedProbe | null): boolean =>
   dialect === 'openbao' && probe?.lag != null && !needsRaftModel(dialect, probe)
 
 /**
- * Returns the lags of the standbys that are faster than the slowest, by their links. The scenario numbers the standbys
- * from the slowest to the fastest, so that a run with fewer of them keeps the worst.
+ * Returns the value of `lag.links`: the lag of each standby that is clearly faster than the slowest, under a key such
+ * as `n0->n2`. The standbys are numbered from the slowest to the fastest, so that a run with fewer standbys keeps the
+ * slowest.
  */
 export function findFasterLags(
   dialect: DialectName,
@@ -52,7 +69,7 @@ export function findFasterLags(
     )
     .filter(({ p50 }) => p50 < SAME_LAG_SHARE * slowest)
     .toSorted((a, b) => b.p50 - a.p50)
-    // After a failover, a probe has measured more nodes than there are standbys.
+    // The list may be too long, because a probe that spans a failover measures more nodes than there are standbys.
     .slice(0, standbys - 1)
   const format = (time: number): string => `${Math.max(0, Math.round(time))}ms`
   const fit = ({ p50, p90, margin }: (typeof faster)[number]): JsonValue => {

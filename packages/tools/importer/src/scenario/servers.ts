@@ -1,4 +1,7 @@
-/** What the probe and the files show of the servers' version and edition, and what is only a guess. */
+/**
+ * Determines the version, edition and settings of the servers from the probe and the files, and records which of them
+ * are guesses.
+ */
 
 import { predates } from '@fourtwelve/comparison'
 import type { SavedProbe } from '@fourtwelve/probe'
@@ -31,7 +34,7 @@ const NO_REGISTRATION =
   'The configuration has no service_registration "kubernetes" {}, so the Service for the active node has no endpoint. ' +
   'Add that block before you send clients there.'
 
-/** Whether the probe found only standbys that serve no reads, as those of Vault Community do. */
+/** Whether the probe found that all standbys forward reads instead of serving them, as in Vault Community. */
 export const findsForwarding = (probe: SavedProbe | null): boolean =>
   probe?.lag === null && probe.standbys.length > 0 && probe.standbys.every(({ state }) => state === 'serves-no-reads')
 
@@ -64,7 +67,7 @@ export function identifyServers(sources: Sources): Servers {
 
 /** Returns the setting that turns standby reads off, if the configuration has it and the log contradicts it. */
 function findRefuted({ config, probe, log, lagCount }: Sources): string | undefined {
-  // A probe that finds such standbys shows that the setting has taken effect since the log was written.
+  // If the probe found that the standbys forward all reads, the setting has taken effect since the log was written.
   if (log === null || findsForwarding(probe)) return undefined
   if ((lagCount?.certain ?? 0) + countStale(log.observed) === 0) return undefined
   return ['disable_standby_reads', 'disable_performance_standby'].find((key) => config?.server[key] === true)
@@ -107,7 +110,7 @@ function identifyProduct(sources: Sources): Servers {
     const warning = image.certainty === 'default' ? DEFAULT_IMAGE : UNCERTAIN_IMAGE
     return { ...known, guessed: ['edition', ...guessed], warnings: [warning] }
   }
-  // Standbys that were seen to forward have a warning of their own.
+  // If the probe found standbys that forward all reads, another warning already reports that.
   const isReported = probe?.standbys.some(({ state }) => state === 'serves-no-reads') === true
   const forwarding = isCommunity
     ? { disable_performance_standby: true, switches: { ...asObject(config?.server['switches']), edition: 'community' } }

@@ -12,6 +12,6 @@ export interface Sources extends LoggedWorkload {
   readonly config: VaultConfig | null
   readonly probe: SavedProbe | null
   readonly accessLog: AccessLog | null
-  /** The count is null without an audit log. */
+  /** The numbers of errors that lag has caused, or null if there is no audit log. */
   readonly lagCount: LagCount | null
 }

@@ -1,4 +1,7 @@
-/** Writes one step of a job as a request. What is not simulated gets a stand-in. */
+/**
+ * Generates the scenario's request for one step of a job. A request that cannot be simulated is replaced with a similar
+ * one.
+ */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { findLogin } from '../jobs/job.ts'
@@ -16,11 +19,14 @@ import { WRAP_ANY_DATA, wrapResponse, writeUnwrap } from './wrapping.ts'
 export interface FlowState extends TransitState, DataState {
   /** The namespace of the job's token. */
   readonly namespace: string
-  /** The names of the job's token and of its children. */
+  /** The names of the job's own token and of its child tokens, in the order of their creation. */
   readonly tokens: string[]
-  /** The names of the job's new tokens begin with this prefix, so that they differ from a token that is handed over. */
+  /**
+   * The prefix for the names of the job's new tokens. It keeps them apart from a token that the job receives from
+   * another job.
+   */
   readonly prefix: string
-  /** Maps the path of each new mount in the log to the mount that stands for it in the scenario. */
+  /** Maps the path of each new mount in the log to the mount that replaces it in the scenario. */
   readonly newMounts: Map<string, string>
   /** Whether some request looks up or unwraps a token of this job. */
   readonly passesTokenOn: boolean
@@ -32,7 +38,7 @@ interface TiedStep extends StepTies {
   readonly at: number
 }
 
-/** The login that needs a new secret ID. */
+/** Describes a login that needs a new secret ID, and the role that it logs in to. */
 export interface SecretIdUse {
   readonly login: Operation
   readonly role: string
@@ -44,7 +50,7 @@ export const makeSecretId = ({ namespace, mount }: Operation, role: string, setu
   save: { id: 'data.secret_id' },
 })
 
-/** Writes a step, and asks for a wrapped response if the logged request did. */
+/** Generates the request for a step, and asks for a wrapped response if the logged request did. */
 export function writeWrappedStep(
   steps: readonly TypicalStep[],
   tied: TiedStep,
@@ -77,7 +83,7 @@ export function writeWrappedStep(
   if (hasContent && written.request['save'] === undefined) return wrapResponse(written, label)
   if (!uses.some(({ need }) => need === 'wrapping') && operation.key !== 'wrapping/wrap')
     return { ...written, isSimilar: true }
-  // A later renewal cannot name a lease that was never requested.
+  // The request for the lease is replaced below, so a later renewal has no lease to refer to.
   if (operation.action === 'lease') state.hasLease = false
   const request = within(WRAP_ANY_DATA, 'sys/wrapping/wrap')
   return wrapResponse({ request, isSimilar: operation.key !== 'wrapping/wrap' }, label)
@@ -86,7 +92,7 @@ export function writeWrappedStep(
 const makeReachable = (operation: Operation, { namespace }: FlowState): Operation =>
   canReach(namespace, operation.namespace) ? operation : { ...operation, namespace }
 
-/** Adds the names of a new token to a request that creates one, and of its accessor if a later request needs that. */
+/** Makes a request that creates a token save it under `name`. The accessor is saved too if a later request needs it. */
 function saveToken(written: Written, name: string, uses: readonly Use[], tokenNamespace: string): Written {
   const hasAccessor = uses.some(({ need, operation }) => need === 'token' && operation.key.endsWith('accessor'))
   const accessor = `${name}-accessor`
@@ -96,12 +102,15 @@ function saveToken(written: Written, name: string, uses: readonly Use[], tokenNa
   return { ...written, request: { ...written.request, save }, ...(isNamed ? { wrote } : {}) }
 }
 
-/** Writes the lookup or the renewal of another token. The job's own token stands in for one that is not new. */
+/**
+ * Generates the lookup or renewal of another token. If that token was not created just before, the request looks up the
+ * job's own token instead.
+ */
 function writeTokenUse({ step, source }: TiedStep, state: FlowState): Written {
   const { key } = step.operation
   const { setup, tokens } = state
   const namespace = source?.tokenNamespace ?? state.namespace
-  // Of the tokens of `run --against`, only the root token may use accessors.
+  // The root token sends this request, because `run --against` allows no other token to use accessors.
   if (key.endsWith('accessor') && source?.accessor !== undefined)
     return {
       request: { post: inNamespace(namespace, `auth/token/${key}`), body: { accessor: `\${${source.accessor}}` } },
@@ -152,7 +161,8 @@ function writeStep(steps: readonly TypicalStep[], tied: TiedStep, role: Role, st
     case 'renew':
       return { request: { post: ofTokens('renew-self') } }
     case 'revoke': {
-      // Other jobs share an old token, a later step may use an orphan, and a lookup or an unwrap may come later.
+      // A renewal replaces the revocation if the token may still be needed. Other jobs share an old token, a later step
+      // may use a child that was an orphan in the log, and another request may look up or unwrap the token later.
       const isNeeded = state.passesTokenOn || steps.slice(at + 1).some(({ token }) => token >= step.token)
       if (isNeeded || (step.token === 0 && findLogin(steps) === null))
         return { request: { post: ofTokens('renew-self') }, comment: 'stands for a revocation', isSimilar: true }
@@ -161,7 +171,7 @@ function writeStep(steps: readonly TypicalStep[], tied: TiedStep, role: Role, st
     case 'child':
     case 'batch-child': {
       const name = `${state.prefix}child${tokens.length === 1 ? '' : tokens.length}`
-      // A wrapped response hides the new token from this job.
+      // If the response is wrapped, this job never sees the new token, so its later steps use the job's own token.
       tokens.push(operation.isWrapped === true ? (tokens[0] ?? name) : name)
       if (unwrap !== null) return saveToken(unwrap, name, uses, namespace)
       const body = action === 'child' ? {} : { body: { type: 'batch' } }

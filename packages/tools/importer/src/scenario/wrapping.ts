@@ -1,12 +1,12 @@
-/** Writes requests for wrapped responses, and the requests that unwrap them. */
+/** Generates the scenario's requests for wrapped responses, and the requests that unwrap them. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { Written } from './flow-line.ts'
 
-/** The TTL outlasts the pause of a job and all its retries. */
+/** The TTL of the wrapping tokens in a scenario. It is longer than the pauses and retries of a job. */
 const WRAP_TTL = '5m'
 
-/** Asks for the response of a request in a wrapping token, which replaces whatever else the request would save. */
+/** Makes a request ask for a wrapped response and save the wrapping token. The request then saves no other value. */
 export function wrapResponse(written: Written, label: string): Written {
   const name = `wrapped${label}`
   const wrapping = { wrap_ttl: WRAP_TTL, save: { [name]: 'wrap_info.token' } }
@@ -14,12 +14,15 @@ export function wrapResponse(written: Written, label: string): Written {
   return { ...written, request: { ...written.request, ...wrapping }, wrote: { path, folder, wrappingToken: name } }
 }
 
-/** Vault wraps no empty response, so this request stands in for one that may return nothing. */
+/**
+ * A request that wraps arbitrary data. It replaces a wrapped request whose response may be empty, because Vault does
+ * not wrap an empty response.
+ */
 export const WRAP_ANY_DATA: JsonObject = { post: 'sys/wrapping/wrap', body: { value: '${session}' } }
 
 /**
- * Writes an unwrap request. The wrapping token is either the token of the request, or a value in the body of a request
- * with another token.
+ * Generates an unwrap request. If `isOwnToken` is true, the wrapping token authenticates the request. Otherwise it is
+ * sent in the body, and the job's token authenticates the request.
  */
 export const writeUnwrap = (path: string, wrappingToken: string, isOwnToken: boolean): Written =>
   isOwnToken

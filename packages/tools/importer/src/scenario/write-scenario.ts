@@ -1,4 +1,4 @@
-/** Writes what was imported as the text of a scenario, with comments. */
+/** Generates the YAML text of a scenario, with explanatory comments, from the imported files. */
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { SavedProbe } from '@fourtwelve/probe'
@@ -25,13 +25,16 @@ import { findFasterLags, hasProbedRaftLag, needsRaftModel } from './probed-lag.t
 
 export interface WrittenScenario {
   readonly text: string
-  /** The engines and auth methods that have a stand-in. */
+  /** The engines and auth methods of the log that are not simulated, and were replaced with similar ones. */
   readonly replaced: readonly string[]
-  /** The names of the clients that only play writes for others. */
+  /** The names of the made-up clients, which only send writes that other clients read. */
   readonly madeUp: readonly string[]
   /** Says how many requests of the log the scenario simulates, replaces and leaves out. */
   readonly coverage: Coverage
-  /** The silent requests of the log whose dependency on a write the scenario lacks. */
+  /**
+   * The groups of logged requests that may have failed without an error because they closely followed a write, and for
+   * which the scenario does not simulate that dependency.
+   */
   readonly unsimulated: readonly SilentKind[]
 }
 
@@ -40,7 +43,7 @@ const WHERE_412S_ARE: string =
   'clients or your load balancer, in the metric vault_core_response_status_code, or in the server log with ' +
   'log_requests_level.'
 
-/** What an audit log does not show of the harm that lag does. */
+/** For each dialect, a note for the user about the errors that lag causes but that an audit log never records. */
 export const NOT_IN_LOG: Readonly<Record<DialectName, string>> = {
   vault: WHERE_412S_ARE,
   openbao:
@@ -52,10 +55,13 @@ const NAMES_ARE_COPIED = 'Paths and names are copied from the audit log. Read th
 
 export const GUESSED_LAGS: Readonly<Record<DialectName, string>> = { vault: '1500ms', openbao: 'raft' }
 const STANDBYS_DEFAULT = 2
-/** A run has about as many jobs, within these seconds. */
+/**
+ * The target size of a simulated run. The scenario's duration is chosen to give about `jobs` jobs, but stays between
+ * `timeMin` and `timeMax` seconds.
+ */
 const RUN = { jobs: 400, timeMin: 5, timeMax: 600 }
 const ROLES_NAMED_MAX = 5
-/** A scenario starts no more jobs for one hand-over. */
+/** The most jobs that a client may start for each write that it waits for, which is the limit of `per_hand_over`. */
 const READERS_MAX = 100
 
 export function writeScenario(sources: Sources): WrittenScenario {
@@ -106,7 +112,7 @@ export function writeScenario(sources: Sources): WrittenScenario {
   }
 }
 
-/** Returns 0 if the probe does not tell. */
+/** Returns the number of standbys according to the probe, or 0 if there is no probe or it does not show that number. */
 export function countProbed(probe: SavedProbe | null): number {
   if (probe === null) return 0
   const isForwarding = findsForwarding(probe)
@@ -119,7 +125,7 @@ export function countProbed(probe: SavedProbe | null): number {
 function writeLag({ dialect, probe, config }: Sources): readonly string[] {
   const probed = countProbed(probe)
   const joined = config?.standbys ?? 0
-  // A probe knows only the nodes that it was given.
+  // Use the larger number of standbys, because a probe may have been given only some of the nodes.
   const [standbys, source] =
     probed + joined === 0
       ? [STANDBYS_DEFAULT, 'a guess']
@@ -221,7 +227,10 @@ const PROGRAM_SIGNS: Readonly<Partial<Record<ProgramName, string>>> = {
   terraform: 'by the name of its child token, or its User-Agent',
 }
 
-/** Without `client`, `compare` would take a role with the name of a program for that program. */
+/**
+ * Generates the `client` key, which names the program that runs the jobs. If the program is unknown but the client is
+ * named like one, the key is `other`, because `compare` would otherwise infer the program from the name.
+ */
 function writeProgram({ name, kind }: Client): readonly string[] {
   if (kind.program !== null)
     return [`    client: ${kind.program} # ${PROGRAM_SIGNS[kind.program] ?? 'by its User-Agent'}`]
