@@ -39,11 +39,11 @@ export type { Bounds } from './file/conditions.ts'
 export {
   addFileTotals,
   findObstacle,
-  playSeed,
+  simulateSeed,
   prepareFile,
   startFileTotals,
   type FileTotals,
   type Subject,
 } from './file/fuzz-file.ts'
-export type { Player } from './file/play.ts'
+export type { Simulator } from './file/simulate-once.ts'
 export { shrinkFile } from './file/shrink-file.ts'

@@ -6,11 +6,11 @@
 import { readTextFile } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import {
-  playSeed,
+  simulateSeed,
   shrinkFile,
   writeScenarioFile,
   type Bounds,
-  type Player,
+  type Simulator,
   type SeedPlan,
   type Subject,
 } from '@fourtwelve/fuzzer'
@@ -37,7 +37,7 @@ export interface FileFound extends FileFinding {
   readonly kind: 'found'
 }
 
-export function createPlayer(): Player {
+export function createSimulator(): Simulator {
   const traces = createTraceSource('.', readTextFile, [])
   return {
     parse(file) {
@@ -60,20 +60,22 @@ export function createPlayer(): Player {
  * Parses the user's scenario from its JSON form. Throws UserError if that fails, which can happen when a valid YAML
  * file is too large once its aliases are expanded.
  */
-export function parsePrepared(file: JsonObject, player: Player): Scenario {
-  const scenario = player.parse(file)
+export function parsePrepared(file: JsonObject, simulator: Simulator): Scenario {
+  const scenario = simulator.parse(file)
   if (typeof scenario === 'string') throw new UserError(`the file cannot be fuzzed: ${scenario}`)
   return scenario
 }
 
 export function fuzzFileSeeds(task: FileTask, post: (message: FileSeedRun | FileFound) => void): void {
   const { file, bounds } = task
-  const player = createPlayer()
-  const subject: Subject = { file, bounds, player, scenario: parsePrepared(file, player) }
+  const simulator = createSimulator()
+  const subject: Subject = { file, bounds, simulator, scenario: parsePrepared(file, simulator) }
   const end = performance.now() + (task.milliseconds ?? Infinity)
   for (let nth = 0; nth < task.count && (nth === 0 || performance.now() < end); nth += 1) {
     const seed = task.first + nth * task.step
-    const { totals, last } = playSeed(subject, seed, (name) => createRandomStreams(seed).stream(`fuzz file ${name}`))
+    const { totals, last } = simulateSeed(subject, seed, (name) =>
+      createRandomStreams(seed).stream(`fuzz file ${name}`),
+    )
     const [broken] = last.broken
     const failing = broken === undefined ? [] : [seed]
     post({ kind: 'ran', seed, ...totals, seeds_run: 1, seeds_failed: failing.length, failing_seeds: failing })

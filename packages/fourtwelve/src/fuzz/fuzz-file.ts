@@ -17,7 +17,7 @@ import { runFuzzThread, startFuzzThread } from './threads.ts'
 import { loadFile } from './load-file.ts'
 import { addSeeds, FILE_RESULT_FORMAT, type FileFinding, type FileResult } from './file-result.ts'
 import { printFileResult, type PrintOptions } from './file-text.ts'
-import { createPlayer, parsePrepared, type FileFound, type FileSeedRun, type FileTask } from './file-thread.ts'
+import { createSimulator, parsePrepared, type FileFound, type FileSeedRun, type FileTask } from './file-thread.ts'
 
 interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
@@ -47,7 +47,7 @@ const QUICK_JOBS_MAX = 20_000
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
   const { bounds, mutant, seeds, shard } = options
   const { name, file } = loadFile(path, options.set, io)
-  const scenario = parsePrepared(file, createPlayer())
+  const scenario = parsePrepared(file, createSimulator())
   const start: FileResult = {
     kind: 'fuzz-file',
     version: 1,

@@ -2,7 +2,7 @@
 
 import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import type { Stage } from './gateway/stage.ts'
-import { BEYOND_LIMIT, type Played } from './play-trial.ts'
+import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
 import { NO_STANDBY } from './trials/verdicts.ts'
 
@@ -15,10 +15,10 @@ const partly = (untested: string): Coverage => ({ coverage: 'partial', untested 
  * Finds a request that was chosen for a fault but could not be tested, because the program did not send it or ended
  * before retrying it. Requests beyond the limit of `--positions` do not count.
  */
-export const findLeftOut = (outcomes: Played['outcomes']): Played['outcomes'][number] | undefined =>
+export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTrial['outcomes'][number] | undefined =>
   outcomes.find(({ result, reason }) => result === 'not-exercised' && reason !== BEYOND_LIMIT)
 
-export function findCoverage(name: TrialName, { verdict, outcomes, run }: Played, stage: Stage): Coverage {
+export function findCoverage(name: TrialName, { verdict, outcomes, run }: CompletedTrial, stage: Stage): Coverage {
   if (name === 'baseline' || verdict.result === 'fail') return FULL
   const untested = outcomes.filter(({ result }) => result === 'not-exercised')
   const leftOut = findLeftOut(outcomes)

@@ -11,7 +11,7 @@ import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
 import type { Recording } from './effects/recording.ts'
 import { listPositions } from './gateway/positions.ts'
-import { playTrial, type Played } from './play-trial.ts'
+import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
 import { summarize, type Grades, type SummaryOptions } from './summarize.ts'
@@ -114,7 +114,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const prepareCheck = (command: string | null): RunSetup['until'] =>
       command === null ? null : { command, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
     const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
-    return await playTrials(options, (start, aim) => {
+    return await runAllTrials(options, (start, aim) => {
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
@@ -139,7 +139,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
 
 const WITHOUT_FAULTS: TrialPlan['start'] = () => Promise.resolve({ handle: (_, send) => send(), judge: () => [] })
 
-async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grades | null> {
+async function runAllTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grades | null> {
   const { stage, words } = options
   const names = TRIAL_NAMES.filter((name) => name !== 'baseline').filter((name) => options.only.includes(name))
   let isInterrupted = false
@@ -161,29 +161,29 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
   const verdict: Verdict =
     unrepeatable === null ? judgeBaseline(baseline, words) : { result: 'fail', reason: unrepeatable, met: [] }
   const outcomes = verdict.result === 'pass' ? positions.map((position) => ({ ...verdict, position, reason: '' })) : []
-  const played = new Map<TrialName, Played>([
+  const completed = new Map<TrialName, CompletedTrial>([
     ['baseline', { verdict, run: baseline, outcomes, durationMs: baseline.durationMs }],
   ])
-  if (verdict.result !== 'pass') return summarize(played, 'baseline', options)
+  if (verdict.result !== 'pass') return summarize(completed, 'baseline', options)
   const baselines = new Baselines([first.recording, baseline.recording], {
     isDaemon: options.until !== null,
     ignored: options.ignoredFields,
   })
   for (const name of names) {
-    options.onTrial(name, played.size, names.length + 1)
+    options.onTrial(name, completed.size, names.length + 1)
     const plan = ALL_TRIALS[name]({ stage, positions, baselineMs: baseline.durationMs, isStrict: options.isStrict })
     if (typeof plan === 'string') {
-      played.set(name, leaveUnexercised(plan, null))
+      completed.set(name, leaveUnexercised(plan, null))
       continue
     }
     const limit = options.isStrict && plan.share === 'all' ? Infinity : options.positionsMax
-    const one = await playTrial(plan, limit, async (targets) => {
+    const one = await runTrialPlan(plan, limit, async (targets) => {
       await stage.reset()
       const runAgain = async (): Promise<Recording | null> => {
         if (isInterrupted) return null
         const again = await repeatBaseline()
         const reason = explainUnrepeatable(again, words)
-        if (reason !== null) played.set(name, leaveUnexercised(reason, again))
+        if (reason !== null) completed.set(name, leaveUnexercised(reason, again))
         return reason === null ? again.recording : null
       }
       const compare: RunSetup['compare'] =
@@ -191,18 +191,18 @@ async function playTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grad
       const aim = { baseline: baseline.ending, positions, targets, compare }
       const run = await runOnce((context) => plan.start(context), aim)
       const problem = explainUnusableRun(run, words)
-      if (problem !== null) played.set(name, leaveUnexercised(problem, run))
-      return isInterrupted || played.has(name) ? null : run
+      if (problem !== null) completed.set(name, leaveUnexercised(problem, run))
+      return isInterrupted || completed.has(name) ? null : run
     })
     if (isInterrupted) return null
-    if (one === null) return summarize(played, name, options)
-    played.set(name, one)
+    if (one === null) return summarize(completed, name, options)
+    completed.set(name, one)
   }
-  const warnings = listWarnings(baseline, [...played.values()].slice(1), baselines.hasVisibleEffect())
-  return { ...summarize(played, null, options), warnings }
+  const warnings = listWarnings(baseline, [...completed.values()].slice(1), baselines.hasVisibleEffect())
+  return { ...summarize(completed, null, options), warnings }
 }
 
-const leaveUnexercised = (reason: string, run: Run | null): Played => ({
+const leaveUnexercised = (reason: string, run: Run | null): CompletedTrial => ({
   verdict: { result: 'not-exercised', reason, met: [] },
   run,
   outcomes: [],

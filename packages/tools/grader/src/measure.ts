@@ -9,7 +9,7 @@ import {
 } from '@fourtwelve/report'
 import { truncate } from '@fourtwelve/text'
 import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
-import { BEYOND_LIMIT, type Played } from './play-trial.ts'
+import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
 
 /** Requests of one trial in a report. */
 const REPORTED_REQUESTS_MAX = 100
@@ -17,7 +17,7 @@ const REPORTED_REQUESTS_MAX = 100
 const REQUESTS_BEFORE = 3
 const TEXT_LENGTH_MAX = 200
 
-export function listRequests({ verdict, run }: Played): readonly GradedRequest[] {
+export function listRequests({ verdict, run }: CompletedTrial): readonly GradedRequest[] {
   const exchanges = run?.ending.exchanges ?? []
   const met = new Set(run?.outcomes.flatMap((outcome) => outcome.met))
   const first = exchanges.findIndex((each) => each === verdict.met[0])
@@ -38,7 +38,7 @@ export function listRequests({ verdict, run }: Played): readonly GradedRequest[]
 }
 
 /** Of many, those that were to meet the fault come first. */
-export function listPositionResults({ outcomes }: Played): readonly GradedPosition[] {
+export function listPositionResults({ outcomes }: CompletedTrial): readonly GradedPosition[] {
   const chosen = outcomes.filter(({ reason }) => reason !== BEYOND_LIMIT)
   return [...new Set([...chosen, ...outcomes])]
     .slice(0, REPORTED_REQUESTS_MAX)
@@ -53,17 +53,17 @@ export function listPositionResults({ outcomes }: Played): readonly GradedPositi
     }))
 }
 
-const listRetried = ({ run, verdict }: Played): readonly Exchange[] =>
+const listRetried = ({ run, verdict }: CompletedTrial): readonly Exchange[] =>
   findLongestRetries(run?.ending.exchanges ?? [], verdict.met)
 
 /** Before each retry of the request that was repeated most often after the fault. */
-export const listWaits = (played: Played): readonly number[] =>
-  listRetried(played)
+export const listWaits = (completed: CompletedTrial): readonly number[] =>
+  listRetried(completed)
     .slice(1)
     .map(({ waitMs }) => Math.round(waitMs))
 
 /** A lag is survived if the last attempt comes after it. Null if the trials do not show it. */
-export function measureLag(trials: ReadonlyMap<TrialName, Played>): LagSurvived | null {
+export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagSurvived | null {
   const stuck = trials.get('stuck-standby')
   if (stuck === undefined || stuck.verdict.met.length === 0) return null
   const attempts = listRetried(stuck)

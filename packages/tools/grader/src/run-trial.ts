@@ -16,7 +16,7 @@ import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
 import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
-import type { Ending, Outcome, Send, TrialPlan } from './trials/trial.ts'
+import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 import { UntilWatch, type Until, type UntilCompanion } from './until-command.ts'
 
@@ -46,7 +46,7 @@ export interface RunSetup {
 }
 
 export interface Run {
-  readonly outcomes: readonly Outcome[]
+  readonly outcomes: readonly RequestVerdict[]
   /**
    * The reason why the fault could not be injected, or null if there was no problem. The client can cause this, for
    * example by sealing the cluster.

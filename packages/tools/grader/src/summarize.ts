@@ -7,7 +7,7 @@ import { findCoverage, findLeftOut } from './coverage.ts'
 import { findCause, findFix } from './fixes.ts'
 import type { Stage } from './gateway/stage.ts'
 import { listPositionResults, listRequests, listWaits, measureLag } from './measure.ts'
-import type { Played } from './play-trial.ts'
+import type { CompletedTrial } from './run-trial-plan.ts'
 import { recognizeClient } from './recognize-client.ts'
 
 export interface SummaryOptions {
@@ -27,26 +27,26 @@ export type Grades = Omit<GradeReport, 'version' | 'command'>
  * the report inconclusive, or null if all trials ran.
  */
 export function summarize(
-  played: ReadonlyMap<TrialName, Played>,
+  completed: ReadonlyMap<TrialName, CompletedTrial>,
   stoppedAt: TrialName | null,
   options: SummaryOptions,
 ): Grades {
   const { stage } = options
-  const baseline = played.get('baseline')?.run ?? null
+  const baseline = completed.get('baseline')?.run ?? null
   const requests = baseline?.ending.exchanges ?? []
-  const failed = [...played].flatMap(([name, { verdict }]) => (verdict.result === 'fail' ? [name] : []))
+  const failed = [...completed].flatMap(([name, { verdict }]) => (verdict.result === 'fail' ? [name] : []))
   /**
    * Returns the program that sent the first request that a trial's fault hit. A script can call several programs, and
    * the suggested fix must be for the one that failed.
    */
   const findSender = (name: TrialName): ProgramName => {
-    const { verdict, run } = played.get(name) ?? {}
+    const { verdict, run } = completed.get(name) ?? {}
     const request = verdict?.met[0] ?? run?.ending.exchanges[0]
     return (
       options.client ?? (request === undefined ? 'other' : recognizeClient(request, options.words, run?.output ?? ''))
     )
   }
-  const fixFailure = (name: TrialName, { verdict }: Played): GradeFix | null => {
+  const fixFailure = (name: TrialName, { verdict }: CompletedTrial): GradeFix | null => {
     const sender = findSender(name)
     return findFix(
       name,
@@ -57,7 +57,7 @@ export function summarize(
       requests.some(({ kind, hasCertificate }) => kind === 'login' && hasCertificate === true),
     )
   }
-  const trials = Array.from(played, ([name, one]): GradedTrial => {
+  const trials = Array.from(completed, ([name, one]): GradedTrial => {
     const { verdict } = one
     // Show the baseline's run for a trial that was not run because its fault could not affect any request.
     const run = one.run ?? baseline
@@ -85,7 +85,7 @@ export function summarize(
     }
   })
   const needsAllRequests = options.isStrict && stoppedAt === null && failed.length === 0
-  const incomplete = [...played].flatMap(([name, { outcomes, run }]) =>
+  const incomplete = [...completed].flatMap(([name, { outcomes, run }]) =>
     needsAllRequests && (findLeftOut(outcomes) !== undefined || (run?.breakdown ?? null) !== null) ? [name] : [],
   )
   const tokens = new Set(requests.flatMap(({ token, kind }) => (token === null || kind === 'status' ? [] : [token])))
@@ -98,7 +98,7 @@ export function summarize(
     client: findSender(failed[0] ?? 'baseline'),
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,
-    longest_lag: measureLag(played),
+    longest_lag: measureLag(completed),
     warnings: [],
   }
 }

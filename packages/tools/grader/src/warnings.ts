@@ -4,7 +4,7 @@ import { truncate } from '@fourtwelve/text'
 import { hasPolled } from './always-command.ts'
 import { RECORDED_MEGABYTES_MAX } from './effects/recording.ts'
 import { isRenewal, type Exchange } from './gateway/exchanges.ts'
-import type { Played } from './play-trial.ts'
+import type { CompletedTrial } from './run-trial-plan.ts'
 import type { Run } from './run-trial.ts'
 
 const NO_EFFECT =
@@ -24,7 +24,11 @@ const UNSEEN_POLL_MS = 500
 const POLL_SHARE = 0.8
 const KEY_LENGTH_MAX = 40
 
-export function listWarnings(baseline: Run, trials: readonly Played[], hasVisibleEffect: boolean): readonly string[] {
+export function listWarnings(
+  baseline: Run,
+  trials: readonly CompletedTrial[],
+  hasVisibleEffect: boolean,
+): readonly string[] {
   const { exchanges, until, always } = baseline.ending
   const passed = trials.filter(({ verdict }) => verdict.result === 'pass')
   const isPass = passed.length > 0 && trials.every(({ verdict }) => verdict.result !== 'fail')

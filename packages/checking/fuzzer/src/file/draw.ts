@@ -8,7 +8,7 @@ import type { Micros, NodeId } from '@fourtwelve/protocol'
 import { measureLead, type ClientLoad, type Scenario, type TimeRange } from '@fourtwelve/scenario'
 import type { Dice } from '../dice.ts'
 import { findFirstNode, listFollowers, listNodes, type Bounds, type Conditions, type DrawnFault } from './conditions.ts'
-import { isAbsolute } from './play.ts'
+import { isAbsolute } from './simulate-once.ts'
 
 /**
  * Returns the clients that the fuzzer may give a fixed route: those with `round-robin` or `random` routing. Returns

@@ -6,14 +6,14 @@ import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
 import { drawFaults, drawLags, drawUnlucky } from './draw.ts'
-import { isAbsolute, play, type Played, type Player } from './play.ts'
+import { isAbsolute, simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
 
 /** The scenario that is being fuzzed, and the settings that are the same for all seeds. */
 export interface Subject {
   readonly file: JsonObject
   readonly scenario: Scenario
   readonly bounds: Bounds
-  readonly player: Player
+  readonly simulator: Simulator
 }
 
 export interface Trial {
@@ -22,7 +22,7 @@ export interface Trial {
   readonly conditions: Conditions
 }
 
-export interface PlayedTrial extends Trial, Played {}
+export interface SimulatedTrial extends Trial, SimulatedRun {}
 
 export interface FileTotals {
   readonly runs: number
@@ -43,7 +43,7 @@ export interface FileTotals {
 export interface FileSeed {
   readonly totals: FileTotals
   /** The run that broke an expectation, or the seed's last run if none did. */
-  readonly last: PlayedTrial
+  readonly last: SimulatedTrial
 }
 
 /**
@@ -62,16 +62,16 @@ export function prepareFile(value: JsonObject, { clients, expect }: Scenario): J
  * Runs the trial's file under its conditions, and returns the result. If the file is invalid, returns a description of
  * its problems instead.
  */
-export function playTrial({ scenario, player }: Subject, trial: Trial): PlayedTrial | string {
-  const parsed = player.parse(addConditions(trial.file, scenario, trial.conditions))
+export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): SimulatedTrial | string {
+  const parsed = simulator.parse(addConditions(trial.file, scenario, trial.conditions))
   if (typeof parsed === 'string') return parsed
-  const played = play(parsed, player)
+  const simulated = simulateOnce(parsed, simulator)
   // With fixed routes, ignore thresholds on a rate or a percentile, which are meaningless if all jobs take the same
   // route.
   const isPinned = Object.keys(trial.conditions.routes).length > 0
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
-  const broken = played.broken.filter(({ name }) => !skipped.includes(name))
-  return { file: trial.file, conditions: trial.conditions, ...played, broken }
+  const broken = simulated.broken.filter(({ name }) => !skipped.includes(name))
+  return { file: trial.file, conditions: trial.conditions, ...simulated, broken }
 }
 
 /**
@@ -84,29 +84,29 @@ const UNLUCKY_JOBS = 20
  * Runs the scenario for one seed, and stops at the first run that breaks an expectation. It tries short runs with fixed
  * routes, then the whole scenario with random lags, and then the same with faults.
  */
-export function playSeed(subject: Subject, seed: number, streams: Streams): FileSeed {
+export function simulateSeed(subject: Subject, seed: number, streams: Streams): FileSeed {
   const { scenario, bounds } = subject
   let totals = startFileTotals(scenario, bounds)
-  const playWith = (conditions: Conditions, changes: JsonObject = {}): PlayedTrial => {
-    const played = playTrial(subject, { file: { ...subject.file, seed, ...changes }, conditions })
-    if (typeof played === 'string') throw new Error(`seed ${seed} has drawn an invalid scenario: ${played}`)
-    totals = addFileTotals(totals, countRun(subject, played))
-    return played
+  const simulateWith = (conditions: Conditions, changes: JsonObject = {}): SimulatedTrial => {
+    const simulated = simulateTrial(subject, { file: { ...subject.file, seed, ...changes }, conditions })
+    if (typeof simulated === 'string') throw new Error(`seed ${seed} has drawn an invalid scenario: ${simulated}`)
+    totals = addFileTotals(totals, countRun(subject, simulated))
+    return simulated
   }
   const rate = scenario.clients.reduce((sum, client) => sum + findJobRate(client, scenario.clients), 0)
   const short = Math.ceil((UNLUCKY_JOBS / rate) * MICROS_PER_SECOND)
   const shorter: JsonObject = short < (scenario.duration ?? 0) ? { duration: formatDuration(micros(short)) } : {}
   for (const conditions of drawUnlucky(diceOf(streams('unlucky')), scenario, bounds)) {
-    const first = playWith(conditions, shorter)
+    const first = simulateWith(conditions, shorter)
     // Confirm a failure at full length. A job can fail just because the run is short, for example a reader whose writer
     // has not started yet.
-    const last = first.broken.length > 0 && 'duration' in shorter ? playWith(conditions) : first
+    const last = first.broken.length > 0 && 'duration' in shorter ? simulateWith(conditions) : first
     if (last.broken.length > 0) return { totals, last }
   }
-  const whole = playWith(drawLags(diceOf(streams('lags')), scenario, bounds))
+  const whole = simulateWith(drawLags(diceOf(streams('lags')), scenario, bounds))
   const addsFaults = bounds.faults.length > 0 && whole.broken.length === 0
   const faults = addsFaults ? drawFaults(diceOf(streams('faults')), scenario, bounds, whole.times) : []
-  const last = faults.length === 0 ? whole : playWith({ ...whole.conditions, faults })
+  const last = faults.length === 0 ? whole : simulateWith({ ...whole.conditions, faults })
   return { totals, last }
 }
 
@@ -122,10 +122,10 @@ export function findObstacle(scenario: Scenario, { lag, faults }: Bounds): strin
   return lag.max === 0 ? 'There is no lag and no fault to try: raise --lag, or add --faults.' : null
 }
 
-type Goal = readonly [gap: string, isMet: (trial: PlayedTrial) => boolean]
+type Goal = readonly [gap: string, isMet: (trial: SimulatedTrial) => boolean]
 
 function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): readonly Goal[] {
-  const count = ({ result }: Played, name: 'operations' | 'jobs' | 'wrong_jobs', client: string | null): number =>
+  const count = ({ result }: SimulatedRun, name: 'operations' | 'jobs' | 'wrong_jobs', client: string | null): number =>
     result?.run.measurements.value({ name, client }, { kind: 'count' }) ?? 0
   return [
     ['No run has sent a request.', (trial) => count(trial, 'operations', null) > 0],
@@ -159,7 +159,7 @@ export function startFileTotals(scenario: Scenario, bounds: Bounds): FileTotals 
   return { runs: 0, jobs: 0, wrong_jobs: 0, operations: 0, on_standbys: 0, unsupported: [], gaps }
 }
 
-function countRun(subject: Subject, trial: PlayedTrial): FileTotals {
+function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
   const measurements = trial.result?.run.measurements
   const { jobs = 0, wrong_jobs = 0, operations = 0, on_active_node = 0 } = measurements?.counts() ?? {}
   return {

@@ -3,8 +3,8 @@
  * how much of the budget is used.
  */
 
-import type { Broken } from './play.ts'
-import { playTrial, type PlayedTrial, type Subject, type Trial } from './fuzz-file.ts'
+import type { Broken } from './simulate-once.ts'
+import { simulateTrial, type SimulatedTrial, type Subject, type Trial } from './fuzz-file.ts'
 
 /**
  * The budget for shrinking: the maximum number of runs, and below it, of simulated events. There is no time limit, so
@@ -22,7 +22,7 @@ type IsSame = (broken: Broken) => boolean
 
 export class Search {
   readonly subject: Subject
-  best: PlayedTrial
+  best: SimulatedTrial
   broken: Broken
   tries = 0
   /** Whether shrinking ran out of budget, so that at least one candidate was not run. */
@@ -34,7 +34,7 @@ export class Search {
    */
   readonly #known = new Map<string, readonly Broken[] | null>()
 
-  constructor(subject: Subject, first: PlayedTrial, broken: Broken) {
+  constructor(subject: Subject, first: SimulatedTrial, broken: Broken) {
     this.subject = subject
     this.best = first
     this.broken = broken
@@ -46,7 +46,7 @@ export class Search {
    */
   shows(trial: Trial, isSame: IsSame = ({ name }) => name === this.broken.name): boolean {
     const known = this.#known.get(JSON.stringify([trial.file, trial.conditions]))
-    return (known === undefined ? this.#play(trial)?.broken : known)?.some(isSame) ?? false
+    return (known === undefined ? this.#simulate(trial)?.broken : known)?.some(isSame) ?? false
   }
 
   /**
@@ -63,10 +63,10 @@ export class Search {
     const key = JSON.stringify([trial.file, trial.conditions])
     if (key === JSON.stringify([file, conditions])) return false
     if (this.#known.has(key) && !this.shows(trial, isSame)) return false
-    const played = this.#play(trial)
-    const broken = played?.broken.find(isSame)
-    if (played === null || broken === undefined || !isFair(trial) || this.isCutShort) return false
-    this.best = played
+    const simulated = this.#simulate(trial)
+    const broken = simulated?.broken.find(isSame)
+    if (simulated === null || broken === undefined || !isFair(trial) || this.isCutShort) return false
+    this.best = simulated
     this.broken = broken
     return true
   }
@@ -91,14 +91,14 @@ export class Search {
     }
   }
 
-  #play(trial: Trial): PlayedTrial | null {
+  #simulate(trial: Trial): SimulatedTrial | null {
     this.isCutShort ||= this.tries >= TRIES_MAX || this.#events >= EVENTS_MAX
     if (this.isCutShort) return null
-    const result = playTrial(this.subject, trial)
-    const played = typeof result === 'string' ? null : result
+    const result = simulateTrial(this.subject, trial)
+    const simulated = typeof result === 'string' ? null : result
     this.tries += 1
-    this.#events += played?.result?.events ?? 0
-    this.#known.set(JSON.stringify([trial.file, trial.conditions]), played?.broken ?? null)
-    return played
+    this.#events += simulated?.result?.events ?? 0
+    this.#known.set(JSON.stringify([trial.file, trial.conditions]), simulated?.broken ?? null)
+    return simulated
   }
 }

@@ -6,8 +6,8 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { without } from '../reductions.ts'
 import { addConditions, describeConditions, findHighestLag, listRows, type DrawnFault } from './conditions.ts'
-import type { PlayedTrial, Subject } from './fuzz-file.ts'
-import { isAbsolute, type Broken } from './play.ts'
+import type { SimulatedTrial, Subject } from './fuzz-file.ts'
+import { isAbsolute, type Broken } from './simulate-once.ts'
 import { Search } from './search.ts'
 import { shrinkFaults, shrinkLags } from './shrink-conditions.ts'
 import { shrinkJobs } from './shrink-jobs.ts'
@@ -29,7 +29,7 @@ export interface ShrunkFile {
  */
 const ROUNDS_MAX = 4
 
-export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken): ShrunkFile {
+export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Broken): ShrunkFile {
   const search = new Search(subject, first, broken)
   const threshold = first.scenario.expect.thresholds.find(({ text }) => text === broken.name)
   const expect = keepExpectation(first.file['expect'], threshold)
@@ -43,7 +43,7 @@ export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken)
   // Keep all jobs for a threshold on a rate or a percentile. With only one job left, its failure would break any such
   // threshold.
   const mayLoseJobs = threshold === undefined || isAbsolute(threshold)
-  let before: PlayedTrial | null = null
+  let before: SimulatedTrial | null = null
   for (let round = 0; round < ROUNDS_MAX && before !== search.best; round += 1) {
     before = search.best
     if (mayLoseJobs && search.best.scenario.clients.length > 0) shrinkJobs(search)
@@ -54,14 +54,14 @@ export function shrinkFile(subject: Subject, first: PlayedTrial, broken: Broken)
   const { best, tries, isCutShort } = search
   const { conditions } = best
   const sentence = describe(search)
-  const { question: _, answer: __, name: ___, ...played } = addConditions(best.file, subject.scenario, conditions)
-  const { seed = 1, lag = '0s' } = played
+  const { question: _, answer: __, name: ___, ...simulated } = addConditions(best.file, subject.scenario, conditions)
+  const { seed = 1, lag = '0s' } = simulated
   const filled = Object.entries({
     question: `What does it take to ${search.broken.harm}?`,
     answer: sentence,
     seed,
     lag,
-    ...played,
+    ...simulated,
   })
   return {
     file: Object.fromEntries(filled.filter(([, value]) => !isEmpty(value))),

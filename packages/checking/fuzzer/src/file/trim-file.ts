@@ -9,7 +9,7 @@ import { isJsonObject, MICROS_PER_MS, type JsonObject } from '@fourtwelve/protoc
 import { smallerLists, withoutKeys } from '../reductions.ts'
 import { addConditions, findHighestLag, listRows, setLags } from './conditions.ts'
 import type { Trial } from './fuzz-file.ts'
-import type { Broken } from './play.ts'
+import type { Broken } from './simulate-once.ts'
 import type { Search } from './search.ts'
 import { calmDown, listClients, setClients } from './shrink-jobs.ts'
 

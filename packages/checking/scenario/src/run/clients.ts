@@ -27,10 +27,10 @@ interface ClientDeps {
   readonly onJob: (job: FinishedJob) => void
 }
 
-type Played = Pick<Scenario, 'duration' | 'values' | 'server' | 'clients'>
+type ClientScenario = Pick<Scenario, 'duration' | 'values' | 'server' | 'clients'>
 
 /** Starts all clients of a scenario. `done` is called once for each client, after its last job has ended. */
-export function runClients(cluster: Cluster, scenario: Played, deps: ClientDeps, done: () => void): void {
+export function runClients(cluster: Cluster, scenario: ClientScenario, deps: ClientDeps, done: () => void): void {
   const { clients } = scenario
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
@@ -53,7 +53,7 @@ interface RunnerDeps extends ClientDeps {
 
 function createRunner(
   cluster: Cluster,
-  scenario: Played,
+  scenario: ClientScenario,
   load: ClientLoad,
   deps: RunnerDeps,
   done: () => void,

@@ -9,7 +9,7 @@ import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 import { WAITED_MS } from './pushback.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
-import type { Outcome, Send, Trial } from './trial.ts'
+import type { RequestVerdict, Send, Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
 /** How long to wait for a new active node. This is far more than an election needs, even on a busy machine. */
@@ -33,7 +33,7 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
  * Adds a note to a passed request that the client retried once without waiting. A single error cannot show whether the
  * client would wait before further retries, so the note points to `--strict`.
  */
-function noteMissingWait(outcome: Outcome, { met, attempts: [, retry] }: Hit): Outcome {
+function noteMissingWait(outcome: RequestVerdict, { met, attempts: [, retry] }: Hit): RequestVerdict {
   if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || retry.waitMs >= WAIT_MS_MIN) return outcome
   return { ...outcome, reason: 'It retried without a wait: see --strict.' }
 }

@@ -7,7 +7,7 @@ import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
 import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
-import type { Outcome, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
+import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
 import { countNewTokens, describeHammering, describeRetries, isHammering, NO_STANDBY } from './verdicts.ts'
 
 /**
@@ -151,7 +151,7 @@ function isLaggingSteadily(retry: Arrival, hit: Hit): boolean {
  * Turns a pass into a failure if the client sent a newer X-Vault-Index with each retry until the trial's time limit. A
  * client that repeats its write before each retry does this, and a standby with a constant lag would never serve it.
  */
-function requireOneIndex(outcome: Outcome, hit: Hit): Outcome {
+function requireOneIndex(outcome: RequestVerdict, hit: Hit): RequestVerdict {
   const [last, lastRefused] = [hit.attempts.at(-1), hit.met.at(-1)]
   if (outcome.result !== 'pass' || last === undefined || lastRefused === undefined) return outcome
   const isCutShort = last.at - hit.attempts[0].answeredAt >= STEADY_LAG_MS_MAX
@@ -166,7 +166,7 @@ function requireOneIndex(outcome: Outcome, hit: Hit): Outcome {
  * lag. The trial ends the lag for all tokens at once, but a standby with a constant lag would reject each new token in
  * turn.
  */
-function requireOneToken(outcome: Outcome, { attempts, met }: Hit): Outcome {
+function requireOneToken(outcome: RequestVerdict, { attempts, met }: Hit): RequestVerdict {
   const tokens = countNewTokens(attempts)
   const firstRejections = new Map(met.toReversed().map(({ token, answeredAt }) => [token, answeredAt]))
   const hasOutlastedLag = attempts.some(

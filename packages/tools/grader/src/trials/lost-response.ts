@@ -5,7 +5,7 @@
 
 import type { Exchange } from '../gateway/exchanges.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
-import type { Outcome, Trial } from './trial.ts'
+import type { RequestVerdict, Trial } from './trial.ts'
 
 /** Matches the requests that use up their own token. The trial skips them, because no client could repeat them. */
 const SINGLE_USE = /(?:^|\/)(?:sys\/wrapping\/(?:unwrap|rewrap)|auth\/token\/revoke-self)$/
@@ -15,7 +15,10 @@ const SINGLE_USE = /(?:^|\/)(?:sys\/wrapping\/(?:unwrap|rewrap)|auth\/token\/rev
  * secret ID or a token can have a limited number of uses, and the request whose response was lost may have taken the
  * last.
  */
-function excuseUsedCredential(outcome: Outcome, { position, met, attempts: [first, retry] }: Hit): Outcome {
+function excuseUsedCredential(
+  outcome: RequestVerdict,
+  { position, met, attempts: [first, retry] }: Hit,
+): RequestVerdict {
   if (retry === undefined || retry.token !== first.token || retry.status === position.usual.status) return outcome
   if (retry.status !== 403 && !(retry.kind === 'login' && retry.status === 400)) return outcome
   const reason = `${first.key} used up its credential.`

@@ -7,7 +7,7 @@
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
 import { isFailure, isRenewal, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
-import type { Ending, Outcome, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
+import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
 import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
 
 /** A request that was targeted with a fault, and all of the client's attempts to send it. */
@@ -33,7 +33,7 @@ export interface Fault {
   /** Is called after every response of the run, whether or not its request was targeted. */
   observe?(exchange: Exchange): Promise<void>
   /** Adjusts the standard verdict on one request according to the trial's own rules. */
-  amend?(outcome: Outcome, hit: Hit): Outcome
+  amend?(outcome: RequestVerdict, hit: Hit): RequestVerdict
 }
 
 export function createSurvivalRun(
@@ -86,7 +86,7 @@ function judgeOpenRenewal(
   { key, answeredAt }: Exchange,
   { until, code, durationMs }: Ending,
   positions: readonly Position[],
-): [Outcome['result'], string] {
+): [RequestVerdict['result'], string] {
   const watchedMs = durationMs - answeredAt
   if (until === null) return ['not-exercised', `It was done before it repeated ${request}. For a daemon, add --until.`]
   if (code !== null || watchedMs < RENEWAL_WATCHED_MS)
@@ -98,11 +98,16 @@ function judgeOpenRenewal(
     : ['not-exercised', `It had not repeated ${request} after ${formatWait(watchedMs)}.`]
 }
 
-function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Outcome {
+function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): RequestVerdict {
   const { position, attempts, met } = hit
   const [{ status, key, at }] = attempts
   const request = nameRequest(key, position.occurrence)
-  const conclude = (result: Outcome['result'], reason: string): Outcome => ({ position, result, reason, met })
+  const conclude = (result: RequestVerdict['result'], reason: string): RequestVerdict => ({
+    position,
+    result,
+    reason,
+    met,
+  })
   if (met.length === 0) return { ...conclude('not-exercised', ''), isUnaffected: true }
   const hammering = describeHammering(met)
   if (hammering !== null) return conclude('fail', hammering)

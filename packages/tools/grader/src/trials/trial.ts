@@ -61,7 +61,7 @@ export interface TrialRun {
    */
   handle(arrival: Arrival, send: Send): Promise<unknown>
   /** Returns a verdict for each targeted request that the client sent, in the order of their arrival. */
-  judge(ending: Ending): readonly Outcome[]
+  judge(ending: Ending): readonly RequestVerdict[]
 }
 
 interface Destination {
@@ -133,7 +133,7 @@ export interface Verdict {
 }
 
 /** The verdict on how the client handled the fault at one request. */
-export interface Outcome extends Verdict {
+export interface RequestVerdict extends Verdict {
   readonly position: Position
   /** Whether the fault turned out to have no effect on this request. The trial can then pass without testing it. */
   readonly isUnaffected?: boolean

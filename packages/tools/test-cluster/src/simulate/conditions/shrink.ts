@@ -16,7 +16,7 @@ export interface Shrunk {
   readonly step: number
 }
 
-type Step = (drawn: Drawn, space: Space) => readonly Drawn[]
+type ShrinkStrategy = (drawn: Drawn, space: Space) => readonly Drawn[]
 
 const withoutEach = <T>(list: readonly T[]): T[][] => list.map((_, at) => list.toSpliced(at, 1))
 
@@ -30,10 +30,10 @@ function listBelow(value: number, min: number): number[] {
   return smaller
 }
 
-const dropFaults: Step = (drawn) =>
+const dropFaults: ShrinkStrategy = (drawn) =>
   [...(drawn.faults.length > 1 ? [[]] : []), ...withoutEach(drawn.faults)].map((faults) => ({ ...drawn, faults }))
 
-const simplifyRoute: Step = (drawn, { standbys: [first = WORST_CASE] }) => {
+const simplifyRoute: ShrinkStrategy = (drawn, { standbys: [first = WORST_CASE] }) => {
   const { route } = drawn
   const shorter = route.length > 1 ? [[], ...[...new Set(route)].map((choice) => [choice])] : []
   const plainer = route.flatMap((choice, at) => {
@@ -49,7 +49,7 @@ const simplifyRoute: Step = (drawn, { standbys: [first = WORST_CASE] }) => {
  * Lists conditions with lower lags. If the standbys' lags differ, it first tries giving all of them the longest lag,
  * because a single lag is simpler and makes different seeds shrink to the same counterexample.
  */
-const lowerLags: Step = (drawn, { lag: { min } }) => {
+const lowerLags: ShrinkStrategy = (drawn, { lag: { min } }) => {
   const { lagsMs } = drawn
   const longest = Math.max(...lagsMs)
   const capped = listBelow(longest, min).map((cap) => lagsMs.map((lag) => Math.min(lag, cap)))
@@ -63,7 +63,7 @@ const lowerLags: Step = (drawn, { lag: { min } }) => {
   return lags.map((lower) => ({ ...drawn, lagsMs: lower }))
 }
 
-const simplifyFaults: Step = (drawn, { outage }) =>
+const simplifyFaults: ShrinkStrategy = (drawn, { outage }) =>
   drawn.faults.flatMap((fault, at) => {
     const changes: readonly Partial<DrawnFault>[] = [
       ...listBelow(fault.request, 1).map((request) => ({ request })),
@@ -76,9 +76,9 @@ const simplifyFaults: Step = (drawn, { outage }) =>
     return changes.map((change) => ({ ...drawn, faults: drawn.faults.with(at, { ...fault, ...change }) }))
   })
 
-const resetSeed: Step = (drawn) => (drawn.seed === 1 ? [] : [{ ...drawn, seed: 1 }])
+const resetSeed: ShrinkStrategy = (drawn) => (drawn.seed === 1 ? [] : [{ ...drawn, seed: 1 }])
 
-const hastenHealthCheck: Step = (drawn, { healthCheck }) =>
+const hastenHealthCheck: ShrinkStrategy = (drawn, { healthCheck }) =>
   drawn.faults.some(({ fault }) => fault === 'crash')
     ? listBelow(drawn.healthCheckMs, healthCheck.min).map((healthCheckMs) => ({ ...drawn, healthCheckMs }))
     : []
@@ -94,7 +94,7 @@ const POSITIONS_MAX = 50
  *
  * Each candidate has fewer faults, a shorter route or less lag than the original, so shrinking terminates.
  */
-const isolateFault: Step = (drawn, { lag, requests }) => {
+const isolateFault: ShrinkStrategy = (drawn, { lag, requests }) => {
   const { faults, route, lagsMs } = drawn
   const isReducible = faults.length > 1 || route.length > 1
   const routes = isReducible ? [[], ['active']] : [route]
@@ -109,7 +109,7 @@ const isolateFault: Step = (drawn, { lag, requests }) => {
   )
 }
 
-const STEPS: readonly Step[] = [
+const STEPS: readonly ShrinkStrategy[] = [
   resetSeed,
   dropFaults,
   simplifyRoute,

@@ -24,7 +24,7 @@ interface FileRun {
  * The functions with which the fuzzer parses and runs a scenario. The caller supplies them, so that the fuzzer depends
  * on no runtime.
  */
-export interface Player {
+export interface Simulator {
   /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
   /** Runs a scenario. If an error stops the run, returns the error's message instead of the result. */
@@ -58,7 +58,7 @@ interface WrongJob {
   readonly route: readonly NodeId[]
 }
 
-export interface Played {
+export interface SimulatedRun {
   readonly scenario: Scenario
   /** The result of the run, or null if an error stopped it. */
   readonly result: FileRun | null
@@ -84,12 +84,12 @@ interface Attempt extends Pick<CallRecord, 'attempt' | 'method' | 'path' | 'node
   errors: readonly string[]
 }
 
-export function play(scenario: Scenario, player: Player): Played {
+export function simulateOnce(scenario: Scenario, simulator: Simulator): SimulatedRun {
   const times: Micros[] = []
   const faultTimes = new Set<Micros>()
   const [byOperation, open] = [new Map<number, Attempt>(), new Map<number, Attempt>()]
   const wrongJobs = new Map<string, JobFailure>()
-  const result = player.run(scenario, {
+  const result = simulator.run(scenario, {
     observe(record) {
       if (record.kind === 'fault') faultTimes.add(record.t)
       if (record.kind === 'call') {
@@ -110,10 +110,10 @@ export function play(scenario: Scenario, player: Player): Played {
       for (const operation of job.operations) byOperation.delete(operation)
     },
   })
-  const played = { scenario, times, faultTimes }
+  const simulated = { scenario, times, faultTimes }
   return typeof result === 'string'
-    ? { ...played, result: null, broken: [violate(RUN_COMPLETES, result)] }
-    : { ...played, result, broken: listBroken(scenario, result, [...wrongJobs.values()]) }
+    ? { ...simulated, result: null, broken: [violate(RUN_COMPLETES, result)] }
+    : { ...simulated, result, broken: listBroken(scenario, result, [...wrongJobs.values()]) }
 }
 
 const violate = (name: string, detail: string): Broken => ({

@@ -11,15 +11,15 @@ import { count } from '@fourtwelve/text'
 import type { Position } from './gateway/exchanges.ts'
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
-import type { Ending, Outcome, TrialPlan, Verdict } from './trials/trial.ts'
+import type { Ending, RequestVerdict, TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 
-export interface Played {
+export interface CompletedTrial {
   readonly verdict: Verdict
   /** The run of the client that best illustrates the verdict, or null if the trial did not have to run the client. */
   readonly run: Run | null
   /** The outcome of each request that the fault can affect, in the order in which the baseline sent them. */
-  readonly outcomes: readonly Outcome[]
+  readonly outcomes: readonly RequestVerdict[]
   readonly durationMs: number
 }
 
@@ -31,24 +31,29 @@ const FILLING_MS_MAX = 3_000
 const SLOW_SHARE = 4
 export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
 
-const skip = (position: Position, reason: string): Outcome => ({ position, result: 'not-exercised', reason, met: [] })
+const skip = (position: Position, reason: string): RequestVerdict => ({
+  position,
+  result: 'not-exercised',
+  reason,
+  met: [],
+})
 
 /**
  * Carries out a trial, and returns its result. `runOnce` runs the client with the fault injected into the given
  * requests. If `runOnce` returns null, grading must stop, and this function returns null too.
  */
-export async function playTrial(
+export async function runTrialPlan(
   plan: TrialPlan,
   limit: number,
   runOnce: (targets: readonly Position[]) => Promise<Run | null>,
-): Promise<Played | null> {
+): Promise<CompletedTrial | null> {
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
   const chosen = choosePositions(plan.exposed, shares[plan.share])
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
   // own, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [chosen]
-  const found = new Map<Position, Outcome>()
+  const found = new Map<Position, RequestVerdict>()
   const runs = new Map<Verdict, Run>()
   let failure: Verdict | undefined
   for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
@@ -69,7 +74,7 @@ export async function playTrial(
     batches.unshift(...next)
   }
   const isChosen = new Set(plan.share === 'first' && found.size > 0 ? found.keys() : chosen)
-  const outcomes = plan.exposed.map((position): Outcome => {
+  const outcomes = plan.exposed.map((position): RequestVerdict => {
     const { usual, occurrence } = position
     if (found.has(position) || !isChosen.has(position)) return found.get(position) ?? skip(position, BEYOND_LIMIT)
     if (failure !== undefined) return skip(position, 'The trial had failed before.')
@@ -89,7 +94,7 @@ export async function playTrial(
 }
 
 interface Settlement {
-  readonly settled: readonly Outcome[]
+  readonly settled: readonly RequestVerdict[]
   /** The groups of requests that still have to be tested. Each group gets one run of the client. */
   readonly next: readonly (readonly Position[])[]
   /** The verdict if the client failed although no fault had affected any of its requests. */
@@ -97,7 +102,7 @@ interface Settlement {
 }
 
 function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHopeless }: TrialPlan): Settlement {
-  const without = (done: readonly Outcome[]): readonly Position[] =>
+  const without = (done: readonly RequestVerdict[]): readonly Position[] =>
     batch.filter((each) => !done.some(({ position }) => position === each))
   const hopeless = outcomes.filter((outcome) => outcome.isHopeless === true)
   if (hopeless.length > 0) return { settled: hopeless, next: [without(hopeless)] }
@@ -116,7 +121,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
     return { settled: [], next: [], unexplained: { result: 'fail', reason, met: [] } }
   }
   const request = nameRequest(last.position.usual.key, last.position.occurrence)
-  const culprit: Outcome = failed.find(({ isDoubtful }) => isDoubtful !== true) ??
+  const culprit: RequestVerdict = failed.find(({ isDoubtful }) => isDoubtful !== true) ??
     failed[0] ?? {
       ...last,
       result: 'fail',
@@ -148,7 +153,11 @@ const DIFFERENT = { data: 'it left other data', answer: 'it left out a request',
  * it returns two halves to run next. If a fault hit only one, that request fails. Returns null if no fault hit the
  * client.
  */
-function blameDifference(affected: readonly Outcome[], batch: readonly Position[], ending: Ending): Settlement | null {
+function blameDifference(
+  affected: readonly RequestVerdict[],
+  batch: readonly Position[],
+  ending: Ending,
+): Settlement | null {
   const [[first], [difference]] = [affected, ending.differences]
   if (first === undefined || difference === undefined) return null
   const half = affected.slice(0, Math.ceil(affected.length / 2)).map(({ position }) => position)
@@ -161,7 +170,7 @@ function blameDifference(affected: readonly Outcome[], batch: readonly Position[
   return { settled: [{ ...first, result: 'fail', reason, cause }], next: [rest] }
 }
 
-function concludeTrial(outcomes: readonly Outcome[], { whyUnmet, share }: TrialPlan): Verdict {
+function concludeTrial(outcomes: readonly RequestVerdict[], { whyUnmet, share }: TrialPlan): Verdict {
   const affected = outcomes.filter(({ isUnaffected, reason }) => isUnaffected !== true && reason !== BEYOND_LIMIT)
   const open = affected.find(({ result }) => result !== 'pass')
   const passed = affected.filter(({ result }) => result === 'pass').length
