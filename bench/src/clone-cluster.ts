@@ -1,4 +1,7 @@
-/** Starts clusters with the command of this clone, unless a benchmark names an installed version. */
+/**
+ * Starts clusters with the `fourtwelve` command of this repository, unless a benchmark passes the `bin` of an installed
+ * version.
+ */
 
 import {
   startClusterProcess,

@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
 export interface MemoryProbe {
-  /** The cluster must be started with these variables. */
+  /** The environment variables with which the cluster must be started, so that its memory can be measured. */
   readonly env: NodeJS.ProcessEnv
   /** Returns the bytes of the objects and buffers that all threads still use. */
   measure(cluster: ClusterProcess): Promise<number>
@@ -21,7 +21,10 @@ export interface MemoryProbe {
 const PROBE = fileURLToPath(new URL('./memory-probe.cjs', import.meta.url))
 const POLL_MS = 100
 const COLLECTION_MS_MAX = 120_000
-/** V8 frees buffers in the background, after a collection has ended. */
+/**
+ * The milliseconds to wait between two garbage collections, because V8 frees buffers in the background after a
+ * collection has ended.
+ */
 const SETTLE_MS = 500
 
 export function createMemoryProbe(): MemoryProbe {
@@ -43,7 +46,8 @@ export function createMemoryProbe(): MemoryProbe {
     async measure(cluster) {
       const { pid } = cluster.active
       if (pid === null) throw new Error('the cluster has no process to measure')
-      // The first collection still counts the buffers that it has just found to be garbage.
+      // Collect twice, because the first report still counts the buffers that the collection has just found to be
+      // garbage.
       await collect(pid)
       await sleep(SETTLE_MS)
       return collect(pid)

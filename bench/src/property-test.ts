@@ -1,11 +1,14 @@
-/** How long a property test of a user's client takes, once V8 has compiled the simulation. */
+/** Measures how long a property test of a user's client takes after V8 has warmed up. */
 
 import { join } from 'node:path'
 import { showProgress } from './result.ts'
 import { figuresOf, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { ROOT, runIn, type Version } from './versions.ts'
 
-/** Standbys forward its new token, so that each run has exactly four requests. */
+/**
+ * The property test that is timed. Its standbys forward the requests of a new token, so that each run has exactly four
+ * requests and no 412.
+ */
 const PROGRAM = `
 import { createRequire } from 'node:module'
 import fc from 'fast-check'

@@ -1,4 +1,4 @@
-/** The check before a release: what users wait for, in this clone and in an earlier release. */
+/** Compares how long common commands take in this repository and in an earlier release, as a check before a release. */
 
 import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
@@ -10,7 +10,10 @@ import { showProgress } from './result.ts'
 import { TOKEN_DECODE } from './start-up.ts'
 import { installEarlier, installOwn, timeNode, type Version } from './versions.ts'
 
-/** Each job logs in, writes and reads. `run` checks every invariant on the history. */
+/**
+ * A large scenario for timing `run`, including its check of every invariant. Each of the 5,000 jobs logs in, writes and
+ * reads.
+ */
 const SCENARIO = `
 question: How long does a large run take?
 topology: { standbys: 3 }
@@ -33,9 +36,15 @@ const SEEDS = 100
 interface Wait {
   readonly name: string
   readonly words: readonly string[]
-  /** A short command needs more runs for the same certainty. */
+  /**
+   * How often the command runs in each round. The default is 1, but a short command needs more runs for a stable
+   * result.
+   */
   readonly runsEachRound?: number
-  /** With these, the row has a rate. */
+  /**
+   * The number of seeds that the command runs. If it is set, the result is reported in seeds per second instead of
+   * milliseconds.
+   */
   readonly seeds?: number
 }
 
@@ -55,7 +64,7 @@ async function measureWait(versions: readonly Version[], wait: Wait, rounds: num
     const ms = timeNode(version, [version.bin, ...words])
     return seeds === undefined ? ms : (1000 * seeds) / ms
   }
-  // The first run writes the caches.
+  // Run each version once without using the result, because the first run writes the caches.
   versions.forEach(measure)
   const figures = figuresOf(...(await takeTurns(runsEachRound * rounds, versions, measure)))
   return { name, unit: seeds === undefined ? 'ms' : 'seeds/s', ...figures }
@@ -64,7 +73,7 @@ async function measureWait(versions: readonly Version[], wait: Wait, rounds: num
 interface CheckOptions {
   readonly rounds: number
   readonly tokens: number
-  /** A part of a wait's name, or of `tokens`. */
+  /** Selects the measurements whose name contains this text. The measurement with many tokens is named `tokens`. */
   readonly only: string
 }
 

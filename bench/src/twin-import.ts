@@ -1,6 +1,7 @@
 /**
- * The rows of `bench:twin` that take a user's way: real jobs, then `probe`, `import` and `compare` as commands.
- * Invariant: the prediction knows only the audit log and the probe's file, and nothing that the jobs have counted.
+ * Measures, for `bench:twin`, how well an imported scenario predicts a real cluster. It runs real jobs, and then the
+ * commands `probe`, `import` and `compare`, as a user would. Invariant: the prediction uses only the audit log and the
+ * probe's file, and nothing that the jobs have counted.
  */
 
 import { cleanEnv, newFolder } from '@fourtwelve/benchmark/servers/processes'
@@ -14,10 +15,16 @@ import { showProgress } from './result.ts'
 import type { ImportedRow } from './twin-table.ts'
 import { playTraffic, prepareRoles, TRAFFIC, type Counted, type Traffic } from './twin-traffic.ts'
 
-/** For each kind of job. About 500 jobs have a sampling error of 4.4 points. */
+/**
+ * The jobs per second and the duration for each type of job. The resulting 500 jobs have a sampling error of 4.4
+ * percentage points.
+ */
 const LOAD = { rate: 10, seconds: 50 }
 const RUNS = 3
-/** Requests a second. The default is too low for the lag of a healthy cluster, and the probe then asks for this. */
+/**
+ * The probe's `--rate`, in requests per second. The default rate is too low to measure the short lag of a healthy
+ * cluster, and the probe recommends this value in that case.
+ */
 const PROBE_RATE = '50'
 
 interface ImportJson {
@@ -41,7 +48,7 @@ async function runCommand(cwd: string, ...words: readonly string[]): Promise<str
 }
 
 interface Sample {
-  /** It has the audit log and the probe's file. */
+  /** The folder that contains the sample's audit log and the probe's file. */
   readonly folder: string
   readonly played: readonly (readonly [Traffic, Counted])[]
 }
@@ -102,10 +109,14 @@ async function predict({ folder, played }: Sample): Promise<readonly ImportedRow
   })
 }
 
-/** The files of each sample stay in `folder`, if one is given. */
+/**
+ * Runs jobs on a real OpenBao cluster, imports its audit log, and returns the measured and the predicted number of
+ * stale jobs for each type of job. If `folder` is given, the files of each sample are kept there.
+ */
 export async function measureImported(folder: string = newFolder()): Promise<readonly ImportedRow[]> {
   const rows: ImportedRow[] = []
-  // A simulation beside the real cluster would add to its lag.
+  // Record all samples before simulating any, because a simulation running next to the real cluster would increase its
+  // lag.
   for (const sample of await recordSamples(folder)) {
     showProgress('importing and comparing')
     rows.push(...(await predict(sample)))

@@ -1,46 +1,56 @@
 /**
- * Jobs for a real cluster that count their own mistakes, for the rows of `bench:twin` that go through `import`.
- * Invariant: nothing here comes from the simulation, and a job judges only by the responses that it gets.
+ * Defines jobs that run on a real cluster and detect their own stale reads. `bench:twin` compares their counts with the
+ * prediction from `import`. Invariant: nothing here comes from the simulation, and a job judges only by the responses
+ * that it gets.
  */
 
 import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** Each request goes to a random node, as behind a load balancer. Returns null for a 404. */
+/** Sends a request to a random node, as a load balancer would. Returns null if a read gets a 404. */
 type Send = (token: string, path: string, body?: object) => Promise<Answer | null>
 
 interface Answer {
   readonly auth: { readonly client_token: string }
-  /** The response to a write has `version`, and that to a read has it in `metadata`. */
+  /** The data of a KV response. A write returns its version in `version`, and a read in `metadata.version`. */
   readonly data: { readonly version?: number; readonly metadata?: { readonly version: number } }
 }
 
 interface JobContext {
   readonly send: Send
   readonly logIn: (role: string) => Promise<string>
-  /** A token of the role from before the log began. */
+  /** Returns a token of the role that was issued before the recorded part of the audit log. */
   readonly oldToken: (role: string) => string
-  /** Waits for a random time, from a distribution that is new in each run. */
+  /** Waits for a random time. The median of these times is chosen at random for each run. */
   readonly pause: () => Promise<void>
-  /** It grows with each job. */
+  /** The sequence number of the job, starting at 0. */
   readonly count: number
 }
 
 export interface Traffic {
   readonly title: string
-  /** The role whose jobs can go wrong comes first. */
+  /** The roles that the jobs use. The first is the role that reads, and can therefore get a stale value. */
   readonly roles: readonly [string, ...string[]]
-  /** Returns whether the job was right. */
+  /** Runs one job, and returns false if it read a stale value. */
   readonly runJob: (context: JobContext) => Promise<boolean>
 }
 
-/** So many secrets are changed in turn that two jobs hardly ever meet on one. */
+/**
+ * The number of secrets that the jobs update in rotation. It is large enough that two jobs hardly ever use the same
+ * secret at the same time.
+ */
 const SECRETS = 16
 const SECRET_FOLDERS = ['db', 'state']
-/** Some programs log in this many milliseconds before they are needed. */
+/**
+ * How long before the writer a reader logs in, in milliseconds: `min` plus a random time of up to `spread`. This
+ * imitates programs that log in before they are needed.
+ */
 const EARLY_LOGIN = { min: 300, spread: 700 }
-/** In milliseconds. Pauses are lognormal, and each run draws their median. */
+/**
+ * The parameters of the pauses between requests, which are lognormal. Each run picks a median between `medianMin` and
+ * `medianMax` milliseconds.
+ */
 const PAUSE = { medianMin: 4, medianMax: 25, sigma: 1 }
 
 const pathOf = (folder: string, count: number): string => `apps/data/${folder}/service-${count % SECRETS}`
@@ -52,7 +62,9 @@ async function writeAndRead(context: JobContext, path: string, writer: string, r
   return ((await send(reader, path))?.data.metadata?.version ?? 0) >= written
 }
 
-/** The jobs of one list run at the same time. */
+/**
+ * The types of jobs that the benchmark runs. The types in one inner list run at the same time, and share an audit log.
+ */
 export const TRAFFIC: readonly (readonly Traffic[])[] = [
   [
     {
@@ -99,7 +111,10 @@ export const TRAFFIC: readonly (readonly Traffic[])[] = [
 
 const PASSWORD = 'example'
 
-/** Returns an old token for each role. */
+/**
+ * Creates the mounts, roles and secrets that the jobs need. Returns a token for each role, for the jobs that do not log
+ * in.
+ */
 export async function prepareRoles({ active, nodes }: RealCluster): Promise<ReadonlyMap<string, string>> {
   await ask(active, 'POST', 'sys/mounts/apps', { type: 'kv', options: { version: '2' } })
   await ask(active, 'POST', 'sys/auth/approle', { type: 'approle' })
@@ -127,7 +142,7 @@ export interface Counted {
 interface Load {
   readonly addresses: readonly string[]
   readonly tokens: ReadonlyMap<string, string>
-  /** Jobs in a second, which arrive at random times. */
+  /** The average number of jobs per second. The jobs start at random times. */
   readonly rate: number
   readonly seconds: number
 }

@@ -1,4 +1,7 @@
-/** The latency and forwarding benchmark. The other benchmarks import the files of `measuring/` and `servers/`. */
+/**
+ * Exports the latency and forwarding benchmark. The other benchmarks import the files in `measuring/` and `servers/`
+ * directly.
+ */
 
 export { drawChart } from './forwarding/chart.ts'
 export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions } from './forwarding/measure.ts'

@@ -1,4 +1,7 @@
-/** The first table as an SVG chart. It paints its own background, so it is readable on a page of either color. */
+/**
+ * Draws the results of the first-read benchmark as an SVG chart. The chart paints its own background, so it is readable
+ * on both light and dark pages.
+ */
 
 import { count } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
@@ -8,17 +11,17 @@ import { formatJobTime, formatLag, formatShare, formatWholeMicros } from './tabl
 const WIDTH = 820
 const MARGIN = 16
 const TOP = 122
-/** From one bar to the next. */
+/** The vertical distance from one bar to the next, in pixels. */
 const STEP = 12
 const GROUP_GAP = 10
 const LEGEND_STEP = 76
-/** To the right of the title. */
+/** The x position of the overload warning, which is to the right of the title. */
 const WARNING_X = 340
 
 interface Panel {
   readonly title: string
   readonly x: number
-  /** Of its longest bar. */
+  /** The length of the panel's longest bar, in pixels. */
   readonly width: number
   readonly valueOf: (row: FirstReadRow) => number | null
   readonly labelOf: (row: FirstReadRow) => string
@@ -47,7 +50,7 @@ interface Theme {
   readonly text: string
   readonly rule: string
   readonly failed: string
-  /** Of the bars, in percent: for the first lag and for the last. */
+  /** The HSL lightness of the bars for the shortest and the longest lag, in percent. */
   readonly lightness: readonly [number, number]
 }
 

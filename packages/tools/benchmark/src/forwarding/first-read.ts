@@ -1,4 +1,7 @@
-/** The first table: what each mitigation costs a job and the active node, at each lag, live and simulated. */
+/**
+ * Measures the first read with a new token: how long a job takes and how much CPU time the active node uses, for each
+ * mitigation and lag. The jobs run on a live cluster, and are then simulated for comparison.
+ */
 
 import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
 import type { Host } from './host.ts'
@@ -7,14 +10,20 @@ import type { Play } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
-/** The warm-up of a cluster lasts as long as so many rows, up to the time that V8 needs. */
+/**
+ * The duration of a cluster's warm-up, as a multiple of the time that one row of the table takes to measure.
+ * WARM_UP_MS_MAX caps it at the time that V8 needs to optimize the code.
+ */
 const WARM_UP_ROWS = 4
 const WARM_UP_MS_MAX = 6000
-/** All simulated jobs of a row are alike, except for the random waits of their retries. */
+/**
+ * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
+ * waits between their retries.
+ */
 const SIMULATED_JOBS_MAX = 200
 
 export interface FirstReadOptions {
-  /** In milliseconds. */
+  /** The lags to measure, in milliseconds. */
   readonly lags: readonly number[]
   readonly standbys: number
   readonly rate: number
@@ -37,7 +46,7 @@ export async function measureFirstRead(
     for (const [mitigation, live] of rows) played.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
   for (const { process, transport } of [usual, forwarding]) await transport.close().then(() => process.stop())
-  // The simulations come last, because collecting their garbage would delay live jobs.
+  // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
   return { standbys, rate, jobs, rows: played.map(([play, live]) => addSimulation(play, live)) }
 }

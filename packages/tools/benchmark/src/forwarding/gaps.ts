@@ -1,10 +1,16 @@
-/** Why the simulation's p50 differs from the live one. A cause is named only if the figures of that row support it. */
+/**
+ * Explains why the median job time in the simulation differs from that on the live cluster. A cause is named only if
+ * the figures of that row support it.
+ */
 
 import type { FirstReadRow, JobFigures } from './result.ts'
 
 const GAP_SHARE = 0.2
 const GAP_MS = 5
-/** The default of `network.replication` in a scenario file. */
+/**
+ * The one-way delay between a client and a node in the second simulation of a row, in milliseconds. It equals the
+ * default delay between nodes, `network.replication`.
+ */
 export const DISTANT_CLIENT_MS = 0.2
 
 export function isGap({ p50Ms: live }: JobFigures, { p50Ms: simulated }: JobFigures): boolean {
@@ -21,7 +27,7 @@ const WORK =
   'This adds time, but mostly no 412s.'
 const UNKNOWN = 'The figures do not show why these two times differ. Measure again on a quiet machine.'
 
-/** Returns the causes, or none if the two agree. */
+/** Returns the notes that explain why a row's simulated and live medians differ, or an empty list if they agree. */
 export function explainGap(row: FirstReadRow): readonly string[] {
   const { simulated, distant } = row
   if (!isGap(row, simulated)) return []

@@ -1,8 +1,10 @@
 /** What the program that runs the benchmark provides. */
 
 export interface Host {
-  /** The path of the script that starts the `fourtwelve` command. Each cluster is a process of its `serve`. */
+  /**
+   * The path of the script that starts the `fourtwelve` command. Each cluster runs as one `fourtwelve serve` process.
+   */
   readonly bin: string
-  /** Is called when a stage of the benchmark begins. */
+  /** Receives the name of each stage of the benchmark when that stage begins. */
   readonly onStage: (name: string) => void
 }

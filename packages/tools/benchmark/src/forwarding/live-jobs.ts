@@ -1,4 +1,4 @@
-/** Plays jobs on a live cluster, over HTTP: each creates a token on the active node, and reads a secret with it. */
+/** Runs jobs on a live cluster over HTTP. Each job creates a token on the active node, and reads a secret with it. */
 
 import { CLIENT_PRESETS, decide, EMPTY_MEMORY, prepare, remember, type ClientPolicy } from '@fourtwelve/client'
 import { createTransport, type Transport } from '@fourtwelve/http/transport'
@@ -37,10 +37,13 @@ import { findThread } from './node-threads.ts'
 import type { LiveFigures } from './result.ts'
 
 const [ACTIVE, STANDBY] = [nodeId(0), nodeId(1)]
-/** With this lag, the warm-up also meets the code for a 412 and for forwarding. */
+/** The lag during the warm-up. It is above 0, so that the warm-up also runs the code for 412s and for forwarding. */
 const WARM_UP_LAG = '10ms'
 const TURN_MS = 200
-/** A forwarded read holds its connection for the whole lag. With too few, the reads of other rows would wait for it. */
+/**
+ * The most connections that the benchmark opens. The limit is high because a forwarded read occupies its connection for
+ * the whole lag, and the jobs of other mitigations must not have to wait for a free one.
+ */
 const CONNECTIONS_MAX = 10_000
 
 export interface JobCluster {
@@ -50,14 +53,17 @@ export interface JobCluster {
 }
 
 interface Job {
-  /** When it had its token. */
+  /** The time at which the job received its token, from `performance.now()`. */
   readonly createdAt: number
   readonly isDone: boolean
   readonly rejections: number
   readonly isForwarded: boolean
 }
 
-/** Resolves when V8 has compiled the code of all mitigations, in the nodes and in this process. */
+/**
+ * Starts a cluster and warms it up for `warmUpMs`, so that V8 has optimized the code for all mitigations, both in the
+ * nodes and in this process.
+ */
 export async function startJobCluster(
   bin: string,
   standbys: number,
@@ -87,7 +93,10 @@ export async function startJobCluster(
   return cluster
 }
 
-/** Any other result than a success or a 412 means that the benchmark is broken, or the machine overloaded. */
+/**
+ * Sends a request, and resolves with its response if that is a 200 or a 412. Any other result rejects with a UserError,
+ * because it means that the machine is overloaded or the benchmark is broken.
+ */
 const send = (transport: Transport, node: NodeId, request: VaultRequest): Promise<ServedReply> =>
   new Promise((resolve, reject) =>
     transport.send(node, request, (result) => {
@@ -118,7 +127,7 @@ async function playJob({ transport, active }: JobCluster, mitigation: Mitigation
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
-/** The jobs of one mitigation. */
+/** Accumulates the results of all jobs that use one mitigation. */
 class Tally {
   readonly latencies = new Latencies()
   readonly creations = new Latencies()
@@ -151,15 +160,18 @@ class Tally {
   }
 }
 
-/** A timer can fire early. */
+/** Sleeps until `performance.now()` has reached `time`. It loops because a timer can fire early. */
 async function sleepUntil(time: number): Promise<void> {
   while (performance.now() < time) await sleep(time - performance.now())
 }
 
 /**
- * Plays so many jobs of each mitigation, as one stream at a fixed rate. A job's time counts from when it was due, so a
- * stall counts for all jobs that it delays. The mitigations take short turns, because the speed of a machine drifts by
- * more than forwarding costs. Retries reach only the standby, so the active node's work belongs to the current turn.
+ * Runs `jobs` jobs for each mitigation at a fixed rate, and returns the figures of each mitigation. A job's time is
+ * measured from its scheduled start, so a stall counts for all jobs that it delays.
+ *
+ * The mitigations alternate in short turns, because the speed of a machine drifts by more than the cost of forwarding.
+ * The active node's CPU time is attributed to the current turn, which is correct because the retries of earlier turns
+ * reach only the standby.
  */
 export async function playJobs(
   clusterOf: (mitigation: Mitigation) => JobCluster,

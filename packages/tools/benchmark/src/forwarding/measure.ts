@@ -11,7 +11,7 @@ import { measureTokenTypes } from './token-types.ts'
 export interface ForwardingOptions extends FirstReadOptions {
   readonly tokenStandbys: readonly number[]
   readonly rounds: number
-  /** A part of a table's name. */
+  /** Selects the tables whose name in TABLE_NAMES contains this text. The empty string selects all. */
   readonly only: string
 }
 
@@ -30,7 +30,9 @@ function countStages(options: ForwardingOptions): number {
   return stages
 }
 
-/** Runs the chosen tables. No process that it starts outlives it. */
+/**
+ * Measures the tables that `options.only` selects. Every process that it starts is stopped before it returns or throws.
+ */
 export async function measureForwarding(options: ForwardingOptions, { bin, onStage }: Host): Promise<Forwarding> {
   const { rounds, tokenStandbys } = options
   const stages = countStages(options)
@@ -47,7 +49,7 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
   }
 }
 
-/** The flags that have decided a result, defaults included. */
+/** Returns the command-line flags that affected a result, including those left at their defaults. */
 export function listUsedFlags(options: ForwardingOptions, result: Forwarding): readonly string[] {
   const { lags, rate, jobs, standbys, tokenStandbys, rounds, only } = options
   const lagList = lags.map((ms) => `${ms}ms`).join(',')

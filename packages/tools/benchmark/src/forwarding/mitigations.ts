@@ -1,6 +1,6 @@
 /**
- * The job of the first table, and the mitigations under which it runs. The live cluster and the simulation share
- * them.
+ * Defines the job of the first-read benchmark, and the mitigations under which it runs. The live cluster and the
+ * simulation use the same definitions.
  */
 
 import type { ClientPreset } from '@fourtwelve/client'
@@ -8,10 +8,10 @@ import type { ClientPreset } from '@fourtwelve/client'
 export interface Mitigation {
   readonly name: string
   readonly preset: ClientPreset
-  /** The cluster has `allow_forwarding_via_token`. */
+  /** Set if the cluster must be configured with `allow_forwarding_via_token`. */
   readonly forwardsNewTokens?: true
   readonly tokenType?: 'batch'
-  /** The node that gets the read. Default: the first standby. */
+  /** The node that the read is sent to. `n0` is the active node, and the default is the first standby. */
   readonly reader?: 'n0'
 }
 
@@ -45,12 +45,12 @@ export const describeReplication = (forwardsNewTokens = false): object => ({
   ...(forwardsNewTokens && { allow_forwarding_via_token: 'new_token' }),
 })
 
-/** One row of the table. */
+/** The settings for one row of the first-read table: a number of jobs with one mitigation at one lag. */
 export interface Play {
   readonly mitigation: Mitigation
   readonly lagMs: number
   readonly standbys: number
-  /** Jobs a second. */
+  /** The number of jobs that start per second. */
   readonly rate: number
   readonly jobs: number
 }

@@ -1,15 +1,22 @@
-/** The nodes of `serve` are threads of one process. This finds the thread of each, so that its CPU time can be read. */
+/**
+ * Finds the operating system thread of a node, so that its CPU time can be read. The nodes of `serve` are threads of
+ * one process.
+ */
 
 import { watchThreads } from '../measuring/cpu-time.ts'
 import { forRequests, playRound, type Server } from '../measuring/load.ts'
 
 const REQUESTS = 100
-/** Right after a start, other threads may write as often. */
+/**
+ * The most attempts to identify a node's thread. An attempt can fail right after the start, when other threads make as
+ * many write calls.
+ */
 const ATTEMPTS_MAX = 5
 
 /**
- * Threads have no names. A node answers `sys/leader` itself, so its thread is the one that writes for each request.
- * If the system does not show that thread, the returned server has no `pid`, and its CPU time is unknown.
+ * Returns the server with the ID of its thread. Threads have no names, so this sends requests to `sys/leader`, which a
+ * node answers itself, and picks the thread that makes a write call for each. If no such thread is found, the returned
+ * `pid` is null, and the node's CPU time is unknown.
  */
 export async function findThread(node: Server): Promise<Server> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

@@ -1,6 +1,6 @@
 /**
- * The second table: one lookup on the active node, on a standby, and forwarded, beside real clusters of three
- * nodes.
+ * Measures a single token lookup on the active node, on a standby, and forwarded by a standby. It compares fourtwelve
+ * with real three-node clusters of Vault and OpenBao, if they are installed.
  */
 
 import { startClusterProcess } from '../servers/cluster-process.ts'
@@ -18,17 +18,23 @@ import type { RequestRow } from './result.ts'
 
 const ONE_CONNECTION_MS = 250
 const MANY_CONNECTIONS_MS = 400
-/** Only fourtwelve compiles while it runs. */
+/**
+ * The warm-up times in milliseconds for fourtwelve (`own`) and for a real server (`rival`). fourtwelve needs longer,
+ * because V8 compiles its code while it runs.
+ */
 const WARM_UP_MS = { own: 1500, rival: 200 } as const
 export const OWN_NAME = 'fourtwelve'
 
 interface Contestant extends Pick<RequestRow, 'server' | 'way'> {
-  /** It gets the requests. */
+  /** The node that the requests are sent to. */
   readonly node: Server
   readonly active: Server
 }
 
-/** Unlike the root token, a new token has an index and a policy to check. */
+/**
+ * Prepares the node `to` for measurement with a new service token, and waits until the node accepts it. The root token
+ * is not used, because it has no index or policy that the node must check.
+ */
 async function enter(server: string, way: RequestRow['way'], active: Server, to: Server): Promise<Contestant> {
   const node = { ...to, token: (await withNewToken(active, SERVICE)).token }
   await until(() => ask(node, LOOKUP))
@@ -50,7 +56,10 @@ async function startOwn(bin: string): Promise<readonly Contestant[]> {
   ]
 }
 
-/** The standbys of Vault Community forward every request. */
+/**
+ * Starts a real Vault cluster to compare with. It has no row for a read on a standby, because the standbys of Vault
+ * Community forward every request.
+ */
 async function startVault(): Promise<readonly Contestant[]> {
   const { active, standby } = await startRealCluster(VAULT)
   const name = versionOf(VAULT) ?? VAULT

@@ -1,4 +1,4 @@
-/** The flags of the forwarding benchmark, which `fourtwelve bench` and `npm run bench` share. */
+/** Defines the flags of the forwarding benchmark, which `fourtwelve bench` and `npm run bench` share. */
 
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { Option, type Command } from 'commander'

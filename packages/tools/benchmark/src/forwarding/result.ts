@@ -1,23 +1,26 @@
 /**
- * The result of the forwarding benchmark, as its JSON file has it. A percentile is null if too many jobs failed to have
- * it. A CPU time is null if the system cannot measure the CPU time of a thread.
+ * Defines the result of the forwarding benchmark, as it is saved in JSON. A percentile is null if so many jobs failed
+ * that it would be a failed job. A CPU time is null if the system cannot measure the CPU time of a thread.
  */
 
 export interface JobFigures {
   readonly p50Ms: number | null
-  /** The 412s for each job. */
+  /** The average number of 412 responses per job. */
   readonly rejections: number
 }
 
 export interface LiveFigures extends JobFigures {
   readonly p99Ms: number | null
-  /** Tokens came so late that work of this row may count for another. */
+  /**
+   * Whether the machine was overloaded: tokens were created so late that some work of this row may have been counted
+   * for another row.
+   */
   readonly isOverloaded: boolean
-  /** A share of the jobs, from 0 to 1. */
+  /** The share of the jobs that failed, from 0 to 1. */
   readonly failed: number
-  /** A share of the jobs, from 0 to 1. */
+  /** The share of the jobs whose read was forwarded to the active node, from 0 to 1. */
   readonly forwarded: number
-  /** For each job. */
+  /** The active node's average CPU time per job, in microseconds. */
   readonly activeCpuMicros: number | null
 }
 
@@ -26,46 +29,49 @@ export interface FirstReadRow extends LiveFigures {
   readonly lagMs: number
   readonly simulated: JobFigures
   /**
-   * Where the two differ: a second simulation, in which the client is as far from a node as the nodes from each
-   * other.
+   * The result of a second simulation, in which the client has the same network delay as the nodes have between them.
+   * It is present only if the live and the simulated figures differ, and helps to explain why.
    */
   readonly distant?: JobFigures
 }
 
 export interface FirstRead {
   readonly standbys: number
-  /** Jobs a second. */
+  /** The number of jobs that started per second. */
   readonly rate: number
-  /** In each row. */
+  /** The number of jobs in each row. */
   readonly jobs: number
   readonly rows: readonly FirstReadRow[]
 }
 
 export interface RequestRow {
-  /** `fourtwelve`, or a rival with its version. */
+  /** The name of the measured server: `fourtwelve`, or Vault or OpenBao with its version. */
   readonly server: string
   readonly way: 'active node' | 'standby' | 'forwarded'
-  /** With one connection. */
+  /** The median latency in milliseconds, measured with a single connection. */
   readonly p50Ms: number | null
   readonly p99Ms: number | null
-  /** With many connections. */
+  /** The requests per second, measured with many connections. */
   readonly perSecond: number
   readonly activeCpuMicros: number | null
 }
 
-/** All figures but the rate are for each token. */
+/**
+ * The cost of creating one type of token in a cluster of one size. The log entries, bytes and CPU times are averages
+ * per token.
+ */
 export interface TokenRow {
   readonly type: 'service' | 'batch'
   readonly standbys: number
   readonly entries: number
-  /** The growth of the active node's files. */
+  /** The bytes by which the active node's files grow for each token. */
   readonly bytes: number
   readonly activeCpuMicros: number | null
   readonly busiestCpuMicros: number | null
   readonly perSecond: number
 }
 
-/** `--only` leaves tables out. */
+/** The tables of the forwarding benchmark. A table is absent if `--only` did not select it. */
 export interface Forwarding {
   readonly firstRead?: FirstRead
   readonly oneRequest?: readonly RequestRow[]

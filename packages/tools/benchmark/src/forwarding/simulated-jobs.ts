@@ -1,4 +1,4 @@
-/** The jobs of `live-jobs.ts` in simulated time, with the defaults of a scenario file. */
+/** Simulates the same jobs that `live-jobs.ts` runs on a live cluster, with the default settings of a scenario file. */
 
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
@@ -7,7 +7,10 @@ import { Latencies } from '../measuring/latencies.ts'
 import { CREATE_PATH, describeReplication, describeToken, GIVEN, SECRET_PATH, type Play } from './mitigations.ts'
 import type { JobFigures } from './result.ts'
 
-/** `clientMs`: the delay between a client and a node, one way. */
+/**
+ * Simulates the jobs of one row, and returns their median time and their 412s per job. `clientMs` is the one-way
+ * network delay between the client and a node.
+ */
 export function simulateJobs({ mitigation, lagMs, standbys, rate, jobs }: Play, clientMs?: number): JobFigures {
   const flow = [
     { post: CREATE_PATH, node: 'n0', body: describeToken(mitigation), save: { job: 'auth.client_token' } },

@@ -1,4 +1,4 @@
-/** The result of the forwarding benchmark on one screen. */
+/** Summarizes the result of the forwarding benchmark on one terminal screen. */
 
 import {
   count,
@@ -17,14 +17,20 @@ import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 import { formatJobTime, formatLag, formatMs, formatShare, formatTables, formatWholeMicros } from './tables.ts'
 
-/** The verdict quotes one mitigation of each kind. */
+/**
+ * The mitigations that the closing sentence quotes, each with its wording in that sentence. There is one for each
+ * approach: retrying, forwarding, and avoiding the standbys.
+ */
 const QUOTED: Readonly<Record<string, string>> = {
   "the Go client's retries": "the Go client's retries",
   allow_forwarding_via_token: 'forwarding',
   'active node only': 'the active node only',
 }
 
-/** With `isVerbose`, the screen has the three full tables instead of their main figures. */
+/**
+ * Returns the screen that shows the benchmark's result. It has the main figures, or the full tables if `isVerbose` is
+ * set.
+ */
 export function summarizeForwarding(result: Forwarding, isVerbose: boolean, style: TextStyle): Screen {
   const { firstRead, oneRequest = [], tokenTypes = [] } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
@@ -74,7 +80,10 @@ function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   return textTable(columns, lines, { style })
 }
 
-/** A median would hide the jobs that failed, so their share takes its place. */
+/**
+ * Returns the table cell for one mitigation and lag: the median job time, or the share of failed jobs if any failed. A
+ * median would hide those failures.
+ */
 const showJob = ({ p50Ms, failed }: FirstReadRow, style: TextStyle): Cell =>
   failed > 0 ? { text: `${formatShare(failed)} fail`, paint: style.red } : { text: `${formatJobTime(p50Ms)} ms` }
 

@@ -1,4 +1,4 @@
-/** The three tables of the forwarding benchmark as text, for the terminal and for the manual. */
+/** Formats the three tables of the forwarding benchmark as text, for the terminal and for the manual. */
 
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
@@ -11,19 +11,25 @@ import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from '
 
 export const formatLag = (ms: number): string => (ms === 0 ? '0' : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
 
-/** A share above 0 or below 1 never reads as none or all. */
+/**
+ * Formats a share as a percentage. A share close to 0 or 1 is shown as `<1%` or `>99%`, so that rounding never suggests
+ * none or all.
+ */
 export function formatShare(share: number): string {
   if (share > 0 && share < 0.01) return '<1%'
   return share > 0.99 && share < 1 ? '>99%' : `${Math.round(100 * share)}%`
 }
 
-/** The timers that start jobs are exact to a millisecond, so more digits would be noise. */
+/**
+ * Formats a job's time in milliseconds, with one decimal below 10 ms and none above, or as `never` for null. More
+ * digits would be noise, because the timers that start jobs are accurate only to a millisecond.
+ */
 export const formatJobTime = (ms: number | null): string =>
   ms === null ? 'never' : ms < 9.95 ? ms.toFixed(1) : rounded(Math.round(ms))
 
 export const formatMs = (ms: number | null): string => (ms === null ? 'never' : `${ms.toFixed(2)} ms`)
 
-/** An unknown CPU time gives an empty cell. A table leaves out a column that has only empty cells. */
+/** Formats a CPU time, or returns an empty cell if it is unknown. A table omits a column that has only empty cells. */
 const formatCpu = (micros: number | null, format: (known: number) => string): string =>
   micros === null ? '' : format(micros)
 const formatMicros = (micros: number): string => `${rounded(micros)} µs`
@@ -32,7 +38,7 @@ export const formatWholeMicros = (micros: number | null): string =>
 
 interface Table<Item> {
   readonly intro: string
-  /** The cell of each column, by its title. The first has the name of the row. */
+  /** Maps the title of each column to the function that formats its cells. The first column has the name of the row. */
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
   readonly notes?: readonly string[]
@@ -45,7 +51,7 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
     items.map((item) => ({
       cells: Object.values(columns).map((cell, at) => ({ text: `${at === 0 ? ' ' : ''}${cell(item)}` })),
     })),
-    // Cells that are cut would take more lines than one for each item.
+    // Use an unlimited width, because the grouping below needs exactly one line for each item.
     { style: { ...PLAIN, columns: Infinity } },
   )
   const groups = [...new Set(items.map(groupOf))].flatMap((group) => [
@@ -61,7 +67,7 @@ export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width
   const markOf = (cause: string): string => 'abc'.charAt(causes.indexOf(cause))
   const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')
   const marksWidth = Math.max(0, ...rows.map((row) => listMarks(row).length))
-  // Every cell of the column leaves room for the letters, so that its digits stay aligned.
+  // Pads every cell of the column to leave room for the letters of the notes, so that the digits stay aligned.
   const appendMarks = (text: string, marks: string): string =>
     marksWidth === 0 ? text : `${text} ${marks.padEnd(marksWidth)}`
   const table: Table<FirstReadRow> = {

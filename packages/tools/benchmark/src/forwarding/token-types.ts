@@ -1,5 +1,5 @@
 /**
- * The third table: what a service token and a batch token cost, when every node gets an equal share of the
+ * Measures what it costs to create a service token and a batch token, when every node gets an equal share of the
  * requests.
  */
 
@@ -12,11 +12,11 @@ import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { TokenRow } from './result.ts'
 
-/** Every node handles about so many tokens for each round. */
+/** The approximate number of tokens that each node processes per round of the measurement. */
 const TOKENS_EACH_ROUND = 1200
 /**
- * Multiples of the measurement. V8 compiles in the background, so it needs more of the quick batch tokens to
- * finish.
+ * The number of tokens in the warm-up, as a multiple of the number that is measured. Batch tokens need more, because
+ * they are created so quickly that V8 would not finish compiling in the background.
  */
 const WARM_UP = { service: 1, batch: 2 } as const
 
@@ -28,12 +28,13 @@ export async function measureTokenTypes(
   const rows: TokenRow[] = []
   for (const standbys of sizes) {
     onStage(`token types: ${count(standbys, 'standby')}`)
-    // With a lag, a standby would delay each response until it has applied the token.
+    // Use no lag, because a standby would otherwise delay each response until it has applied the token.
     const cluster = await startClusterProcess({ bin, standbys, lag: '0s' })
     const nodes: Server[] = []
     for (const node of cluster.nodes) nodes.push(await findThread(node))
     for (const type of ['service', 'batch'] as const) {
-      // Every node applies every service token.
+      // Each node gets fewer requests for service tokens, because it must also apply the service tokens of all other
+      // nodes.
       const each = Math.ceil((rounds * TOKENS_EACH_ROUND) / (type === 'service' ? nodes.length : 1))
       await createTokens(cluster, nodes, type, WARM_UP[type] * each)
       rows.push(await createTokens(cluster, nodes, type, each))

@@ -1,15 +1,18 @@
-/** The CPU time of a server, or of one node of `serve`, as Linux counts it. */
+/** Reads the CPU time of a server process, or of one node's thread in `serve`, from Linux's `/proc`. */
 
 import { readdirSync, readFileSync } from 'node:fs'
 
 export interface Process {
-  /** Null if the CPU time is unknown, as for a server on another machine. */
+  /** The process ID, or null if the CPU time cannot be measured, as for a server on another machine. */
   readonly pid: number | null
-  /** Only this thread counts. Default: all. */
+  /** The ID of the one thread to measure. By default, all threads of the process are measured. */
   readonly thread?: string
 }
 
-/** Returns a counter from a file of each thread. The map is empty on a system without that file, such as macOS. */
+/**
+ * Reads a counter from a file in `/proc` for each thread, and returns the values by thread ID. The map is empty on a
+ * system without that file, such as macOS.
+ */
 function readCounters({ pid, thread }: Process, file: string, counter: RegExp): ReadonlyMap<string, number> {
   const counters = new Map<string, number>()
   if (pid === null) return counters
@@ -17,7 +20,7 @@ function readCounters({ pid, thread }: Process, file: string, counter: RegExp): 
   for (const id of threads ?? []) {
     const text = unlessUnreadable(() => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8'))
     const value = Number(counter.exec(text ?? '')?.[1])
-    // A kernel that does not keep a counter shows 0.
+    // A value of 0 is treated as unknown, because a kernel that does not maintain the counter shows 0.
     if (value > 0) counters.set(id, value)
   }
   return counters
@@ -47,11 +50,11 @@ export function watchCpu(process: Process): () => number | null {
   }
 }
 
-/** Divides a CPU time among requests. An unknown time stays unknown. */
+/** Returns the CPU time per request, or null if the CPU time is unknown. */
 export const divideCpu = (micros: number | null, requests: number): number | null =>
   micros === null ? null : micros / requests
 
-/** Combines CPU times, or returns null if one of them is unknown. */
+/** Combines CPU times with a function such as a sum or a median. Returns null if any of the times is unknown. */
 export function combineCpu(
   times: readonly (number | null)[],
   combine: (known: readonly number[]) => number,

@@ -18,7 +18,7 @@ export const between =
     return Number(text)
   }
 
-/** In milliseconds. */
+/** Returns a parser that converts a duration such as `10ms` or `1s` to milliseconds, and rejects any above `mostMs`. */
 export const duration =
   (mostMs: number): Parse =>
   (text) => {
@@ -30,7 +30,9 @@ export const duration =
 
 const LIST_LENGTH_MAX = 8
 
-/** Commas separate the values. They come back in increasing order, each once. */
+/**
+ * Returns a parser for a comma-separated list. The parser sorts the values in increasing order, and removes duplicates.
+ */
 export const listOf =
   (parse: Parse): ((text: string) => readonly number[]) =>
   (text) => {

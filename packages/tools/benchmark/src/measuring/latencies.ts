@@ -1,9 +1,12 @@
-/** Latencies in a histogram. That of Node.js is HdrHistogram, which keeps three digits of every value. */
+/** Records latencies in the HdrHistogram of Node.js, which keeps three significant digits of every value. */
 
 import { createHistogram } from 'node:perf_hooks'
 
 const NANOS_PER_MS = 1e6
-/** A failure counts as slower than every success, so that failing quickly does not improve a percentile. */
+/**
+ * The latency that is recorded for a failure, in nanoseconds. It is longer than any success, so that failing quickly
+ * cannot improve a percentile.
+ */
 const NEVER_NANOS = 2 ** 50
 
 export class Latencies {
@@ -25,7 +28,10 @@ export class Latencies {
     this.#histogram.add(other.#histogram)
   }
 
-  /** In milliseconds. Null if fewer than so many in a hundred have succeeded. */
+  /**
+   * Returns the latency at a percentile in milliseconds, or null if fewer than `percent` percent of the requests
+   * succeeded.
+   */
   percentile(percent: number): number | null {
     const nanos = this.#histogram.percentile(percent)
     return nanos >= NEVER_NANOS ? null : nanos / NANOS_PER_MS

@@ -1,20 +1,27 @@
-/** Detects a machine that is too busy for the times of a live cluster to mean anything. */
+/** Detects whether the machine is too busy for the timings of a live cluster to be valid. */
 
 import { Latencies } from './latencies.ts'
 
-/** On a quiet machine, work that waits for no lag is done a few milliseconds after it was due. */
+/**
+ * The delay in milliseconds above which the machine counts as overloaded. On a quiet machine, work that does not wait
+ * for lag finishes a few milliseconds after it was scheduled.
+ */
 const DELAY_MS_MAX = 20
 const TICK_MS = 10
 /**
- * The check for overload uses this percentile of the delays of timers. A request wakes about five threads in turn, and
- * a timer wakes only one, so a load that delays many requests delays only a few timers.
+ * The percentile of the timer delays that is checked for overload. It is higher than the median that is used for
+ * requests, because a request wakes about five threads in turn and a timer only one. A load that delays many requests
+ * therefore delays only a few timers.
  */
 const TICK_PERCENTILE = 90
 
 export const OVERLOAD_WARNING: string =
   'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower --rate.'
 
-/** Takes the times from when work was due until it was done. The work must not have waited for the lag. */
+/**
+ * Whether the delays at the given percentile show an overloaded machine. Each delay is the time from the scheduled
+ * start of some work to its end, and must not include any wait for lag.
+ */
 export const isOverloaded = (delays: Latencies, percentile: number = 50): boolean =>
   (delays.percentile(percentile) ?? 0) > DELAY_MS_MAX
 
@@ -23,11 +30,15 @@ export interface OverloadWatch {
   stop(): boolean
 }
 
-/** Measures how late the timers of this thread fire, for a caller that cannot time its own requests. */
+/**
+ * Starts to detect overload by measuring how late this thread's timers fire. It is for callers that cannot time their
+ * own requests.
+ */
 export function watchOverload(): OverloadWatch {
   const delays = new Latencies()
   let due = performance.now() + TICK_MS
-  // Every tick that a stall has swallowed counts, as every job that was due in it would.
+  // Record a delay for every tick that was missed during a stall, just as a stall would delay every job scheduled in
+  // it.
   const record = (): void => {
     for (const now = performance.now(); due <= now; due += TICK_MS) delays.add(now - due)
   }

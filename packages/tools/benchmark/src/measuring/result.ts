@@ -1,4 +1,4 @@
-/** What the result of every benchmark needs: medians, and the machine that it was measured on. */
+/** Provides what the results of all benchmarks share: the median, and a description of the machine. */
 
 import { cpus, loadavg } from 'node:os'
 
@@ -10,7 +10,7 @@ export interface Machine {
   readonly cpu: string
   readonly cores: number
   readonly platform: string
-  /** Others at work while it was measured make figures worse. */
+  /** The machine's one-minute load average. A high value suggests that other processes made the figures worse. */
   readonly load: number
 }
 
@@ -22,7 +22,7 @@ const machine = (): Machine => ({
   load: loadavg()[0] ?? 0,
 })
 
-/** Adds the date and the machine. */
+/** Formats a benchmark's result as JSON, with the date and a description of the machine added. */
 export function formatResult(result: object): string {
   const date = new Date().toISOString().slice(0, 10)
   return `${JSON.stringify({ date, machine: machine(), ...result }, null, 2)}\n`

@@ -1,6 +1,11 @@
-/** Contestants that take turns, so that a slow moment of the machine meets all of them. */
+/**
+ * Measures several candidates in alternating rounds, so that a temporary slowdown of the machine affects all of them.
+ */
 
-/** Returns the results of each contestant. The order turns around in each round, because the last finds caches warm. */
+/**
+ * Measures each contestant once per round, and returns one list of results for each contestant. The order is reversed
+ * in every other round, because whichever runs last benefits from warm caches.
+ */
 export async function takeTurns<Contestant, Result>(
   rounds: number,
   contestants: readonly Contestant[],
