@@ -1,7 +1,8 @@
 /**
- * Finds audit entries in a record of a log or of an export, by one rule: an entry is a JSON object with the `type`
- * request or response and a `request.path`. It may be below any key, in a text inside JSON, in a cell of CSV, or behind
- * a prefix. If a log shipper has removed its time, it gets the nearest time around it.
+ * Finds the audit entries in one record of a log file or of a log platform's export. An entry is any JSON object that
+ * has the `type` request or response, and a `request.path`. It may be nested under any key, encoded in a JSON string or
+ * a CSV cell, or preceded by a prefix. If a log shipper has removed the entry's time, the nearest timestamp in the
+ * surrounding record is used.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -10,23 +11,29 @@ import { findHostInLabels, findHostInPrefix } from './audit-hosts.ts'
 
 export interface FoundEntry {
   readonly entry: JsonObject
-  /** False if the entry has the time of the export, or none. */
+  /** Whether the entry has the `time` that Vault wrote. If not, it has the export's timestamp, or no time at all. */
   readonly hasOwnTime: boolean
-  /** The nearest host or pod that the export names around the entry. */
+  /** The name of the host or pod that the export gives for the entry, if any. */
   readonly host?: string
 }
 
-/** Levels of objects, lists and texts around an entry. */
+/** The deepest nesting of objects, arrays and JSON strings in which an entry is searched for. */
 const DEPTH_MAX = 16
-/** Vault writes one of these keys first. A prefix may have braces of its own, and so may a line that was cut. */
+/**
+ * Matches the first keys that Vault writes in an audit entry. It finds the start of an entry when the line's first
+ * brace belongs to a prefix or to a truncated entry.
+ */
 const ENTRY_START = /\{"(?:time":"[^"]*","type":"re|auth":\{"(?:accessor|client_token|policy_results|token_type)")/g
 const STARTS_MAX = 4
 
-/** Returns nothing for any other text, and for an entry that is cut. */
+/**
+ * Returns the complete audit entries in a record. The list is empty if the record has none, or only a truncated one.
+ */
 export function findAuditEntries(record: string): readonly FoundEntry[] {
   const found = searchText(record, 0)
   if (found.length < 2) return found
-  // An export may hold an entry twice: as it was written, and parsed, without its time.
+  // An export may contain an entry twice: as the original text, and parsed without its time. Keep the copy with the
+  // time.
   const identify = ({ entry }: FoundEntry): string => JSON.stringify([entry['type'], readRequest(entry)?.['id']])
   const timed = new Set(found.filter(({ hasOwnTime }) => hasOwnTime).map(identify))
   return found.filter((one) => one.hasOwnTime || !timed.has(identify(one)))
@@ -84,16 +91,22 @@ function addTime(found: readonly FoundEntry[], find: () => JsonValue | undefined
 
 const PREFIX_TIME = /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))? ?(?:(Z|[+-]\d\d:?\d\d)|UTC)?/
 const TIME_KEY = /time|date|^(?:ts|\d+)$/i
-/** These tell when the platform got the entry. */
+/** Matches the keys of timestamps that say when the log platform received an entry, and not when the event happened. */
 const LATER_KEY = /ingest|receive|observed|index/i
 
-/** Of the times in an object or a list, the one that an event has comes before the one at which it was shipped. */
+/**
+ * Returns a timestamp from an object or an array, or undefined if it has none. The time of the event is preferred to
+ * the time at which the log platform received it.
+ */
 function findTime(container: JsonObject | readonly JsonValue[]): JsonValue | undefined {
   const times = Object.entries(container).filter(([key, value]) => TIME_KEY.test(key) && formatTime(value) !== null)
   return (times.find(([key]) => !LATER_KEY.test(key)) ?? times[0])?.[1]
 }
 
-/** Reads a date, which is in UTC unless it says otherwise, or seconds since 1970, or a decimal part of a second. */
+/**
+ * Converts a timestamp to ISO 8601, or returns null if the value is not one. It accepts a date and time (in UTC by
+ * default), or the seconds, milliseconds, microseconds or nanoseconds since 1970.
+ */
 function formatTime(value: JsonValue | undefined): string | null {
   if (typeof value !== 'string' && typeof value !== 'number') return null
   const [, seconds, fraction = ''] = /^([12]\d{9})(\.\d+|(?:\d{3}){0,3})$/.exec(String(value)) ?? []
@@ -103,14 +116,17 @@ function formatTime(value: JsonValue | undefined): string | null {
   return date?.[0] === value ? `${date[1]}T${date[2]}.${date[3] ?? 0}${date[4] ?? 'Z'}` : null
 }
 
-/** Returns the cells of a row of CSV, with any separator, or undefined if no cell is quoted JSON. */
+/**
+ * Splits a CSV row into its cells, or returns undefined if no cell contains quoted JSON. The separator may be a comma,
+ * a semicolon, a tab or a pipe.
+ */
 function splitCells(row: string): readonly string[] | undefined {
   if (!/\{\s*""/.test(row)) return undefined
   const parts = row.split('"')
   const cells: string[] = []
   for (const [at, part] of parts.entries()) {
     if (at % 2 === 0) cells.push(...(part.match(/[^,;\t|\r]+/g) ?? []).slice(0, CELLS_MAX))
-    // Nothing stands between the two quotes that mean one.
+    // An empty part between two quotes is CSV's escaped quote (`""`), so the previous cell continues.
     else cells.push(at > 1 && parts[at - 1] === '' ? `${cells.pop()}"${part}` : part)
   }
   return cells

@@ -2,16 +2,22 @@
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 
-/** These keys may name the host. The keys for a pod come first, because several nodes may run on one machine. */
+/**
+ * The patterns for keys that may name the host, in order of preference. The keys for a pod come first, because several
+ * nodes may run on one machine.
+ */
 const HOST_KEYS = [
   /^(?:k8s\.|kubernetes\.)?pod(?:[._]?name)?$/i,
   /^(?:_?host(?:\.?name)?|_sourceHost|computer|instance(?:_id)?|log_?stream(?:_?name)?)$/i,
 ]
-/** Log platforms keep their labels in these objects. */
+/** Matches the keys of the objects in which log platforms keep their labels. */
 const LABELS_KEY = /^(?:kubernetes|resource|labels|attributes|fields|stream|@?metadata)$/i
 const LABELS_DEPTH_MAX = 3
 
-/** The prefixes of `kubectl logs --prefix`, `docker compose logs`, and syslog or journalctl. */
+/**
+ * Matches the host name in the line prefixes of `kubectl logs --prefix`, `docker compose logs`, and syslog or
+ * journalctl.
+ */
 const HOST_IN_PREFIX = /^\[pod\/([^/\]]+)|^([\w.-]+) +\| |\d\d:\d\d:\d\d\S* ([\w.-]+) (?:vault|bao|openbao)\b/
 
 export function findHostInPrefix(prefix: string): string | undefined {

@@ -4,20 +4,26 @@ import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { readJson, UserError } from '@fourtwelve/text'
 import { parseHcl, type HclItem } from '@fourtwelve/vault-sdk/formats'
 
-/** A value with the names of the blocks around it, such as `storage.raft.path`. An empty block is `{}`. */
+/**
+ * One setting of a configuration. Its `path` includes the names of the enclosing blocks, as in `storage.raft.path`. An
+ * empty block is a setting with the value `{}`.
+ */
 export interface Setting {
   readonly path: string
   readonly value: JsonValue
-  /** The line number is 0 for a setting in a JSON file. */
+  /** The line number of the setting in an HCL file, or 0 in a JSON file. */
   readonly line: number
 }
 
 /**
- * The length of a configuration is limited, because its syntax tree takes a hundred times the memory of the text. A
- * real configuration has a few thousand characters.
+ * The most characters that a configuration may have. The limit protects memory, because the syntax tree takes a hundred
+ * times the size of the text. A real configuration has a few thousand characters.
  */
 const CONFIG_LENGTH_MAX = 1_048_576
-/** The length of a name is limited, because the path of every setting in a block repeats the block's name. */
+/**
+ * The most characters in the full path of a setting. The limit protects memory, because the path of every setting in a
+ * block repeats the block's name.
+ */
 const NAME_LENGTH_MAX = 500
 const ERROR_LENGTH_MAX = 200
 

@@ -1,4 +1,4 @@
-/** What the resources of Flux, Argo CD, Kustomize, helmfile and k3s say about the values that they contain. */
+/** Reads which chart and which Helm values the resources of Flux, Argo CD, Kustomize, helmfile and k3s refer to. */
 
 import { asList, asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { readAt } from './kubernetes-facts.ts'
@@ -6,7 +6,7 @@ import { readAt } from './kubernetes-facts.ts'
 /** Returns the last part of a name such as `openbao/openbao`, or of a path such as `$values/prod/vault.yaml`. */
 export const findLastPart = (name: string): string => name.split(/[\\/]/).at(-1) ?? name
 
-/** Returns the name of the chart that the object installs. It is empty for an object that is no release. */
+/** Returns the name of the chart that an object installs, or the empty string if the object is not a Helm release. */
 export function findChart(object: JsonObject): string {
   const isInKustomization = 'valuesInline' in object || 'valuesFile' in object || 'repo' in object
   const names = ['chart', 'chart.spec.chart', 'chartRef.name', ...(isInKustomization ? ['name'] : [])]
@@ -21,7 +21,10 @@ const SOURCE_KEYS = [
   'additionalValuesFiles',
   'valuesSecrets',
 ]
-/** These keys refer to values only in a release of helmfile. Other objects use the same keys for other purposes. */
+/**
+ * The keys with which a helmfile release refers to values. They are read only in an object that names a chart, because
+ * other objects use the same keys for other purposes.
+ */
 const HELMFILE_KEYS = ['values', 'secrets']
 
 export interface ValueSource {
@@ -31,7 +34,10 @@ export interface ValueSource {
   readonly name: string
 }
 
-/** Lists the values that the object takes from elsewhere. In a helmfile, `values` has both paths and mappings. */
+/**
+ * Lists the files, ConfigMaps and Secrets from which an object takes Helm values. Inline mappings in a helmfile's
+ * `values` are skipped.
+ */
 export function listValueSources(object: JsonObject): readonly ValueSource[] {
   return [...SOURCE_KEYS, ...(findChart(object) === '' ? [] : HELMFILE_KEYS)].flatMap((key) => {
     const value = readAt(object, key)
@@ -41,7 +47,7 @@ export function listValueSources(object: JsonObject): readonly ValueSource[] {
   })
 }
 
-/** Argo CD and helmfile can override single values, as `helm --set` does. */
+/** Lists the single values that an Argo CD or helmfile release overrides, as `helm --set` does. */
 export function listParameters(object: JsonObject): readonly (readonly [name: string, value: JsonValue])[] {
   return [...asList(readAt(object, 'helm.parameters')), ...asList(object['set'])].map((one) => [
     asText(readAt(one, 'name')),

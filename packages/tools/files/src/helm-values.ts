@@ -1,6 +1,7 @@
 /**
- * Works out what the values of the Helm charts of Vault and OpenBao install. Users often have several files of values,
- * and pass only one. So a default of the chart is a guess, and no guess may make the cluster look safe.
+ * Works out which configuration, image and number of nodes the Helm values for Vault or OpenBao install. Users often
+ * have several values files and pass only one. So a default of the chart is treated as a guess, and a guess must never
+ * make the cluster look safe from lag.
  */
 
 import { asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -24,7 +25,7 @@ export interface ConfigFile {
   readonly isDefault?: boolean
 }
 
-/** One set of values, with the single values that its release sets on top. */
+/** One set of Helm values. `parameters` are the single values that its release overrides, as `helm --set` does. */
 export interface ValueLayer {
   readonly path: string
   readonly values: JsonObject
@@ -43,10 +44,10 @@ interface Found {
   readonly value: JsonValue
 }
 
-/** Returns the value at a key below `server`, or undefined if no layer has it. */
+/** Returns the Helm value at a key below `server` and the file that sets it, or undefined if no file does. */
 type Lookup = (key: string) => Found | undefined
 
-/** The Helm charts of Vault and OpenBao both have this default. */
+/** The default of `server.ha.replicas` in the Helm charts of both Vault and OpenBao. */
 const DEFAULT_REPLICAS = 3
 
 /**
@@ -57,7 +58,10 @@ export const isValues = (object: JsonObject): boolean =>
   ['server.ha', 'server.standalone', 'server.enterpriseLicense'].some((path) => isJsonObject(readAt(object, path))) ||
   isServerRepository(asText(readAt(object, 'server.image.repository')))
 
-/** Returns null for a variable without a default, and adds a warning for any variable. Throws UserError. */
+/**
+ * Reads a number of replicas. If the value is a variable, adds a warning and returns the variable's default, or null if
+ * it has none. Throws UserError for any other value that is not a whole number.
+ */
 export function readCount(path: string, key: string, value: JsonValue, warnings: string[]): number | null {
   const text = typeof value === 'string' || typeof value === 'number' ? fillDefaults(String(value)) : ''
   const count = /^\d+$/.test(text) ? Number(text) : null
@@ -70,8 +74,8 @@ export function readCount(path: string, key: string, value: JsonValue, warnings:
 }
 
 /**
- * Works out what the values install. Later layers override earlier ones. `isPartial` says that the release has further
- * values. Throws UserError.
+ * Works out what the Helm values install. Later layers override earlier ones. `isPartial` says that the release has
+ * further values that the user did not pass. Throws UserError if the number of replicas is invalid.
  */
 export function readValues(
   layers: readonly [ValueLayer, ...ValueLayer[]],
@@ -88,7 +92,8 @@ export function readValues(
   const { key, isCluster, doubt } = chooseConfig(lookUp)
   if (doubt !== null) warnings.push(doubt)
 
-  // The default for integrated storage is the only one that names what the user has chosen.
+  // If the values have no configuration, the chart's default is used only for integrated storage, because the user has
+  // chosen that storage explicitly. In the other cases, the storage stays a guess.
   const isRaft = key === 'ha.raft.config'
   const { path, value } = lookUp(key) ?? { path: layers[0].path, value: isRaft ? DEFAULT_RAFT_CONFIG : '' }
   const text = typeof value === 'string' ? value : JSON.stringify(value)
@@ -118,9 +123,9 @@ const DEFAULT_RAFT_CONFIG = 'storage "raft" {}\nservice_registration "kubernetes
 
 interface Choice {
   readonly key: 'ha.raft.config' | 'ha.config' | 'standalone.config'
-  /** Whether the values install a cluster. It is null if they do not say. */
+  /** Whether the values install a cluster and not a single server, or null if they do not say. */
   readonly isCluster: boolean | null
-  /** Says what had to be assumed. */
+  /** A warning about what had to be assumed for this choice, or null if nothing was. */
   readonly doubt: string | null
 }
 
@@ -159,7 +164,7 @@ function chooseConfig(lookUp: Lookup): Choice {
 
 function findImage(lookUp: Lookup, isPartial: boolean, isOpenBao: boolean): ServerImage | null {
   const repository = lookUp('image.repository')?.value
-  // YAML reads the tag 1.20 as the number 1.2, so only a text is a tag.
+  // Only a string is accepted as a tag, because YAML reads an unquoted 1.20 as the number 1.2.
   const tag = asText(lookUp('image.tag')?.value)
   const hasLicense = asText(lookUp('enterpriseLicense.secretName')?.value) !== ''
   const written = repository ?? (isOpenBao ? 'openbao/openbao' : undefined)

@@ -1,4 +1,7 @@
-/** What Kubernetes resources and Helm values tell besides the server's configuration. */
+/**
+ * Reads facts other than the server's configuration from Kubernetes resources and Helm values, such as the address of
+ * the active node.
+ */
 
 import { asList, asObject, asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 
@@ -18,7 +21,10 @@ export const isActiveService = (object: JsonObject): boolean =>
 
 const DNS_LABEL = /^[a-z\d-]{1,63}$/
 
-/** Returns the address of the Service that reaches only the active node. Null unless the resources tell all of it. */
+/**
+ * Returns the URL of the Service that reaches only the active node, or null if the resources lack that Service, its
+ * name or its namespace.
+ */
 export function findActiveAddress(objects: readonly JsonObject[]): string | null {
   const service = objects.find(
     (object) =>
@@ -26,16 +32,22 @@ export function findActiveAddress(objects: readonly JsonObject[]): string | null
   )
   const names = ['name', 'namespace'].map((key) => asText(readAt(service, `metadata.${key}`)))
   if (!names.every((name) => DNS_LABEL.test(name))) return null
-  // The charts name the port after the scheme.
+  // The Helm charts name the port `http` or `https`, so its name gives the scheme.
   const { name, port = 8200 } = asObject(asList(readAt(service, 'spec.ports'))[0])
   const isPlain = name === 'http' || isTrue(readAt(service, 'spec.config.listener.tcp.tls_disable'))
   return Number.isInteger(port) ? `${isPlain ? 'http' : 'https'}://${names.join('.')}.svc:${Number(port)}` : null
 }
 
-/** These variables change what is simulated, or may hold any setting. */
+/**
+ * Matches the environment variables that could change the simulation: those that turn standby reads off, and
+ * `LOCAL_CONFIG`, which may contain any setting.
+ */
 const BEARING_VARIABLE = /^(?:VAULT|BAO)_(?:LOCAL_CONFIG|DISABLE_\w*STANDBY\w*)$/
 
-/** `server` is a set of values, a StatefulSet or a resource of bank-vaults. */
+/**
+ * Returns warnings about environment variables that are not read, and about the Service of bank-vaults. `server` is a
+ * set of Helm values, a StatefulSet or a bank-vaults resource.
+ */
 export function listServerWarnings(server: JsonObject): readonly string[] {
   const container = findContainer(server)
   const variables = [

@@ -1,6 +1,6 @@
 /**
- * Takes a server's configuration and the number of its nodes out of what Kubernetes users have: the values of the Helm
- * charts of Vault and OpenBao, manifests with a ConfigMap and a StatefulSet, or a resource of bank-vaults.
+ * Extracts a server's configuration and the number of nodes from Kubernetes files: the Helm values for Vault or
+ * OpenBao, manifests with a ConfigMap and a StatefulSet, or a bank-vaults resource.
  */
 
 import { asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -23,10 +23,16 @@ import { readImage, type ServerImage } from './server-image.ts'
 export type { ConfigFile } from './helm-values.ts'
 
 export interface Unpacked {
-  /** In HCL or JSON. A file that is not of Kubernetes is among them as it was. */
+  /**
+   * The server configurations that were found, in HCL or JSON. An input that is not a Kubernetes file is included
+   * unchanged.
+   */
   readonly configs: readonly ConfigFile[]
   readonly isKubernetes: boolean
-  /** bank-vaults registers its servers by a key of its own resource. */
+  /**
+   * Whether the files contain a bank-vaults resource, which turns on service registration with a key of its own instead
+   * of in the server's configuration.
+   */
   readonly isBankVaults: boolean
   readonly replicas: number | null
   readonly isOpenBao: boolean
@@ -35,7 +41,7 @@ export interface Unpacked {
   readonly warnings: readonly string[]
 }
 
-/** A resource, a release or a set of values. */
+/** An object that was found in a Kubernetes file: a resource, a Helm release or a set of Helm values. */
 interface Found {
   readonly path: string
   readonly object: JsonObject
@@ -43,10 +49,16 @@ interface Found {
   readonly outer: readonly JsonObject[]
 }
 
-/** An umbrella chart, Flux and Argo CD put the values below keys of their own. */
+/**
+ * The deepest nesting at which values are searched for. An umbrella chart, Flux and Argo CD nest the values under keys
+ * of their own.
+ */
 const DEPTH_MAX = 8
 const KEY_LENGTH_MAX = 60
-/** At most this many sources of values are looked up. Any further source counts as missing. */
+/**
+ * The most references to other values (files, ConfigMaps or Secrets) that are looked up. Any further one is reported as
+ * missing.
+ */
 const SOURCES_MAX = 20
 const SOURCES_NAMED_MAX = 5
 const OPENBAO =
@@ -60,13 +72,17 @@ const isRelease = (object: JsonObject): boolean => ['vault', 'openbao'].includes
 const setsValues = (object: JsonObject): boolean =>
   isRelease(object) && listValueSources(object).length + listParameters(object).length > 0
 
-/** Whether an object holds values for the servers. The values of one environment may set only the image's tag. */
+/**
+ * Whether an object contains Helm values for the servers. `server.image` alone is enough at the top of a file or inside
+ * a release, because the values for one environment may set only the image's tag.
+ */
 const hasValues = ({ object, outer }: Pick<Found, 'object' | 'outer'>): boolean =>
   isValues(object) || (isJsonObject(readAt(object, 'server.image')) && (outer.length === 0 || outer.some(isRelease)))
 
 /**
- * Later values override earlier ones, as with several `--values` flags. A file that says nothing about the servers gets
- * a warning, and is an error only if the user has passed nothing else. Throws UserError.
+ * Extracts the server configurations, the number of nodes and the image from the files. Later values override earlier
+ * ones, as with several `--values` flags. A file that says nothing about the servers gets a warning, or causes a
+ * UserError if the user has passed nothing else.
  */
 export function unpackKubernetesFiles(files: readonly ConfigFile[], hasOtherInputs: boolean): Unpacked {
   const read = files.map((file) => {
@@ -140,18 +156,24 @@ const HAS_NO_SERVER = `is a file for Kubernetes, but has none of these:
   a Service for the active node
   a resource of bank-vaults, of the kind Vault`
 
-/** Lists the objects around the servers' values, any of which may name the chart or further values. */
+/**
+ * Lists the Helm releases that were found, and the objects that enclose the servers' values. Any of them may name the
+ * chart or refer to further values.
+ */
 const listReleases = (found: readonly Found[]): readonly JsonObject[] => [
   ...new Set(found.flatMap((one) => (isRelease(one.object) ? [one.object] : hasValues(one) ? one.outer : []))),
 ]
 
-/** Tells whether the values are in the file or the ConfigMap that the source names. */
+/** Whether a set of values is in the file or the ConfigMap that a release refers to. */
 const refersTo = ({ name }: ValueSource, { path, outer }: Found): boolean =>
   !outer.some(isRelease) &&
   (findLastPart(name) === findLastPart(path) ||
     outer.some((object) => !('spec' in object) && readAt(object, 'metadata.name') === name))
 
-/** Finds the values of each source among the user's files. Two sources may end in the same name, as values.yaml. */
+/**
+ * Matches the values that releases refer to with the user's files, and lists the references that have no match. Each
+ * file matches only once, because two references may end in the same name, such as `values.yaml`.
+ */
 function matchSources(
   sources: readonly ValueSource[],
   values: readonly Found[],

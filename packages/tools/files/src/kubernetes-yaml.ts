@@ -1,17 +1,23 @@
-/** Parses Helm values and manifests as Helm does: it accepts merge keys, and takes the last of two equal keys. */
+/** Parses Helm values and manifests as Helm does: merge keys are supported, and the last of two duplicate keys wins. */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { readYamlDocuments, type YamlDocument, type YamlUsage } from '@fourtwelve/text/yaml'
 import { isAlias, isMap, isPair, isScalar, isSeq, type Pair } from 'yaml'
 
-/** The limit leaves room for rendered manifests, which reach a megabyte with their custom resource definitions. */
+/**
+ * The most characters that a Kubernetes file may have. The limit leaves room for rendered manifests, which reach a
+ * megabyte with their custom resource definitions.
+ */
 const MANIFEST_LENGTH_MAX = 4_194_304
 
 const SYNTAX_HINT = 'check the quotes, and indent with spaces. Render a template of a chart first, with `helm template`'
 const SIZE_HINT = "pass only Vault's part"
 
-/** Returns the documents of a text. `path` names the text in errors. Throws UserError. */
+/**
+ * Parses a YAML text and returns its documents. `path` names the text in errors. Throws UserError if the YAML is
+ * invalid or too large.
+ */
 export type ParseDocuments = (path: string, text: string) => readonly JsonValue[]
 
 /** Removes the no-break spaces and code fences that a text has if it was pasted from a web page or a chat. */
@@ -21,7 +27,10 @@ const cleanPastedText = (text: string): string =>
     .replaceAll(/\r\n?/g, '\n')
     .replaceAll(/^```.*$/gm, '')
 
-/** Creates the parser for one file. The file and the YAML that its strings contain share the limits. */
+/**
+ * Creates the YAML parser for one file. The limits on size apply to the file and any YAML embedded in its strings
+ * together.
+ */
 export function createFileParser(): ParseDocuments {
   const usage: YamlUsage = { documents: 0, values: 0, characters: 0 }
   return (path, pasted) => {
@@ -33,7 +42,7 @@ export function createFileParser(): ParseDocuments {
     }
     return Array.from(readYamlDocuments(text, { merge: true }, usage), (read) => {
       if ('excess' in read) return refuse(read.offset, `${read.excess}: ${SIZE_HINT}`)
-      // The messages of the parser quote the text, which may be a credential.
+      // The parser's own message is not shown, because it quotes the text, which may contain a credential.
       const [error] = read.document.errors
       if (error !== undefined) return refuse(error.pos[0], `invalid YAML: ${SYNTAX_HINT}`)
       return convertDocument(read, refuse)
@@ -69,7 +78,8 @@ function convertDocument(
       // The parser turns the merge key `<<` into a symbol.
       if (!isScalar(key) || typeof key.value !== 'symbol') {
         const name = convert(key) ?? ''
-        // A template such as `{{ .Release.Name }}` without quotes is a mapping whose key is a mapping.
+        // An unquoted template such as `{{ .Release.Name }}` parses as a mapping whose key is a mapping. Such a key
+        // becomes the empty string.
         entries.set(typeof name === 'object' ? '' : String(name), convert(value))
         continue
       }

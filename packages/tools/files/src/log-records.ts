@@ -1,26 +1,32 @@
 /**
- * Splits a stream of text into records that can be searched one by one: lines, rows of CSV, and JSON documents of
- * several lines. A document that is too large or cut is handed on in parts, so that memory stays bounded.
+ * Splits a stream of text into records that can be searched one by one: lines, CSV rows, and JSON documents of several
+ * lines. A document that is too large or truncated is emitted in parts, so that memory stays bounded.
  */
 
-/** A JSON object or list that has begun. */
+/** A JSON object or array whose opening bracket has been read, but not yet its closing bracket. */
 interface Level {
   readonly start: number
-  /** The values in it that have ended, as offsets. */
+  /** The start and end offsets of the complete strings, objects and arrays directly inside this object or array. */
   readonly values: (readonly [start: number, end: number])[]
 }
 
-/** Follows only the brackets and quotes of one document. `JSON.parse` checks the rest. */
+/**
+ * Finds the end of one JSON document in a stream, and splits the document into its inner values if it is too large. It
+ * tracks only brackets and quotes, and leaves validation to `JSON.parse`.
+ */
 class DocumentSplitter {
   readonly #lengthMax: number
   readonly #onPart: (part: string) => void
-  /** The text from the offset `#kept` on. */
+  /** The part of the document that is still in memory. It begins at the offset `#kept`. */
   #text = ''
   #kept = 0
-  /** Counts the outer levels that were given up. Each value in the innermost of them is a part. */
+  /**
+   * The number of enclosing objects and arrays that are no longer kept whole, because they were too large or too deep.
+   * Each value directly inside the innermost of them is emitted as a separate part.
+   */
   #outer = 0
   readonly #levels: Level[] = []
-  /** The start of the string that is open. */
+  /** The offset at which the current JSON string began, or null outside a string. */
   #quote: number | null = null
   #isEscaped = false
 
@@ -29,7 +35,10 @@ class DocumentSplitter {
     this.#onPart = onPart
   }
 
-  /** No string of JSON goes on in the next line, so the document is cut if one is open at the end of a line. */
+  /**
+   * Whether the document continues on the next line. If a string is still open at the end of a line, the document is
+   * truncated instead, because a JSON string cannot span lines.
+   */
   get goesOn(): boolean {
     return this.#quote === null && this.#outer + this.#levels.length > 0
   }
@@ -68,7 +77,7 @@ class DocumentSplitter {
     this.#kept = kept
   }
 
-  /** Hands on what is whole of a document that is cut. */
+  /** Emits the complete values that remain of a truncated document. */
   end(): void {
     while (this.#levels.length > 0) this.#giveUpLevel()
   }
@@ -90,7 +99,10 @@ class DocumentSplitter {
 }
 const LEVELS_MAX = 256
 
-/** Indented JSON ends its first line with one of these characters. */
+/**
+ * Whether a line looks like the start of a JSON document of several lines: it begins with a bracket, and ends with an
+ * opening bracket or a comma.
+ */
 const opensDocument = (line: string): boolean => /^\s*[[{]/.test(line) && '[{,'.includes(line.trimEnd().slice(-1))
 const hasOpenQuote = (text: string): boolean => text.split('"').length % 2 === 0
 
@@ -99,14 +111,18 @@ export class RecordSplitter {
   readonly #onRecord: (record: string, isPart: boolean) => void
   #line = ''
   #document: DocumentSplitter | null = null
-  /** A row of CSV whose cell of indented JSON has not ended. */
+  /** The CSV row so far, while one of its cells contains JSON that continues on the next line. Otherwise null. */
   #row: string | null = null
-  /** The last line of the open document has ended with an object or a list. */
+  /**
+   * Whether the last line of the current document ended with `}` or `]`, so that a comma or a closing bracket must come
+   * next.
+   */
   #needsComma = false
 
   /**
-   * `isPart` is true for what comes out of a document, where much is no record at all, such as a key. An empty record
-   * stands for the rest of a document that is cut.
+   * Creates a splitter that calls `onRecord` for each record. `isPart` is true for text that comes from a JSON document
+   * of several lines, which may be a mere fragment such as a key. An empty record signals that a document was
+   * truncated.
    */
   constructor(lengthMax: number, onRecord: (record: string, isPart: boolean) => void) {
     this.#lengthMax = lengthMax
@@ -128,7 +144,8 @@ export class RecordSplitter {
   }
 
   end(): void {
-    // A download in one line may have been cut.
+    // Treat a last line that begins like JSON as a document, because it may be a truncated one-line export whose
+    // complete entries can still be used.
     if (/^[[{]/.test(this.#line)) this.#openDocument()
     this.#takeLine(this.#line)
     this.#endDocument()
@@ -143,7 +160,8 @@ export class RecordSplitter {
       this.#row = null
       if (goesOn) return
     }
-    // A line that was cut after a comma looks like the start of a document, but no comma follows the next entry.
+    // A line that was truncated after a comma looks like the start of a document. A missing comma after the next entry
+    // shows that it was not, so the document ends here.
     if (this.#needsComma && /^\s*[^\s,\]}]/.test(line)) this.#endDocument()
     if (this.#document !== null || opensDocument(line)) {
       const document = this.#openDocument()

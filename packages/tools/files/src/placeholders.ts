@@ -6,7 +6,9 @@ import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 
 const VARIABLE_WITH_DEFAULT = /\$\{\w{1,200}:?[=-]([^{}\n]{0,200})\}/g
 
-/** Replaces `${nodes:=5}` and `${nodes:-5}` with 5. */
+/**
+ * Replaces each variable that has a default with that default. For example, `${nodes:=5}` and `${nodes:-5}` become 5.
+ */
 export const fillDefaults = (text: string): string => text.replaceAll(VARIABLE_WITH_DEFAULT, '$1')
 
 /**
@@ -16,18 +18,27 @@ export const fillDefaults = (text: string): string => text.replaceAll(VARIABLE_W
 export const isPlaceholder = (value: JsonValue | undefined): boolean =>
   typeof value === 'string' ? /\$[{(\w]|\{\{/.test(value) : isJsonObject(value) && Object.hasOwn(value, '')
 
-/** A line that is only a condition or a loop, or that sets a key to nothing but a template or a variable. */
+/**
+ * Matches a configuration line whose meaning depends on a placeholder: a line that is only a template or a variable,
+ * such as a condition or a loop, or that sets a key to one.
+ */
 const UNEVALUATED = /^[ \t]*(?:[\w-]+[ \t]*=[ \t]*"?)?(?:\{\{[^{}\n]*\}\}|\$\{\w+\})"?[ \t]*$/m
 
-/** Tells whether a placeholder decides a setting of the configuration. */
+/** Whether any setting of a configuration depends on a template, or on a variable without a default. */
 export const hasUnevaluatedLine = (text: string): boolean => UNEVALUATED.test(fillDefaults(text))
 
-/** Removes the placeholders from a configuration, which the charts would evaluate. Lines keep their numbers. */
+/**
+ * Removes the templates and variables from a configuration, so that it can be parsed. Variables get their defaults, and
+ * the line numbers stay the same.
+ */
 export const removePlaceholders = (text: string): string =>
   fillDefaults(text)
     .replaceAll(new RegExp(UNEVALUATED, 'gm'), '')
     .replaceAll(/\{\{[^{}\n]*\}\}/g, 'template')
 
-/** Tells whether a condition or a variable chooses the storage of the configuration. */
+/**
+ * Whether the storage backend of a configuration depends on a placeholder: its type is a variable or a template, or
+ * there are several `storage` blocks for a condition to choose from.
+ */
 export const hasVariableStorage = (text: string): boolean =>
   /^[ \t]*storage[ \t]+"[^"\n]*[${]/m.test(text) || (text.match(/^[ \t]*storage[ \t]+"/gm)?.length ?? 0) > 1

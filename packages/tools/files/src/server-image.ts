@@ -4,12 +4,18 @@ import type { DialectName } from '@fourtwelve/protocol'
 import { fillDefaults, isPlaceholder } from './placeholders.ts'
 
 export interface ServerImage {
-  /** The dialect is null if the image is the default of a chart, and the files do not say which chart that is. */
+  /**
+   * Whether the image is Vault or OpenBao. It is null if the image is a chart's default, and the files do not say which
+   * chart that is.
+   */
   readonly dialect: DialectName | null
   readonly version: string | null
-  /** The edition is null for OpenBao. */
+  /** The edition of Vault, or null for OpenBao. */
   readonly edition: 'enterprise' | 'community' | null
-  /** `default`: the values name no image. `replaceable`: a variable, or values that are missing, may name another. */
+  /**
+   * How certain it is that the servers run this image. It is `stated` if the files name the image, `default` if they
+   * name none, and `replaceable` if a variable or a missing values file may name another.
+   */
   readonly certainty: 'stated' | 'default' | 'replaceable'
 }
 
@@ -23,7 +29,10 @@ const OF_HELPER = /-(?:k8s|csi-provider|secrets-operator|snapshot-agent)$/
 export const isServerRepository = (repository: string): boolean =>
   [OF_OPENBAO, OF_ENTERPRISE, OF_COMMUNITY].some((name) => name.test(repository)) && !OF_HELPER.test(repository)
 
-/** Returns the version in a tag such as `1.18.5-ent` or `2.6.2`, as the server reports it. */
+/**
+ * Returns the version in an image tag in the form that the server reports, or null if the tag has none. For example,
+ * `1.18.5-ent` gives `1.18.5+ent`.
+ */
 export function readTag(tag: string): string | null {
   const [, number] = /^v?(\d{1,4}\.\d{1,4}(?:\.\d{1,4})?)(?:$|[-+_@])/.exec(fillDefaults(tag)) ?? []
   if (number === undefined) return null
@@ -31,15 +40,19 @@ export function readTag(tag: string): string | null {
 }
 
 /**
- * Tells whether an image without a repository is best taken for OpenBao. Its standbys serve reads since 2.5. For Vault,
- * such a tag would mean the Community edition, so that guess would make the cluster look safe.
+ * Whether an image without a repository should be assumed to be OpenBao, because its tag is 2.5 or a later 2.x without
+ * `-ent`. OpenBao's standbys serve reads since 2.5. Assuming Vault would mean the Community edition, which would make
+ * the cluster look safe from lag.
  */
 export const hasOpenBaoTag = (image: ServerImage | null): boolean =>
   image?.dialect === null && image.edition === 'community' && /^2\.(?:[5-9]|\d\d)/.test(image.version ?? '')
 
 export const isEnterpriseTag = (tag: string): boolean => /[-+_]ent\b/.test(tag)
 
-/** Parses the name of an image. Returns null for an image that the user has built, whose tag may be any number. */
+/**
+ * Reads the product, edition and version from the name of an image. Returns null for a custom image, whose tag need not
+ * be the server's version.
+ */
 export function readImage(written: string, isReplaceable: boolean): ServerImage | null {
   const [name = ''] = fillDefaults(written).split('@')
   const tagAt = name.lastIndexOf(':')

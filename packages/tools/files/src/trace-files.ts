@@ -1,4 +1,7 @@
-/** Reads the trace files that a scenario or a configuration names. Either may come from a stranger. */
+/**
+ * Reads the lag trace files that a scenario or a configuration names. The scenario or configuration is not trusted,
+ * because it may come from someone else.
+ */
 
 import type { ReadText, Trace, TraceSource } from '@fourtwelve/scenario'
 import { realpathSync, statSync } from 'node:fs'
@@ -7,7 +10,9 @@ import { describeFileKind, recognizeText } from './file-kind.ts'
 import { INPUT_BYTES_MAX, STAT_OPTIONS } from './read-file.ts'
 import { parseTrace } from './trace-csv.ts'
 
-/** A pipe can be read only once, but a command may parse its input several times. */
+/**
+ * Caches what was read from each pipe. A pipe can be read only once, but a command may parse its input several times.
+ */
 const PIPES = new WeakMap<ReadText, Map<string, ReturnType<ReadText>>>()
 
 function readOnce(path: string, readText: ReadText): ReturnType<ReadText> {
@@ -17,7 +22,9 @@ function readOnce(path: string, readText: ReadText): ReturnType<ReadText> {
   return read
 }
 
-/** Whether the text has the name as a whole value, as in `/dev/stdin` or `{ dist: trace, file: /dev/stdin }`. */
+/**
+ * Whether `text` contains the file name as a whole value, as in `/dev/stdin` or `{ dist: trace, file: /dev/stdin }`.
+ */
 const mentions = (text: string, file: string): boolean =>
   text.split(file).some((before, at, parts) => {
     const after = parts[at + 1]
@@ -27,8 +34,9 @@ const mentions = (text: string, file: string): boolean =>
 const NOT_NAMED = 'is a directory, a pipe or a device: name a CSV file, or name the pipe in --lag or --set'
 
 /**
- * Paths are relative to `directory`. A column is read once, however many links use it. Reading a pipe or a device may
- * never end, so only the user can ask for that: `typed` has what the user wrote, such as the values of `--set`.
+ * Returns a function that reads one column of a trace file, and caches the result. Paths are relative to `directory`.
+ * Reading a pipe or a device may never end, so it is allowed only if its name is in `typed`: the text that the user
+ * wrote on the command line, such as the values of `--set`.
  */
 export function createTraceSource(directory: string, readText: ReadText, typed: readonly string[]): TraceSource {
   const traces = new Map<string, Trace>()
@@ -50,7 +58,11 @@ export function createTraceSource(directory: string, readText: ReadText, typed: 
   }
 }
 
-/** Being below the directory is not enough to be quoted, because a scenario may be saved next to `.vault-token`. */
+/**
+ * Classifies a trace file. It is `special` if it is not a regular file. It is `quotable`, which lets errors show its
+ * content, only if it is a CSV or TSV file below `directory` and not hidden. Any other file is `private`, because a
+ * scenario may be saved next to a secret such as `.vault-token`.
+ */
 function classifyFile(directory: string, path: string): 'quotable' | 'private' | 'special' {
   try {
     if (!statSync(path, STAT_OPTIONS).isFile()) return 'special'
@@ -58,7 +70,7 @@ function classifyFile(directory: string, path: string): 'quotable' | 'private' |
     const isVisible = !isAbsolute(below) && !below.split(sep).some((name) => name.startsWith('.'))
     return isVisible && /\.[ct]sv$/i.test(below) ? 'quotable' : 'private'
   } catch {
-    // The attempt to read the file reports the reason.
+    // Ignore the error here, because reading the file will report it.
     return 'private'
   }
 }
