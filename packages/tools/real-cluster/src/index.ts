@@ -1,4 +1,7 @@
-/** Connects to a real Vault or OpenBao, without harming its other clients. */
+/**
+ * Connects to a real Vault or OpenBao cluster, and limits its requests so that the cluster's other clients are not
+ * affected.
+ */
 
 export { discoverCluster, LOOKS, type Cluster } from './discover.ts'
 export {

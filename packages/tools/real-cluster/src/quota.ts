@@ -2,7 +2,8 @@
  * Keeps a probe below the rate limit quotas of a cluster (docs/vault/system.md#rate-limits). The user's clients may
  * share the probe's source address, and with `block_interval` one request too many locks them all out.
  *
- * Invariant: after the first refusal, only the removal of the key is sent, to any address.
+ * Invariant: after a quota has refused a request, nothing more is sent to any address, except the deletion of the
+ * probe's key.
  */
 
 import { isBehind, type JsonObject } from '@fourtwelve/protocol'
@@ -10,18 +11,27 @@ import { count } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeReply, NOT_SENT, type Endpoint, type Failure, type Reply, type Request } from './endpoint.ts'
 
-/** Requests a second to an address whose quota is unknown. Without a token, nothing tells it in time. */
+/**
+ * The requests per second that are sent to an address whose rate limit quota is unknown. Without a token, the quota
+ * cannot be learned before it is exceeded.
+ */
 export const CAUTIOUS_RATE = 5
-/** Of a quota that shows itself in the headers, this share is left to the other clients. */
+/** The share of a rate limit quota that is left unused for the cluster's other clients. */
 export const QUOTA_SHARE_KEPT = 0.5
-/** A quota that leaves less than one request in this time ends the probe. */
+/**
+ * The longest pause between two requests, in milliseconds, that the probe accepts to stay within a quota. If a quota
+ * requires a longer pause, the probe stops.
+ */
 const QUOTA_PAUSE_MS_MAX = 10_000
 const AFTER_REFUSAL_MS = 2_000
 
-/** Why the probe has ended early, as in its JSON. */
+/** Describes the rate limit quota that made the probe stop early. The fields appear in the probe's JSON output. */
 export interface QuotaStop {
   readonly address: string
-  /** The refusal. Null if the probe has stopped before one, because the quota was nearly used up. */
+  /**
+   * The error with which the quota refused a request, or null if the probe stopped before that because the quota was
+   * nearly used up.
+   */
   readonly error: string | null
   readonly retry_after_s: number | null
 }
@@ -29,11 +39,14 @@ export interface QuotaStop {
 export interface QuotaGuard {
   readonly endpoints: readonly Endpoint[]
   readStop(): QuotaStop | null
-  /** Whether the headers of a quota have kept the probe below its rate. */
+  /** Whether the probe has sent requests more slowly than its rate, because response headers showed a quota. */
   hasSlowed(): boolean
 }
 
-/** The limit of a gateway counts, too. A standby's `sys/health` and an OpenBao that is behind also return 429. */
+/**
+ * Whether a rate limit refused a request, either Vault's own or a gateway's. Two other responses with status 429 do not
+ * count: a standby's `sys/health`, and that of an OpenBao standby that is behind.
+ */
 export const isQuotaRefusal = (reply: Reply | Failure): boolean =>
   'status' in reply &&
   reply.status === 429 &&
@@ -43,7 +56,10 @@ export const isQuotaRefusal = (reply: Reply | Failure): boolean =>
 const readRetryAfter = ({ retryAfter }: Reply): number | null =>
   /^\d{1,9}$/.test(retryAfter ?? '') ? Number(retryAfter) : null
 
-/** The server rounds its seconds down. */
+/**
+ * Returns the milliseconds to wait after a quota has refused a request. It adds one second to `Retry-After`, because
+ * the server rounds that value down.
+ */
 export const measureQuotaWait = (refusal: Reply): number =>
   Math.max(AFTER_REFUSAL_MS, ((readRetryAfter(refusal) ?? 0) + 1) * 1000)
 
@@ -68,7 +84,10 @@ export function guardQuotas(unguarded: readonly Endpoint[]): QuotaGuard {
 
   function guard(endpoint: Endpoint): Endpoint {
     const { address } = endpoint
-    /** By path, because each may have a quota of its own: the time before which it is not asked again. */
+    /**
+     * Maps each path to the earliest time at which it may be requested again. Paths are tracked separately, because
+     * each may have its own quota.
+     */
     const nextAt = new Map<string, number>()
 
     function note(path: string, reply: Reply): void {

@@ -1,4 +1,4 @@
-/** The removal of what killed runs have left on a real cluster. */
+/** Finds and removes what killed runs of `run --against` have left on a real cluster. */
 
 import { DIALECTS } from '@fourtwelve/protocol'
 import { readCredentials, type Environment } from '@fourtwelve/real-cluster'
@@ -11,25 +11,37 @@ import { removeInRounds } from './remote/removal.ts'
 
 export interface LeftRun {
   readonly prefix: string
-  /** Null without a record: then it may still run, or be no run at all. */
+  /**
+   * The time by which the run must have ended, according to the record in its policy. It is null if there is no record,
+   * in which case the run may still be going, or the prefix may not belong to a run at all.
+   */
   readonly endsBy: Date | null
-  /** Whether its record shows that it is a run, and that it is over. */
+  /** Whether the run's record shows that the run has ended, so that its leftovers are safe to remove. */
   readonly hasEnded: boolean
-  /** Why the token that its record names is left to expire. */
+  /**
+   * The reason why the token in the run's record will not be revoked and is left to expire, or null if there is no such
+   * reason.
+   */
   readonly tokenDoubt: string | null
-  /** What was there when it was found. */
+  /** The tokens, mounts, policies and other objects of the run that were found on the cluster. */
   readonly found: readonly Remains[]
 }
 
 export interface Cleanup {
   readonly runs: readonly LeftRun[]
-  /** Never rejects. Returns why something remains, or null. */
+  /**
+   * Removes the leftovers of the runs with these prefixes. Returns an error message if something could not be removed,
+   * and otherwise null. The promise never rejects.
+   */
   remove(prefixes: readonly string[]): Promise<string | null>
-  /** Of the runs that were given to `remove`. */
+  /** Lists what is still on the cluster from the runs that were passed to `remove`. */
   listRemains(): readonly Remains[]
 }
 
-/** Writes nothing. Throws UserError. */
+/**
+ * Finds the leftovers of all runs without changing anything on the cluster, and returns an object that can remove them.
+ * Throws UserError if there is no token, or the cluster cannot be read.
+ */
 export async function prepareCleanup(connection: Connection, env: Environment, signal: AbortSignal): Promise<Cleanup> {
   const { program, variablePrefix } = DIALECTS[connection.server.product]
   const user = readCredentials(env, connection.server.product)
@@ -47,7 +59,7 @@ export async function prepareCleanup(connection: Connection, env: Environment, s
     })),
     remove(prefixes) {
       for (const left of leftovers) if (prefixes.includes(left.prefix)) chosen.push(new Inventory().adopt(left))
-      // The runs share their rounds, so that the failures of one delay no other.
+      // Each round tries all runs, so that failures in one run do not delay the others.
       return removeInRounds(operator, async (ask) => {
         for (const inventory of chosen) await inventory.removeOnce(ask)
       })

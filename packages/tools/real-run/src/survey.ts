@@ -1,4 +1,7 @@
-/** Looks at a cluster before any run is planned: for its quotas, and for what other runs have left. It only reads. */
+/**
+ * Checks a real cluster before a run, for rate limit quotas and for the leftovers of other runs. It changes nothing on
+ * the cluster.
+ */
 
 import { QUOTA_SHARE_KEPT, readCredentials, type Environment } from '@fourtwelve/real-cluster'
 import { count, oneLine, shellQuote, UserError } from '@fourtwelve/text'
@@ -16,7 +19,10 @@ export interface Notice {
   readonly command?: string
 }
 
-/** Lowers the default rate to what the quotas allow. Throws UserError. */
+/**
+ * Returns notices for the user about the cluster's quotas and about leftovers of other runs. Unless the user gave
+ * `--rate`, it also lowers `connection.rate` to fit the quotas. Throws UserError if a quota leaves no room for a run.
+ */
 export async function surveyCluster(connection: Connection, env: Environment): Promise<readonly Notice[]> {
   const user = readCredentials(env, connection.server.product)
   if (user === null) return []
@@ -32,7 +38,8 @@ function fitRate(connection: Connection, quota: Quota | 'none' | 'unknown'): str
   if (quota === 'none') return null
   if (quota === 'unknown')
     return `The run could not read the rate limit quotas: check that they allow its rate. ${RISK}`
-  // The active node also counts the requests that the others forward to it.
+  // Divide the quota among all addresses, because the active node also counts the requests that the other nodes forward
+  // to it.
   const addresses = connection.nodes.length
   const rate = Math.floor((quota.perSecond * (1 - QUOTA_SHARE_KEPT)) / addresses)
   if (connection.rate <= rate) return null

@@ -1,4 +1,7 @@
-/** Finds the reads for which no response of a real server tells whether they lack a write that the job depends on. */
+/**
+ * Finds the reads whose staleness cannot be judged on a real cluster, because the response does not show whether it
+ * includes the write that the job depends on.
+ */
 
 import { findDependencies } from '@fourtwelve/comparison'
 import { listChain, placeholdersIn, type ClientLoad, type RequestTemplate, type Scenario } from '@fourtwelve/scenario'
@@ -9,24 +12,33 @@ export interface MovedTemplate {
   readonly moved: SandboxedRequest
 }
 
-/** Whether a read returns exactly what was written. */
+/** Whether a read of this path returns exactly the data that was written, as in a cubbyhole or KV version 1. */
 export const returnsWrites = ({ mount, path }: SandboxedRequest): boolean =>
   path.startsWith('cubbyhole/') || (mount?.type === 'kv1' && !path.startsWith('sys/'))
 
-/** A deletion returns no version, and a 404 may have none. */
+/**
+ * Whether both the write and the read return a KV version 2 version number that can be compared. A deletion returns
+ * none, and a read that may get a 404 may have none either.
+ */
 const haveVersions = (write: RequestTemplate, { template, moved: { mount, path } }: MovedTemplate): boolean =>
   mount?.type === 'kv2' &&
   path.startsWith(`${mount.path}/data/`) &&
   write.method !== 'DELETE' &&
   template.expect?.status.includes(404) !== true
 
-/** The paths as the flow has them, by the metric that would count the job. */
+/**
+ * The paths of the reads whose staleness cannot be judged, as the flow writes them. They are grouped by the metric that
+ * would count a stale read.
+ */
 export type UnjudgedReads = Readonly<Record<'old_value_jobs' | 'missed_hand_over_jobs', readonly string[]>>
 
 const isSamePlace = (write: RequestTemplate, { method, path }: RequestTemplate): boolean =>
   method === 'GET' && path === write.path
 
-/** `flows` has all requests of each client. Returns those of each client, by its name. */
+/**
+ * Returns, for the name of each client, the reads whose staleness cannot be judged from a real response. `flows` has
+ * all requests of each client.
+ */
 export function listUnjudgedReads(
   scenario: Scenario,
   flows: ReadonlyMap<ClientLoad, readonly MovedTemplate[]>,
@@ -53,9 +65,10 @@ export function listUnjudgedReads(
 }
 
 function isJudged(write: RequestTemplate, read: MovedTemplate, isOwn: boolean): boolean {
-  // Where every job writes the same, a missed hand-over looks like one that arrived.
+  // A write by another job must be distinguishable. If every job writes the same data, a stale read looks like a fresh
+  // one.
   const isDistinct = isOwn || write.method === 'DELETE' || placeholdersIn([write.path, write.body]).length > 0
-  // A wrapped response shows neither a value nor a version.
+  // A wrapped read cannot be judged, because its response shows neither a value nor a version.
   if (read.moved.wrapTtl !== undefined) return false
   return isSamePlace(write, read.template) && ((returnsWrites(read.moved) && isDistinct) || haveVersions(write, read))
 }

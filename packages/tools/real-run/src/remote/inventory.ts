@@ -1,7 +1,7 @@
 /**
- * What a run has put on a real cluster, and its removal.
- * Invariant: a thing is noted before the request that may create it is sent, and stays noted until its removal is
- * confirmed. So `listRemains` is true at every moment.
+ * Tracks what a run has created on a real cluster, and removes it. Invariant: an object is recorded before the request
+ * that may create it is sent, and stays recorded until its removal is confirmed. So `listRemains` is complete at every
+ * moment.
  */
 
 import { shellQuote } from '@fourtwelve/text'
@@ -12,32 +12,44 @@ import { writeUnlockPath, type Leftovers } from './leftovers.ts'
 import { isDoubtful, isSuccess, readField, type Answer, type Operator } from './operator.ts'
 import { removeInRounds, type Ask } from './removal.ts'
 
-/** A request without a response may still be on its way when the removal begins. */
+/**
+ * The milliseconds that the removal waits after a request with an unknown outcome, because that request may still reach
+ * the server and create something.
+ */
 const LATE_WRITE_MS = 2_000
 
 export interface Remains {
   readonly what: string
-  /** For the `vault` or `bao` command line. Null if it can only expire. */
+  /** The `vault` or `bao` command that removes the object, or null if it cannot be removed and must expire. */
   readonly command: string | null
 }
 
 interface Alias {
   readonly mount: Mount
   readonly name: string
-  /** Logins that may have created an entity which no response has named. */
+  /** The number of logins with this alias that may have created an entity whose ID was not in the response. */
   doubts: number
   hasEntity: boolean
-  /** Vault counts failed logins in its own storage, outside the mount. */
+  /**
+   * Whether a login may have failed and counted toward a lockout. Vault stores lockouts outside the auth mount, so they
+   * must be removed separately.
+   */
   mayBeLocked: boolean
 }
 
-/** The type is unknown for a mount of another run. */
+/** A mount that must be removed. For a mount that another run left behind, only the path is known. */
 type NotedMount = Pick<Mount, 'path'> & Partial<Mount>
 
-/** The body of `identity/lookup/entity`. It finds an entity also after the mount is gone. */
+/**
+ * The body of a request to `identity/lookup/entity`. That request finds an entity even after its auth mount was
+ * removed.
+ */
 type Lookup = Readonly<Record<'alias_name' | 'alias_mount_accessor', string>>
 
-/** It has the name of the prefix, and the record without which `cleanup` does not know the run. */
+/**
+ * Whether a policy is the first policy of a run, which is named exactly like the run's prefix. It must be deleted last,
+ * because it contains the record by which `cleanup` recognizes the run.
+ */
 const isFirstPolicy = (name: string): boolean => findPrefix(name) === name
 
 export class Inventory {
@@ -45,20 +57,26 @@ export class Inventory {
   readonly #policies = new Set<string>()
   readonly #entities = new Set<string>()
   readonly #aliases = new Map<string, Alias>()
-  /** The paths that end them. */
+  /** The API paths that unlock the users who may have been locked out by failed logins. */
   readonly #lockouts = new Set<string>()
   readonly #lookups = new Set<Lookup>()
-  /** Of a run's first token, below which all others are that come from no login. */
+  /**
+   * The accessors of the run's first tokens. Revoking such a token also revokes all tokens of the run that did not come
+   * from a login, because they are its descendants.
+   */
   readonly #accessors = new Set<string>()
   /** Maps each wrapping token that has not been unwrapped yet to its accessor. */
   readonly #wrappings = new Map<string, string>()
   #mayHaveLostWrapping = false
   #mayHaveLostToken = false
   #doubtedAt: number | null = null
-  /** Why something remains after the removal. */
+  /** The error that kept `remove` from removing everything, or null. */
   error: string | null = null
 
-  /** Call it before the request is sent. Call what it returns with the answer. */
+  /**
+   * Records what a request may create. Call it before the request is sent, and call the returned function with the
+   * response.
+   */
   note({ creates, login, wrapTtl }: Pick<SandboxedRequest, 'creates' | 'login' | 'wrapTtl'>): (answer: Answer) => void {
     if (creates !== undefined && 'mount' in creates) this.#mounts.add(creates.mount)
     if (creates !== undefined && 'policy' in creates) this.#policies.add(creates.policy)
@@ -74,7 +92,8 @@ export class Inventory {
       if (hasEntity) this.#entities.add(entity)
       const mayHaveFailed = isDoubtful(answer) || ('status' in answer && [400, 403].includes(answer.status))
       for (const alias of aliases) {
-        // A login can be refused after its entity was created.
+        // Only a response with an entity ID removes the doubt, because a login can be refused after its entity was
+        // created.
         if (hasEntity) alias.doubts -= 1
         alias.hasEntity ||= hasEntity && aliases.length === 1
         alias.mayBeLocked ||= mayHaveFailed && ['userpass', 'approle'].includes(alias.mount.type)
@@ -87,7 +106,7 @@ export class Inventory {
     this.#wrappings.delete(token)
   }
 
-  /** Notes the things of another run. */
+  /** Adds the leftovers of another run to this inventory, so that they can be listed and removed. */
   adopt({ accessor, lockouts, entities, mounts, policies }: Leftovers): this {
     if (accessor !== null) this.#accessors.add(accessor)
     for (const path of lockouts) this.#lockouts.add(path)
@@ -138,7 +157,10 @@ export class Inventory {
     return [...this.#aliases.values()].filter(({ mount, mayBeLocked }) => mayBeLocked && this.#mounts.has(mount))
   }
 
-  /** In the order in which the commands must run. */
+  /**
+   * Lists everything that has not been removed yet, each with the command that removes it. The commands must be run in
+   * this order.
+   */
   listRemains(program: string): readonly Remains[] {
     const run = (...words: readonly string[]): string => [program, ...words.map(shellQuote)].join(' ')
     const readAccessor = (mount: Mount): string => `"$(${run('read', '-field=accessor', systemPathOf(mount))})"`
@@ -190,13 +212,16 @@ export class Inventory {
     ]
   }
 
-  /** Never rejects. No request of the run may be open any more. */
+  /**
+   * Removes everything that the run has created, and sets `error` if something remains. The promise never rejects. Call
+   * it only after all requests of the run have ended.
+   */
   async remove(operator: Operator): Promise<void> {
     if (this.#doubtedAt !== null) await sleep(Math.max(0, this.#doubtedAt + LATE_WRITE_MS - performance.now()))
     this.error = await removeInRounds(operator, (ask) => this.removeOnce(ask))
   }
 
-  /** One round of `removeInRounds`. */
+  /** Tries once to remove each remaining object. `removeInRounds` calls this method repeatedly. */
   async removeOnce(ask: Ask): Promise<void> {
     const drop = async <Thing>(
       things: Set<Thing>,
@@ -231,12 +256,18 @@ export class Inventory {
       await drop(this.#policies, deletePolicy)
   }
 
-  /** Only with the accessor of its mount can the entity or the lockout of an alias be found. */
+  /**
+   * Lists the auth mounts that cannot be removed yet, because their accessor is still needed to find an entity or a
+   * lockout.
+   */
   #listNeededMounts(): ReadonlySet<Mount> {
     return new Set([...this.#listDoubted(), ...this.#listLocked()].map(({ mount }) => mount))
   }
 
-  /** Reads that accessor, so that the mount can go. */
+  /**
+   * Reads the accessor of an auth mount, and records the entity lookups and unlocks that need it. The mount can then be
+   * removed.
+   */
   async #settleLogins(mount: Mount, ask: Ask): Promise<void> {
     const read = await ask({ method: 'GET', path: systemPathOf(mount) })
     const accessor = read === null ? null : readField(read, 'data', 'accessor')

@@ -1,7 +1,7 @@
 /**
- * Finds what other runs have on a cluster. It only reads.
- * Invariant: a thing is listed only if its name begins with a whole prefix, or it belongs to such a mount. A user may
- * have chosen that name, too: only `endsBy` shows that the prefix is that of a run.
+ * Finds the objects that other runs have on a cluster, without changing anything. Invariant: an object is listed only
+ * if its name begins with a complete run prefix, or it belongs to a mount with such a name. A user may also have chosen
+ * such a name, so only `endsBy` proves that the prefix belongs to a run.
  */
 
 import { asList, asObject, asText, type JsonObject } from '@fourtwelve/protocol'
@@ -13,7 +13,10 @@ import { allowMs, bodyOf, isSuccess, readField, readNames, type Answer, type Ope
 import { readRunRecord, type RunRecord } from './run-record.ts'
 
 const LISTING_MS_MAX = 15_000
-/** The list of entities is the largest, with some hundred bytes for each. */
+/**
+ * The largest response that is accepted for a listing, in bytes. The list of entities is the largest, with a few
+ * hundred bytes for each entity.
+ */
 const LISTING_BYTES_MAX = 256 * 2 ** 20
 
 const POLICIES = 'sys/policies/acl?list=true'
@@ -29,12 +32,15 @@ const CLEANUP_POLICY = [
 
 export interface Leftovers extends RunRecord {
   readonly prefix: string
-  /** Why the token that the record names is left alone. `accessor` is null then. */
+  /**
+   * The reason why the token in the run's record will not be revoked, or null if there is no such reason. If it is set,
+   * `accessor` is null.
+   */
   readonly tokenDoubt: string | null
-  /** The paths that end them. */
+  /** The API paths that unlock the run's locked-out users. */
   readonly lockouts: readonly string[]
   readonly entities: readonly string[]
-  /** With `auth/` for an auth method, and without a slash at the end. */
+  /** The paths of the run's mounts, without a trailing slash. The path of an auth method begins with `auth/`. */
   readonly mounts: readonly string[]
   readonly policies: readonly string[]
 }
@@ -48,7 +54,10 @@ const readData = (answer: Answer): JsonObject => asObject(bodyOf(answer)['data']
 const listPrefixes = (prefixes: readonly (string | null)[]): readonly string[] =>
   [...new Set(prefixes.filter((prefix) => prefix !== null))].toSorted()
 
-/** A quick look for the start of a run. It leaves out what the token may not list, and the costly list of entities. */
+/**
+ * Returns the prefixes of the other runs that have policies or mounts on the cluster. This is a quick check before a
+ * run, so it skips the large list of entities, and anything that the token may not list.
+ */
 export async function listOtherRuns(operator: Operator): Promise<readonly string[]> {
   const policies = readNames(await operator.sendOnce({ method: 'GET', path: POLICIES })) ?? []
   const mounts: string[] = []
@@ -56,12 +65,16 @@ export async function listOtherRuns(operator: Operator): Promise<readonly string
   return listPrefixes([...policies.map(findPrefix), ...mounts.map(findMountPrefix)])
 }
 
-/** Throws UserError. */
+/**
+ * Returns everything that runs have left on the cluster, grouped by their prefix. Throws UserError if a listing cannot
+ * be read.
+ */
 export async function findLeftovers(operator: Operator, signal: AbortSignal): Promise<readonly Leftovers[]> {
   const read = async (path: string): Promise<Answer> => {
     const order = { method: 'GET', path, isRepeatable: true, responseBytesMax: LISTING_BYTES_MAX } as const
     const answer = await operator.send(order, allowMs(LISTING_MS_MAX, signal))
-    // An empty list is a 404, and so are lockouts on a server that has none.
+    // A 404 is not an error here. Vault returns it for an empty list, and for `sys/locked-users` if it does not support
+    // lockouts.
     if (isSuccess(answer) || ('status' in answer && answer.status === 404)) return answer
     const isDenied = 'status' in answer && answer.status === 403
     const hint = `\nCheck the token and VAULT_NAMESPACE. Besides the policy of run --against, it needs this:\n\n${CLEANUP_POLICY}`
@@ -100,7 +113,10 @@ export async function findLeftovers(operator: Operator, signal: AbortSignal): Pr
   return found
 }
 
-/** Whoever may write the policy can put any accessor into its record, so the token itself must name the run. */
+/**
+ * Checks that the accessor in a run's record belongs to that run's token, and returns it only if so. Anyone who can
+ * write the policy could put another accessor there, so the token's display name must match the run.
+ */
 async function findToken(
   operator: Operator,
   prefix: string,
@@ -117,10 +133,16 @@ async function findToken(
   return { accessor: null, tokenDoubt: isGone ? null : `${LOOKUP} answered ${reply}` }
 }
 
-/** The mount of an alias decides. Once that is gone, the name does. */
+/**
+ * Returns the prefix of the run that an alias belongs to, or null. It goes by the alias's auth mount, or by the alias's
+ * name if that mount no longer exists.
+ */
 type FindOwner = (mountAccessor: string, aliasName: string) => string | null
 
-/** An entity that somebody has merged with another one stays. */
+/**
+ * Lists the entities, each with the prefix of the run that owns all its aliases. An entity that was merged with someone
+ * else's gets no prefix, so it is not removed.
+ */
 const listEntities = (answer: Answer, findOwner: FindOwner): readonly Owned[] =>
   Object.entries(asObject(readData(answer)['key_info'])).map(([id, entity]) => {
     const [first = null, ...others] = asList(asObject(entity)['aliases'])

@@ -1,4 +1,7 @@
-/** Sends the run's own requests, which set up and remove things. Unlike a client of the scenario, it retries. */
+/**
+ * Sends the requests with which a run sets up and cleans up a real cluster. Unlike the requests of the scenario's
+ * clients, these are always retried after a temporary error.
+ */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import {
@@ -15,7 +18,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Connection, RemoteNode } from './connect.ts'
 
 const RETRY_MS = 100
-/** The server has done nothing, and may do it later or elsewhere. */
+/**
+ * Matches the temporary errors for which the server did not execute the request, so that it is safe to retry later or
+ * on another node.
+ */
 const NOT_YET =
   /^(?:307|412|429|503)\b|^connection refused|local node not active|pgrading from non-versioned|Waiting for the primary to upgrade/
 
@@ -24,11 +30,14 @@ export type Answer = Reply | Failure
 export const isSuccess = (answer: Answer): answer is Reply =>
   'status' in answer && answer.status < 300 && answer.status >= 200
 
-/** Whether the request may have taken effect, or may still do so. */
+/** Whether the outcome of a failed request is unknown: it may have taken effect, or may still do so. */
 export const isDoubtful = (answer: Answer): boolean =>
   'error' in answer ? !['connection refused', NOT_SENT].includes(answer.error) : answer.status >= 500
 
-/** Another request to a quota would only take more from the user's clients. */
+/**
+ * Whether a request should be retried, because it may succeed later. A refusal by a quota is not retried, because that
+ * would use up more of the quota that the user's clients need.
+ */
 export const mayPassLater = (answer: Answer, isRepeatable: boolean): boolean =>
   !isQuotaRefusal(answer) && (NOT_YET.test(describeReply(answer)) || (isRepeatable && isDoubtful(answer)))
 
@@ -39,7 +48,7 @@ export function readField(answer: Answer, part: 'data' | 'auth' | 'wrap_info', k
   return isJsonObject(fields) ? fields[key] : undefined
 }
 
-/** The keys of a list. Null if it was refused. */
+/** Returns the keys in the response to a LIST request. A 404 gives an empty list, and any other failure gives null. */
 export function readNames(answer: Answer): readonly string[] | null {
   if (!isSuccess(answer)) return 'status' in answer && answer.status === 404 ? [] : null
   const keys = readField(answer, 'data', 'keys')
@@ -49,16 +58,19 @@ export function readNames(answer: Answer): readonly string[] | null {
 export interface Order extends Pick<Request, 'method' | 'path' | 'body' | 'responseBytesMax'> {
   /** Whether the path exists only in the root namespace. */
   readonly isOfRoot?: boolean
-  /** Default: the user's. */
+  /** The token to send. The default is the user's token. */
   readonly token?: string
-  /** Whether it may be sent again although it may have taken effect. */
+  /** Whether the request is idempotent, so that it may be retried even if it may already have taken effect. */
   readonly isRepeatable?: boolean
 }
 
 export class Operator {
   readonly #connection: Connection
   readonly user: Credentials
-  /** Of the last write. Behind a load balancer, it keeps a standby that lags from answering. */
+  /**
+   * The `X-Vault-Index` of the last write. It is sent with each request, so that a lagging standby behind a load
+   * balancer does not answer from stale state.
+   */
   lastIndex: string | null = null
 
   constructor(connection: Connection, user: Credentials) {
@@ -66,7 +78,10 @@ export class Operator {
     this.user = user
   }
 
-  /** Asks the active node, then the others, until one has a final answer or `mayGoOn` says no. */
+  /**
+   * Sends a request to the active node first, and then to the others. It keeps retrying until it gets a success or a
+   * permanent error, or until `mayGoOn` returns false.
+   */
   async send(order: Order, mayGoOn: () => boolean): Promise<Answer> {
     for (; ; await sleep(RETRY_MS)) {
       const answer = await this.sendOnce(order, mayGoOn)
@@ -74,7 +89,7 @@ export class Operator {
     }
   }
 
-  /** The same, but it asks each node at most once. */
+  /** Sends a request as `send` does, but tries each node at most once. */
   async sendOnce(order: Order, mayGoOn: () => boolean = () => true): Promise<Answer> {
     const { nodes, server } = this.#connection
     const forwarding = server.product === 'openbao' ? { 'X-Vault-Inconsistent': 'forward-active-node' } : {}
@@ -87,18 +102,24 @@ export class Operator {
     return answer
   }
 
-  /** Whether any address answers. */
+  /** Checks the nodes again, and returns whether any of them answers. */
   look(): Promise<boolean> {
     return this.#connection.look()
   }
 
-  /** As the server writes it: empty for the root namespace, and otherwise with a slash at the end. */
+  /**
+   * Returns the user's namespace as the server writes it: empty for the root namespace, and otherwise with a trailing
+   * slash.
+   */
   readNamespace(): string {
     const names = (this.user.namespace ?? '').split('/').filter((name) => name !== '')
     return names.join() === 'root' ? '' : names.map((name) => `${name}/`).join('')
   }
 
-  /** Reads once from the node's own state, if it has the last write. */
+  /**
+   * Sends one read to a node, which must answer from its own state without forwarding. The read carries the index of
+   * the last write, so that a node which lacks that write can refuse it.
+   */
   readOn(node: RemoteNode, path: string, token: string): Promise<Answer> {
     return this.#sendTo(node, { method: 'GET', path, token }, OWN_ANSWER)
   }
@@ -118,7 +139,10 @@ export class Operator {
   }
 }
 
-/** For `Operator.send`: true for so long from now, unless the signal comes. */
+/**
+ * Returns a function that is true for the next `ms` milliseconds, or until `signal` aborts. It serves as the `mayGoOn`
+ * of `Operator.send`.
+ */
 export function allowMs(ms: number, signal?: AbortSignal): () => boolean {
   const end = performance.now() + ms
   return () => performance.now() < end && signal?.aborted !== true

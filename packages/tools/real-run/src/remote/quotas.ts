@@ -3,10 +3,13 @@
 import { encodePath } from '@fourtwelve/real-cluster'
 import { isSuccess, readField, readNames, type Operator } from './operator.ts'
 
-/** Each takes a request, so reading more would be a load of its own. */
+/** The most quotas that are read. Each takes a request, so a cluster with more is treated as having unknown quotas. */
 const QUOTAS_READ_MAX = 50
 const QUOTAS = 'sys/quotas/rate-limit'
-/** The run's own mounts are new, so they have no quota of their own. */
+/**
+ * The existing mounts that a run uses, whose quotas therefore apply to it. The run's other mounts are new, so they have
+ * no quotas.
+ */
 const SHARED_MOUNTS = ['sys/', 'auth/token/', 'identity/', 'cubbyhole/']
 
 export interface Quota {
@@ -14,7 +17,10 @@ export interface Quota {
   readonly perSecond: number
 }
 
-/** The strictest one. `unknown` if the token may not read them all. */
+/**
+ * Returns the strictest rate limit quota that applies to the run, `none` if no quota applies, or `unknown` if the
+ * quotas could not all be read.
+ */
 export async function findQuota(operator: Operator): Promise<Quota | 'none' | 'unknown'> {
   const namespace = operator.readNamespace()
   const listed = await operator.sendOnce({ method: 'GET', path: `${QUOTAS}?list=true`, isOfRoot: true })

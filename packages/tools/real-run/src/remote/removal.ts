@@ -1,26 +1,38 @@
 /**
- * Repeats the requests of a removal.
- * Invariant: while the cluster answers, every thing gets one request before any gets a second, however many fail.
+ * Retries the requests that remove a run's objects from a cluster, in rounds. Invariant: as long as the cluster
+ * answers, every object gets one request before any gets a second, however many fail.
  */
 
 import { describeReply, encodePath, isQuotaRefusal, measureQuotaWait } from '@fourtwelve/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isSuccess, mayPassLater, type Answer, type Operator, type Order } from './operator.ts'
 
-/** Without any success for so long, the removal gives up. It is enough for the election after a crash. */
+/**
+ * The milliseconds without any progress after which the removal gives up. This is long enough for an election after a
+ * crash.
+ */
 const REMOVAL_MS_MAX = 30_000
-/** It waits longer for a quota, whose block ends by itself. */
+/**
+ * The milliseconds without any progress after which the removal gives up if a quota blocks it. This is longer than
+ * REMOVAL_MS_MAX, because such a block ends by itself.
+ */
 const QUOTA_WAIT_MS_MAX = 150_000
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 2_000
 
-/** A token may have expired, a request may be a repeat, a mount may have failed, and old servers have no lockout. */
+/**
+ * Matches the errors that mean that there is nothing to remove: the token has expired or was already revoked, the mount
+ * was never enabled, or the server is too old to have lockouts.
+ */
 const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 
-/** Null if the request has failed. */
+/** Sends one request of a removal. Returns the response, or null if the request failed. */
 export type Ask = (order: Omit<Order, 'isRepeatable'>) => Promise<Answer | null>
 
-/** `playRound` asks once for each thing that is left. Returns why something has failed for good, or null. */
+/**
+ * Calls `playRound` repeatedly until no failed request is worth retrying, or the time is up. `playRound` must send one
+ * request for each object that remains. Returns the first error that remains, or null.
+ */
 export async function removeInRounds(
   operator: Operator,
   playRound: (ask: Ask) => Promise<void>,
@@ -43,7 +55,8 @@ export async function removeInRounds(
     errors.set(key, `${order.method} ${order.path}: ${describeReply(answer)}`)
     if (!('error' in answer) && isQuotaRefusal(answer)) {
       round = { repeats: true, quotaWaitMs: Math.max(round.quotaWaitMs, measureQuotaWait(answer)) }
-      // The next thing may be below another quota, so it does not wait for the end of this block.
+      // Pause only briefly instead of waiting for the block to end, because the next object may fall under another
+      // quota.
       await sleep(PAUSE_MS_MAX)
     } else if (mayPassLater(answer, true)) round.repeats = true
     else refused.add(key)

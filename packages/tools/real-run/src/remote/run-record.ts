@@ -1,16 +1,20 @@
 /**
- * What a run notes on the cluster for `cleanup`, as comments in its first policy. Listing a cluster's tokens would take
- * one request for each, and nothing else tells a run that was killed from one that still runs.
+ * Writes and reads the record that a run leaves for `cleanup`, as comments in its first policy. The record has the
+ * run's deadline, which distinguishes a killed run from one that is still going. It also has the accessor of the run's
+ * token, because searching all tokens would take one request for each.
  */
 
-/** It tells a record from the comments of a user's policy, so a change would disown the runs of earlier releases. */
+/**
+ * The first line of a run's record, which distinguishes it from the comments in a user's policy. Do not change it, or
+ * `cleanup` will not recognize the runs of earlier releases.
+ */
 const FIRST_LINE =
   '# Temporary: if `fourtwelve run --against` was killed, `fourtwelve cleanup` removes all that it created.\n'
 
 export interface RunRecord {
-  /** By this time, the run has ended in any case. Null without a valid record. */
+  /** The time by which the run will certainly have ended, or null if the policy has no valid record. */
   readonly endsBy: Date | null
-  /** Of the run's first token. */
+  /** The accessor of the run's first token, or null if the record has none. */
   readonly accessor: string | null
 }
 

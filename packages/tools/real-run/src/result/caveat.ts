@@ -17,7 +17,10 @@ interface RealCounts {
 
 const NOT_COVERED = 'This scenario does not cover them, so a pass does not show that they are cured.'
 
-/** Returns a warning about what the run does not prove, or null. `real` is null if the run was stopped. */
+/**
+ * Returns a warning about what the run does not prove, or null if none is needed. `real` is null if the run was
+ * stopped.
+ */
 export function findCaveat(outcome: Simulated, real: RealCounts | null): string | null {
   const quiet = real === null ? null : describeQuietRun(outcome, real)
   const unreproduced = describeUnreproduced(outcome.lagErrors)
@@ -26,8 +29,8 @@ export function findCaveat(outcome: Simulated, real: RealCounts | null): string 
 }
 
 /**
- * Warns that a run without failed jobs may prove nothing. A quiet staging cluster often lags too little for any job to
- * fail or read a stale value, with or without a fix.
+ * Returns a warning that a run without failed jobs may prove nothing, or null if it does not apply. A quiet staging
+ * cluster often lags too little for any job to fail or read a stale value, with or without a fix.
  */
 function describeQuietRun({ simulated, mitigation }: Simulated, { counters, clients }: RealCounts): string | null {
   const { jobs = 0, wrong_jobs: wrong = 0 } = counters

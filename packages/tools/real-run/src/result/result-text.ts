@@ -1,4 +1,4 @@
-/** Prints the result of a real cluster beside that of the simulation, as text and as JUnit cases. */
+/** Formats the result of a run on a real cluster: as text next to the simulation's result, and as JUnit test cases. */
 
 import {
   applyCurrentWording,
@@ -106,7 +106,10 @@ export function writeResultText(
   return fitScreen({ ...screen, results }, style)
 }
 
-/** Describes the jobs that went wrong on the real cluster although the file does not check them, or returns null. */
+/**
+ * Describes the jobs that failed or read a stale value on the real cluster, but that no expectation of the scenario
+ * checks. Returns null if there are none.
+ */
 export function findUncheckedJobs({ real }: AgainstResult, scenario: Scenario): string | null {
   if (real === null) return null
   const groups = listUncheckedJobs(real, scenario)
@@ -116,7 +119,7 @@ export function findUncheckedJobs({ real }: AgainstResult, scenario: Scenario): 
 function createCountReader(real: RealRun): ReadCount {
   return (name, client) => {
     const own: Readonly<Partial<Record<CountName, number>>> = real.clients.find((one) => one.name === client) ?? {}
-    // The result has only the counts of jobs for each client, so the others are those of all clients.
+    // The result has only job counts for each client, so any other count falls back to the total of all clients.
     return own[name] ?? real.counters[name] ?? 0
   }
 }
@@ -127,7 +130,10 @@ function listUncheckedJobs(real: RealRun, scenario: Scenario): readonly JobGroup
   return listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
 }
 
-/** Lists the jobs that the verdict is about: those that a missed threshold counts, or those that nothing checks. */
+/**
+ * Lists the groups of failed or stale jobs that explain the verdict. After a pass, these are the jobs that no
+ * expectation checks. Otherwise they are the jobs that a missed threshold counts, or all of them if it counts none.
+ */
 function listDecisiveJobs(real: RealRun, scenario: Scenario): readonly JobGroup[] {
   if (real.verdict === 'pass') return listUncheckedJobs(real, scenario)
   const read = createCountReader(real)
@@ -228,7 +234,10 @@ function writeConditions(real: RealRun, { scenario, evaluation }: RunReport, sty
   return rows.length === 0 ? [] : textTable([left('expected'), ...BESIDE], rows, { style })
 }
 
-/** The cases are those of the real cluster. */
+/**
+ * Returns a JUnit test suite with the results on the real cluster, followed by the cases in `more`. The simulation's
+ * results are not included.
+ */
 export function createSuite(
   { scenario, server, verdict, reason, real, remains }: AgainstResult,
   more: readonly Case[] = [],
