@@ -34,7 +34,7 @@ const measureError = ({ predicted, measured }: TwinRow): number =>
 const formatShare = (part: number, jobs: number): string =>
   part === 0 ? '0' : `${((100 * part) / jobs).toFixed(part * 100 < jobs ? 1 : 0)}%`
 
-const TITLES = ['failed', 'real', 'old', 'real', 'jobs', 'off by']
+const TITLES = ['failed', 'real', 'stale', 'real', 'jobs', 'off by']
 const NAME_WIDTH = 34
 const CELL_WIDTH = 7
 
@@ -47,7 +47,7 @@ function formatRow(row: TwinRow): string {
   return formatLine(mitigation, [...shares, String(measured.jobs), (100 * measureError(row)).toFixed(1)])
 }
 
-export function formatTwin({ server, rate, load, sections }: Twin): string {
+export function formatTwin({ server, rate, sections }: Twin): string {
   const rows = sections.flatMap((section) => section.rows)
   const missed = rows.filter((row) => measureError(row) > ERROR_MAX).length
   const spread = Math.max(...rows.map(({ measured }) => measureSpread(measured)))
@@ -55,10 +55,13 @@ export function formatTwin({ server, rate, load, sections }: Twin): string {
     `Three nodes of ${server}, ${rate} jobs a second.\n`,
     ...sections.map((section) => `${section.title}\n${formatLine('', TITLES)}${section.rows.map(formatRow).join('')}`),
     `${rows.length - missed} of ${rows.length} predictions are within ${100 * ERROR_MAX} points.\n` +
-      `The sampling error of a real share is at most ${(100 * spread).toFixed(1)} points (95%).\n` +
-      `The load average was ${load.toFixed(1)}. A busy machine adds lag, which is not predicted.\n`,
+      `The sampling error of a real share is at most ${(100 * spread).toFixed(1)} points (95%).\n`,
   ].join('\n')
 }
+
+/** Only the terminal shows the load average, because it describes one run and not the product. */
+export const describeLoad = (load: number): string =>
+  `The load average was ${load.toFixed(1)}. A busy machine adds lag, which is not predicted.\n`
 
 export interface ImportedRow {
   readonly title: string
@@ -75,7 +78,7 @@ export interface ImportedTwin {
   readonly rows: readonly ImportedRow[]
 }
 
-export function formatImportedTwin({ server, load, rows }: ImportedTwin): string {
+export function formatImportedTwin({ server, rows }: ImportedTwin): string {
   const findError = ({ predicted, measured }: ImportedRow): number =>
     Math.abs(predicted.wrong / predicted.jobs - measured.wrong / measured.jobs)
   const lines = rows.map((row) => {
@@ -89,7 +92,7 @@ export function formatImportedTwin({ server, load, rows }: ImportedTwin): string
   return [
     `Three nodes of ${server}, predicted from their audit log and a probe.\n`,
     formatLine('', ['wrong', 'real', 'jobs', 'count', 'in log', 'off by']) + lines.join(''),
-    `${held} of ${rows.length} predictions are within ${100 * ERROR_MAX} points. The load average was ${load.toFixed(1)}.\n` +
+    `${held} of ${rows.length} predictions are within ${100 * ERROR_MAX} points.\n` +
       (idle === 0
         ? ''
         : `In ${idle} of them too few jobs went wrong to show much. A busy machine lengthens the pauses.\n`),

@@ -34,7 +34,7 @@ import { run } from './command.ts'
 import { showProgress, writeResult } from './result.ts'
 import { measureImported } from './twin-import.ts'
 import { buildPlayer, type Counts } from './twin-jobs.ts'
-import { formatImportedTwin, formatTwin, measureSpread, type TwinRow } from './twin-table.ts'
+import { describeLoad, formatImportedTwin, formatTwin, measureSpread, type TwinRow } from './twin-table.ts'
 
 const RATE = 25
 const BATCH_JOBS = 200
@@ -186,11 +186,11 @@ await run(
       const twin = await measureTwin(server, jobs)
       showProgress('')
       if (isComplete) writeResult('twin', twin)
-      process.stdout.write(`${formatTwin(twin)}\n`)
+      process.stdout.write(`${formatTwin(twin)}${describeLoad(twin.load)}\n`)
     }
     const result = { server, rows: await measureImported(keep), load: loadavg()[0] ?? 0 }
     showProgress('')
     if (isComplete || imported === true) writeResult('twin-imported', result)
-    process.stdout.write(formatImportedTwin(result))
+    process.stdout.write(formatImportedTwin(result) + describeLoad(result.load))
   },
 )
