@@ -152,7 +152,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
 
   // VAULT_MAX_RETRIES=5 (docs/mitigations.md#retry-on-412).
   'go-retry-5': {
-    help: 'The Go client with VAULT_MAX_RETRIES=5, within 22 s.',
+    help: 'The Go client with VAULT_MAX_RETRIES=5, within 22.5 s.',
     ...GO,
     retry: { ...GO_RETRY, max: 5 },
   },
