@@ -15,7 +15,7 @@ import type { Need } from '../reads/prerequisites.ts'
  */
 export const BEFORE_JOB = -1
 
-export interface Step {
+export interface LoggedStep {
   readonly operation: Operation
   /**
    * The index of the token that sends the request: 0 for the job's own token, 1 for the first child token that the job
@@ -64,7 +64,7 @@ export interface Step {
   readonly pathWrites: number
 }
 
-export const PLAIN_STEP: Omit<Step, 'operation'> = {
+export const PLAIN_STEP: Omit<LoggedStep, 'operation'> = {
   token: 0,
   pause: 0,
   isHeld: false,
@@ -93,7 +93,7 @@ export interface Job {
    * The job's requests, in order. If the first step is not a login, the job uses a token that is old enough for every
    * node to have it.
    */
-  readonly steps: readonly Step[]
+  readonly steps: readonly LoggedStep[]
   readonly wait: Wait | null
   /**
    * The milliseconds for which the job had already been running when the write in `wait` was answered. It is 0 if the
@@ -157,7 +157,7 @@ const TRAIT_OF_NEED: Readonly<Partial<Record<Need, Trait>>> = {
  * Returns the behaviors of a step that matter for lag, such as `writes` or `reads-back`. A step that is expected to
  * fail has none.
  */
-export function listStepTraits(step: Step): readonly Trait[] {
+export function listStepTraits(step: LoggedStep): readonly Trait[] {
   if (step.expected !== null) return []
   const { variant, isWrapped } = step.operation
   return [
@@ -168,14 +168,14 @@ export function listStepTraits(step: Step): readonly Trait[] {
   ].filter((trait): trait is Trait => trait !== null)
 }
 
-function findMainTrait({ operation: { action, engine }, readsBack, follows }: Step): Trait | null {
+function findMainTrait({ operation: { action, engine }, readsBack, follows }: LoggedStep): Trait | null {
   if (readsBack !== null) return readsBack === BEFORE_JOB ? 'new-secret-id' : 'reads-back'
   if (follows !== null) return 'hand-over'
   if (engine === 'cubbyhole') return 'cubbyhole'
   return TRAIT_OF_ACTION[action] ?? (isWrite(action) || action === 'delete' ? 'writes' : null)
 }
 
-export const findLogin = (steps: readonly Step[]): Operation | null =>
+export const findLogin = (steps: readonly LoggedStep[]): Operation | null =>
   steps[0]?.operation.action === 'login' && steps[0].expected === null ? steps[0].operation : null
 
 export function listTraits({ steps, wait }: Pick<Job, 'steps' | 'wait'>): readonly Trait[] {

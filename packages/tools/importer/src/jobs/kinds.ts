@@ -6,7 +6,7 @@
 import type { ProgramName } from '@fourtwelve/client'
 import type { Link } from '../reads/links.ts'
 import { addObserved, NOT_OBSERVED, type Observed } from '../reads/observed.ts'
-import { findLogin, listTraits, PLAIN_STEP, type Job, type Step, type Trait, type Wait } from './job.ts'
+import { findLogin, listTraits, PLAIN_STEP, type Job, type LoggedStep, type Trait, type Wait } from './job.ts'
 import { addDelays, createDelays, Times, type Delays } from './pauses.ts'
 import { addCount, nameStep, type RequestCounts } from './request-counts.ts'
 
@@ -34,7 +34,7 @@ const EXPECTED_ERRORS = { shareMin: 0.1, stepsMax: 4 }
  * A step that represents the same step of many similar jobs. Its `pathWrites` is the mean over those jobs, and its
  * `serves` is the union.
  */
-export interface TypicalStep extends Step {
+export interface TypicalStep extends LoggedStep {
   /** Whether the jobs use different paths in this step. */
   readonly varies: boolean
   /**
@@ -87,12 +87,12 @@ interface Group extends Pick<Kind, 'role' | 'isBatch' | 'ttl' | 'program' | 'tra
   cutShort: number
   readonly requests: RequestCounts
   /** Maps each name from `nameStep` to an example of a refused request that was not blamed on lag. */
-  readonly errors: Map<string, Step>
+  readonly errors: Map<string, LoggedStep>
   readonly shapes: Map<string, Shape>
 }
 
 /** Creates a made-up group of jobs with the given steps. It has no logged jobs. */
-export const createKind = (role: string, steps: readonly Step[]): Kind => ({
+export const createKind = (role: string, steps: readonly LoggedStep[]): Kind => ({
   role,
   isBatch: false,
   ttl: 0,
@@ -224,7 +224,7 @@ function toKind(group: Group): Kind {
 }
 
 /** Returns steps for the errors that many jobs of a group get, and the typical job does not. */
-function listOtherErrors({ errors, requests, starts }: Group, typical: readonly Step[]): readonly TypicalStep[] {
+function listOtherErrors({ errors, requests, starts }: Group, typical: readonly LoggedStep[]): readonly TypicalStep[] {
   const known = typical.map(nameStep)
   return [...errors]
     .filter(([name]) => !known.includes(name) && (requests.get(name) ?? 0) >= EXPECTED_ERRORS.shareMin * starts.length)
@@ -236,7 +236,7 @@ function listOtherErrors({ errors, requests, starts }: Group, typical: readonly 
  * The requests that a batch token cannot send, each with the behavior that it represents. `addLateSteps` appends them
  * to a job if older tokens of its role send them.
  */
-const LATE_STEPS: readonly (readonly [Trait, Step['operation']])[] = [
+const LATE_STEPS: readonly (readonly [Trait, LoggedStep['operation']])[] = [
   ['renews', { action: 'renew', namespace: '', engine: 'token', mount: 'auth/token', key: 'renew-self' }],
   ['children', { action: 'child', namespace: '', engine: 'token', mount: 'auth/token', key: 'create' }],
   ['batch-children', { action: 'batch-child', namespace: '', engine: 'token', mount: 'auth/token', key: 'create' }],

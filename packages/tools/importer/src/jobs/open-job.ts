@@ -10,7 +10,7 @@ import { LATEST } from '../log/versions.ts'
 import type { Dependency, Links } from '../reads/links.ts'
 import { addObserved, countStale, NOT_OBSERVED, observeRead } from '../reads/observed.ts'
 import { readsShared, type WriteIndex } from '../reads/write-index.ts'
-import { BEFORE_JOB, listStepTraits, type Job, type Step } from './job.ts'
+import { BEFORE_JOB, listStepTraits, type Job, type LoggedStep } from './job.ts'
 import { addCount, nameStep, type RequestCounts } from './request-counts.ts'
 
 /**
@@ -40,7 +40,7 @@ interface Waiting extends Dependency {
 
 export class OpenJob {
   readonly began: number
-  readonly steps: Step[] = []
+  readonly steps: LoggedStep[] = []
   readonly tokens: number[] = []
   /**
    * Maps each path that the job has written, and each folder that it has changed, to the index of the step that last
@@ -104,7 +104,7 @@ export class OpenJob {
     return this.findWrite(request) === null ? this.#deps.links.findDependency(request.row) : null
   }
 
-  describe(request: LoggedRequest): Step {
+  describe(request: LoggedRequest): LoggedStep {
     const { operation, began, row, path, wantedVersion } = request
     const { links, writes } = this.#deps
     const dependency = links.findDependency(row)

@@ -4,7 +4,7 @@
  * forwards the requests of a token that it does not have yet. All times are in milliseconds.
  */
 
-import { listTraits, type Job, type Step } from './job.ts'
+import { listTraits, type Job, type LoggedStep } from './job.ts'
 
 /** The most sample jobs whose pauses a client gets. With 40, each represents 2.5% of the logged jobs. */
 const ROWS_MAX = 40
@@ -108,7 +108,7 @@ interface LoggedPauses extends Flow {
 export function drawRows(flow: LoggedPauses, delays: readonly Delays[], holding: Holding): readonly number[][] {
   const { steps, columns } = flow
   const jobs = columns[0]?.values.length ?? 0
-  if (jobs === 0) return [[...steps.map(({ pause }: Step) => pause), 0]]
+  if (jobs === 0) return [[...steps.map(({ pause }: LoggedStep) => pause), 0]]
   const pooled = DELAYS.map(
     (delay) =>
       [

@@ -1,7 +1,7 @@
 /** Counts the requests of jobs by what they do, so that `import` can say which of them the scenario contains. */
 
 import { isKv, isRead, isUnwrap, isWrite } from '../log/operation.ts'
-import type { Step } from './job.ts'
+import type { LoggedStep } from './job.ts'
 
 /** Maps each name from `nameStep` to the number of requests with that name. */
 export type RequestCounts = Map<string, number>
@@ -9,7 +9,7 @@ export type RequestCounts = Map<string, number>
 /** At most this many names are counted. Requests with any further name are reported as left out of the scenario. */
 const NAMES_MAX = 256
 
-type NamedStep = Pick<Step, 'operation' | 'expected' | 'isOnNewMount'>
+type NamedStep = Pick<LoggedStep, 'operation' | 'expected' | 'isOnNewMount'>
 
 /**
  * Returns a name for what a step does. Requests that differ only in the name of a secret, a key or a role get the same
