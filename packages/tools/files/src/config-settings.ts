@@ -44,7 +44,10 @@ export function listSettings(file: string, text: string): readonly Setting[] {
   throw new UserError(`${file}: invalid HCL: ${shortenError(document.error)}${hint}`)
 }
 
-/** Shortens an HCL error. Vault's errors name every list around the mistake, and quote keys of any length. */
+/**
+ * Shortens an HCL syntax error. The full error names every list that encloses the mistake, and may quote a key of any
+ * length.
+ */
 function shortenError(error: string): string {
   const inner = error.replace(/^(?:At [\d:]+ error while trying to parse \w+ within list: )+/, '')
   const half = ERROR_LENGTH_MAX / 2

@@ -19,7 +19,7 @@ import { isEnterpriseTag, isServerRepository, readImage, readTag, type ServerIma
 export interface ConfigFile {
   readonly path: string
   readonly text: string
-  /** Whether the servers may use another storage backend than this text says. */
+  /** Whether the storage backend is only a guess, because the servers may use another one than `text` names. */
   readonly isGuess?: boolean
   /** Whether the text is the default of the chart, and not the user's own. */
   readonly isDefault?: boolean

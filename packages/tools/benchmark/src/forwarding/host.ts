@@ -1,4 +1,4 @@
-/** What the program that runs the benchmark provides. */
+/** The script path and the progress callback that the caller of the benchmark must provide. */
 
 export interface Host {
   /**

@@ -15,6 +15,7 @@ import type { Need } from '../reads/prerequisites.ts'
  */
 export const BEFORE_JOB = -1
 
+/** One request of a job in an audit log, with its pause and the writes that it depends on. */
 export interface LoggedStep {
   readonly operation: Operation
   /**

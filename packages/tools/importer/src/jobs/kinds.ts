@@ -38,12 +38,13 @@ export interface TypicalStep extends LoggedStep {
   /** Whether the jobs use different paths in this step. */
   readonly varies: boolean
   /**
-   * Whether the step was appended to the typical job, because only other jobs of the role send this request, or the
-   * job's own token sends it much later.
+   * Whether the step was appended to the most common sequence of steps, because only other jobs of the role send this
+   * request, or the job's own token sends it much later.
    */
   readonly isLate: boolean
 }
 
+/** A group of jobs that have the same role and program, and that lag can hurt in the same ways. */
 export interface Kind {
   readonly role: string
   readonly isBatch: boolean

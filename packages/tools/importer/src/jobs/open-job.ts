@@ -114,7 +114,8 @@ export class OpenJob {
     const isLinked =
       follows !== null || (readsBack !== null && readsBack === this.#positions.get(dependency?.write.row ?? NO_ROW))
     const need = isLinked ? (dependency?.link.need ?? null) : readsBack === null ? null : 'path'
-    // A short log cannot prove that lag is to blame, so a request that depends on a write should succeed in any case.
+    // A refused request that depends on a write is never an expected error, because a short log may be unable to prove
+    // that lag caused the refusal.
     const isExpected = request.blame === 'other' && need === null && countStale(observeRead(request, writes)) === 0
     return {
       operation,

@@ -59,8 +59,8 @@ export function findWriters(
   const dependsOn = (kind: Kind | undefined, other: Kind): boolean =>
     kind !== undefined && (kind === other || dependsOn(writers.get(kind)?.kind, other))
   /**
-   * Whether a write already serves another reader and cannot be shared. A request creates the secret ID of only one
-   * role, and a value that works only once serves only one client.
+   * Whether a write is already assigned to another reading client, and cannot be shared with this one. A secret ID
+   * belongs to only one role, and a single-use value such as a wrapping token can go to only one client.
    */
   const isTaken = ({ kind, at }: Writer, wanting: Kind, link: Link): boolean =>
     [...writers].some(

@@ -139,8 +139,8 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
   const { log, writes, roleOf, tokens, chanceMax } = sources
   const lacksToken = (request: LoggedRequest): boolean => writes.lacksNewToken(request) && !tokens.mayBeSpent(request)
   const isBroken = findBrokenSenders(kind, log)
-  // A forwarded request counts for the standby that received it. Otherwise the active node would seem to get all good
-  // writes, and the standbys only the bad ones.
+  // A forwarded request counts for the standby that received it. Otherwise the active node would seem to get all
+  // accepted writes, and the standbys only the refused ones.
   const arrivals = { active: 0, standby: 0, unknown: 0 }
   const refusals: Refused[] = []
   let accepted = 0

@@ -38,7 +38,10 @@ const ACCESS_RULES = 'access rules'
 export class RelatedWrites {
   readonly #log: RequestLog
   readonly #logTime: number
-  /** Maps each subject that a refused request needs to the rows of the writes to that subject, sorted by time. */
+  /**
+   * Maps each token, path, name or mount that a refused request needs to the rows of the writes that change it, sorted
+   * by time.
+   */
   readonly #writes = new Map<Subject, number[]>()
 
   /** Indexes the writes that the `refused` rows may depend on. `rows` are all requests, and must be sorted by time. */

@@ -45,8 +45,8 @@ export interface Dependency {
  */
 const SECRET_IDS_MIN = 3
 /**
- * Other tokens count as waiting for a new mount only if they use at least this many new mounts. A mount that is enabled
- * only once in a log is part of the setup.
+ * The fewest new mounts that a role must use before its requests count as depending on another token that enables them.
+ * A mount that is enabled only once in a log is treated as setup.
  */
 const MOUNTS_MIN = 2
 
