@@ -17,6 +17,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const FILES = [
   'README.md',
   'docs/tutorial.md',
+  'docs/writing-scenarios.md',
   ...leaveRowsToLong(['docs/mitigations.md']),
   'docs/412.md',
   'docs/live-cluster.md',
@@ -72,6 +73,12 @@ const pattern = (printed: string): RegExp =>
       .join('[^]*')}$`,
   )
 
+/** Returns the exit code that belongs to the printed verdict. `run` exits with 3 if it has missed a threshold. */
+function exitCodeOf(printed: string): number {
+  if (!/^FAIL /m.test(printed)) return 0
+  return printed.includes('The file expects') ? 3 : 1
+}
+
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-documentation-'))
 symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
 symlinkSync(join(ROOT, 'scenarios'), join(folder, 'scenarios'))
@@ -121,7 +128,7 @@ test.each(FILES)(
     for (const { command, printed } of steps) {
       if (command.startsWith('export ')) exports = await run(`${exports}${command}\nexport -p`, false)
       else {
-        const out = await run(exports + command, command.includes('fourtwelve serve'), /^FAIL /m.test(printed) ? 1 : 0)
+        const out = await run(exports + command, command.includes('fourtwelve serve'), exitCodeOf(printed))
         if (printed !== '') expect(out, command).toMatch(pattern(printed))
       }
     }
