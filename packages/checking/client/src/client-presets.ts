@@ -90,7 +90,10 @@ const LIBRARY: ClientPolicy = { ...GO, retry: { kind: 'none' }, followRedirects:
 const AGENT: ClientPolicy = { ...GO, retry: { ...LINEAR_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
 
-/** OpenBao's Go client with DefaultStrongConsistency (docs/openbao-reference.md#clients). Without it, that client is `go`. */
+/**
+ * OpenBao's Go client with DefaultStrongConsistency (docs/openbao-reference.md#clients). Without it, that client is
+ * `go`.
+ */
 const BAO_STRONG: ClientPolicy = {
   ...GO,
   index: { kind: 'remember', merge: 'last', sharedBy: 'session' },

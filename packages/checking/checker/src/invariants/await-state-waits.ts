@@ -1,6 +1,7 @@
 /**
  * Checks requests to which an OpenBao standby gave a fallback, because it lacked their index
- * (docs/openbao-reference.md#await-state). That it did lack it is for `412-justified` and `forwarding-allowed` to check.
+ * (docs/openbao-reference.md#await-state). That it did lack it is for `412-justified` and `forwarding-allowed` to
+ * check.
  */
 
 import { formatDuration, isBehind, micros, milliseconds, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'

@@ -251,8 +251,8 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
 
 /**
  * Whether a standby runs a handler that may write, so that an error or a success without a write is final
- * (docs/openbao-reference.md#without-headers). Most handlers of `sys/` change more than storage. A request that would generate an
- * RSA key is forwarded at once, because it has to write that key, and generating it takes long.
+ * (docs/openbao-reference.md#without-headers). Most handlers of `sys/` change more than storage. A request that would
+ * generate an RSA key is forwarded at once, because it has to write that key, and generating it takes long.
  */
 const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spec: PathSpec): boolean =>
   dialectOf(node.config).writes === 'tried-first' &&
