@@ -1,7 +1,7 @@
 /**
  * What OpenBao makes of X-Vault-Index and X-Vault-Inconsistent, before it looks at a request
- * (docs/openbao-reference.md#headers). Invariant: every node refuses malformed headers, and only a standby that serves
- * reads compares the index.
+ * (docs/openbao-reference.md#headers).
+ * Invariant: every node refuses malformed headers, and only a standby that serves reads compares the index.
  */
 
 import {
