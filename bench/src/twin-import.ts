@@ -62,7 +62,7 @@ async function recordSamples(parent: string): Promise<readonly Sample[]> {
   const tokens = await prepareRoles(cluster)
   const samples: Sample[] = []
   for (const [at, kinds] of TRAFFIC.entries()) {
-    showProgress(`playing: ${kinds.map(({ title }) => title).join('; ')}`)
+    showProgress(`running: ${kinds.map(({ title }) => title).join('; ')}`)
     const folder = join(parent, `sample-${at + 1}`)
     mkdirSync(folder, { recursive: true })
     const start = statSync(log).size
@@ -72,8 +72,6 @@ async function recordSamples(parent: string): Promise<readonly Sample[]> {
         folder,
         'probe',
         ...addresses,
-        '--rate',
-        '50',
         '--duration',
         `${LOAD.seconds - 1}s`,
         '--rate',
@@ -99,7 +97,7 @@ async function predict({ folder, played }: Sample): Promise<readonly ImportedRow
     const own = clients.filter(({ role }) => role === roles[0])
     const shares = rows[0]?.by_client.filter(({ name }) => own.some((client) => client.name === name)) ?? []
     const jobs = sum(shares.map((client) => client.jobs))
-    if (jobs === 0) throw new Error(`compare played no job of the role ${roles[0]}`)
+    if (jobs === 0) throw new Error(`compare simulated no job of the role ${roles[0]}`)
     return {
       title,
       measured,

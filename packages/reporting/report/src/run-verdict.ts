@@ -103,7 +103,7 @@ export function listRunWarnings({ scenario, run, evaluation }: RunReport): reado
   return [
     ...notes,
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
-      ? [`No job went wrong here, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
+      ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
       : []),
     ...(isLivenessUnknown
       ? ['The liveness was not checked, which needs a running majority and a write after the kill.']

@@ -40,5 +40,5 @@ function describeQuietRun({ simulated, mitigation }: Simulated, { counters, clie
     return 'No real job failed, but some stale reads cannot be seen in a response, so this run cannot confirm a fix for them.'
   const although =
     predicted.wrong_jobs === 0 ? '' : `, although ${predicted.wrong_jobs} of ${predicted.jobs} did in the simulation`
-  return `No real job went wrong${although}. This confirms a fix only if the same run failed before it${mitigation === null ? '' : ', without --mitigation'}.`
+  return `No real job failed or read a stale value${although}. This confirms a fix only if the same run failed before it${mitigation === null ? '' : ', without --mitigation'}.`
 }
