@@ -1,6 +1,6 @@
 /**
  * In the trial `own-write`, each read after a write goes to a standby that has not applied the write
- * (docs/412.md#stale-reads).
+ * (docs/glossary.md#stale-read).
  */
 
 import { missesWrite, type NodeId } from '@fourtwelve/protocol'
