@@ -7,10 +7,19 @@ interface Reasons {
 }
 
 export const MISSES: Readonly<Partial<Record<string, Reasons>>> = {
-  'full-jitter': { grade: 'Its waits rarely add up to less than the 2.5 s of `long-lag`.' },
-  'short-deadline': { simulate: 'Under `simulate`, a clock that was taken at import stays real.' },
-  'never-resets-retries': { grade: '`grade` tries a failing request again without the earlier faults.' },
-  'repeats-bad-login': { simulate: 'The property never has a wrong password.' },
-  'no-timeout': { grade: 'No trial withholds a response.', simulate: 'Every drawn outage ends within 5 s.' },
-  'writes-empty-file': { grade: '`grade` does not see files.' },
+  'full-jitter': {
+    grade: 'The trial `long-lag` lasts 2.5 s, and the random waits of this client rarely add up to less.',
+  },
+  'short-deadline': {
+    simulate: '`simulate` cannot replace a clock function that was copied at import, so the deadline never passes.',
+  },
+  'never-resets-retries': {
+    grade: '`grade` confirms a failure with faults in one request only, and eight retries are enough for that.',
+  },
+  'repeats-bad-login': { simulate: 'The property never gives the client a wrong password.' },
+  'no-timeout': {
+    grade: 'No trial of `grade` leaves a request unanswered.',
+    simulate: 'Every outage that `anyConditions` draws ends within 5 s.',
+  },
+  'writes-empty-file': { grade: '`grade` does not check the files that a program writes.' },
 }
