@@ -1,6 +1,6 @@
 /**
- * Checks that every figure in docs/limits.md equals the constant that defines it. In each row, an HTML comment after the
- * figure names the source file and the constant. A link would be dead in the npm package, which ships no source files.
+ * Checks that every figure in docs/limits.md equals the constant that defines it. In each row, an HTML comment after
+ * the figure names the source file and the constant. A link would be dead in the npm package, which ships no source.
  */
 
 import { micros, MICROS_PER_SECOND, milliseconds, seconds } from '@fourtwelve/protocol'
@@ -20,7 +20,7 @@ const UNITS: Record<string, number> = {
   days: seconds(86_400),
 }
 
-/** The units that the name of a constant can contain, as in `START_MS_MAX`. Other constants are bytes or microseconds. */
+/** The units that the name of a constant can contain, as in `START_MS_MAX`. The default is bytes or microseconds. */
 const UNITS_IN_NAMES: Record<string, number> = {
   MIB: 2 ** 20,
   MS: milliseconds(1),

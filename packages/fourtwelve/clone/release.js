@@ -1,6 +1,6 @@
 /**
- * `npm run release [FOLDER]` runs this file to build the npm package. The default folder is `release`, and `npx
- * fourtwelve` in this clone then starts from the bundle in that folder.
+ * `npm run release [FOLDER]` runs this file to build the npm package. The default folder is `release`, and
+ * `npx fourtwelve` in this clone then starts from the bundle in that folder.
  */
 
 import { spawnSync } from 'node:child_process'

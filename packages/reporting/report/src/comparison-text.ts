@@ -32,8 +32,9 @@ export const describeSetup = (report: ComparisonReport): string =>
   `${workloadText(report)} ${describeAssumptions(report)}`
 
 /**
- * Groups mitigations by the reason why they were excluded, and returns a sentence for each group, such as `Not
- * applicable: a, b (reason).` A group with more than `namesMax` mitigations gives their number instead of their names.
+ * Groups mitigations by the reason why they were excluded, and returns a sentence for each group, such as
+ * `Not applicable: a, b (reason).` A group with more than `namesMax` mitigations gives their number instead of their
+ * names.
  */
 export function groupByReason(
   title: string,

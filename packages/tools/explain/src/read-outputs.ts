@@ -1,6 +1,6 @@
 /**
- * Recognizes and explains the pasted output of commands such as `vault operator raft list-peers` and `vault token
- * lookup`.
+ * Recognizes and explains the pasted output of commands such as `vault operator raft list-peers` and
+ * `vault token lookup`.
  */
 
 import { count } from '@fourtwelve/text'

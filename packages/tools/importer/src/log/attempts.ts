@@ -50,8 +50,8 @@ const mayBeAttempt = ({ outcome, isMarked }: Call): boolean =>
   (!isMarked && (outcome === OUTCOME.unanswered || outcome === OUTCOME.failedOrForwarded))
 
 /**
- * Whether a failed request may in fact have been forwarded. An OpenBao standby may log any error, such as `invalid
- * request`, for a request that it then forwards.
+ * Whether a failed request may in fact have been forwarded. An OpenBao standby may log any error, such as
+ * `invalid request`, for a request that it then forwards.
  */
 const mayHideForwarding = ({ outcome, isMarked, port }: Call): boolean =>
   outcome >= OUTCOME.failedOrForwarded && !isMarked && port !== 0

@@ -41,8 +41,8 @@ export const HEALTH_PATH = 'sys/health'
 export const isWrite = ({ method }: LoggedRequest): boolean => !['GET', 'LIST', 'HEAD', ''].includes(method)
 
 /**
- * Returns the fields of a JSON body, or null if it is not an object. Nested `data` wrappers are removed, so `{ data: {
- * data: { a: 1 } } }` gives `{ a: 1 }`.
+ * Returns the fields of a JSON body, or null if it is not an object. Nested `data` wrappers are removed, so
+ * `{ data: { data: { a: 1 } } }` gives `{ a: 1 }`.
  */
 export function readFields(body: unknown): LoggedRequest['fields'] {
   if (Buffer.isBuffer(body)) return readFields(tryJson(body.toString()))
