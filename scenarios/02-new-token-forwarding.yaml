@@ -1,6 +1,8 @@
 # allow_forwarding_via_token = "new_token": the standby forwards the request instead of returning 412.
 question: Does allow_forwarding_via_token prevent the 412, and what does it cost?
-answer: "Yes, on the first attempt. The cost is latency: a forwarded response waits until the standby has caught up."
+answer: >-
+  Yes, the first attempt succeeds, because the standby forwards the request. The cost is latency: the standby holds the
+  response until it has caught up.
 topology: { standbys: 2 }
 lag: 400ms
 server:

@@ -1,8 +1,8 @@
 # Every node accepts a token that is old enough, and reads its own state.
 question: Can a client read its own write on a standby, with and without X-Vault-Index?
 answer:
-  Without it, the standby returns the old version with status 200. With it, the standby returns 412 until it has the
-  write, or forwards the request.
+  Without the header, the standby returns the old version with status 200. With the header, it returns 412 until it has
+  the write, or forwards the request.
 topology: { standbys: 1 }
 lag: 400ms
 server:

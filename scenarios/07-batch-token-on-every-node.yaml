@@ -1,8 +1,8 @@
 # A batch token is not stored: every node that has the key can decrypt it.
 question: Does a new batch token work on every node immediately?
 answer:
-  Yes, even if a standby created it, because nothing is stored. In exchange it cannot be renewed or revoked, and has no
-  cubbyhole.
+  Yes, even if a standby created it, because a batch token is not stored and so needs no replication. The trade-off is
+  that a batch token cannot be renewed or revoked, and has no cubbyhole.
 topology: { standbys: 3 }
 lag: 10s
 steps:

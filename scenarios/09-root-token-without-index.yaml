@@ -1,8 +1,8 @@
 # Root tokens have no index: they keep their fixed length of 28 characters.
 question: Does a lagging standby return 412 for a new root token?
 answer:
-  No, it returns 403. Without an index it cannot distinguish a new token from an invalid one, and clients do not
-  retry.
+  No, the standby returns 403, which clients do not retry. A root token contains no index, so the standby cannot
+  distinguish a new root token from an invalid one.
 topology: { standbys: 1 }
 lag: 400ms
 steps:

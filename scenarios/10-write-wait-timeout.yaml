@@ -1,7 +1,9 @@
 # best_effort_wal_wait_duration: a standby that forwarded a write waits until it has applied it, for two seconds at
 # most.
 question: What happens to a write through a standby that lags by more than two seconds?
-answer: It succeeds after two seconds, with a warning about stale reads. Reads on that standby are stale.
+answer:
+  The write succeeds after two seconds, with a warning about stale reads. Reads on that standby are stale until it
+  catches up.
 topology: { standbys: 1 }
 lag: 5s
 steps:

@@ -1,6 +1,8 @@
 # The Go client retries twice, after 1.0 to 1.5s and 2.0 to 3.0s: enough for a lag of 3s, too little for 4.5s.
 question: Do retries on 412 help when the lag is six seconds?
-answer: Not with the Go client's default of two retries. Four retries are enough, and take six to nine seconds.
+answer:
+  The Go client's default of two retries does not help, because the client gives up after 3 to 4.5s. With four retries,
+  the request succeeds after six to nine seconds.
 topology: { standbys: 1 }
 lag: 6s
 duration: 30s

@@ -1,8 +1,8 @@
 # Each node checks expiry with its own clock and its own copy of the lease.
 question: Can a standby reject a token that was renewed in time?
 answer:
-  Yes, it returns 403 from the old expiry time until it has applied the renewal. It is not a 412, because the standby
-  has applied the token's own index.
+  Yes. Once the old expiry time has passed, the standby returns 403 until it has applied the renewal. It does not return
+  412, because the token requires only the index of its creation, which the standby has applied.
 topology: { standbys: 1 }
 lag: 2s
 steps:

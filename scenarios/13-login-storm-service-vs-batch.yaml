@@ -1,8 +1,9 @@
 # Two groups of jobs log in and read a secret. One uses service tokens, the other batch tokens.
 question: What do batch tokens save during a login storm?
 answer:
-  They avoid all 412s, all storage writes after a user's first login, and the wait for replication of the token. With
-  AppRole, JWT or Kubernetes, a login still writes and waits if it changes the metadata of its alias.
+  Batch tokens get no 412s, and a login does not wait for the token to be replicated. After a user's first login,
+  further logins write nothing to storage. The exception is an AppRole, JWT or Kubernetes login that changes the
+  metadata of its entity alias, which still writes and waits.
 topology: { standbys: 3 }
 lag: { dist: lognormal, median: 150ms, sigma: 0.6, changes_every: 300ms }
 server:

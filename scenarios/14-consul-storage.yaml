@@ -1,6 +1,8 @@
 # With Consul, all nodes read the same storage. Only the index that they advertise lags.
 question: Does a standby reject a new token when the storage is shared, as with Consul?
-answer: Not since Vault 1.10.5. Requests with X-Vault-Index still get a 412, because the advertised index lags.
+answer:
+  No, not since Vault 1.10.5, because all nodes read the same storage. A request with X-Vault-Index can still get a 412,
+  because the standby's own index lags behind the active node's index.
 topology: { standbys: 1 }
 lag: 400ms
 server:

@@ -1,8 +1,8 @@
 # X-Vault-Forward and X-Vault-Inconsistent request forwarding, if the server allows it.
 question: When can a client request forwarding, and what if the server does not allow it?
 answer:
-  A client can request it if the server has allow_forwarding_via_header. Otherwise every node rejects the header with
-  400, including the active node.
+  A client can request forwarding with X-Vault-Forward or X-Vault-Inconsistent if the server has
+  allow_forwarding_via_header set. Otherwise every node, including the active node, rejects such a request with 400.
 topology: { standbys: 1 }
 lag: 400ms
 given:

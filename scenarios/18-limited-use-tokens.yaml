@@ -1,8 +1,9 @@
 # Only the active node counts uses, so standbys forward every request with such a token, including reads.
 question: Where are the uses of a limited-use token counted, and what does a use cost on a standby?
 answer:
-  Only the active node counts uses, so the count is exact. A 403 costs a use, but a 412 does not. On a standby, each use
-  takes as long as the lag, up to two seconds.
+  Only the active node counts uses, so the count is exact. A request that the policy denies with 403 counts as a use,
+  but a 412 does not. A standby forwards each request and waits until it has applied the new count, so each use takes as
+  long as the lag, up to two seconds.
 topology: { standbys: 2 }
 lag: 300ms
 given:

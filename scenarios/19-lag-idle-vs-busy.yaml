@@ -1,8 +1,9 @@
 # lag: raft. A standby learns of a commit with the next entry, or 50 to 100ms after the last one.
 question: Does a standby lag more when the cluster is idle or when it is busy?
 answer:
-  It lags more when the cluster is idle. A single write through a standby takes 50 to 100ms, because it waits for a
-  timer on the active node. Under load, it waits only for the next write.
+  A standby lags more when the cluster is idle. It learns that a write is committed from the next write, or else from a
+  timer on the active node. On an idle cluster, a write through a standby therefore takes 50 to 100ms. Under load, the
+  next write comes much sooner.
 runtime: simulation
 topology: { standbys: 1 }
 lag: raft

@@ -1,8 +1,8 @@
 # Policies are log entries, too. Each node applies its own copy of the policies, to its own copy of the secrets.
 question: Which policy applies on a standby that has not received a policy change yet?
 answer:
-  The old policy applies, so the standby still allows what was removed, and denies what was added. With the
-  X-Vault-Index of the change, it returns 412 instead.
+  The old policy applies, so the standby still allows access that the change removed, and denies access that the change
+  added. If the request has the X-Vault-Index of the policy change, the standby returns 412 instead.
 topology: { standbys: 1 }
 lag: 400ms
 given:

@@ -1,9 +1,9 @@
 # cut blocks all traffic between two nodes: replication, acknowledgements, forwarding. Clients still reach both.
 question: What does a standby return during a partition from the active node, and after it heals?
 answer:
-  For one to three election timeouts, it returns stale data, and 412 for newer indexes. Writes are redirected to the
-  active node with 307, or fail with 500. After that, every request is redirected. When the partition heals, the standby
-  catches up by itself.
+  For one to three election timeouts, the standby serves stale reads, and returns 412 if a request requires a newer
+  index. It redirects writes to the active node with 307, or fails them with 500. After that time, it redirects reads
+  too. When the partition heals, the standby catches up by itself.
 runtime: simulation # the cut must happen between a write and its response
 topology: { standbys: 2 }
 lag: 50ms

@@ -2,9 +2,10 @@
 # to the most up-to-date standby, so there is no election timeout. That node sets itself up before it serves requests.
 question: What do clients see when the active node steps down under load?
 answer:
-  Writes are unavailable for about 600ms, and a standby can redirect them for a second longer. Requests hang, then
-  fail with 500 or are redirected to a node that is no longer active. The Go client's retries save almost every write, but it
-  takes a second redirect for a success, and that write is lost. Tokens and indexes stay valid.
+  No write succeeds for about 600ms, and a standby may redirect writes for another second. During the step-down,
+  requests hang, and then fail with 500 or are redirected to a node that is no longer active. With the Go client's
+  retries, almost every write succeeds. However, the Go client follows only one redirect, and reports a second redirect
+  as a success, although no node has executed the write. Existing tokens and X-Vault-Index values stay valid.
 topology: { standbys: 2 }
 lag: 50ms
 server:

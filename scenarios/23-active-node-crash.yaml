@@ -2,9 +2,8 @@
 # entries, not when it persists them: every acknowledged write is on the disks of a majority.
 question: The active node crashes while standbys lag. Is anything lost? How long do writes fail?
 answer:
-  No acknowledged write is lost, even if no standby had applied it. Writes are unavailable for about ten seconds,
-  or two election timeouts. Standbys redirect them to the crashed node. The Go client's two retries end long before
-  that.
+  No acknowledged write is lost, even if no standby had applied it. Writes fail for about ten seconds (two election
+  timeouts), because standbys redirect them to the crashed node. The Go client's two retries end long before that.
 topology: { standbys: 4 }
 lag:
   default: 2s

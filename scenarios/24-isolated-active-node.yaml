@@ -3,9 +3,9 @@
 # timeout before it starts an election.
 question: A partition isolates the active node with its clients. What happens to their requests?
 answer:
-  Reads work for half an election timeout. Then every request fails with 500, including pending writes. The other
-  nodes elect a new leader. When the partition heals, the old one becomes a standby and discards its uncommitted
-  writes.
+  Reads work for half an election timeout. Then the isolated node steps down, and fails every request with 500,
+  including the writes that were waiting. The other nodes elect a new active node. When the partition heals, the
+  isolated node rejoins as a standby, and discards its uncommitted writes.
 topology: { standbys: 2 }
 lag: 50ms
 server:

@@ -2,8 +2,9 @@
 # is right.
 question: Clocks differ by 3s. Which standby rejects a token too early, and which accepts it too late?
 answer:
-  The one that is ahead rejects it three seconds early, with 403. The one that is behind accepts a service token until
-  it has applied the revocation, and a batch token for three more seconds, because batch tokens are never revoked.
+  The standby whose clock is ahead rejects the token three seconds early, with 403. The standby whose clock is behind
+  accepts an expired service token until it has applied the revocation from the active node. It accepts an expired batch
+  token for the full three seconds, because batch tokens are never revoked.
 # It depends on times of half a second, which a busy machine does not keep.
 runtime: simulation
 topology: { standbys: 3 }

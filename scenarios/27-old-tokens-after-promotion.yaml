@@ -3,8 +3,9 @@
 # That is why tokens contain an epoch. The index of a token from an older epoch is not checked.
 question: Do existing tokens still work after a DR promotion?
 answer:
-  Yes, immediately and on every node. An old X-Vault-Index has no epoch, so it causes 412 on every node until the new
-  log reaches that index, or the client discards it.
+  Yes, existing tokens work immediately on every node, because nodes do not check the index in a token from before the
+  promotion. They do check an X-Vault-Index from before the promotion. That header gets 412 on every node until the new
+  log reaches its index, or the client stops sending it.
 topology: { standbys: 2 }
 lag: 500ms
 server:

@@ -1,8 +1,8 @@
 # Like 27, with `old_epoch: checked`: a historical bug that compared the index of old tokens with the new log.
 question: What if the promoted cluster still checked the index in old tokens?
 answer:
-  Every node returns 412 for every old token, also the active node, and retries do not help. Clients have to log in
-  again.
+  Every node, including the active node, would return 412 for an old token whose index is beyond the end of the new log.
+  Retries do not help, so clients have to log in again.
 topology: { standbys: 2 }
 lag: 300ms
 server:

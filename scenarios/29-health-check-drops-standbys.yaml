@@ -2,8 +2,8 @@
 # perfstandbyok=true.
 question: What changes when the load balancer's health check removes the standbys?
 answer:
-  There are no 412s, but the active node serves every request, and clients wait in its queue. With standbys, about one
-  request in seven gets a 412, and each costs the Go client 1.0 to 1.5s.
+  Clients get no 412s, but the active node serves every request, so requests wait in its queue. When the standbys also
+  get requests, about one request in seven gets a 412, and each 412 delays the Go client by 1.0 to 1.5s.
 topology: { standbys: 3 }
 lag: 300ms
 server:

@@ -1,8 +1,9 @@
 # A deletion in KV version 2 is a time, which every node compares with its own clock.
 question: A secret is deleted, but the clock of a standby is 3s behind. How long does the standby still return it?
 answer:
-  It returns the secret for 3s more, although it has applied the deletion. A destroyed version is gone as soon as the
-  standby has applied the destruction. So destroy a secret that has leaked, and synchronize the clocks.
+  The standby returns the secret for another 3s, although it has applied the deletion, because it compares the deletion
+  time with its own clock. A destroyed version is gone as soon as the standby has applied the change. So destroy a
+  leaked secret instead of deleting it, and synchronize the clocks.
 # It depends on exact times.
 runtime: simulation
 topology: { standbys: 2 }

@@ -2,9 +2,9 @@
 # secret id up in its own state.
 question: Why does an AppRole login with a new secret id fail with 400 "invalid role or secret ID"?
 answer:
-  A standby has not applied the secret id yet. Do not retry, because five failures lock the role for 15 minutes. Log in
-  on the active node, or send the X-Vault-Index of the secret id. Then the standby returns 412, which is safe to retry.
-  To end a lock early, use sys/locked-users.
+  The standby has not applied the secret id yet. Do not retry, because five failures lock the role for 15 minutes
+  (sys/locked-users unlocks it). Log in on the active node, or send the X-Vault-Index from creating the secret id. With
+  that header, the standby returns 412, which is safe to retry.
 topology: { standbys: 1 }
 lag: 2s
 server:

@@ -1,8 +1,8 @@
 # The replication canary: once a second, the active node writes its clock to storage.
 question: How does an operator see that a standby lags by 2s?
 answer:
-  replication_primary_canary_age_ms in sys/health of the standby is the lag, plus up to a second. It assumes that the
-  clocks agree. If they do not, clock_skew_ms is not 0.
+  Read sys/health on the standby. Its field replication_primary_canary_age_ms shows the lag, plus up to one second. That
+  figure is right only if the clocks of the standby and the active node agree, so check that clock_skew_ms is 0.
 # It depends on exact times.
 runtime: simulation
 topology: { standbys: 3 }

@@ -1,8 +1,9 @@
 # Each job reads the secret, adds its key and writes everything back. A standby that lags returns an old version.
 question: Why do keys disappear from a secret when several jobs add theirs?
 answer:
-  A job read an old version on a standby, added its key, and overwrote the newer version. Vault rejects such a write if
-  it has options.cas, the version that was read. A PATCH needs no read.
+  A job read a stale version of the secret on a standby, added its key, and wrote the result over the newer version. To
+  prevent that, set options.cas to the version that the job read, so that Vault rejects the write. Or add the key with a
+  PATCH, which needs no read.
 topology: { standbys: 1 }
 lag: 1s
 given:

@@ -1,10 +1,10 @@
 # After each write, Terraform reads the result. Its Vault provider sends X-Vault-Index with that since version 3.0.
 question: Why does Terraform say of a new Vault resource that it "was present, but now absent"?
 answer:
-  A standby that lags returned 404 for the resource, or its old values after a change. With X-Vault-Index, the standby
-  returns 412 instead, and the provider retries. So use version 3.0 of the provider, or a newer one. Even those versions
-  have lost new identity aliases, which is not simulated. For an entity alias, raise max_retries_ccc; otherwise use the
-  active node.
+  Terraform read the new resource back from a lagging standby, and got a 404. After an update, such a read returns the
+  old values. Use version 3.0 or later of the Vault provider, which sends X-Vault-Index, so that the standby returns 412
+  and the provider retries. Users of those versions still report the error for new identity aliases, which fourtwelve
+  does not reproduce. For an entity alias, raise max_retries_ccc. For other aliases, point Terraform at the active node.
 topology: { standbys: 1 }
 lag: 1s
 given:

@@ -1,8 +1,9 @@
 # Terraform's Vault provider creates a child of the token that it is given. A child ends with its parent.
 question: Why does Terraform get a 403 from Vault in the middle of a long apply?
 answer:
-  The token of the login expired, and Vault revoked Terraform's child token with it, although that had time left. Set
-  token_ttl for the login and max_lease_ttl_seconds in the provider (20 minutes by default) to more than the apply takes.
+  Terraform uses a child of the token from your login. When the login token expired, Vault also revoked the child token,
+  although the child had time left. Set both the login's token_ttl and the provider's max_lease_ttl_seconds (20 minutes
+  by default) to more than the apply takes.
 # It takes an hour.
 runtime: simulation
 topology: { standbys: 0 }

@@ -1,8 +1,9 @@
 # A token keeps the list of policies that its user had at the login. What a policy allows is looked up at each request.
 question: A user got another policy. Why does the application still get a 403?
 answer:
-  Its token is older than the change, and never gets the policy. Log in again, but not at once, because a standby that
-  lags uses the user's old policies. Or give the policy to the user's entity, which counts for existing tokens, too.
+  A token keeps the policies that its user had at login, so the application's token never gets the new policy. Log in
+  again once the standbys have the change, because a login on a lagging standby still gets the old policies. Or attach
+  the policy to the user's entity, which also affects existing tokens.
 topology: { standbys: 1 }
 lag: 1s
 given:

@@ -1,8 +1,8 @@
 # A maximum TTL counts from the creation of the token, and renewals do not extend it. By default it is 32 days (768h).
 question: Why does a token expire although the application renews it in time?
 answer:
-  It has reached its maximum TTL. Log in again before that, or use a periodic token (token_period), which has no
-  maximum. A batch token cannot be renewed at all.
+  The token has reached its maximum TTL, which renewals cannot extend. Log in again before then, or use a periodic token
+  (token_period), which has no maximum TTL. A batch token cannot be renewed at all.
 # It takes an hour.
 runtime: simulation
 topology: { standbys: 0 }

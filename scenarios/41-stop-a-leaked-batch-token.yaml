@@ -2,8 +2,8 @@
 # user.
 question: How do I stop a leaked batch token before it expires?
 answer:
-  It cannot be revoked. If it is from a login, disable the entity of the user. If another token created it, revoke that
-  one. Standbys accept the batch token until they have applied the change.
+  You cannot revoke a batch token directly. If it came from a login, disable the user's entity. If another token created
+  it, revoke that parent token. Each standby accepts the batch token until it has applied the change.
 topology: { standbys: 1 }
 lag: 1s
 given:

@@ -1,8 +1,9 @@
 # Credentials have a lease, which belongs to a token that is stored. A batch token is not, so its parent has the lease.
 question: Are database credentials revoked together with the token that requested them?
 answer:
-  Yes, if it is a service token. The credentials of a batch token are revoked with its parent. If it has no parent, as
-  after a login, they last until the batch token expires. To end them earlier, revoke the lease.
+  Yes, if a service token requested them. If a batch token requested them, they are revoked together with the parent of
+  that batch token. A batch token from a login has no parent, so its credentials last until it expires. To end the
+  credentials earlier, revoke their lease.
 # It depends on exact times.
 runtime: simulation
 topology: { standbys: 0 }

@@ -1,8 +1,9 @@
 # Tokens stay in their cluster, so each cluster stores its own. Users and their entities are replicated.
 question: CI jobs in two clusters log in all at once. How much of it does the primary have to write?
 answer:
-  The primary writes only the entity of a user who logs in for the first time. That login waits until the secondary has
-  a copy. All other logins are as fast as in the primary, because each cluster writes its own tokens.
+  The primary writes only the entity of a user who logs in for the first time. In the secondary, that first login waits
+  until the entity has been replicated back. All other logins in the secondary are as fast as in the primary, because
+  each cluster stores its own tokens.
 duration: 4s
 cooldown: 2s
 topology:

@@ -1,8 +1,8 @@
 # A secondary has its own tokens and a copy of the secrets. Only what is replicated needs the primary.
 question: The connection between two clusters is lost for a minute. What still works in the secondary?
 answer:
-  Logins work, and reads return the secrets as they were. Writes to secrets fail with 500. When the connection is back,
-  the secondary catches up by itself.
+  Logins work, and reads return the secrets as they were when the connection was lost. Writes to secrets fail with 500.
+  When the connection is back, the secondary catches up by itself.
 duration: 90s
 cooldown: 10s
 topology:

@@ -1,8 +1,8 @@
 # An operator keeps the secrets of one country there, and hides their mount from the other cluster.
 question: A paths filter hides a mount from the secondary. What do its clients get?
 answer:
-  They get 404 for reads and writes, as if nothing were mounted there. The primary still has everything, and the
-  secondary gets it when the filter is deleted.
+  The secondary's clients get 404 for reads and writes, as if nothing were mounted at that path. The primary still has
+  the mount and its data, and replicates them to the secondary when the filter is deleted.
 topology:
   clusters:
     east: { standbys: 1 }

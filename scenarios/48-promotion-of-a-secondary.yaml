@@ -1,9 +1,9 @@
 # East goes into maintenance. Its operators demote it, promote west, and let east follow west.
 question: A performance secondary is promoted while jobs run. What fails, and for how long?
 answer:
-  Writes to secrets fail in both clusters, from the demotion until the promotion. Reads continue. A write that the
-  secondary has not received before the demotion is lost, even though it was acknowledged, and the result lists it. So
-  stop all writers first.
+  Writes to secrets fail in both clusters, from the demotion of the primary until the promotion of the secondary. Reads
+  continue to work. A write that has not reached the secondary before the demotion is lost, even though it was
+  acknowledged, so stop all writers first. The output of the run lists the lost writes.
 duration: 20s
 cooldown: 5s
 topology:

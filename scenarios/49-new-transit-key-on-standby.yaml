@@ -1,9 +1,9 @@
 # Encrypting and decrypting write nothing, so a performance standby does both with the versions of a key that it has.
 question: Why does transit fail to decrypt with "encryption key not found" or "version is too new"?
 answer:
-  A standby has not applied the new key, or its rotation, yet. It returns 400, which clients do not retry. Send the
-  X-Vault-Index of that write to get a 412 instead, or decrypt on the active node. A service that got only the
-  ciphertext has no such index, so let it retry these two errors.
+  The standby has not yet applied the creation or rotation of the key. It returns 400, which clients do not retry. Send
+  the X-Vault-Index from the creation or rotation to get a 412 instead, or decrypt on the active node. A service that
+  receives only the ciphertext does not have that index, so make it retry these two errors.
 topology: { standbys: 1 }
 lag: 2s
 server:

@@ -2,8 +2,9 @@
 # before that, against the version that it has.
 question: Why does OpenBao refuse a write whose cas is the current version?
 answer:
-  A standby that lags compares cas with its own old version, and answers 400 without asking the active node. With the
-  X-Vault-Index of the last write and forward-active-node, the same write succeeds.
+  A lagging standby compares cas with its own stale version of the secret, and returns 400 without forwarding the write.
+  The same write succeeds if it has the X-Vault-Index of the previous write, and X-Vault-Inconsistent set to
+  forward-active-node.
 dialect: openbao
 topology: { standbys: 1 }
 lag: 1s

@@ -2,8 +2,9 @@
 # of OpenBao answer a write that they forwarded before they have applied it.
 question: Can a single job lose its own update on OpenBao, although it stays on one node?
 answer:
-  Yes, because the standby confirms the write and then returns the old version, so the next write drops the first key.
-  Every status is 200. Send X-Vault-Index with forward-active-node, so that the read sees the write.
+  Yes. An OpenBao standby acknowledges a forwarded write before it has applied that write. The job then reads the stale
+  version, adds a second key, and writes the secret back without the first key. Every response has status 200. To read
+  the current version, send X-Vault-Index, and set X-Vault-Inconsistent to forward-active-node.
 dialect: openbao
 topology: { standbys: 1 }
 lag: 100ms

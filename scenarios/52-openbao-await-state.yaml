@@ -1,8 +1,9 @@
 # A healthy standby of OpenBao learns of a commit within 50 to 100 ms.
 question: Does X-Vault-Inconsistent await-state make a standby of OpenBao wait for my write?
 answer:
-  Only for about 25 ms by default, which is less than the lag of a healthy standby. Then it returns 429. Raise
-  consistency_max_index_wait, or send forward-active-node as a second line of the header.
+  Yes, but by default the standby waits only about 25 ms, which is less than the lag of a healthy standby, and then
+  returns 429. Raise consistency_max_index_wait, or add a second X-Vault-Inconsistent header with forward-active-node,
+  so that the standby forwards the request after the wait.
 dialect: openbao
 # It depends on times of 25 ms, which a busy machine does not keep.
 runtime: simulation

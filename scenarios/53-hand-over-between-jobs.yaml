@@ -2,8 +2,8 @@
 # write, so its token asks for no newer index.
 question: Does X-Vault-Index in each client help a job that reads what another job has just written?
 answer:
-  No, because the reader remembers only the indexes of its own responses, so it gets the old password with status 200.
-  Pass the writer's index to the reader, or send the read to the active node.
+  No. Each client sends only the indexes from its own responses, so the reader does not ask for the other job's write,
+  and gets the old password with status 200. Pass the writer's index to the reader, or send the read to the active node.
 topology: { standbys: 1 }
 lag: 500ms
 duration: 10s

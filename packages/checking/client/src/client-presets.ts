@@ -117,7 +117,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // DefaultConfig(): vault-client-go, Vault Secrets Operator, the CSI provider, Concourse, bank-vaults. It recovers
   // from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s (docs/clients.md#other-clients).
   go: {
-    help: 'The Go client: two retries on 412, within 4.5 s.',
+    help: 'The Go client with its defaults. It retries a 412 twice, within 4.5 s.',
     ...GO,
   },
 
@@ -140,7 +140,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // ForwardInconsistent (docs/mitigations.md#read-your-writes). The Go client would also send the header without
   // an index, when it has no effect. The Agent sends it with an index only.
   'conditional-forward': {
-    help: 'The same, and a standby that lags forwards. Needs allow_forwarding_via_header.',
+    help: 'Like read-your-writes, but asks a lagging standby to forward the request. Needs allow_forwarding_via_header.',
     ...GO,
     index: GO_READ_YOUR_WRITES,
     forward: 'conditional',
@@ -148,19 +148,19 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
 
   // ForwardAlways (docs/mitigations.md#forward-always).
   'unconditional-forward': {
-    help: 'The active node handles everything. Needs allow_forwarding_via_header.',
+    help: 'The Go client, asking standbys to forward every request. Needs allow_forwarding_via_header.',
     ...GO,
     forward: 'always',
   },
 
   // VAULT_MAX_RETRIES=5 (docs/mitigations.md#retry-on-412).
   'go-retry-5': {
-    help: 'The Go client with VAULT_MAX_RETRIES=5, within 22.5 s.',
+    help: 'The Go client with VAULT_MAX_RETRIES=5. It retries five times, within 22.5 s.',
     ...GO,
     retry: { ...GO_RETRY, max: 5 },
   },
   'read-your-writes-retry-5': {
-    help: 'The Go client with ReadYourWrites and VAULT_MAX_RETRIES=5, like Terraform with it.',
+    help: 'The Go client with ReadYourWrites and five retries, like Terraform with VAULT_MAX_RETRIES=5.',
     ...GO,
     retry: { ...GO_RETRY, max: 5 },
     index: GO_READ_YOUR_WRITES,
@@ -169,7 +169,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // `Retry(total=3, backoff_factor=0.1)` of urllib3, from the documentation of hvac. It retries neither POST nor LIST
   // (docs/clients.md#hvac-recipe).
   'hvac-retry': {
-    help: 'hvac with the retries of its documentation: three within 0.6 s, not for POST.',
+    help: 'hvac configured as in its documentation. It retries three times within 0.6 s, but never retries a POST.',
     ...LIBRARY,
     retry: {
       kind: 'listed',
@@ -196,7 +196,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // A hook keeps the highest index, and urllib3 repeats the prepared request, the first time without a wait
   // (docs/mitigations.md#read-your-writes). An hvac client has one address, so a job has one client for each cluster.
   'hvac-read-your-writes': {
-    help: 'hvac that sends X-Vault-Index, and retries on 412 early and often, for 36 s.',
+    help: 'hvac that sends X-Vault-Index, and retries a 412 at short intervals for up to 36 s.',
     ...LIBRARY,
     retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(0), ...LATER_FAST_WAITS] },
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
@@ -204,12 +204,12 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
 
   // with_retries(Vault::MissingRequiredStateError) of vault-ruby (docs/clients.md#other-clients).
   'vault-ruby-retry': {
-    help: 'vault-ruby within with_retries: two retries within 0.15 s.',
+    help: 'vault-ruby in a with_retries block. It retries twice, within 0.15 s.',
     ...LIBRARY,
     retry: retryLikeRuby(2),
   },
   'vault-ruby-retry-20': {
-    help: 'The same with attempts: 20, for 15 to 31 s.',
+    help: 'vault-ruby in a with_retries block with attempts: 20. It retries for 15 to 31 s.',
     ...LIBRARY,
     retry: retryLikeRuby(20),
   },
@@ -219,52 +219,52 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // The Go client with MaxRetries 40, MinRetryWait 50 ms, MaxRetryWait 1 s, retryablehttp.DefaultBackoff, and a
   // CheckRetry that accepts only 412.
   'fast-retry': {
-    help: 'Retries on 412 after 50 ms, then after doubled waits of up to 1 s, for 36 s.',
+    help: 'The Go client, retrying a 412 for up to 36 s. The wait starts at 50 ms and doubles, up to 1 s.',
     ...GO,
     retry: FAST_RETRY,
   },
   'fast-read-your-writes': {
-    help: 'The same with ReadYourWrites: sends X-Vault-Index.',
+    help: 'Like fast-retry, but also sends X-Vault-Index (ReadYourWrites).',
     ...GO,
     retry: FAST_RETRY,
     index: GO_READ_YOUR_WRITES,
   },
 
   'agent-fail': {
-    help: 'A Vault Agent for each session: returns a 412 if its own writes are missing.',
+    help: "Each session has a Vault Agent, which returns a 412 if a node lacks that session's writes.",
     ...AGENT,
     neverRetries: { unmetIndex: true },
   },
   'agent-retry': {
-    help: 'A Vault Agent for each session: retries until its own writes are there.',
+    help: "Each session has a Vault Agent, which retries if a node lacks that session's writes.",
     ...AGENT,
   },
   'agent-forward': {
-    help: 'A Vault Agent for each session: forwards. Needs allow_forwarding_via_header.',
+    help: 'Each session has a Vault Agent, which asks a lagging standby to forward the request. Needs allow_forwarding_via_header.',
     ...AGENT,
     forward: 'conditional',
   },
   'proxy-fail': {
-    help: 'A Vault Proxy for all sessions: returns a 412 if a write of any is missing.',
+    help: 'All sessions share a Vault Proxy, which returns a 412 if a node lacks a write of any session.',
     ...PROXY,
     neverRetries: { unmetIndex: true },
   },
   'proxy-retry': {
-    help: 'A Vault Proxy for all sessions: retries until the writes of all are there.',
+    help: 'All sessions share a Vault Proxy, which retries if a node lacks a write of any session.',
     ...PROXY,
   },
   'proxy-forward': {
-    help: 'A Vault Proxy for all sessions: forwards. Needs allow_forwarding_via_header.',
+    help: 'All sessions share a Vault Proxy, which asks a lagging standby to forward the request. Needs allow_forwarding_via_header.',
     ...PROXY,
     forward: 'conditional',
   },
 
   'bao-strong': {
-    help: "OpenBao's Go client with DefaultStrongConsistency: a standby waits, then forwards.",
+    help: "OpenBao's Go client with DefaultStrongConsistency. A lagging standby waits briefly to catch up, and otherwise forwards the request.",
     ...BAO_STRONG,
   },
   'bao-strong-shared': {
-    help: 'The same, with one client for all sessions. It keeps the last index it got.',
+    help: 'Like bao-strong, but all sessions share one Go client, which sends the index that it received last.',
     ...BAO_STRONG,
     index: { kind: 'remember', merge: 'last', sharedBy: 'all' },
   },

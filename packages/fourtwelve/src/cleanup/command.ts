@@ -11,9 +11,9 @@ Examples:
   $ fourtwelve cleanup $NODE1 $NODE2 $NODE3
   $ fourtwelve cleanup $BALANCER --run fourtwelve-5d1c07a2be --yes
 
-It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. Without a terminal and without --yes, it only lists.
+It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. Without a terminal and without --yes, it lists what it finds and removes nothing.
 
-Without --run, it removes only a run whose record on the cluster shows that it has ended. It lists the others as kept.
+Without --run, it removes the data of a run only if the run's record on the cluster shows that the run has ended. It lists all other runs as kept, and leaves their data in place.
 
 It exits with 0 if nothing is left, with 1 if something remains, and with 2 if only such kept runs remain.
 `

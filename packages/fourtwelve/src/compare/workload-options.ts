@@ -31,7 +31,7 @@ export function addWorkloadOptions(command: Command): void {
     .option('--can-change <parts>', `what you may change: ${PARTS.join(', ')} (default: all)`, addToList)
     .addOption(platformOption())
     .option('--balancing <unit>', 'whether the load balancer picks a node for each request or each connection')
-    .option('--active-busy <share>', 'how busy other traffic keeps the active node: 60%')
+    .option('--active-busy <share>', 'share of its time that the active node spends on other traffic, such as 60%')
     .option('--standbys <n>', 'number of standbys that serve reads')
     .option('--rate <rate>', 'how often each client starts a job: 20/s')
     .addOption(

@@ -29,10 +29,10 @@ Examples:
 It finds the cluster by --address, by the ready file in ${READY_FILE_VARIABLE}, or at http://127.0.0.1:8300.
 A node is n1, active, standby (the first running one), or all.
 A standby on hold applies no writes until it is released.
-A lag or a hold stays on the link from the node that is active now: set it again after a failover.
-With several clusters: east/n1, west/active, 'east/n0->east/n1', and 'east->west' for the link between two of them.
+A lag or a hold applies to the link from the currently active node, so set it again after a failover.
+With several clusters, put the cluster's name first: east/n1, west/active or 'east/n0->east/n1'. The link between two clusters is 'east->west'.
 
-In a browser, the address shows the cluster, with a control for every fault.
+Open the address of the control API in a browser to see the cluster and inject faults.
 You can send the same commands over HTTP, from any language. A POST has a JSON body and returns the state of the cluster.
 Errors are {"errors": [...]}: 400 for an invalid command, 409 for one that is impossible now.
   GET  /status

@@ -20,21 +20,21 @@ Examples:
 Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, and how many reads were stale. It warns if lag affected no request.
 
 The command gets these environment variables:
-  VAULT_ADDR             the address of n0, the active node; with --balancer, of the load balancer
+  VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address
   VAULT_TOKEN            the root token
   VAULT_CACERT           with --tls: the file with the CA certificate
   FOURTWELVE_STANDBYS    the addresses of the standbys, with commas between them
   FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
-  FOURTWELVE_READY_FILE  a file with all of this as JSON, by which fourtwelve ctl finds the cluster
+  FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
 
 VAULT_NAMESPACE, VAULT_AGENT_ADDR, VAULT_PROXY_ADDR and VAULT_HTTP_PROXY are removed, and so are the BAO_ equivalents of all these variables, because they point to another server.
-Your ~/.vault-token is restored afterwards. With --setup, so is local Terraform state; without it, the earlier state is saved. See docs/your-files.md.
+Your ~/.vault-token is restored afterwards. With --setup, local Terraform state is restored too. Without --setup, the new state stays, and a copy of the earlier state is kept. See docs/your-files.md.
 With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
 With --set switches.failover=real, a failover takes as long as in Vault.
 
-Exit codes: that of the command, or 128 + the signal that ended it. 1 if it succeeds but got no 412 with --require-412, 4 invalid input, 5 internal error.
+Exit codes: the command's own code, or 128 + the signal that ended it. 1 if the command succeeded but --require-412 saw no 412, 4 invalid input, 5 internal error.
 `
 
 type ExecFlags = Pick<

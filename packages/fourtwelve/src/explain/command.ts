@@ -16,7 +16,7 @@ Examples:
   $ fourtwelve explain haproxy.log haproxy.log.1.gz
   $ curl -s "$STANDBY/v1/sys/leader" | fourtwelve explain job.log -
 
-Standard input keeps a token out of the shell history. The output has no whole token.
+Standard input keeps a token out of the shell history. The output never shows a whole token.
 Works offline. Exit codes: 0 explained, 2 nothing recognized, 4 a file cannot be read.
 `
 
@@ -44,7 +44,7 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
   program
     .command('explain')
     .description(
-      "Finds errors, tokens, index headers and the status of nodes in a client's error, a log, curl -v or JSON. " +
+      "Reads a client's error message, a log, the output of curl -v or JSON, and finds Vault's errors, tokens, index headers and node statuses in it. " +
         'Says what each means, whether lag can cause it, and whether a retry is safe. In an access log of HAProxy, ' +
         'nginx, Envoy or an ALB, it counts the statuses by node, path and minute.',
     )

@@ -76,7 +76,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
         .conflicts(['for', 'seed']),
     )
     .option('--wide', 'without a file: also try transit, hand-overs and all switches')
-    .option('--liveness', 'without a file: kill a minority of the nodes for good in every scenario')
+    .option('--liveness', 'without a file: permanently kill a minority of the nodes in every scenario')
     .addOption(dialectOption())
     .addOption(jobsOption())
     .addOption(shardOption(io.env))

@@ -29,18 +29,18 @@ A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
 lost-response and redirect run only with --strict or --only.
-With --dialect openbao, a standby that is behind returns 429, the standby in new-token forwards or refuses the token, and overload is left out.
-A trial is not-exercised if its fault never hits the client. For example, new-token cannot hit a client that only uses VAULT_TOKEN.
-To pass, the command must exit with 0, get a fresh answer to each read, and store and print the same as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
-Lines NAME=value that --setup appends to the file $FOURTWELVE_ENV become variables of the command.
-Create its users, roles and secrets with --setup, or under \`given\` in --config:
+With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
+A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN.
+To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same output as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
+To set an environment variable for the command, let --setup append a line NAME=value to the file $FOURTWELVE_ENV.
+Create the command's users, roles and secrets with --setup, or under \`given\` in --config:
   given:
     policies: { app: 'path "secret/*" { capabilities = ["read"] }' }
     users: { ci: { password: pw, token_policies: [app] } }
     secrets: { secret/data/app: { color: blue } }
 
 Your ~/.vault-token and local Terraform state are restored afterwards, and every run starts from the state that --setup left. See docs/your-files.md.
---markdown, --junit and --report show REDACTED for what looks like a secret in the command and its output. The text and --json do not.
+--markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output and --json are not redacted.
 
 Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `
@@ -61,19 +61,23 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       readCommand,
     )
     .option('--always <command>', 'for a daemon: once this shell command has succeeded, it must not fail', readCommand)
-    .option('--ignore-field <name>', 'do not compare this field or path; * is any text (repeatable)', readIgnoredField)
+    .option(
+      '--ignore-field <name>',
+      'ignore this field or path when comparing runs; * matches any text (repeatable)',
+      readIgnoredField,
+    )
     .option('--no-token', 'set no VAULT_TOKEN, so that the program must log in')
     .option('--port <port>', 'port of VAULT_ADDR (default: a free one)', readPort)
     .option(
       '--positions <n>',
-      `how many of the client's requests each fault hits (default: ${POSITIONS_DEFAULT})`,
+      `maximum number of requests into which each trial injects its fault (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
-    .option('--strict', 'add lost-response and redirect, and inject the quick faults into every request')
+    .option('--strict', 'also run lost-response and redirect, and test every request except in the slow trials')
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
     .option(
       '--timeout <time>',
-      `stop a client that runs this long without being hit by a new fault (default: ${TIMEOUT_DEFAULT})`,
+      `stop a client that runs this long without a new fault being injected (default: ${TIMEOUT_DEFAULT})`,
       readTimeout,
     )
     .option(

@@ -28,7 +28,7 @@ Examples:
 The format is described in docs/histories.md. A file can contain several runs.
 
 Exit codes: 0 all invariants held, 1 an invariant was violated, 2 no invariant was exercised, 4 invalid history, \
-5 internal error. With several runs the worst counts, in the order 5, 4, 1, 2, 0.
+5 internal error. With several runs, it exits with the most severe code, in the order 5, 4, 1, 2, 0.
 `
 
 interface CheckOptions {
@@ -41,7 +41,7 @@ interface CheckOptions {
 export function addCheckCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('check')
-    .description('Checks the invariants on recorded histories, also of other servers.')
+    .description('Checks the invariants on histories recorded by fourtwelve or another server.')
     .usage('[options] <history...>')
     .argument('[history...]', 'files from `run --history`, `ctl history` or the console')
     .option('--json', 'print one line of JSON for each run')

@@ -22,9 +22,9 @@ interface ImportOptions extends DialectFlag {
 
 const STANDARD_INPUT = '-'
 
-const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content. Audit logs or their exports give the jobs. A server's configuration, Helm values or a manifest give the settings. The file from probe --save gives the lag, and a load balancer's access log gives the share of 412s. It detects OpenBao from the probe's file or from the settings; with audit logs alone, add --dialect openbao.
+const DESCRIPTION = `Writes a scenario for compare and run from the files of your real cluster. It recognizes each file by its content. It takes the jobs from audit logs or their exports, and the server settings from a configuration file, Helm values or a Kubernetes manifest. It takes the lag from the file of probe --save, and the share of 412s from a load balancer's access log. It detects OpenBao from the probe's file or from the settings; with audit logs alone, add --dialect openbao.
 
-It counts the errors that lag has caused: requests that standbys refused and the active node accepts. It also counts the stale reads, which it finds by the version numbers of KV 2. --verbose lists the kinds of jobs (a job is one client's short series of requests), and the hand-overs in which one job reads what another has just written.
+It counts the errors that lag has caused: requests that standbys refused although the active node accepts such requests. It also counts the stale reads, which it finds by the version numbers of KV 2. --verbose lists the kinds of jobs (a job is one client's short series of requests), and the hand-overs in which one job reads what another has just written.
 
 Pass the audit logs of all nodes, each as a file of its own, plain or gzipped. The log of the active node alone shows no lag. Paths and names are copied into the scenario, so read it before you share it.`
 
@@ -45,7 +45,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
     .option('--force', 'overwrite an existing file')
     .option(
       '--clients <n>',
-      'how many kinds of jobs get a client of their own; writers that they wait for come on top',
+      'how many kinds of jobs become clients in the scenario, not counting the clients whose writes they wait for',
       readClients,
       CLIENTS_DEFAULT,
     )

@@ -23,7 +23,7 @@ Examples:
   $ fourtwelve merge part-1.json part-2.json
   $ fourtwelve merge parts/*.json --json > sweep.json
 
-Exit codes: those of sweep or fuzz, and 4 if a part is missing or not finished.
+Exit codes: the same as for sweep or fuzz, and 4 if a part is missing or not finished.
 `
 
 interface MergeOptions {

@@ -39,7 +39,7 @@ Examples:
   $ fourtwelve probe $BALANCER --write secret/data/canary
   $ fourtwelve probe $NODE1 $NODE2 $NODE3 --duration 8h --report lag.html
 
-Its requests count against rate limit quotas, so the default rate is low, and a short lag is measured only roughly. If your quotas have room, --rate 50 measures it exactly. The probe stops as soon as a quota refuses a request.
+The probe's requests count against rate limit quotas, so the default rate is low. At that rate, a short lag is measured only roughly. If your quotas allow it, use --rate 50 for a precise result. The probe stops as soon as a quota refuses a request.
 
 It reads VAULT_ADDR, VAULT_CACERT, VAULT_CACERT_BYTES, VAULT_CAPATH, VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME, VAULT_SKIP_VERIFY and their BAO_ equivalents. Only --write uses VAULT_TOKEN or ~/.vault-token, and VAULT_NAMESPACE.
 
@@ -68,7 +68,10 @@ export function addProbeCommand(program: Command, { io, finish }: CommandContext
         .argParser(readDuration)
         .default(DEFAULT_DURATION_MS, formatSeconds(DEFAULT_DURATION_MS / 1000)),
     )
-    .option('--write <path>', 'measure with a new key below this API path of KV 1 or 2, and remove it afterwards')
+    .option(
+      '--write <path>',
+      'measure by writing a temporary secret below this API path of a KV engine (version 1 or 2)',
+    )
     .option('--rate <n>', 'the most requests a second to each address', readRate, DEFAULT_RATE)
     .option('--save <file>', 'write the result as JSON, for import')
     .option('--report <file>', 'write a page that draws the lag over time, and works offline')

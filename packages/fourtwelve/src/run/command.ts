@@ -44,7 +44,7 @@ ${Object.entries(CURRENT_PRESETS)
   .join('\n')}
 
 Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs), 4 invalid input, \
-5 internal error, 6 not deterministic, 130 interrupted. With several files the worst counts, in the order 5, 4, 6, 1, 2, 3, 0.
+5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
 `
 
 export function addRunCommand(program: Command, { io, finish }: CommandContext): void {

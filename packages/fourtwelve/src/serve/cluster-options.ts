@@ -22,5 +22,5 @@ export const addClusterOptions = (command: Command): Command =>
       'add a load balancer: plain uses only the active node, perfstandbyok (OpenBao: standbyok) also uses the standbys, and worst-case sends every read to the standby that is furthest behind',
       oneOf(BALANCER_MODES),
     )
-    .option('--allow-remote-keys', 'let jwks_url and oidc_discovery_url name other addresses than loopback')
+    .option('--allow-remote-keys', 'allow non-loopback addresses in jwks_url and oidc_discovery_url')
     .option('--tls', 'serve HTTPS with a new self-signed certificate')

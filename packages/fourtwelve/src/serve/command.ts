@@ -72,7 +72,10 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
     )
     .option('--control-port <port>', 'port of the control API (default: port + 100)', readPort)
     .option('--balancer-port <port>', 'port of the load balancer (default: port - 1)', readPort)
-    .option('--one-port', 'for containers: the load balancer listens on --port, and node n1 is at its path /n1')
+    .option(
+      '--one-port',
+      'for containers: the load balancer listens on --port, and serves each node under a path such as /n1',
+    )
     .option('--root-token <token>', 'root token to use (default: random)')
     .option('--uninitialized', 'wait for `vault operator init` and `unseal`, as `vault server` does without -dev')
     .option('--data-dir <dir>', 'keep data in this directory (default: temporary)')

@@ -12,11 +12,11 @@ const KUBERNETES_INDEX = 'JOB_COMPLETION_INDEX'
 export const shardOption = (env: Io['env']): Option =>
   new Option(
     '--shard <i/n>',
-    `run only part i of n, for one of n machines; /n takes i from ${KUBERNETES_INDEX}`,
+    `split the work between n machines, and run only part i; if you omit i, as in /4, it comes from ${KUBERNETES_INDEX}`,
   ).argParser((text) => readShard(text, env))
 
 export const saveOption = (): Option =>
-  new Option('--save <file>', 'write the result as JSON while it runs, and continue from it')
+  new Option('--save <file>', 'save progress and results to this JSON file; if it exists, resume from it')
 
 function readShard(text: string, env: Io['env']): Shard {
   const [, given = '', of = ''] = /^(\d*)\/(\d+)$/.exec(text) ?? []

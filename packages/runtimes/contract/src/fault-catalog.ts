@@ -100,14 +100,14 @@ export const FAULTS = {
     examples: [{ delay: '200ms' }, { fails: true }],
   },
   'slow-disk': {
-    help: 'delay every flush of a node',
+    help: 'make a node slower to flush writes to its disk',
     target: 'process',
     parameters: { by: { type: 'duration', required: true, help: 'added to each flush' } },
     endedBy: 'slow-disk',
     examples: [{ by: '20ms' }, { by: '400ms' }],
   },
   'slow-apply': {
-    help: 'delay every apply of a node',
+    help: 'make a node apply every log entry later',
     target: 'process',
     parameters: { by: { type: 'duration', required: true, help: 'added to the lag of every entry' } },
     endedBy: 'slow-apply',
@@ -121,7 +121,7 @@ export const FAULTS = {
     examples: [{ by: '5s' }, { by: '-5s' }],
   },
   'shipper-buffer': {
-    help: 'set how many entries a node keeps for standbys',
+    help: 'set how many log entries a node keeps for lagging standbys',
     target: 'process',
     parameters: { entries: { type: 'count', required: false, help: 'number of entries; default: as configured' } },
     endedBy: 'shipper-buffer',
@@ -144,7 +144,7 @@ export const FAULTS = {
     examples: [{}],
   },
   condition: {
-    help: 'make a node report itself as sealed, DR secondary, ...',
+    help: 'put a node into a state such as sealed or overloaded',
     target: 'process',
     parameters: {
       condition: {

@@ -9,106 +9,106 @@
 export const SWITCHES = {
   edition: {
     values: ['enterprise', 'community'],
-    help: 'Community standbys forward every request; indexes are 0.',
+    help: 'The edition of Vault. With `community`, standbys forward every request, and all indexes are 0.',
   },
   // With Consul, standbys read shared storage.
   storage: {
     values: ['raft', 'consul'],
-    help: 'Over Consul, standbys see writes at commit, without 412.',
+    help: 'The storage backend. With `consul`, standbys see a write as soon as it is committed, and new tokens get no 412.',
   },
   // GH-15879.
   consul_index_check: {
     values: ['off', 'on'],
-    help: 'Needless 412s over Consul, as before 1.10.5.',
+    help: 'Whether standbys on Consul check the index in a token and return needless 412s, as they did before Vault 1.10.5.',
   },
   token_create: {
     values: ['rpc', 'forward'],
-    help: 'How a standby creates a service token.',
+    help: 'Whether a standby creates a service token through an RPC to the active node, or forwards the whole request.',
   },
   lease_entry: {
     values: ['separate', 'combined'],
-    help: 'Storage writes for a token and its lease: two or one.',
+    help: 'Whether a token and its lease are stored in two separate writes, or in one.',
   },
   index_on_revoke: {
     values: ['off', 'on'],
-    help: 'X-Vault-Index in the response to a token revocation.',
+    help: 'Whether the response to a token revocation has an X-Vault-Index header.',
   },
   invalid_index: {
     values: ['412', 'ignore'],
-    help: 'X-Vault-Index that is malformed, forged or foreign.',
+    help: 'Whether an X-Vault-Index that is malformed, forged or from another cluster gets a 412, or is ignored.',
   },
   multiple_indexes: {
     values: ['all', 'any'],
-    help: 'Which of several X-Vault-Index values must be applied.',
+    help: "Whether a node must have applied all of a request's X-Vault-Index values, or only one of them.",
   },
   invalid_token: {
     values: ['403', '500', 'accepted'],
-    help: 'A service token with a wrong MAC; Vault 1.19 accepts it.',
+    help: 'Whether a service token with a wrong HMAC gets a 403, gets a 500, or is accepted as in Vault 1.19.0.',
   },
   invalid_token_text: {
     values: ['two-errors', 'one-error'],
-    help: 'Errors for an unknown token; one before 1.16.',
+    help: 'Whether an unknown token gets "permission denied" and "invalid token", or only the first error, as before Vault 1.16.',
   },
   // Clusters that replicate share the key that signs tokens; whether that is so in Vault is inferred.
   foreign_token: {
     values: ['412-then-403', '403'],
-    help: 'A service token of another cluster, by its index.',
+    help: 'Whether a service token from another cluster gets a 412 until the local log reaches its index and then a 403, or always a 403.',
   },
   primary_index: {
     values: ['compared', 'foreign'],
-    help: 'X-Vault-Index of the primary, at a performance secondary.',
+    help: "Whether a performance secondary compares the primary's X-Vault-Index with what it has replicated, or treats it as invalid.",
   },
   forwarded_reply_wait: {
     values: ['on', 'off'],
-    help: 'A standby catches up before it returns a forwarded reply.',
+    help: 'Whether a standby waits to catch up before it returns the response to a request that it forwarded.',
   },
   // The open source skips the index check for this path; no Enterprise standby was observed.
   kv_preflight: {
     values: ['412', '403'],
-    help: 'The first request of `vault kv` with a token that is too new.',
+    help: 'The status of the preflight request of `vault kv` on a standby that has not yet applied the token.',
   },
   new_kv2_mount: {
     values: ['waits', 'ready'],
-    help: 'A standby refuses a new KV version 2 mount for a second.',
+    help: 'Whether a standby rejects requests to a new KV version 2 mount for a second, or serves them at once.',
   },
   // A scenario has few JWTs, whereas real jobs bring one each.
   alias_metadata: {
     values: ['compared', 'always-new'],
-    help: 'Each login has new metadata, as with a claim for each job.',
+    help: 'Whether a login writes its entity alias only if the metadata has changed, or always, as if each job had its own JWT claims.',
   },
   user_lockout: {
     values: ['on', 'off'],
-    help: 'Failed logins lock a user, unless the mount says otherwise.',
+    help: 'Whether repeated failed logins lock a user out. The lockout setting of an auth mount takes precedence.',
   },
   // Off: `s.` and `b.`, as with VAULT_DISABLE_SERVER_SIDE_CONSISTENT_TOKENS of 1.10 to 1.13.
   consistent_tokens: {
     values: ['on', 'off'],
-    help: 'New service tokens carry an index (hvs.); not before 1.10.',
+    help: 'Whether new service tokens contain the index of their creation (prefix `hvs.`), as they do since Vault 1.10.',
   },
   // Quick: elections without Vault's pauses, and no setup (docs/vault/failover.md#quick-failover).
   failover: {
     values: ['real', 'quick'],
-    help: 'A failover takes as long as in Vault, or only an election.',
+    help: 'Whether a failover takes as long as in Vault, or only as long as Raft needs for a safe election.',
   },
   // Unknown: reads fail with 412 on an idle cluster until the first write
   // (docs/vault/failover.md#index-after-election).
   index_after_election: {
     values: ['known', 'unknown'],
-    help: 'The index of a standby after an election; a bug before 1.13.2, 1.12.6 and 1.11.10.',
+    help: 'Whether a standby knows its index after an election. Before Vault 1.13.2, 1.12.6 and 1.11.10, a bug caused 412s until the next write.',
   },
   // Checked: by an index that means nothing any more (docs/vault/requests.md#old-epoch).
   old_epoch: {
     values: ['ignored', 'checked'],
-    help: 'The index in a token of an older epoch; a bug checked it.',
+    help: 'Whether a node ignores the index in a token from before a DR promotion or restore, or checks it, as a bug in Vault did.',
   },
   second_promotion: {
     values: ['keeps-tokens', 'loses-tokens'],
-    help: 'Existing tokens after a second DR promotion.',
+    help: 'Whether existing tokens still work after a second DR promotion. `loses-tokens` simulates a bug in Vault.',
   },
   // Kept: tokens that are newer than the backup get 412, even on the active node.
   epoch_on_restore: {
     values: ['incremented', 'unchanged'],
-    help: 'The epoch of tokens when a backup is restored.',
+    help: 'Whether restoring a backup increments the index epoch. If it does not, tokens that are newer than the backup get a 412.',
   },
 } as const
 

@@ -68,13 +68,17 @@ const clusterCount = (help: string): Metric => ({ kind: 'counter', shareOf: null
 
 export const METRICS: Readonly<Record<MetricName, Metric>> = {
   requests: clientCount('Requests sent by clients, including retries and redirects.'),
-  operations: clientCount('Operations of clients. Retries and redirects belong to the same operation.'),
+  operations: clientCount(
+    'Operations of clients. An operation is one request together with all its retries and redirects.',
+  ),
   jobs: clientCount('Jobs that clients have run. A job is one pass through a flow.'),
   failed_jobs: jobRate('Jobs with an operation that did not end as expected.'),
   old_value_jobs: jobRate('Jobs that succeeded, but did not see their own write when they read it back.'),
   missed_hand_over_jobs: jobRate('Jobs that succeeded, but did not see the write of another job that they depend on.'),
   wrong_jobs: jobRate('Jobs that failed, read a stale value, or missed a hand-over.'),
-  stale_reads: requestRate('Stale responses: the node lacked an acknowledged write to the data that was read.'),
+  stale_reads: requestRate(
+    'Responses from a node that had not yet applied an acknowledged write to the data that was read.',
+  ),
   ok: requestRate('Responses with status 200 to 299.'),
   http_307: requestRate('Responses with status 307: a standby could not reach the active node, and redirected.'),
   http_400: requestRate('Responses with status 400.'),
@@ -85,15 +89,17 @@ export const METRICS: Readonly<Record<MetricName, Metric>> = {
   http_503: requestRate('Responses with status 503.'),
   http_5xx: requestRate('Responses with status 500 to 599.'),
   lost: requestRate('Requests without a response. They may have taken effect.'),
-  unexpected: operationRate('Operations that did not end as `expect` says. Without `expect`, they must succeed.'),
+  unexpected: operationRate(
+    "Operations whose final response did not match the request's `expect`, or that failed if it has no `expect`.",
+  ),
   forwarded: requestRate('Requests that a standby forwarded to the active node, completely or in part.'),
   on_active_node: operationRate('Operations that the active node handled, completely or in part.'),
-  retries: requestRate('Retries, without redirects.'),
+  retries: requestRate('Requests that were retries. Following a redirect does not count as a retry.'),
   recovered_412: operationRate('Operations that succeeded after at least one 412 (OpenBao: 429).'),
   failed_412: operationRate('Operations that ended with a 412 (OpenBao: 429).'),
   warnings: requestRate('Responses with warnings.'),
   wal_entries: clusterCount('Entries that active nodes appended to the log.'),
-  storage_writes: clusterCount('Keys that were written or deleted.'),
+  storage_writes: clusterCount('Storage keys that were written or deleted.'),
   elections: clusterCount('Elections of a new active node after the start.'),
   faults: clusterCount('Faults that were injected.'),
   faults_skipped: clusterCount('Faults that were skipped, because no node matched the target.'),
@@ -103,9 +109,14 @@ export const METRICS: Readonly<Record<MetricName, Metric>> = {
     kind: 'outage',
     shareOf: null,
     perClient: false,
-    help: 'Longest time in which clients tried to write, and none could.',
+    help: 'The longest period in which clients tried to write and no write succeeded.',
   },
-  latency: { kind: 'latency', shareOf: null, perClient: true, help: 'Duration of an operation.' },
+  latency: {
+    kind: 'latency',
+    shareOf: null,
+    perClient: true,
+    help: 'The duration of an operation, including its retries and redirects.',
+  },
 }
 
 export const METRIC_NAMES: readonly string[] = Object.keys(METRICS)

@@ -20,7 +20,9 @@ export const mitigation: z.ZodType<ClientPreset | undefined> = z
   .enum(ACCEPTED_MITIGATIONS)
   .meta({ enumDescriptions: ACCEPTED_MITIGATIONS.map((name) => CLIENT_PRESETS[name].help) })
   .optional()
-  .describe('What the client does about a 412. Default none.')
+  .describe(
+    'The client preset, which determines how the client retries and which consistency headers it sends. Default `none`.',
+  )
 
 const SESSIONS_MAX = 10_000
 const FLOW_REQUESTS_MAX = 100
@@ -40,9 +42,15 @@ function splitPauses(pauses: readonly Micros[]): Pick<FlowRequest, 'pause' | 'lo
 }
 
 const observed: z.ZodType<Observed> = strictObject({
-  jobs: z.int().min(1).describe('The jobs of this client in the log.'),
-  old_reads: z.int().min(0).describe('Their reads that got a version that a write had already replaced.'),
-  missing_reads: z.int().min(0).describe('Their reads that found nothing after a write.'),
+  jobs: z.int().min(1).describe("The number of this client's jobs in the audit log."),
+  old_reads: z
+    .int()
+    .min(0)
+    .describe('How many reads of these jobs returned a version that a write had already replaced.'),
+  missing_reads: z
+    .int()
+    .min(0)
+    .describe('How many reads of these jobs did not find a secret that had already been written.'),
 }).transform(({ jobs, old_reads, missing_reads }) => ({ jobs, oldReads: old_reads, missingReads: missing_reads }))
 
 export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
@@ -54,22 +62,28 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       .max(SESSIONS_MAX)
       .optional()
       .describe(
-        'Number of concurrent sessions. Default: with a rate or a hand-over, a new session for each flow; otherwise 1.',
+        'The number of concurrent sessions. Default: a new session for each job if `arrival` has `rate` or `per_hand_over`, and otherwise 1.',
       ),
     arrival: arrival.describe(
-      'When a flow starts: {rate: 200/s}, {closed: true, think: 1s}, {per_hand_over: 1}, or once.',
+      'When the client starts a job: {rate: 200/s}, {closed: true, think: 1s}, {per_hand_over: 1}, or `once`.',
     ),
     flows_max: z
       .int()
       .min(1)
       .optional()
-      .describe('The most flows that this client starts. Default: as many as `duration` allows.'),
-    cluster: clusterNamed(context).optional().describe('Where its requests go. Default: the first of `clusters`.'),
-    routing: routing(context).optional().describe('Which node a request goes to. Default round-robin.'),
+      .describe('The maximum number of jobs that the client starts. Default: as many as `duration` allows.'),
+    cluster: clusterNamed(context)
+      .optional()
+      .describe("The cluster that receives the client's requests. Default: the first cluster in `topology.clusters`."),
+    routing: routing(context)
+      .optional()
+      .describe('How the client chooses a node for each request, as a load balancer would. Default `round-robin`.'),
     client: z
       .enum(PROGRAM_NAMES)
       .optional()
-      .describe('The program that runs the flow. It sets the default of `mitigation`.'),
+      .describe(
+        'The real program or library that the client represents, such as `hvac`. Its preset is the default for `mitigation`.',
+      ),
     mitigation,
     retry: strictObject({
       max: z.int().min(0).max(RETRIES_MAX).optional().describe('Number of retries.'),
@@ -77,13 +91,19 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       max_wait: duration.optional().describe('Longest wait before a retry.'),
     })
       .optional()
-      .describe('Overrides the retries of the preset.'),
+      .describe(
+        "Overrides the preset's number of retries (`max`), and its shortest and longest wait (`min`, `max_wait`).",
+      ),
     flow: z
       .array(flowRequest(context))
       .min(1)
       .max(FLOW_REQUESTS_MAX)
-      .describe('Requests, one after the other. One pass through them is a job.'),
-    observed: observed.optional().describe('For compare: the stale reads of KV version 2 that an audit log shows.'),
+      .describe('The requests that each job sends, one after the other.'),
+    observed: observed
+      .optional()
+      .describe(
+        'For compare: how many jobs of this client your audit log has, and how many stale reads of KV version 2.',
+      ),
   }).transform((raw, zod): ClientLoad => {
     const { routing: route = { kind: 'round-robin' } } = raw
     const ofNode = route.kind === 'node' ? clusterOf(route.node) : null
@@ -112,15 +132,23 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
 function flowRequest(context: SchemaContext): z.ZodType<FlowRequest> {
   const request = strictObject({
     ...requestShape(context),
-    cluster: clusterNamed(context).optional().describe('The cluster that it is sent to. Default: that of the client.'),
-    node: nodeName(context).optional().describe('The node that it is sent to. Default: as `routing` says.'),
+    cluster: clusterNamed(context)
+      .optional()
+      .describe("The cluster that receives the request. Default: the client's `cluster`."),
+    node: nodeName(context)
+      .optional()
+      .describe("The node that receives the request. Default: the node that the client's `routing` chooses."),
     pause: durations
       .optional()
       .describe(
         'How long the client waits before it sends the request. With a list, each job takes one value. Default 0s.',
       ),
     hand_over: identifier.optional().describe('A name for this write, so that jobs of other clients can wait for it.'),
-    after: identifier.optional().describe('The hand_over to wait for. From here on, the job must see that write.'),
+    after: identifier
+      .optional()
+      .describe(
+        "Delays the request until the write with this `hand_over` name has succeeded. This request and the job's later ones must see that write.",
+      ),
     note: z.string().optional(),
   })
     .meta(ONE_VERB)

@@ -37,15 +37,23 @@ export const expectation: z.ZodType<Expectation> = strictObject({
     except: z.array(z.enum(INVARIANT_NAMES)).optional().describe('Invariants that this scenario may violate.'),
   })
     .optional()
-    .describe('All invariants are checked, except those in `except`.'),
-  thresholds: thresholds.optional().describe("Limits: 'http_412{client:ci}': ['rate<0.05']."),
+    .describe(
+      'Every invariant is checked by default. To allow violations of an invariant, list its name under `except`.',
+    ),
+  thresholds: thresholds
+    .optional()
+    .describe("Maps metrics to the conditions that they must meet, as in 'http_412{client:ci}': ['rate<0.05']."),
   live: strictObject({ thresholds: thresholds.optional() })
     .optional()
-    .describe('Thresholds of a live run, in place of the others.'),
+    .describe(
+      'Contains its own `thresholds`, which replace the usual thresholds when the scenario runs on a live cluster.',
+    ),
   must_happen: z
     .array(countCondition)
     .optional()
-    .describe("Conditions such as 'http_412 >= 1'. If one does not hold, the run is inconclusive."),
+    .describe(
+      "Events that the run must contain to be a meaningful test, such as 'http_412 >= 1'. Otherwise the run is inconclusive.",
+    ),
 }).transform((raw): Expectation => ({
   ignoredInvariants: raw.invariants?.except ?? [],
   thresholds: raw.thresholds ?? [],

@@ -30,16 +30,26 @@ const user: z.ZodType<JsonObject> = strictObject({
 
 export function given({ placeOf }: SchemaContext): z.ZodType<Given> {
   return strictObject({
-    policies: z.record(z.string().min(1), z.string()).optional().describe('name: policy in HCL or JSON.'),
+    policies: z
+      .record(z.string().min(1), z.string())
+      .optional()
+      .describe('ACL policies. Maps the name of each policy to its text, in HCL or JSON.'),
     users: z
       .record(z.string().min(1), user)
       .optional()
-      .describe('name: {password: text, token_policies: [policy]}, and other fields of auth/userpass/users.'),
-    secrets: z.record(requestPath, jsonObject).optional().describe('path (secret/data/app): fields of the secret.'),
+      .describe(
+        'Userpass users. Maps each user name to the fields of auth/userpass/users, such as `password` and `token_policies`.',
+      ),
+    secrets: z
+      .record(requestPath, jsonObject)
+      .optional()
+      .describe('KV secrets. Maps the API path of each secret, such as secret/data/app, to its fields.'),
     requests: z
       .array(strictObject({ put: requestPath, body: jsonObject.optional() }))
       .optional()
-      .describe('Any other writes, in order, with the root token: {put: path, body: {field: value}}.'),
+      .describe(
+        'A list of other writes, which are sent in order with the root token. Each has the form {put: path, body: {field: value}}.',
+      ),
   }).transform(({ policies = {}, users = {}, secrets = {}, requests = [] }): Given => {
     const place = (list: keyof Given, row: string | number): string => placeOf(['given', list, row])
     return {

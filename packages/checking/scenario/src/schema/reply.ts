@@ -24,17 +24,25 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
   const full = strictObject({
     status: union<number[]>([one, statuses], (value) => (Array.isArray(value) ? statuses : one))
       .optional()
-      .describe('Status, or a list of allowed ones.'),
-    error: z.string().min(1).optional().describe('Text contained in one of the errors.'),
-    warning: z.string().min(1).optional().describe('Text contained in one of the warnings.'),
+      .describe('The expected status code, or a list of acceptable status codes.'),
+    error: z.string().min(1).optional().describe("Text that one of the response's errors must contain."),
+    warning: z.string().min(1).optional().describe("Text that one of the response's warnings must contain."),
     body: z
       .record(z.string().min(1), jsonValue)
       .optional()
-      .describe('path (auth.policies): value, or {exists: true}. ${name} is a saved value.'),
-    served_by: nodeName(context).optional().describe('The node that handled the request.'),
-    forwarded: forwarded.optional().describe('Whether it was forwarded, or why.'),
-    after: duration.optional().describe('Minimum time until the response.'),
-    within: duration.optional().describe('Maximum time until the response.'),
+      .describe(
+        'Maps fields of the body, such as auth.policies, to their expected values, or to {exists: true}. Write `${name}` to insert a saved value.',
+      ),
+    served_by: nodeName(context)
+      .optional()
+      .describe('The node that must have handled the request, after any forwarding or redirect.'),
+    forwarded: forwarded
+      .optional()
+      .describe(
+        'Whether a standby must have forwarded the request: true, false, or the cause of the forwarding, such as `write`.',
+      ),
+    after: duration.optional().describe('The response must take at least this long.'),
+    within: duration.optional().describe('The response must take at most this long.'),
   }).transform((raw, zod): ReplyExpectation => {
     if (Object.keys(raw).length === 0 && zod.issues.length === 0)
       return addIssue(zod, raw, 'must not be empty: add a status, for example')

@@ -47,33 +47,46 @@ export function requestShape(context: SchemaContext): RequestShape {
     put: pathKey,
     patch: pathKey,
     delete: pathKey,
-    query: z.record(z.string(), queryValue).optional().describe('Query parameters. ${name} is a saved value.'),
-    body: jsonObject.optional().describe('JSON body. ${name} is a saved value.'),
-    token: identifier.optional().describe('Name of a saved token, root (the default), or none.'),
+    query: z
+      .record(z.string(), queryValue)
+      .optional()
+      .describe('Query parameters. Write `${name}` to insert a saved value.'),
+    body: jsonObject.optional().describe('The JSON body. Write `${name}` to insert a saved value.'),
+    token: identifier
+      .optional()
+      .describe('The token to send: the name of a saved token, `root` (the default), or `none` for no token.'),
     index: z
       .union([identifier, z.array(identifier).max(INDEXES_MAX)], { error: 'must be a saved name or a list of them' })
       .optional()
       .describe('Names of saved values to send as X-Vault-Index.'),
-    forward: z.boolean().optional().describe('Send X-Vault-Forward: active-node.'),
+    forward: z.boolean().optional().describe('If true, the request has the header `X-Vault-Forward: active-node`.'),
     inconsistent: z
       .union([z.string(), z.array(z.string()).max(INDEXES_MAX)], { error: 'must be a text or a list of them' })
       .optional()
-      .describe('Value of X-Vault-Inconsistent, for example forward-active-node. A list sends a line for each value.'),
+      .describe(
+        'The value of X-Vault-Inconsistent, such as forward-active-node. With a list, the header is sent once for each value.',
+      ),
     wrap_ttl: duration
       .refine((ttl) => ttl > 0 && ttl % MICROS_PER_SECOND === 0, 'must be whole seconds, and at least 1s')
       .optional()
-      .describe('Send X-Vault-Wrap-TTL. The response then has only a wrapping token, in wrap_info.token.'),
+      .describe(
+        'The duration to send as X-Vault-Wrap-TTL. The response then has only a wrapping token, in wrap_info.token.',
+      ),
     remote_address: z
       .union([z.ipv4(), z.ipv6()], {
         error: (issue) => `must be an IP address such as 10.0.0.1, not ${JSON.stringify(issue.input)}`,
       })
       .optional()
-      .describe('IP address of the client, for bound CIDR blocks. Default: 127.0.0.1.'),
+      .describe('The IP address of the client, which Vault checks against bound CIDR blocks. Default: 127.0.0.1.'),
     save: z
       .record(identifier, saveFrom)
       .optional()
-      .describe('name: path in the response body (auth.client_token), or index for its X-Vault-Index.'),
-    expect: replyExpectation(context).optional().describe('The expected response: a status, or a mapping.'),
+      .describe(
+        'Values to save from the response. Maps each name to a field of the body, such as auth.client_token, or to `index` for the X-Vault-Index header.',
+      ),
+    expect: replyExpectation(context)
+      .optional()
+      .describe('The expected response: a status code, or a mapping with keys such as `status` and `body`.'),
   }
 }
 

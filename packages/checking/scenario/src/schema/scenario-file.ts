@@ -39,14 +39,25 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
   const faultSchemas = faultFields(context)
   const written = strictObject({
     version: z.literal(SCENARIO_VERSION).optional().describe('Version of the format. Default 1.'),
-    name: z.string().min(1).max(100).optional().describe('Default: the name of the file.'),
+    name: z
+      .string()
+      .min(1)
+      .max(100)
+      .optional()
+      .describe('The name of the scenario in its results. Default: the name of the file.'),
     question: z.string().min(1).optional().describe('The question that the scenario answers.'),
-    answer: z.string().min(1).optional().describe('The answer, in a sentence.'),
+    answer: z.string().min(1).optional().describe('The answer to `question`. `run` prints it if the scenario passes.'),
     dialect: dialectKey,
-    seed: z.int().min(0).optional().describe('The same seed gives the same run. Default 1.'),
+    seed: z
+      .int()
+      .min(0)
+      .optional()
+      .describe('The seed for all random choices. The same seed gives the same run. Default 1.'),
     duration: positiveDuration.optional().describe('How long clients send requests. Required if there are clients.'),
     cooldown: duration.optional().describe('How long the run continues after the last request. Default 0s.'),
-    topology: topology.optional().describe('The nodes, of one cluster or several: n0 is active at the start.'),
+    topology: topology
+      .optional()
+      .describe('The number of standbys, in one cluster or in several. The node n0 is active at the start.'),
     lag: lagPlan(context)
       .optional()
       .describe('Replication lag: time until a standby has applied a committed entry. Default 0s.'),
@@ -56,7 +67,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       forwarding: delay(context).optional().describe('Forwarded requests, one way. Default 500us.'),
     })
       .optional()
-      .describe('Delays of the network.'),
+      .describe('One-way network delays for client requests, replication and forwarded requests.'),
     disk: strictObject({ flush: delay(context).optional().describe('Default 100us.') })
       .optional()
       .describe('How long a write to disk takes.'),
@@ -64,29 +75,43 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     runtime: z
       .enum(['any', 'simulation'])
       .optional()
-      .describe('With simulation, run --live rejects the scenario. Use it if exact times matter. Default any.'),
-    crypto: z.enum(['fake', 'real']).optional().describe('Cryptography of a simulation. Default fake.'),
+      .describe(
+        'Set it to `simulation` if the scenario depends on exact times, so that `run --live` rejects it. Default `any`.',
+      ),
+    crypto: z
+      .enum(['fake', 'real'])
+      .optional()
+      .describe(
+        'Whether a simulation uses fast `fake` cryptography, or the `real` algorithms of Vault. Default `fake`.',
+      ),
     given: given(context).optional().describe('Data that every node has at the start.'),
     values: z
       .record(identifier, z.string())
       .optional()
-      .describe('name: text. Named values for steps and clients, such as tokens or X-Vault-Index values.'),
-    steps: z.array(step(context, faultSchemas)).optional().describe('Requests, waits and faults, one after the other.'),
+      .describe(
+        'Named strings that all steps and clients can use like saved values, such as tokens or X-Vault-Index values.',
+      ),
+    steps: z
+      .array(step(context, faultSchemas))
+      .optional()
+      .describe('A script of requests, waits and faults, which run once, one after the other.'),
     clients: z
       .array(clientLoad(context))
       .optional()
-      .describe('Clients that send requests, at the same time as the steps.'),
+      .describe('Clients that repeat a series of requests. They run at the same time as the steps.'),
     faults: z.array(faultRow(faultSchemas)).optional().describe('Faults that are injected at given times.'),
-    expect: expectation.optional().describe('Checks of the whole run.'),
+    expect: expectation
+      .optional()
+      .describe('Conditions that the run as a whole must meet, such as thresholds for its metrics.'),
     ...situationShape,
     observed: strictObject({
-      requests: z.int().min(1).describe('The requests in the log.'),
-      http_412: z.int().min(0).describe('Those of them that got a 412.'),
+      requests: z.int().min(1).describe('The number of requests in the access log.'),
+      http_412: z.int().min(0).describe('How many of the requests in the log got a 412.'),
     })
       .refine(({ requests, http_412 }) => http_412 <= requests, 'http_412 must not exceed requests')
       .optional()
-      .describe("For compare: the 412s that a load balancer's access log shows."),
-    lag_errors: lagErrors.optional().describe('For compare: the errors that lag has caused in the audit logs.'),
+      .describe("For compare: how many requests your load balancer's access log has, and how many of them got a 412."),
+    lag_errors: lagErrors.optional().describe('For compare: the errors in your audit logs that were caused by lag.'),
   })
   return written.transform((raw, zod): Scenario => {
     const settings = raw.server ?? DEFAULT_SERVER_SETTINGS

@@ -82,7 +82,7 @@ const listener: z.ZodType<Given<ListenerStanza>> = strictObject({
 export const dialectKey: z.ZodType<DialectName | undefined> = z
   .enum(DIALECT_NAMES)
   .optional()
-  .describe('The server to simulate. Default vault.')
+  .describe('The server to simulate: `vault` (the default) or `openbao`.')
 
 /** The value of one switch. A status such as 412 is a number in YAML, and a text in SWITCHES. */
 function switchValue<V extends string>(values: readonly V[], help: string): z.ZodType<V | undefined> {
@@ -110,22 +110,36 @@ type SharedKey = Exclude<keyof GivenServerConfig, 'dialect' | 'epoch' | 'starts_
 /** The keys that both files have. */
 export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConfig[K]> } = {
   replication: replication.optional().describe("Vault's replication stanza."),
-  disable_performance_standby: z.boolean().optional().describe('Standbys forward every request.'),
+  disable_performance_standby: z
+    .boolean()
+    .optional()
+    .describe('If true, standbys forward every request to the active node, including reads.'),
   listener: listener.optional().describe('OpenBao: options of the listener stanza.'),
-  disable_standby_reads: z.boolean().optional().describe('OpenBao: standbys forward every request.'),
-  disable_ssct_tokens: z.boolean().optional().describe('OpenBao: service tokens carry no index. Default true.'),
-  switches: switches.optional().describe('Select a behavior where Vault is closed source or its versions differ.'),
-  default_lease_ttl: limit(DEFAULT_SERVER_CONFIG.default_lease_ttl, 'TTL of tokens that request none.'),
+  disable_standby_reads: z
+    .boolean()
+    .optional()
+    .describe('OpenBao: if true, standbys forward every request to the active node, including reads.'),
+  disable_ssct_tokens: z
+    .boolean()
+    .optional()
+    .describe('OpenBao: if true, service tokens do not contain the index of their creation. Default true.'),
+  switches: switches
+    .optional()
+    .describe('Switches, which choose between possible behaviors where Vault is closed source or its versions differ.'),
+  default_lease_ttl: limit(
+    DEFAULT_SERVER_CONFIG.default_lease_ttl,
+    'The TTL of a token that is created without a TTL.',
+  ),
   max_lease_ttl: limit(DEFAULT_SERVER_CONFIG.max_lease_ttl, 'Maximum TTL of tokens.'),
   max_request_duration: limit(DEFAULT_SERVER_CONFIG.max_request_duration, 'Timeout of a request.'),
   election_timeout: limit(
     DEFAULT_SERVER_CONFIG.election_timeout,
-    'A crash of the active node stops writes for about twice this time. At least 500ms on a live cluster.',
+    "Raft's election timeout. A crash of the active node stops writes for about twice this time. A live cluster needs at least 500ms.",
   ),
   enable_unauthenticated_access: z
     .array(z.enum(UNAUTHENTICATED_ACCESS))
     .optional()
-    .describe('Endpoints that need no token even in version 2.0 or later.'),
+    .describe('Operations to allow without a token, such as `rekey`. Since Vault 2.0, they otherwise require one.'),
   max_writes_per_second: z
     .int()
     .min(1)
@@ -133,17 +147,27 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     .nullable()
     .optional()
     .describe('Write overload protection: client writes beyond this limit get a 503. Default: no limit.'),
-  allow_audit_log_prefixing: z.boolean().optional().describe('Audit devices may have a prefix. Default false.'),
-  enable_response_header_hostname: z.boolean().optional().describe('X-Vault-Hostname names the node that answered.'),
+  allow_audit_log_prefixing: z
+    .boolean()
+    .optional()
+    .describe('If true, audit devices accept the option `prefix`. Default false.'),
+  enable_response_header_hostname: z
+    .boolean()
+    .optional()
+    .describe('If true, responses have the header X-Vault-Hostname, which names the node that responded.'),
   enable_response_header_raft_node_id: z
     .boolean()
     .optional()
-    .describe('X-Vault-Raft-Node-ID names the node that answered. Not with Consul.'),
+    .describe(
+      'If true, responses have the header X-Vault-Raft-Node-ID, which names the node that responded. It has no effect with Consul storage.',
+    ),
   version: z
     .string()
     .min(1)
     .optional()
-    .describe('What sys/health reports, in quotes. The advice of compare fits this version.'),
+    .describe(
+      'The server version that sys/health reports, as a quoted string. `compare` adapts its advice to this version.',
+    ),
 }
 
 /** The given configuration with the defaults for the rest. */
@@ -181,10 +205,18 @@ const serviceTime = duration.optional().describe('Time for one request. Default 
 
 export const serverSettings: z.ZodType<ServerSettings> = strictObject({
   ...serverShape,
-  epoch: z.int().min(0).optional().describe('Index epoch at the start. Tokens of `given` have epoch 0.'),
+  epoch: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      'The index epoch in which the cluster starts, as if after that many DR promotions. Tokens that `given` creates have epoch 0.',
+    ),
   service_time: strictObject({ read: serviceTime, write: serviceTime, login: serviceTime })
     .optional()
-    .describe('How long a node works on a request, by kind. Ignored by a live cluster.'),
+    .describe(
+      'How long a simulated node takes to process one `read`, `write` or `login`. A live cluster ignores this key.',
+    ),
 }).transform((raw): ServerSettings => {
   const { service_time: times, ...rest } = raw
   return { config: rest, serviceTime: withDefaults(NO_SERVICE_TIME, times ?? {}) }

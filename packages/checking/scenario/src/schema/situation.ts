@@ -46,22 +46,45 @@ interface WrittenSituation {
 }
 
 export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.ZodType<WrittenSituation[Key]> } = {
-  client: listNames(PROGRAM_NAMES).optional().describe('For compare and sweep: the programs that run the jobs.'),
-  can_change: listNames(PARTS).optional().describe('For compare and sweep: the parts that may change. Default: all.'),
+  client: listNames(PROGRAM_NAMES)
+    .optional()
+    .describe(
+      'For compare and sweep: the client programs or libraries that your jobs use, such as `hvac` or `terraform`.',
+    ),
+  can_change: listNames(PARTS)
+    .optional()
+    .describe(
+      'For compare and sweep: the parts of your system that a mitigation may change, such as `servers` or `jobs`. Default: all.',
+    ),
   balancing: z
     .enum(['request', 'connection'])
     .optional()
     .describe(
       'For compare and sweep: whether the load balancer picks a node for each request or each connection. Default: as `routing` says.',
     ),
-  active_busy: share.optional().describe('For compare and sweep: other load on the active node, as in 60%.'),
-  platform: z.enum(PLATFORMS).optional().describe('For compare and sweep: where Vault runs, so that the advice fits.'),
+  active_busy: share
+    .optional()
+    .describe(
+      'For compare and sweep: the share of its time that the active node spends on other traffic, such as 60%.',
+    ),
+  platform: z
+    .enum(PLATFORMS)
+    .optional()
+    .describe(
+      "For compare and sweep: where Vault runs, such as `kubernetes`. The advice then fits that platform's load balancer.",
+    ),
   active_address: z
     .string()
     .regex(/^https?:\/\/[\w.-]{1,253}(?::\d{1,5})?$/, 'must be an address such as https://vault-active.vault.svc:8200')
     .optional()
-    .describe('For compare: the Kubernetes Service for the active node, for the lines to paste.'),
-  guessed: listNames(GUESSES).optional().describe('For compare: what import had to guess, so that the advice says so.'),
+    .describe(
+      "For compare: the address of the active node's Kubernetes Service, which appears in the recommended configuration.",
+    ),
+  guessed: listNames(GUESSES)
+    .optional()
+    .describe(
+      'For compare: the facts that `import` had to guess, such as `edition`. The advice mentions these guesses.',
+    ),
 }
 
 const RUN_BY_HCP: readonly Part[] = ['servers', 'balancer']

@@ -15,11 +15,16 @@ import { isMapping, strictObject } from './strict-object.ts'
 const DEFAULT_CLIENT = 'client'
 
 export function step(context: SchemaContext, faults: readonly FaultFields[]): z.ZodType<Step> {
-  const note = z.string().optional().describe('Explains the step.')
+  const note = z
+    .string()
+    .optional()
+    .describe('A comment that explains the step to the reader. It has no effect on the run.')
   const request = strictObject({
     ...requestShape(context),
-    client: identifier.optional().describe('The client that sends it. Default client.'),
-    node: nodeOrLeader(context).describe('The node that it is sent to: n1, active or standby.'),
+    client: identifier.optional().describe('A name for the client that sends the request. Default `client`.'),
+    node: nodeOrLeader(context).describe(
+      'The node that receives the request: a name such as `n1`, or `active` or `standby`.',
+    ),
     mitigation,
     note,
   })

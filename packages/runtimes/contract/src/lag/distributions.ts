@@ -57,7 +57,7 @@ const NO_TIME = micros(0)
 
 export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec<DistributionParameters[D]> } = {
   constant: {
-    help: 'Always the same.',
+    help: 'The time is always `value`.',
     parameters: { value: { kind: 'time' } },
     quantile:
       ({ value }) =>
@@ -82,7 +82,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
 
   // Truncated at `min`, not clamped: samples do not pile up there.
   normal: {
-    help: 'Normal, without times below `min`.',
+    help: 'A normal distribution, truncated so that no time is below `min`.',
     parameters: {
       mean: { kind: 'time' },
       stddev: { kind: 'time', help: 'Standard deviation.' },
@@ -97,7 +97,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
   },
 
   lognormal: {
-    help: 'Mostly near `median`, sometimes much longer.',
+    help: 'Most times are near `median`, and a few are much longer. A larger `sigma` spreads them more.',
     parameters: {
       median: { kind: 'time' },
       // Beyond 20, a sample is either 0 or MAX_LAG.
@@ -111,7 +111,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
 
   // Truncated at `min`. It has no memory, so that is `min` plus a sample of this mean.
   exponential: {
-    help: 'Exponential with this mean, above `min`.',
+    help: 'Each time is `min` plus an exponentially distributed time whose average is `mean`.',
     parameters: { mean: { kind: 'time' }, min: { kind: 'time', help: 'Nothing below this.', default: NO_TIME } },
     quantile:
       ({ mean, min }) =>
@@ -120,7 +120,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
   },
 
   trace: {
-    help: 'Measured times from a CSV file, in order, repeated.',
+    help: 'Replays measured times from a CSV file in order, and starts again after the last one.',
     parameters: { values: { kind: 'trace' } },
     quantile({ values }) {
       const sorted = Float64Array.from(values).sort()

@@ -19,14 +19,14 @@ export const addForwardingOptions = (command: Command): Command =>
     )
     .option(
       '--rate <n>',
-      'jobs a second in the first read; a job creates a token and reads with it',
+      'jobs per second in first-read; a job creates a token and reads with it',
       between(1, RATE_MAX),
       300,
     )
     .option('--jobs <n>', 'jobs for each lag and mitigation', between(1, JOBS_MAX), 600)
     .option('--standbys <n>', 'number of standbys that those jobs read from', between(1, STANDBYS_MAX), 2)
     .addOption(
-      new Option('--token-standbys <list>', 'standbys for service against batch tokens')
+      new Option('--token-standbys <list>', 'numbers of standbys to test in token-types')
         .argParser(listOf(between(0, STANDBYS_MAX)))
         .default([0, 1, 3, 5], '0,1,3,5'),
     )
