@@ -37,14 +37,17 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
   test('the examples of the manual show that a standby lags, and read a write through it', async () => {
     await using cluster = await startLinesCluster({ replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
     await holdStandby(cluster)
-    const written = ['412', 'mitigations']
+    const written = ['412', 'explain', 'mitigations']
       .map((page) => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
       .join('')
       .replaceAll(/<!-- generated[^]*?<!-- end -->/g, '')
-    // Scenario files and plain calls of fourtwelve are no lines to paste into a cluster.
-    const [compareNodes = '', explain = '', readWrite = '', ...untested] = [
-      ...written.matchAll(/^```(?!console|yaml)\w+\n(?!npx )([^]*?)^```/gm),
-    ].map(([, script]) => script)
+    // Scenario files, printed output and plain calls of fourtwelve are not snippets to run against a cluster. The
+    // manual labels its commands for Kubernetes as not run.
+    const [compareNodes = '', useActiveNode = '', explain = '', readWrite = '', ...untested] = [
+      ...written.matchAll(/^```(?!console|yaml|text)\w+\n(?!npx )([^]*?)^```/gm),
+    ]
+      .map(([, script]) => script)
+      .filter((script) => !script.includes('kubectl '))
     expect(untested).toEqual([])
     const environment = {
       STANDBY: cluster.address('n1'),
@@ -59,6 +62,8 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
     expect((await runShell(`${installed}\n${explain}`, environment)).out).toMatch(/^The standby was \d+ entries behind/)
     const [active, standby] = (await runShell(compareNodes, environment)).out.split('\n')
     expect(Number(standby)).toBeLessThan(Number(active))
+    const address = await runShell(`${useActiveNode}echo "$VAULT_ADDR"`, environment)
+    expect(address.out.trim()).toBe(cluster.address('n0'))
   })
 })
 
