@@ -14,7 +14,7 @@ const BLOCKS = [
   ['forwarding by header', 'hcl', LINES.forwardingByHeader],
   ['new tokens', 'hcl', LINES.newTokenForwarding],
   ['plain standbys', 'hcl', LINES.disablePerformanceStandby],
-  ['a longer wait', 'hcl', writeWalWaitLines('5s')],
+  ['a longer wait', 'hcl', writeWalWaitLines('10s')],
   ['Agent', 'hcl', writeSidecarLines('agent', 'retry')],
   ['the active node', 'haproxy', LINES.activeOnly],
   ['the active Service', 'yaml', LINES.activeServiceAddress],
