@@ -10,12 +10,15 @@ import { deliverSignals } from '../terminal/signals.ts'
 export type Words = readonly [file: string, ...rest: string[]]
 
 /**
- * How long the command's child processes may keep running after a signal has ended the command, before they are killed.
- * This gives Terraform time to write its state.
+ * How long, in milliseconds, the command's child processes may keep running after a signal has ended the command,
+ * before they are killed. This gives Terraform time to write its state.
  */
 const SURVIVOR_MS_MAX = 5_000
 const POLL_INTERVAL_MS = 50
-/** The signals that a terminal sends to both fourtwelve and the user's command, so they need no forwarding. */
+/**
+ * The signals that a terminal sends to both fourtwelve and the user's command. They are not forwarded to the command if
+ * standard input is a terminal.
+ */
 const TERMINAL_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGBREAK'])
 
 const isFromTerminal = (signal: NodeJS.Signals): boolean => TERMINAL_SIGNALS.has(signal) && process.stdin.isTTY
@@ -23,8 +26,9 @@ const isFromTerminal = (signal: NodeJS.Signals): boolean => TERMINAL_SIGNALS.has
 export const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]
 
 /**
- * Runs the command and returns its exit code. If a signal interrupts the command, this function also waits for the
- * command's child processes to end.
+ * Runs the command and returns its exit code, or 128 plus the signal's number if a signal has ended it. If fourtwelve
+ * was interrupted by a signal, this function also waits up to `SURVIVOR_MS_MAX` for the command's child processes to
+ * end, and then kills them.
  */
 export async function runCommand(
   [file, ...rest]: Words,

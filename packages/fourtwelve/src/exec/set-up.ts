@@ -13,8 +13,9 @@ const CATCH_UP_MINUTES_MAX = 5
 const SILENT_MS = 3_000
 
 /**
- * Runs the setup command against the active node, and waits until the standbys have applied its writes. Returns null if
- * a signal interrupts it, and throws UserError if the setup command fails.
+ * Runs the setup command against the active node, and waits until the standbys have applied its writes. If they have
+ * not done so after `CATCH_UP_MINUTES_MAX`, it prints a warning and goes on. Returns null if a signal interrupts it,
+ * and throws UserError if the setup command fails.
  */
 export async function setUp(
   command: string,

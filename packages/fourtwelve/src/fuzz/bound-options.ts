@@ -34,8 +34,8 @@ export const createBoundOptions = (): readonly Option[] => [
 ]
 
 /**
- * Returns the ranges and faults that the flags specify, with defaults for the missing ones. Throws UserError if
- * `--outage` is zero or applies to none of the faults.
+ * Returns the ranges and faults that the flags specify, with defaults for the missing ones. Throws UserError if the
+ * range of `--outage` ends at zero, or if `--outage` is given without a fault that has a duration.
  */
 export function readBounds({ lag, faults = [], outage }: BoundFlags): Bounds {
   if (outage !== undefined && faults.every((name) => name === 'step-down'))

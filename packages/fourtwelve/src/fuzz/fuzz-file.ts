@@ -23,8 +23,8 @@ interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
   readonly set: readonly Setting[]
   /**
-   * The range of seeds to run. If it is absent, the search starts at `seed` and continues until a seed fails or `time`
-   * has passed.
+   * The range of seeds to run. If it is absent, the search starts at `seed` and continues until a seed fails, a seed
+   * needs a feature that is not simulated, or `time` has passed.
    */
   readonly seeds?: Seeds
   readonly seed: number
@@ -155,8 +155,8 @@ function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
 }
 
 /**
- * Returns a warning for each client that uses only the root token, which never gets a 412. This mistake is easy to
- * make, because a request without `token` uses the root token.
+ * Returns a warning for each client that uses the root token and never a token that it has saved, because the root
+ * token never gets a 412. This mistake is easy to make, because a request without `token` uses the root token.
  */
 const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
   clients.flatMap(({ name, flow }) => {

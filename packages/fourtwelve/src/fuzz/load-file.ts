@@ -11,8 +11,8 @@ import { readScenario } from '../inputs/shipped-scenarios.ts'
 import type { Io } from '../terminal/io.ts'
 
 /**
- * Returns the scenario's content, and its name in a form that is safe in a file name. Throws UserError if the file
- * cannot be read or is invalid.
+ * Returns the scenario's content without its `lag`, which the fuzzer chooses, and its name in a form that is safe in a
+ * file name. Throws UserError if the file cannot be read or is invalid.
  */
 export function loadFile(
   path: string,

@@ -12,8 +12,8 @@ interface Work<Run> {
   readonly done: number
   readonly jobs: number
   /**
-   * The time limit, or null if there is none. After this time, no thread starts another seed, and a seed that runs much
-   * longer is stopped.
+   * The time limit in milliseconds, or null if there is none. After this time, a thread starts no seed other than its
+   * first one. A seed that is still running `OVERTIME_SECONDS_MAX` later is stopped.
    */
   readonly milliseconds: number | null
   start(plan: SeedPlan, onRun: (run: Run) => void): { readonly found: Promise<unknown>; stop(): Promise<void> }

@@ -15,14 +15,15 @@ import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 const QUOTED = /"(?:\\.|[^"\\])*"/g
 const VALUE = new RegExp(String.raw`${QUOTED.source}|(?<= is | instead of )-?\d+(?:\.\d+)?`, 'g')
 /**
- * The length from which a stored value is always masked. A shorter value is masked only if its field has a name such as
- * `password`.
+ * The length, in characters, from which a stored value is always masked in the description of a difference. A shorter
+ * value is masked only if its field has a name such as `password`.
  */
 const SECRET_LENGTH_MIN = 6
 
 /**
  * Masks the values in the description of a difference in stored data, because anything that a program stores in Vault
- * may be a secret. An empty value stays visible, because it explains the failure.
+ * may be a secret. A value shorter than `SECRET_LENGTH_MIN` stays visible, unless its field has a name such as
+ * `password`. An empty value always stays visible, because it explains the failure.
  */
 function maskValues(text: string): string {
   const field = /, (.*?) is /.exec(text)?.[1] ?? ''

@@ -71,8 +71,8 @@ const SECRETS: readonly RegExp[] = [
 const IS_VARIABLE = /^\$\{?[A-Z_][A-Z\d_]*\}?$/
 const IS_SCRIPT_FLAG = /^-[a-z]*[ce]$/
 /**
- * The length from which a known secret is masked wherever it appears. A shorter secret is masked only after its name or
- * as a whole argument, because elsewhere it may be an ordinary word or number.
+ * The length, in characters, from which a known secret is masked wherever it appears. A shorter secret is masked only
+ * after its name or as a whole argument, because elsewhere it may be an ordinary word or number.
  */
 const SEARCHED_LENGTH_MIN = 6
 
@@ -82,8 +82,9 @@ export interface Mask {
 }
 
 /**
- * Creates functions that mask secrets. They also remember the secrets found in `command` and in `given`, and mask those
- * values even where no name such as `password=` precedes them.
+ * Creates functions that mask secrets. They remember the secrets in `command` and `given`, and every secret that they
+ * find later. A remembered secret of at least `SEARCHED_LENGTH_MIN` characters is masked anywhere in a text. A shorter
+ * one is masked only after a name such as `password=`, or as a whole argument.
  */
 export function createMask(command: readonly string[], given: unknown): Mask {
   const known = new Set(listSecrets(given))
@@ -116,7 +117,10 @@ export function createMask(command: readonly string[], given: unknown): Mask {
   return { maskWords, maskText }
 }
 
-/** Lists the ways in which programs print a value: as it is, in JSON, in a URL, in base64, and line by line. */
+/**
+ * Lists the ways in which programs print a secret: as it is, in JSON, in a URL, in base64, and line by line. The list
+ * is empty for a secret shorter than `SEARCHED_LENGTH_MIN`.
+ */
 function listSpellings(secret: string): readonly string[] {
   if (secret.length < SEARCHED_LENGTH_MIN) return []
   const json = JSON.stringify(secret).slice(1, -1)
@@ -133,7 +137,10 @@ function listSpellings(secret: string): readonly string[] {
   ]
 }
 
-/** Lists the strings in `value` whose key `isSecret` accepts. By default, the name of the key decides. */
+/**
+ * Lists the non-empty strings at any depth of `value` whose own key `isSecret` accepts. By default, it accepts keys
+ * that end in a word such as `password`, `token` or `secret_id`.
+ */
 export function listSecrets(
   value: unknown,
   isSecret: (name: string) => boolean = (name) => IS_NAME.test(name),

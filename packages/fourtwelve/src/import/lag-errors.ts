@@ -84,8 +84,9 @@ function describeSilent(imported: Imported, style: TextStyle): readonly (readonl
 }
 
 /**
- * Returns the JSON field `log.silent_request_kinds`. It lists the requests that a standby accepted right after a
- * related write, which may have had no effect or returned stale data without any error.
+ * Returns the JSON field `log.silent_request_kinds`. It lists the kinds of requests that a standby accepted, or may
+ * have accepted, right after a related write. Such a request may have had no effect or returned stale data, without any
+ * error.
  */
 export const toSilentJson = ({ log, unsimulated }: Imported): readonly object[] =>
   (log?.lagErrors.silent ?? []).map((kind) => ({

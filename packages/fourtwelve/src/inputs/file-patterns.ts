@@ -46,7 +46,8 @@ function requireOneMatch(pattern: string, [first = pattern, second, ...rest]: re
 }
 
 /**
- * Returns the files that an argument matches. An argument without a match stays as it is, as in a POSIX shell, so the
+ * Returns the files that an argument matches. If the argument names a scenario and matches no file, the scenarios that
+ * ship with fourtwelve are searched too. An argument without a match stays as it is, as in a POSIX shell, so the
  * command reports the missing file.
  */
 async function expandArgument(word: string, kind: InputKind): Promise<readonly string[]> {

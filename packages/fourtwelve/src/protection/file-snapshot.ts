@@ -22,7 +22,10 @@ export interface SavedFile {
  */
 export type SavedEntry = SavedFile | 'directory' | `link:${string}`
 
-/** Maps each path to what was there when the snapshot was taken. A path that did not exist has no entry. */
+/**
+ * Maps each path to what was there when the snapshot was taken. A path has no entry if it did not exist, could not be
+ * read, or was a device or a pipe.
+ */
 export type FileSnapshot = ReadonlyMap<string, SavedEntry>
 
 const SNAPSHOT_BYTES_MAX = 1_024 * 2 ** 20
@@ -81,8 +84,8 @@ const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =
   typeof a === 'object' && typeof b === 'object' ? a.link === b.link && a.bytes.equals(b.bytes) : a === b
 
 /**
- * Restores the path to its entry in a snapshot, or removes it if `entry` is undefined. File system errors are thrown to
- * the caller.
+ * Restores the path to its entry in a snapshot. If `entry` is undefined, the path is removed, unless it is a directory
+ * that is not empty. File system errors are thrown to the caller.
  */
 export function restoreEntry(path: string, entry: SavedEntry | undefined): void {
   if (entry === undefined) {

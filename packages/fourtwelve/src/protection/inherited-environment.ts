@@ -12,8 +12,8 @@ export const inheritEnvironment = (env: Environment): Environment => ({
 })
 
 /**
- * Returns `no_proxy` and `NO_PROXY` with the loopback hosts added, so that requests to the local cluster bypass the
- * user's HTTP proxy. The proxy stays set, because the command may need it for downloads.
+ * If the user has set a proxy variable, returns `no_proxy` and `NO_PROXY` with the loopback hosts added, so that
+ * requests to the local cluster bypass the proxy. The proxy stays set, because the command may need it for downloads.
  */
 function bypassProxies(env: Environment): Environment {
   if (!Object.entries(env).some(([name, value]) => /(?<!^no)_proxy$/i.test(name) && Boolean(value))) return {}

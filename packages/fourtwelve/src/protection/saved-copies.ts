@@ -77,7 +77,7 @@ export class SavedCopies {
 
   /**
    * Takes the lock, and writes the lists that tell other fourtwelve processes which files this run has saved and which
-   * it will restore. Throws UserError if that fails.
+   * it will restore. It does nothing if no file was saved, and throws UserError if it cannot write.
    */
   announce(saved: readonly string[], restored: readonly string[]): void {
     if (saved.length === 0) return
@@ -102,7 +102,10 @@ export class SavedCopies {
     }
   }
 
-  /** Marks this run as ended, and removes its directory if no copy remains in it. */
+  /**
+   * Marks this run as ended, and deletes its copies of the original files unless `keepsOriginals` is set. The run's
+   * directory is removed if nothing remains in it.
+   */
   close(keepsOriginals: boolean): void {
     const directory = this.#directory
     if (directory === null) return

@@ -8,9 +8,15 @@ import { join, resolve } from 'node:path'
 import { findKind } from './user-commands.ts'
 
 export interface Backend {
-  /** The label of the `backend` block, such as `local` or `s3`, or `cloud` for a `cloud` block. */
+  /**
+   * The label of the `backend` block, such as `s3`. It is `cloud` for a `cloud` block, and `local` if the configuration
+   * has neither block.
+   */
   readonly type: string
-  /** The values of the settings `path` and `workspace_dir`, which tell a local backend where to keep its state. */
+  /**
+   * The paths in the settings `path` and `workspace_dir`, which tell a local backend where to keep its state.
+   * `readBackend` makes them absolute, and returns none for other types of backend.
+   */
   readonly paths: readonly string[]
 }
 

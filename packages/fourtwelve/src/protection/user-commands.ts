@@ -103,7 +103,10 @@ function splitWords(line: string): readonly (string | { readonly op: string })[]
   }
 }
 
-/** Replaces `${NAME}` and `${NAME:-default}` in a word with the value of the environment variable. */
+/**
+ * Replaces `${NAME}` and `${NAME:-default}` in a word with the value of the environment variable. A variable that is
+ * not set is replaced with the default, or with nothing.
+ */
 const expandVariables = (word: string, env: Environment): string =>
   word.replaceAll(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name: string, fallback?: string) => env[name] ?? fallback ?? '')
 

@@ -2,10 +2,10 @@
  * Writes the result files of commands.
  *
  * Invariants:
- * - A file is never left half-written, however the command ends. Until `close`, its path has the earlier file or
- * nothing.
+ * - Until `close`, the path has the earlier file or nothing. Neither a write error nor a signal such as Ctrl-C leaves
+ *   a half-written file. SIGKILL during `close` can, if the file is new or is overwritten in place.
  * - A file that is replaced keeps its links, mode and owner. If a new file cannot preserve those, the existing file is
- * overwritten in place.
+ *   overwritten in place.
  * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 

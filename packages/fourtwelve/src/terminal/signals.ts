@@ -30,8 +30,8 @@ const PARENT_CHECK_MS = 200
 const isStartedByNpm = (): boolean => process.env['npm_lifecycle_script']?.includes('fourtwelve') === true
 
 /**
- * Signals that arrive within this time count as one signal, because a terminal and its shell may both forward the same
- * Ctrl-C.
+ * Signals that arrive within this many milliseconds of the first one count as the same signal, because a terminal and
+ * its shell may both forward the same Ctrl-C.
  */
 const SAME_SIGNAL_MS = 1_000
 
