@@ -38,8 +38,9 @@ export const strandsClients = (scenario: Scenario): boolean =>
   leavesConnectionsOpen(scenario) && scenario.clients.some(isLeftBehind)
 
 /**
- * Returns the scenario as it would be after a step-down: each `active-only` client that keeps its connection gets
- * `sticky` routing, because it stays on a node that may now be a standby.
+ * Returns the scenario as it would be after a step-down. If the load balancer leaves connections open, each
+ * `active-only` client that keeps its connection gets `sticky` routing, because it stays on a node that may have become
+ * a standby. Otherwise the scenario is unchanged.
  */
 export const applyStepDown = (scenario: Scenario): Scenario =>
   strandsClients(scenario)

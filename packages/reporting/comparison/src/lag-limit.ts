@@ -38,11 +38,11 @@ type Holds = (totals: JobTotals) => boolean
 export type IsEnough = (limit: LagLimit) => boolean
 
 /**
- * Returns the highest lag at which `holds` accepts the results of the worst-case jobs, using a binary search. `jobTime`
- * is how long a job takes without lag.
- *
- * A caller that only needs to know whether the limit is high enough can pass `isEnough`. The search then stops as soon
- * as `isEnough` gives the same answer for both ends of the remaining range, and returns the upper end.
+ * Returns the highest lag in `STEPS` at which `holds` accepts the results of the worst-case jobs, using a binary
+ * search. The result is 0 if it accepts none, and `any` if it accepts even the results with a stuck standby. `jobTime`
+ * is how long a job takes without lag. A caller that only needs to know whether the limit is high enough can pass
+ * `isEnough`. The search then stops as soon as `isEnough` gives the same answer for both ends of the remaining range,
+ * and returns the upper end.
  */
 export async function findLagLimit(
   scenario: Scenario,
@@ -84,8 +84,8 @@ function findHighLag(model: LagModel, share: number): Micros {
 }
 
 /**
- * Returns the longest lag that the scenario can produce on any replication link, including the extra lag from the worst
- * of its faults.
+ * Returns the longest lag that the scenario can produce on any replication link, including the worst of its `lag`,
+ * `spike` and `hold` faults. Other faults, such as a partition or a crash, are not considered.
  */
 export function findWorstLag(workload: Workload): Micros {
   const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))

@@ -37,8 +37,8 @@ const SETTINGS_OF_OTHERS =
 export const needsOwnCode = ({ program = 'other' }: ClientLoad): boolean => OWN_CODE_PROGRAMS.includes(program)
 
 /**
- * Returns instructions that make the programs without a code snippet behave like the preset, or an empty string if the
- * scenario has no such program.
+ * Returns instructions that make the programs without a code snippet behave like the preset. Returns an empty string if
+ * the scenario has no such program, or if `INSTRUCTIONS` has none for the preset.
  */
 export function describeOwnCode(clients: Scenario['clients'], preset: ClientPreset): string {
   const programs = new Set(clients.filter(needsOwnCode).map(({ program = 'other' }) => program))

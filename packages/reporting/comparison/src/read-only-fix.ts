@@ -14,8 +14,9 @@ import { playRun, type RunWorkload } from './sample.ts'
 import type { Workload } from './workload.ts'
 
 /**
- * Returns the workload with each job shortened to its login and the reads that directly follow it. Returns null if that
- * changes nothing or leaves no job.
+ * Returns the workload with each job shortened to its login and the reads that directly follow it. Hand-overs are
+ * removed, and so are clients whose job does not begin with a login and a read. Returns null if that changes nothing or
+ * leaves no job.
  */
 function keepLoginAndReads(workload: Workload): Workload | null {
   const { jobs } = rehearse(workload)
@@ -34,7 +35,8 @@ function keepLoginAndReads(workload: Workload): Workload | null {
 
 /**
  * Returns the mitigation to recommend if the jobs only logged in and read. Returns null if no mitigation is safe for
- * such jobs, if the jobs already do nothing else, or if the workload was imported from an audit log.
+ * such jobs, if the jobs already do nothing else, if they cannot be shortened to working jobs of that kind, or if the
+ * workload was imported from an audit log.
  */
 export async function findReadOnlyFix(
   whole: Workload,

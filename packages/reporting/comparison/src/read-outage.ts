@@ -43,8 +43,9 @@ const LOOKUP: FlowRequest = {
 }
 
 /**
- * Returns the average time for which reads fail under the mitigation after the active node crashes. Returns null for a
- * cluster without standbys, which cannot fail over.
+ * Returns the average time for which reads fail under the mitigation after the active node crashes, or `lasting` if
+ * they recover in none of the simulated crashes. Returns null if the workload has no clients, or if its first cluster
+ * has no standbys and so cannot fail over.
  */
 export function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOutage | null {
   const changed = applyMitigation(mitigation, workload) ?? workload

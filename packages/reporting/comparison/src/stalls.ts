@@ -5,8 +5,8 @@ import { micros } from '@fourtwelve/protocol'
 import { RAFT_LAG_MAX } from './lag-limit.ts'
 
 /**
- * Returns the lag plan with the stalls added to every link. The lag model `raft` does not support stalls, so it is
- * replaced with a uniform lag over the same range.
+ * Returns the lag plan with the given stalls on every link, in place of any stalls that the link had. The lag model
+ * `raft` does not support stalls, so it is replaced with a uniform lag over the same range.
  */
 export function addStalls(plan: LagPlan, spikes: Spikes): LagPlan {
   const distribution = { dist: 'uniform', min: micros(0), max: RAFT_LAG_MAX } as const

@@ -17,7 +17,11 @@ import { getSituation } from './workload.ts'
  */
 export type Feature = 'standby-reads' | 'index' | 'token-index' | 'event-index'
 
-/** The first version that has each feature. In Vault, only the Enterprise edition has any of them. */
+/**
+ * The first version that has each feature. In Vault, only the Enterprise edition has any of them. A feature without an
+ * entry is never ruled out by version: Vault Enterprise counts as always having `standby-reads`, and no version of
+ * OpenBao is recorded for the other two.
+ */
 const SINCE: Readonly<Record<DialectName, Readonly<Partial<Record<Feature, string>>>>> = {
   vault: { index: '1.7', 'token-index': '1.10', 'event-index': '1.20' },
   openbao: { 'standby-reads': '2.5', index: '2.7' },
@@ -53,13 +57,19 @@ function isOlder(version: string, than: string): boolean {
   return (differences.find((difference) => difference !== 0) ?? 0) < 0
 }
 
-/** Returns whether the version is older than the first version that has the feature. */
+/**
+ * Returns whether the version is older than the first version that has the feature. It returns false if `SINCE` has no
+ * version for that feature in this dialect.
+ */
 export function predates(dialect: DialectName, version: string, feature: Feature): boolean {
   const since = SINCE[dialect][feature]
   return since !== undefined && isOlder(version, since)
 }
 
-/** Returns the version that the user or an imported file has stated, or null if the version is not known. */
+/**
+ * Returns the version that the user or an imported file has stated. Returns null if there is none, if it cannot be
+ * parsed, or if it is a version of Vault although OpenBao is simulated.
+ */
 export function findVersion(scenario: Scenario): string | null {
   const { version } = getSituation(scenario)
   if (version === undefined || parseVersion(version) === null) return null
@@ -113,7 +123,7 @@ export function describeRequirement(scenario: Scenario, features: readonly Featu
 
 /**
  * Returns a message that says that the user's standbys forward every request because of their version or edition, so
- * lag cannot affect clients. Returns null if the standbys can serve reads.
+ * lag cannot affect clients. Returns null if neither the version nor the edition keeps them from serving reads.
  */
 export function explainForwarding(scenario: Scenario): string | null {
   if (!isCommunity(scenario) && !isTooOld(scenario, 'standby-reads')) return null
@@ -160,8 +170,9 @@ export function fitToVersion<Fitted extends Scenario>(scenario: Fitted): Fitted 
 }
 
 /**
- * Returns the client as it behaves with a server that returns no index. That server ignores the consistency headers, so
- * only the client's retries remain.
+ * Returns the client as it behaves with a server that returns no index and ignores the consistency headers. A preset
+ * that sends an index or asks for forwarding becomes `go` if it retries like the Go client, and `none` otherwise. Other
+ * clients are unchanged.
  */
 function ignoreIndex(client: ClientLoad): ClientLoad {
   const { index, forward, retry } = CLIENT_PRESETS[client.mitigation]

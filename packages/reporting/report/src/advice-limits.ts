@@ -18,7 +18,8 @@ import type { ComparisonReport } from './comparison-report.ts'
 
 /**
  * Returns sentences that say which kinds of jobs the recommendation was tested with, and which it was not. With
- * `isBrief`, the sentence about the tested kinds is left out.
+ * `isBrief`, the sentence about the tested kinds is left out. If the audit log has lag errors that the simulation does
+ * not reproduce, and the recommendation covers them anyway, a single sentence says that instead.
  */
 export function describeScope(
   { scenario, lagErrorChecks }: ComparisonReport,
@@ -70,8 +71,8 @@ function describeOutage(outage: ReadOutage): string {
 }
 
 /**
- * Returns one line that says how long a crash of the active node stops reads under the recommended mitigation, or an
- * empty string if the mitigation does not change that.
+ * Returns one line that says how long a crash of the active node stops reads under the recommended mitigation. Returns
+ * an empty string if the mitigation does not change that, or if the report has no failover results.
  */
 export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''

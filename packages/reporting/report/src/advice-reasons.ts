@@ -23,8 +23,8 @@ import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
 /**
- * If another safe mitigation makes jobs more than this many times faster than the recommended one, the advice explains
- * why it was not chosen.
+ * If another safe mitigation takes more work to adopt, but makes jobs more than this many times faster than the
+ * recommended one, the advice says so.
  */
 const MUCH_FASTER = 2
 

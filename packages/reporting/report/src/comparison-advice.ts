@@ -48,19 +48,23 @@ export interface Advice {
   readonly headline: string
   /** A short phrase that says what to do, or an empty string if no change is recommended. */
   readonly action: string
-  /** The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. */
+  /**
+   * The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. A row
+   * without text is left out.
+   */
   readonly reasons: readonly (readonly [label: string, ...texts: string[]])[]
   /** Instructions in words for the parts of the change that have no code snippet. The text may be empty. */
   readonly instructions: string
   /**
-   * A warning that says how the audit log contradicts the simulation's prediction, or an empty string if they agree.
+   * A warning that says how the user's audit log or access log differs from the simulation's prediction, or an empty
+   * string if there is nothing to report.
    */
   readonly doubt: string
   /** The full paragraph of advice, which says what to change and how the jobs fare afterwards. */
   readonly text: string
   /**
-   * Sentences that say which kinds of jobs were simulated and which were not. The text is empty if jobs still fail or
-   * read stale values with the best mitigation.
+   * Sentences that say which kinds of jobs were simulated and which were not. The text is empty if there is no
+   * recommendation, or if jobs still fail or read stale values with the best mitigation.
    */
   readonly scope: string
   readonly code: readonly Snippet[]
@@ -208,7 +212,10 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
   return [countOutdated(totals) > 0 ? `No job fails ${lag}, but reads can still be stale.` : `These jobs work ${lag}.`]
 }
 
-/** Says why a change is recommended although no simulated job fails or reads a stale value without it. */
+/**
+ * Returns a sentence that says why a change is recommended although no simulated job fails or reads a stale value
+ * without it. Returns an empty string in all other cases.
+ */
 function explainChange({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (today === undefined || isBaseline(best.mitigation) || typeof today.limit !== 'number') return ''
@@ -292,8 +299,8 @@ const UNHEALTHY_LAG: Micros = seconds(1)
 const MEDIAN = 0.5
 
 /**
- * Returns whether the median lag of a standby is so high that it points to an unhealthy cluster. Replication links
- * between clusters are ignored, because distance alone can explain their lag.
+ * Returns whether the median lag of a standby is at least `UNHEALTHY_LAG`, which points to an unhealthy cluster.
+ * Replication links between clusters are ignored, because distance alone can explain their lag.
  */
 function needsRepair(workload: Workload): boolean {
   const { default: usual, links } = getStatedLag(workload)
@@ -307,7 +314,8 @@ function needsRepair(workload: Workload): boolean {
 
 /**
  * Returns the results that the short table shows, in order of importance: the one without any mitigation, the
- * recommendation, and a few alternatives.
+ * recommendation, and a few alternatives. If there is no recommendation, it returns only the result without any
+ * mitigation.
  */
 export const listMainResults = ({ results, recommendation }: ComparisonReport): readonly ComparedMitigation[] =>
   recommendation?.main ?? results.filter(({ mitigation }) => isBaseline(mitigation))

@@ -47,6 +47,7 @@ const countWithGap = (lines: number): number => (lines === 0 ? 0 : lines + 1)
 
 /**
  * Shortens a section to at most `room` lines. If lines are dropped, the last line says that `--verbose` shows the rest.
+ * A section that must be shortened to fewer than two lines is left out.
  */
 export function cutLines(lines: Section, room: number, style: TextStyle): Section {
   if (lines.length <= room) return lines
@@ -54,9 +55,9 @@ export function cutLines(lines: Section, room: number, style: TextStyle): Sectio
 }
 
 /**
- * Formats as many consecutive items as fit into `room` lines, with a note that says which ones are shown. The item at
- * index `focus` is always included. The items before it are preferred to those after it, because they show what led up
- * to it.
+ * Formats as many consecutive items as fit into `room` lines, with a note that says which ones are shown if some are
+ * left out. The item at index `focus` is chosen first, and is cut short if it does not fit on its own. The items before
+ * it are preferred to those after it, because they show what led up to it.
  */
 export function fitItems<Item>(
   items: readonly Item[],

@@ -80,8 +80,9 @@ const formatLog = (check: LogCheck | undefined): readonly string[] =>
 const DOUBTS_NAMED_MAX = 2
 
 /**
- * Returns a warning that says where the user's logs and the simulation disagree, and what to do about it. Returns an
- * empty string if they agree.
+ * Returns a warning that says where the user's logs and the simulation disagree, and what to do about it. The warning
+ * also mentions lag errors that the real clients retried with success. Returns an empty string if there is nothing to
+ * report.
  */
 export function describeDoubt(report: ComparisonReport): string {
   const unreproduced = describeUnreproduced(report.lagErrorChecks)

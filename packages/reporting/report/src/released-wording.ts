@@ -43,7 +43,7 @@ export const restoreReleasedWording = (text: string): string =>
   RELEASED_WORDING.reduce((changed, [current, released]) => changed.replaceAll(current, released), text)
 
 /**
- * Converts a sentence from the wording that the JSON output must keep to the wording that the terminal and the HTML
- * pages use.
+ * Replaces "an old value", which the JSON output must keep, with "a stale value" for the terminal and the HTML pages.
+ * It does not reverse the other changes of `restoreReleasedWording`.
  */
 export const applyCurrentWording = (text: string): string => text.replaceAll('an old value', 'a stale value')

@@ -87,7 +87,10 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
 export const isUnchecked = (report: RunReport): boolean =>
   report.evaluation.verdict === 'pass' && listUncheckedJobs(report).length > 0
 
-/** Returns a text such as `2 of 20 jobs failed`. It names the affected clients, unless all clients are affected. */
+/**
+ * Returns a text such as `2 of 20 jobs failed`. Unless all clients are affected, it names the affected clients, or
+ * gives their number if there are more than `NAMES_MAX`.
+ */
 export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
   const names = [...new Set(groups.map(({ client }) => client))]
   const total = names.reduce((sum, name) => sum + read('jobs', name), 0)

@@ -5,14 +5,17 @@
 
 import { bisectRight, quantileSorted } from 'd3-array'
 
-/** The highest lag on the default scale. For a longer initial lag, the scale ends at a multiple of this value. */
+/**
+ * The highest lag on the default scale, in milliseconds. For a longer initial lag, the scale ends at a multiple of this
+ * value.
+ */
 const USUAL_END = 6_000
 const STEPS = 60
 const TICKS = 6
 const STEPS_WITH_SHIFT = 5
 /**
- * An initial lag below this value gets a logarithmic scale, because it would fall within the first few pixels of a
- * linear one.
+ * An initial lag above 0 and below this many milliseconds gets a logarithmic scale, because it would fall within the
+ * first few pixels of a linear one.
  */
 const SHORT_LAG = 500
 
@@ -70,8 +73,8 @@ export const findNearest = ({ lags }: LagScale, lag: number): number =>
   lags.reduce((nearest, one) => (Math.abs(one - lag) <= Math.abs(nearest - lag) ? one : nearest))
 
 /**
- * Returns the lag after a key press on the lag handle, or null if the key does not change it. Arrow keys move by one
- * step, or by five with Shift. Home and End move to the ends of the scale.
+ * Returns the lag after a key press on the lag handle. Arrow keys move by one step, or by five with Shift. Home and End
+ * move to the ends of the scale. Returns null for any other key.
  */
 export function lagAfterKey(
   { key, shiftKey }: Pick<KeyboardEvent, 'key' | 'shiftKey'>,

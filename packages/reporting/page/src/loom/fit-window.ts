@@ -8,8 +8,9 @@ import { appliedTime, listMissedWrites, type RecordedJob, type Recording } from 
 const ENTRIES_MEASURED = 50
 
 /**
- * Returns the median time that a log entry took to reach the slowest node, or the scenario's `stated` lag if that is
- * longer. Both are needed, because a recorded history states no lag, and a run can end before any entry has arrived.
+ * Returns the median time in milliseconds that a sample of the log entries took to reach the slowest node, or the
+ * scenario's `stated` lag if that is longer. Both are needed, because a recorded history states no lag, and a run can
+ * end before any entry has arrived.
  */
 export function measureLag(recording: Recording, stated: number): number {
   const { written, firstIndex, nodes } = recording
@@ -44,8 +45,8 @@ const LENGTH_MIN = 20
 const LAGS_SHOWN = 4
 
 /**
- * Returns the length of time that a timeline needs to show the given lag. The result is at most `usual`, unless the lag
- * itself would not fit.
+ * Returns the length of time, in milliseconds, that a timeline needs to show the given lag. The result is at least
+ * `LENGTH_MIN`. Apart from that, it is at most `usual`, unless the lag with a margin of 10% would not fit.
  */
 export const fitLag = (lag: number, usual: number): number =>
   Math.max(LENGTH_MIN, Math.min(usual, LAGS_SHOWN * lag), 1.1 * lag)
@@ -56,8 +57,8 @@ export interface JobWindow {
 }
 
 /**
- * From this lag on, the timeline keeps its default length instead of zooming in, so that a longer lag also looks
- * longer.
+ * From this lag on, in milliseconds, the timeline does not zoom in, so that a longer lag also looks longer. It keeps
+ * its default length, unless the lag or the job needs more time than that.
  */
 const USUAL_LAG_MIN = 500
 const ROUND_LENGTHS: readonly number[] = [1, 1.5, 2, 3, 5, 7, 10]

@@ -14,7 +14,7 @@ interface Response {
   readonly operation: number
   readonly access: StorageAccess
   readonly status: number
-  /** When the request began. Like `ended`, it uses the clock of the recorded history. */
+  /** When the request began. Like `ended`, it is in microseconds on the clock of the recorded history. */
   readonly began: number
   readonly ended: number
 }

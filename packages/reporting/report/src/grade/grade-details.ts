@@ -106,7 +106,10 @@ export function explainFailure(
   ]
 }
 
-/** Returns the last lines of a client's output, each cut to fit the terminal after an indentation. */
+/**
+ * Returns the last non-blank lines of a client's output, each cut to fit the terminal after an indentation of `indent`
+ * columns.
+ */
 export const quoteOutput = (output: string, lines: number, indent: number, style: TextStyle): readonly string[] =>
   output
     .split('\n')

@@ -92,7 +92,7 @@ export interface GradeReport {
   readonly strict: boolean
   /** The trials that make a `--strict` grade inconclusive, because they could not test a request. Usually empty. */
   readonly incomplete: readonly TrialName[]
-  /** Whether the client used no token other than the root token in the run without faults. */
+  /** Whether the client used the root token, and no other token, in the run without faults. */
   readonly only_root_token: boolean
   readonly trials: readonly GradedTrial[]
   /**
@@ -130,11 +130,15 @@ export interface GradedTrial {
   readonly retries: number
   readonly waits_ms: readonly number[]
   /**
-   * The result for each request into which this trial can inject its fault. For `baseline`, the list has all requests.
+   * The result for each request into which this trial can inject its fault. For `baseline`, every request qualifies. At
+   * most 100 requests are listed.
    */
   readonly positions: readonly GradedPosition[]
   readonly request_count: number
-  /** The requests that the client sent. If there are many, only the ones around the injected fault are included. */
+  /**
+   * The requests that the client sent. If there are more than 100, only 100 are included: those around the injected
+   * fault, or the last ones if no fault was injected.
+   */
   readonly requests: readonly GradedRequest[]
   /** The last part of what the client printed. */
   readonly output: string

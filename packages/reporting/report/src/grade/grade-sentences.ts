@@ -121,7 +121,7 @@ export function listGradeNotes(report: GradeReport): readonly string[] {
 
 /**
  * Returns sentences on how the client retried in the trial `stuck-standby`, and on the longest lag that it survives. If
- * the client does not retry, a single sentence says so.
+ * the client gave up without a retry, a single sentence says so. The list is empty if the trial measured neither.
  */
 export function listLagNotes(report: GradeReport): readonly string[] {
   const { trials, longest_lag: lag } = report
@@ -163,7 +163,10 @@ export const listRequestCells = (request: GradedRequest): readonly string[] => [
   request.status === 0 ? 'no response' : `${request.status} ${request.error}`.trim(),
 ]
 
-/** The number of requests that are shown for a failed trial. `SHOWN_BEFORE` of them are from before the fault. */
+/**
+ * The maximum number of requests that are shown for a failed trial. Up to `SHOWN_BEFORE` of them are from before the
+ * fault. If no request got a fault, the last ones are shown.
+ */
 const REQUESTS_SHOWN = 10
 const SHOWN_BEFORE = 2
 

@@ -37,8 +37,8 @@ import {
 
 const CAUSE_INDENT = '   '
 /**
- * The number of requests that are quoted as evidence for a cause of failure. The last of them is the one that the
- * client handled wrongly.
+ * The maximum number of requests that are quoted as evidence for a cause of failure. The last of them is the one that
+ * the client handled wrongly, or the client's last request if none got a fault.
  */
 const CAUSE_REQUESTS = 2
 const CAUSE_DIFFERENCES = 2
@@ -126,8 +126,8 @@ function quoteRequests(trial: GradedTrial, width: number): Section {
 }
 
 /**
- * Returns a section for each distinct code snippet, with a heading that says which failed trials it fixes. The code is
- * not indented, so that Python can be pasted.
+ * Returns a section for each distinct code snippet, with a heading that says which failed trials it fixes.
+ * Configurations of a Vault Proxy are left out. The code is not indented, so that Python can be pasted.
  */
 function listSnippets(failures: readonly GradedTrial[], style: TextStyle): readonly Section[] {
   const uses = failures.flatMap(({ name, fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, name }]))
