@@ -7,7 +7,10 @@ export type AccessFormat = 'haproxy' | 'haproxy-tcp' | 'common' | 'envoy' | 'alb
 
 export interface AccessLine {
   readonly format: AccessFormat
-  /** The time of the request in the form `2026-01-05 10:00:00`, in the time zone of the log. */
+  /**
+   * The time of the request in the form `2026-01-05 10:00:00`, in the time zone of the log. For HAProxy's
+   * `Connect from` lines, only the time of day is valid, because no date is read from them.
+   */
   readonly time: string
   /** The HTTP status, or 0 if the client got no response or the log format has no status. */
   readonly status: number

@@ -23,7 +23,10 @@ export interface StatusCount {
   readonly last: string
   /** The number of distinct minutes in which the status occurs. */
   readonly minutes: number
-  /** The count for each node, including nodes that never returned this status. */
+  /**
+   * The count for each node, including nodes that never returned this status. The list is empty for a log in the Common
+   * Log Format that names no nodes.
+   */
   readonly nodes: readonly GroupCount[]
   readonly top_paths: readonly GroupCount[]
   readonly top_minutes: readonly GroupCount[]
@@ -174,8 +177,8 @@ export class AccessLogCounter {
 const NOTABLE_MAX = 3
 
 /**
- * Returns the statuses of an access log that are worth explaining: 412 first, and then the most frequent of 307, 429
- * and 5xx. Ordinary errors such as 403 and 404 are returned only if the log has none of those.
+ * Returns at most `NOTABLE_MAX` statuses of an access log that are worth explaining: 412 first, and then the most
+ * frequent of 307, 429 and 5xx. Ordinary errors such as 403 and 404 are returned only if the log has none of those.
  */
 export function listNotable({ statuses }: AccessLog): readonly StatusCount[] {
   const errors = statuses

@@ -22,8 +22,8 @@ const LABELS: Readonly<Record<LagRole, string>> = { yes: 'lag', possibly: 'maybe
 const LABEL_WIDTH = 13
 
 /**
- * Returns a summary with one line for each error that was found, with errors caused by lag first. It is shown for two
- * or more errors, because their full explanations may have scrolled off the screen.
+ * Returns a summary with one line for each known error that was found, up to `LISTED_MAX`, with errors caused by lag
+ * first. It is shown for two or more errors, because their full explanations may have scrolled off the screen.
  */
 export function listMessages({ errors }: Explanation, style: TextStyle): Section {
   if (errors.length < 2) return []

@@ -147,7 +147,10 @@ function findEnd(text: string, start: number, rest: RegExp): number | null {
   return rest.test(text) ? rest.lastIndex : null
 }
 
-/** Returns the server messages in the text, in order. A message that is quoted inside another message is left out. */
+/**
+ * Returns the server messages in the text, in order. A message that is quoted inside another message is left out. The
+ * exception is a Vault response inside a client's own message, which is returned in place of the client's message.
+ */
 export function findMessages(text: string, statuses: readonly Status[]): readonly Message[] {
   const logged = Array.from(text.matchAll(LOG_LINE), ({ 0: all, 1: level, 2: jsonLevel, index }): Message => {
     const start = index + all.length

@@ -33,8 +33,8 @@ export const KNOWN_ERRORS: readonly KnownError[] = [
 ]
 
 /**
- * Returns the known error that explains an HTTP status without a message, or undefined if there is none. `request` is
- * any text that contains the path of the request.
+ * Returns the known error that explains an HTTP status without a message, or undefined if there is none. A 504 is
+ * explained like a 502. `request` is any text that contains the path of the request.
  */
 export const findByStatus = (status: number, request: string): KnownError | undefined =>
   KNOWN_ERRORS.find(

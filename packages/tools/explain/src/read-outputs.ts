@@ -114,7 +114,8 @@ const READERS: readonly (readonly [command: string, sign: RegExp, read: (text: s
 
 /**
  * Returns the facts from each command output that is recognized in the text, which must already have had its quoting
- * and escapes removed. If a command's output appears several times, only the first is read.
+ * and escapes removed. If a command's output appears several times, only the first is read. Replication statuses and
+ * Kubernetes labels are exceptions, because several of them are read together.
  */
 export const readOutputs = (text: string): readonly CommandOutput[] =>
   READERS.flatMap(([command, sign, read]) => {
