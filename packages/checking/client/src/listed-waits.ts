@@ -24,8 +24,8 @@ export const LATER_FAST_WAITS: readonly Wait[] = Array.from({ length: 39 }, (_, 
 
 /**
  * A policy that retries only 412s, with short waits: from 50 ms doubling up to 1 s, as DefaultBackoff in
- * go-retryablehttp does, for 36 s in total. Short waits pay off because most standbys catch up within a fraction of a
- * second. Any method is safe to retry, because a node returns 412 before it executes the request.
+ * go-retryablehttp does, for about 36.5 s in total. Short waits pay off because most standbys catch up within a
+ * fraction of a second. Any method is safe to retry, because a node returns 412 before it executes the request.
  */
 export const FAST_RETRY: RetryPolicy = {
   kind: 'listed',

@@ -26,8 +26,8 @@ export type ProgramName = (typeof PROGRAM_NAMES)[number]
 
 export type RetryPreset = Exclude<VaultPreset, 'go-no-retry'>
 /**
- * A kind of problem that the trials of `grade` confront a client with. `outage` stands for all trials that return a 429
- * or a 5xx.
+ * A kind of problem that the trials of `grade` confront a client with. `outage` stands for the trials of a failover, a
+ * rate limit, an overload and a lost response.
  */
 export type Trouble = 'new-token' | 'long-lag' | 'own-write' | 'outage' | 'bad-login'
 
@@ -87,8 +87,8 @@ interface Program {
    */
   readonly fixes?: readonly Trouble[]
   /**
-   * The program's own advice and snippet for using a Vault Proxy, which `grade` prints instead of the generic Proxy
-   * configuration.
+   * The program's own advice and snippet for using a Vault Proxy. `grade` prints them instead of the generic Proxy
+   * configuration, unless the program logs in with a TLS certificate.
    */
   readonly proxyFix?: { readonly advice: string; readonly lines: ClientLineName }
   /**

@@ -50,7 +50,7 @@ export interface RunEnd {
   readonly lastWrite: EntryRecord | null
   /**
    * Whether the cluster has made progress without the dead nodes: an entry was appended and committed after the last
-   * kill in `down`.
+   * kill in `down`. It is also true if `down` is empty.
    */
   readonly hasCommittedSinceKill: boolean
 }

@@ -58,9 +58,9 @@ export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Condi
 const UNLUCKY_RUNS = 6
 
 /**
- * Returns several sets of conditions with fixed routes that are likely to expose lag, half of them at the highest lag.
- * Returns none unless the scenario has a threshold that a single job can break, because only such thresholds are
- * checked with fixed routes.
+ * Returns several sets of conditions with fixed routes that are likely to expose lag, at least half of them with the
+ * highest lag. Returns none if no client may get a fixed route, or if the scenario has no threshold that a single job
+ * can break, because other thresholds are not checked with fixed routes.
  */
 export function drawUnlucky(dice: Dice, scenario: Scenario, bounds: Bounds): readonly Conditions[] {
   const balanced = listBalanced(scenario)
@@ -119,8 +119,8 @@ export function drawFaults(dice: Dice, scenario: Scenario, bounds: Bounds, times
   const faults: DrawnFault[] = []
   let from = 0
   for (let left = dice.happens(0.7) ? 1 : 2; left > 0; left -= 1) {
-    // With an offset of 0, the fault is injected just before the request. With the others, it hits the request in
-    // flight.
+    // The offset from the request is in microseconds. With 0, the fault is injected just before the request. With the
+    // others, it hits the request in flight.
     const offset = dice.pick([0, 0, 300, 1_000])
     const later = times.flatMap((time) => (time >= from ? micros(time + offset) : []))
     const allowed = listFaultTimes(scenario, later)

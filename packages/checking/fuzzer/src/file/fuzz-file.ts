@@ -82,7 +82,8 @@ const UNLUCKY_JOBS = 20
 
 /**
  * Runs the scenario for one seed, and stops at the first run that breaks an expectation. It tries short runs with fixed
- * routes, then the whole scenario with random lags, and then the same with faults.
+ * routes if the scenario allows them, then the whole scenario with random lags, and then the same with faults if the
+ * bounds name any.
  */
 export function simulateSeed(subject: Subject, seed: number, streams: Streams): FileSeed {
   const { scenario, bounds } = subject

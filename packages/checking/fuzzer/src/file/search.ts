@@ -7,8 +7,8 @@ import type { Broken } from './simulate-once.ts'
 import { simulateTrial, type SimulatedTrial, type Subject, type Trial } from './fuzz-file.ts'
 
 /**
- * The budget for shrinking: the maximum number of runs, and below it, of simulated events. There is no time limit, so
- * that every machine gets the same result.
+ * Shrinking stops after TRIES_MAX runs, or once its runs have simulated EVENTS_MAX events in total. There is no time
+ * limit, so that every machine gets the same result.
  */
 const TRIES_MAX = 1_000
 const EVENTS_MAX = 20_000_000

@@ -33,8 +33,8 @@ export function shrinkFaults(search: Search): void {
 }
 
 /**
- * Lowers the lags as far as the failure allows. It first tries one constant lag for all standbys, because that is the
- * easiest to understand.
+ * Lowers the lags as far as the failure allows. It first tries one constant lag for all standbys and secondary
+ * clusters, because that is the easiest to understand.
  */
 export function shrinkLags(search: Search): void {
   const { min } = search.subject.bounds.lag

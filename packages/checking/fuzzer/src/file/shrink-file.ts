@@ -16,7 +16,7 @@ import { trimFile } from './trim-file.ts'
 export interface ShrunkFile {
   readonly file: JsonObject
   readonly sentence: string
-  /** The highest lag of any standby in the shrunk scenario, in microseconds. */
+  /** The highest lag of any standby or secondary cluster in the shrunk scenario, in microseconds. */
   readonly lag: number
   readonly faults: readonly DrawnFault[]
   readonly tries: number

@@ -35,8 +35,8 @@ export function runClients(cluster: Cluster, scenario: ClientScenario, deps: Cli
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
   const runners = clients.map((load) => {
-    // Clients that are linked by hand-overs share one Vault Proxy, because a Proxy only helps if the reader uses the
-    // writer's.
+    // Clients that use a Vault Proxy and are linked by hand-overs share one Proxy, because a Proxy only helps if the
+    // reader uses the writer's.
     const memory = usesProxy(load) ? proxies.get(findFirstWriter(load, clients)) : undefined
     const sessions = createSessions(cluster, load, dialectOf(scenario.server), memory)
     const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers }, done)
@@ -124,7 +124,10 @@ function createRunner(
     )
   }
 
-  /** Starts a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. */
+  /**
+   * Starts a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. It stops at the
+   * scenario's duration or the client's `flows_max`.
+   */
   const arrive = (nextTime: () => Micros): void => {
     const next = (nth: number): void => {
       runFlow(nth, () => undefined)

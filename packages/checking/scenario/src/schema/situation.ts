@@ -96,8 +96,8 @@ export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituat
 }
 
 /**
- * Collects the keys that describe the user's situation into a `situation` field, with defaults. If the file has none of
- * them, the field is left out, so that the scenario's digest still matches the one in saved partial results.
+ * Collects the keys that describe the user's situation, and `version`, into a `situation` field with defaults. If none
+ * of them is set, the field is left out, so that the scenario's digest still matches the one in saved partial results.
  */
 export function readSituation(
   written: WrittenSituation,
