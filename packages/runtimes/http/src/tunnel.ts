@@ -6,7 +6,7 @@ import { headerLines, type HttpResponse } from './server/http-response.ts'
 
 /**
  * How long a tunnel may be idle before it is closed. A node sends a ping every 30 s, so this happens only if the client
- * has stopped reading.
+ * has stopped reading or the node has stopped sending.
  */
 const IDLE_MS_MAX = 120_000
 
