@@ -32,8 +32,8 @@ export interface ClientProcess {
   /** Stops the command and the processes that it started, and returns the end of its output. */
   stop(): Promise<string>
   /**
-   * Returns the command's output, to be searched for secrets. It keeps millions of characters, far more than `stop`
-   * returns.
+   * Returns the command's output, to be searched for secrets. It includes at least the last 4 million characters of
+   * both stdout and stderr, far more than `stop` returns.
    */
   readPrinted(): string
 }

@@ -49,7 +49,10 @@ export interface GradeOptions extends SummaryOptions {
   /** The trials to run in addition to `baseline`, which always runs. */
   readonly only: readonly TrialName[]
   readonly timeoutMs: number
-  /** The maximum number of requests that a trial injects its fault into (`--positions`). */
+  /**
+   * The maximum number of requests that a trial injects its fault into (`--positions`). With `--strict`, the limit does
+   * not apply to trials whose `share` is `all`.
+   */
   readonly positionsMax: number
   readonly onTrial: (trial: TrialName, done: number, all: number) => void
   readonly interrupted: Promise<unknown>

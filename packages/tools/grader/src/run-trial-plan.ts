@@ -1,7 +1,7 @@
 /**
  * Carries out one trial with as few runs of the client as possible. The first run injects the fault into every chosen
- * request. A client may have a single retry budget for all its work, so if a request fails after earlier faults in the
- * same run, it is tested again in a run without those faults.
+ * request, unless the plan asks for one run per request. A client may have a single retry budget for all its work, so
+ * if a request fails after earlier faults in the same run, it is tested again in a run without those faults.
  *
  * Invariant: a trial passes only if each chosen request got through in a run that succeeded.
  */

@@ -36,8 +36,9 @@ export function summarize(
   const requests = baseline?.ending.exchanges ?? []
   const failed = [...completed].flatMap(([name, { verdict }]) => (verdict.result === 'fail' ? [name] : []))
   /**
-   * Returns the program that sent the first request that a trial's fault hit. A script can call several programs, and
-   * the suggested fix must be for the one that failed.
+   * Returns the program that `--client` names, or else the one that sent the first request that a trial's fault hit
+   * (the run's first request if the fault hit none). A script can call several programs, and the suggested fix must be
+   * for the one that failed.
    */
   const findSender = (name: TrialName): ProgramName => {
     const { verdict, run } = completed.get(name) ?? {}

@@ -41,7 +41,8 @@ export class Baselines {
    *
    * A value such as a timestamp can be equal in two baselines by chance, and then looks like a constant. So when a
    * difference is first seen, `runAgain` runs one more baseline, and the difference counts only if it remains. If that
-   * baseline is unusable, `runAgain` returns null and no difference is reported.
+   * baseline is unusable, `runAgain` returns null and no difference is reported. Once there are BASELINES_MAX
+   * baselines, a new difference counts without this confirmation.
    */
   async findDifferences(trial: Recording, runAgain: () => Promise<Recording | null>): Promise<readonly Difference[]> {
     const suspected = this.#compare(trial)

@@ -54,9 +54,10 @@ function indexTexts(run: Recording, { generalize, isIgnored }: Comparison): Read
 }
 
 /**
- * Returns whether the values of one field, one from each run without faults, look randomly generated: they differ in
- * most characters. Timestamps do not qualify, on purpose: two timestamps can be equal without faults and differ after a
- * retry, although the program is correct.
+ * Returns whether the values of one field, one from each run without faults, look randomly generated: the first has at
+ * least RANDOM_LENGTH_MIN characters, and each of the others differs from it in more than two thirds of them.
+ * Timestamps do not qualify, on purpose: two timestamps can be equal without faults and differ after a retry, although
+ * the program is correct.
  */
 function looksRandom([first = '', ...others]: readonly string[]): boolean {
   const countEqual = (other: string): number => first.split('').filter((letter, at) => letter === other[at]).length

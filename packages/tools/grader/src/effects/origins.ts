@@ -33,7 +33,10 @@ function listReceived(run: Recording): readonly Leaf[] {
   return leaves
 }
 
-/** Returns the names of the fields of Vault's responses whose values are part of `value`, such as `client_token`. */
+/**
+ * Returns the names of the fields of Vault's responses whose values are part of the string `value`, such as
+ * `client_token`. Only strings of TRACED_LENGTH_MIN or more characters are looked for.
+ */
 export function findOrigins(value: Scalar, run: Recording): readonly string[] {
   if (typeof value !== 'string') return []
   const isPart = (part: Scalar): boolean =>

@@ -33,8 +33,9 @@ function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
 }
 
 /**
- * Returns the secrets that a run has received from Vault, and whether it printed each of them. They are keyed by path
- * and field rather than by value, because a value may be new in each run.
+ * Returns the secrets that a run has received from Vault, and whether it printed each of them. Only strings of
+ * SECRET_LENGTH_MIN or more characters count. The secrets are keyed by path and field rather than by value, because a
+ * value may be new in each run.
  */
 export function findSecrets(run: Recording, generalize: Comparison['generalize']): ReadonlyMap<string, Secret> {
   const secrets = new Map<string, Secret>()

@@ -2,8 +2,7 @@
  * Makes one real server look like the nodes of a cluster, by adding what a single server lacks: indexes, lagging
  * standbys and failing nodes. Stale reads come from a second server, which runs on an older copy of the storage.
  *
- * Invariant: a request always goes to the main server first, and goes to a second server only if it stored nothing
- * there.
+ * Invariant: a request goes to a second server only after the main server has handled it without storing anything.
  */
 
 import { debugHeaders, isRead, jsonResponse, readVaultHeaders, type HttpResponse } from '@fourtwelve/http'
@@ -176,7 +175,10 @@ export class PretendedNodes {
     })
   }
 
-  /** Adds X-Vault-Index to a response, and the debug headers from which the trials learn how the request was served. */
+  /**
+   * Adds the debug headers from which the trials learn how the request was served. A successful response also gets
+   * X-Vault-Index, if the request wrote or if the dialect sends an index with every success.
+   */
   #mark(response: HttpResponse, node: NodeId, known: Partial<ServeInfo>): HttpResponse {
     const served: ServeInfo = {
       node,

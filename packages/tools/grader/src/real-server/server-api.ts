@@ -1,6 +1,6 @@
 /**
- * Sends requests to one real server. The graded client's requests are passed on unchanged, and the grader's own
- * requests are sent as JSON.
+ * Sends requests to one real server. The graded client's requests are passed on without their connection headers, and
+ * the grader's own requests are sent as JSON.
  */
 
 import type { HttpRequest, HttpResponse } from '@fourtwelve/http'

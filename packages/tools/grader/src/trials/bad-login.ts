@@ -11,8 +11,8 @@ import type { Ending, RunContext, Trial, TrialRun, Verdict } from './trial.ts'
 /** The number of failed logins that locks a user out. This is Vault's default `lockout_threshold`. */
 const LOCKING_LOGINS = 5
 /**
- * How long a client is watched after its first rejected login. This is long enough for a client that waits 1 s and
- * doubles each wait, whose fifth attempt comes after 15 s.
+ * How long a client is watched after its first rejected login, in addition to the duration of its run without faults.
+ * This is long enough for a client that waits 1 s and doubles each wait, whose fifth attempt comes after 15 s.
  */
 const WATCHED_MS = 30_000
 

@@ -179,8 +179,9 @@ function requireOneToken(outcome: RequestVerdict, { attempts, met }: Hit): Reque
 }
 
 /**
- * The trial `stuck-standby`, in which a standby never catches up. Every request that needs a new token or an index is
- * sent to that standby and rejected. The client passes unless it keeps retrying without waiting.
+ * The trial `stuck-standby`, in which a standby never catches up. Each request that needs an index or, on Vault, a new
+ * token is sent to that standby, which rejects it unless it forwards it. The client passes unless it keeps retrying
+ * without waiting.
  */
 export const stuckStandby: Trial = (context) => {
   const { needsLog, whyUnmet } = describeNeed(context)

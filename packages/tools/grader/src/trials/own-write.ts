@@ -1,5 +1,5 @@
 /**
- * In the trial `own-write`, each read after a write goes to a standby that has not applied the write
+ * In the trial `own-write`, each targeted read goes to a standby that has not applied the client's earlier writes
  * (docs/glossary.md#stale-read).
  */
 

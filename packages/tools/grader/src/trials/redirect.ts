@@ -1,4 +1,4 @@
-/** In the trial `redirect`, each request gets two 307s in a row, as it can from standbys during a failover. */
+/** In the trial `redirect`, each targeted request gets two 307s in a row, as it can from standbys during a failover. */
 
 import { createSurvivalRun } from './survival.ts'
 import type { Trial } from './trial.ts'

@@ -27,8 +27,9 @@ export interface TrialPlan {
   /** The baseline's requests that this trial's fault can affect. */
   readonly exposed: readonly Position[]
   /**
-   * How many of the `exposed` requests get the fault. `all` means up to the limit of `--positions`. `few` means a
-   * quarter of that limit, for faults that take seconds each. `first` means only the first request.
+   * How many of the `exposed` requests get the fault. `all` means up to the limit of `--positions`, or every request
+   * with `--strict`. `few` means a quarter of that limit, rounded up, for faults that take seconds each. `first` means
+   * only the first request.
    */
   readonly share: 'all' | 'few' | 'first'
   /** Whether the client must be run separately for each request that gets the fault. */
