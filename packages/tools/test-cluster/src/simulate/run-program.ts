@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - Only one program runs at a time, because clients share connection pools.
- * - After a run, all globals are restored, and none of the program's connections or timers are left.
+ * - After a run, all globals are restored, and none of the program's simulated connections or own timers are left.
  */
 
 import type { HistoryRecord } from '@fourtwelve/protocol'

@@ -22,7 +22,10 @@ export interface LoggedRequest {
   /** The error message in the response, or the reason why there was no response. */
   note: string
   isStale: boolean
-  /** Whether the request failed because of lag or a fault, so that the program is expected to retry it. */
+  /**
+   * Whether the program is expected to retry the request. That is the case if it got no response, a 307 or a 5xx, or if
+   * a lagging node or a planned fault rejected it.
+   */
   hasFailed: boolean
   /** Whether the request needs a Vault feature that fourtwelve does not simulate. */
   isUnsupported: boolean
@@ -116,8 +119,8 @@ function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly L
 }
 
 /**
- * Returns the last failed request that the program gave up on, or undefined if a later request made up for every
- * failure.
+ * Returns the last failed request that the program gave up on, or undefined if another request made up for every
+ * failure. Failed health checks are ignored.
  */
 export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | undefined =>
   log.findLast(

@@ -71,8 +71,8 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const staleReads = new StaleReads()
   const nodesByHost = new Map(simulation.nodes.map((node) => [new URL(addresses[node] ?? '').hostname, node]))
   /**
-   * Maps each crashed node to the time of its crash. The load balancer keeps routing to such a node until the
-   * `healthCheck` time has passed.
+   * Maps each crashed node to the simulated time of its crash, in microseconds. The load balancer keeps routing to such
+   * a node until the `healthCheck` time has passed.
    */
   const unnoticed = new Map<string, number>()
   let lastActive = activeNode(simulation.state())
@@ -157,7 +157,8 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
 
   /**
    * Returns the node to which the load balancer sends the next request, following `route`, or null if no node is
-   * running. A crashed node is still chosen until the health check has noticed the crash.
+   * running. A crashed node is still chosen until the health check has noticed the crash, and after that the request is
+   * routed as with `worst-case`.
    */
   const chooseNode = (method: string): NodeId | null => {
     const wanted = route[routed++ % route.length]

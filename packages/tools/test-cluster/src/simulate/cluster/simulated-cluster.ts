@@ -43,8 +43,8 @@ const constant = (value: number): Distribution => ({ dist: 'constant', value: mi
 const NO_TIME: Micros = micros(0)
 
 /**
- * Caches the initialized state of a cluster between runs. The runs of a property test can share it, because they differ
- * only in their lag, routing and faults.
+ * Caches the initialized state of clusters between runs. Runs share a state if they have the same seed and differ only
+ * in their lag, routing and faults, as many do while a counterexample is shrunk.
  */
 const BOOTSTRAPS: BootstrapCache = new Map()
 

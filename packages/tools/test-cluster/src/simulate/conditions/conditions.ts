@@ -39,11 +39,14 @@ export interface PlannedFault {
   /** The number of the request that triggers the fault. The program's first request is 1. */
   readonly request: number
   /**
-   * The delay between sending the request and injecting the fault, such as `300us`. By default, the fault is injected
-   * just before the request.
+   * The delay between sending the request and injecting a `step-down`, `crash`, `pause` or `partition`, such as
+   * `300us`. Other faults ignore it. By default, the fault is injected just before the request.
    */
   readonly after?: string
-  /** The node that the fault affects: `active`, `standby`, or a name such as `n1`. Default: `active`. */
+  /**
+   * The node that a `step-down`, `crash`, `pause` or `partition` affects: `active`, `standby`, or a name such as `n1`.
+   * Other faults ignore it. Default: `active`.
+   */
   readonly node?: string
   /**
    * How long the fault lasts, such as `3s`. It is ignored for `step-down`, `redirect` and `lost-response`. By default,

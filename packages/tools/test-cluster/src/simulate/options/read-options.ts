@@ -153,8 +153,8 @@ function chooseRoute(
 }
 
 /**
- * Caches the most recently parsed cluster options, apart from the lag. The runs of a property test differ only in the
- * lag, and parsing the other options takes longer than a whole run.
+ * Caches the most recently parsed cluster options, apart from the lag. The lag is the only cluster option that differs
+ * between the runs of a property test, and parsing the others takes longer than a whole run.
  */
 let last: { readonly text: string; readonly served: ServeConfig; parseLag(lag: unknown): ParsedLag } | null = null
 

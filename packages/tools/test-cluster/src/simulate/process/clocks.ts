@@ -18,7 +18,10 @@ interface Sources {
  * that waits for the clock to advance, which would never end in simulated time.
  */
 const READS_AT_ONE_TIME_MAX = 1_000_000
-/** The value at which the monotonic clocks start. It is not 0, because some libraries treat a time of 0 as missing. */
+/**
+ * The value at which the monotonic clocks start, in microseconds. It is not 0, because some libraries treat a time of 0
+ * as missing.
+ */
 const UPTIME = MICROS_PER_SECOND
 const NANOS_PER_SECOND = 1_000_000_000n
 
