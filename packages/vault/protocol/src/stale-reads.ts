@@ -101,8 +101,8 @@ export class StaleReads {
   }
 
   /**
-   * Returns the writes that the read missed although they were acknowledged before `began`. The writes to each key are
-   * listed in the order in which they were acknowledged.
+   * Returns the remembered writes that the read missed although they were acknowledged before `began`. The writes to
+   * each key are listed in the order in which they were acknowledged.
    */
   listMissed(read: StorageAccess, began: number): readonly StorageAccess[] {
     const missed: StorageAccess[] = []

@@ -15,8 +15,8 @@ import { createEvent } from './create-event.ts'
 import { confirmSubscription, notifySubscribers, sendToPeer } from './subscriptions.ts'
 
 /**
- * Creates the event for a write, and queues it until the write's log entries are committed. Does nothing if no node has
- * subscribers.
+ * Creates the event for a write, and queues it until the write's log entries are committed. Does nothing if this node
+ * has no subscribers and no peer has asked for events.
  */
 export function queueEvent(context: RequestContext, reported: PluginEvent): void {
   const { subscriptions, wantedBy, uncommitted } = context.turn.node.events

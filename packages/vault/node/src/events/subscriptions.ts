@@ -29,8 +29,9 @@ import { findToken } from '../tokens/find-token.ts'
 const TOKEN_CHECK_INTERVAL: Micros = seconds(1)
 
 /**
- * Adds a subscription, and responds to its request once the active node knows about it. All peers are notified, so that
- * whichever becomes active next already knows about it at its first write.
+ * Adds a subscription, and responds to its request once the active node knows about it, or at once if this node is
+ * active or cannot reach an active node. All connected peers are notified, so that whichever becomes active next
+ * already knows about the subscription at its first write.
  */
 export function subscribe(turn: Turn, subscription: Subscription): void {
   const { events, raft, active } = turn.node

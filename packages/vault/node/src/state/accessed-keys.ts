@@ -26,7 +26,7 @@ function note(digests: number[], { others, cluster }: NodeState, key: string): v
 
 /**
  * Records the key that a write changes, and each folder whose listing changes because a name appears in it or
- * disappears from it. Call this before the change is applied.
+ * disappears from it, up to ACCESSED_KEYS_MAX keys per request. Call this before the change is applied.
  */
 export function noteChange({ node, changed }: Noting, { key, value }: KeyChange): void {
   if (changed.length >= ACCESSED_KEYS_MAX) return

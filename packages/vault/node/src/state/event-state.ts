@@ -21,7 +21,10 @@ export interface EventState {
    * `want-events` it is waiting for.
    */
   readonly unconfirmed: Map<RequestId, NodeId>
-  /** The other nodes that have subscribers. */
+  /**
+   * The other nodes that have asked for events because they have subscribers. A node whose subscribers have left stays
+   * in this set until it sends `stop-events`.
+   */
   readonly wantedBy: Set<NodeId>
   /**
    * The events whose writes are not committed yet. This queue needs no limit of its own, because the number of
