@@ -16,8 +16,8 @@ import type { ImportedRow } from './twin-table.ts'
 import { playTraffic, prepareRoles, TRAFFIC, type Counted, type Traffic } from './twin-traffic.ts'
 
 /**
- * The jobs per second and the duration for each type of job. The resulting 500 jobs have a sampling error of 4.4
- * percentage points.
+ * The jobs per second and the duration in seconds for each type of job. With the resulting 500 jobs, a measured share
+ * has a 95% margin of error of at most 4.4 percentage points.
  */
 const LOAD = { rate: 10, seconds: 50 }
 const RUNS = 3

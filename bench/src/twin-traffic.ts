@@ -22,7 +22,7 @@ interface JobContext {
   readonly logIn: (role: string) => Promise<string>
   /** Returns a token of the role that was issued before the recorded part of the audit log. */
   readonly oldToken: (role: string) => string
-  /** Waits for a random time. The median of these times is chosen at random for each run. */
+  /** Waits for a random time. The median of these times is chosen at random once for each type of job. */
   readonly pause: () => Promise<void>
   /** The sequence number of the job, starting at 0. */
   readonly count: number
@@ -48,8 +48,8 @@ const SECRET_FOLDERS = ['db', 'state']
  */
 const EARLY_LOGIN = { min: 300, spread: 700 }
 /**
- * The parameters of the pauses between requests, which are lognormal. Each run picks a median between `medianMin` and
- * `medianMax` milliseconds.
+ * The parameters of the pauses between requests, which are lognormal. Each type of job gets a random median between
+ * `medianMin` and `medianMax` milliseconds.
  */
 const PAUSE = { medianMin: 4, medianMax: 25, sigma: 1 }
 
