@@ -15,7 +15,7 @@ const TOP = 122
 const STEP = 12
 const GROUP_GAP = 10
 const LEGEND_STEP = 76
-/** The x position of the overload warning, which is to the right of the title. */
+/** The x position of the overload warning in pixels, which is to the right of the title. */
 const WARNING_X = 340
 
 interface Panel {

@@ -53,7 +53,7 @@ export interface JobCluster {
 }
 
 interface Job {
-  /** The time at which the job received its token, from `performance.now()`. */
+  /** The time at which the job received its token, in milliseconds from `performance.now()`. */
   readonly createdAt: number
   readonly isDone: boolean
   readonly rejections: number

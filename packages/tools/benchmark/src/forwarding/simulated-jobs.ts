@@ -8,8 +8,8 @@ import { CREATE_PATH, describeReplication, describeToken, GIVEN, SECRET_PATH, ty
 import type { JobFigures } from './result.ts'
 
 /**
- * Simulates the jobs of one row, and returns their median time and their 412s per job. `clientMs` is the one-way
- * network delay between the client and a node.
+ * Simulates the jobs of one row, and returns their median time in milliseconds and their 412s per job. `clientMs` is
+ * the one-way network delay between the client and a node.
  */
 export function simulateJobs({ mitigation, lagMs, standbys, rate, jobs }: Play, clientMs?: number): JobFigures {
   const flow = [

@@ -29,7 +29,7 @@ const QUOTED: Readonly<Record<string, string>> = {
 
 /**
  * Returns the screen that shows the benchmark's result. It has the main figures, or the full tables if `isVerbose` is
- * set.
+ * set or the first-read table was not measured.
  */
 export function summarizeForwarding(result: Forwarding, isVerbose: boolean, style: TextStyle): Screen {
   const { firstRead, oneRequest = [], tokenTypes = [] } = result

@@ -31,7 +31,8 @@ export const duration =
 const LIST_LENGTH_MAX = 8
 
 /**
- * Returns a parser for a comma-separated list. The parser sorts the values in increasing order, and removes duplicates.
+ * Returns a parser for a comma-separated list. The parser sorts the values in increasing order, removes duplicates, and
+ * rejects a list with more than LIST_LENGTH_MAX different values.
  */
 export const listOf =
   (parse: Parse): ((text: string) => readonly number[]) =>
