@@ -21,7 +21,10 @@ export interface ConfigFile {
   readonly text: string
   /** Whether the storage backend is only a guess, because the servers may use another one than `text` names. */
   readonly isGuess?: boolean
-  /** Whether the text is the default of the chart, and not the user's own. */
+  /**
+   * Whether the user's Helm values have no server configuration, so that the chart's default applies. `text` is then a
+   * minimal version of that default for integrated storage, and empty for any other storage.
+   */
   readonly isDefault?: boolean
 }
 
@@ -44,7 +47,7 @@ interface Found {
   readonly value: JsonValue
 }
 
-/** Returns the Helm value at a key below `server` and the file that sets it, or undefined if no file does. */
+/** Returns the Helm value at a key below `server` and the last file that sets it, or undefined if no file does. */
 type Lookup = (key: string) => Found | undefined
 
 /** The default of `server.ha.replicas` in the Helm charts of both Vault and OpenBao. */

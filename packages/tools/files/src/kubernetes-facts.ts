@@ -22,8 +22,8 @@ export const isActiveService = (object: JsonObject): boolean =>
 const DNS_LABEL = /^[a-z\d-]{1,63}$/
 
 /**
- * Returns the URL of the Service that reaches only the active node, or null if the resources lack that Service, its
- * name or its namespace.
+ * Returns the URL of the Service that reaches only the active node. Returns null if the resources lack such a Service,
+ * or do not give a valid name, namespace and port for it. The port defaults to 8200.
  */
 export function findActiveAddress(objects: readonly JsonObject[]): string | null {
   const service = objects.find(

@@ -20,7 +20,10 @@ const SIZE_HINT = "pass only Vault's part"
  */
 export type ParseDocuments = (path: string, text: string) => readonly JsonValue[]
 
-/** Removes the no-break spaces and code fences that a text has if it was pasted from a web page or a chat. */
+/**
+ * Cleans up a text that was pasted from a web page or a chat. No-break spaces become ordinary spaces, all line endings
+ * become `\n`, and the lines of code fences become empty.
+ */
 const cleanPastedText = (text: string): string =>
   text
     .replaceAll('\u00A0', ' ')
@@ -28,8 +31,8 @@ const cleanPastedText = (text: string): string =>
     .replaceAll(/^```.*$/gm, '')
 
 /**
- * Creates the YAML parser for one file. The limits on size apply to the file and any YAML embedded in its strings
- * together.
+ * Creates the YAML parser for one file. The limits on the number of documents, values and characters apply to the file
+ * and any YAML embedded in its strings together.
  */
 export function createFileParser(): ParseDocuments {
   const usage: YamlUsage = { documents: 0, values: 0, characters: 0 }

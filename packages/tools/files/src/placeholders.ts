@@ -12,8 +12,8 @@ const VARIABLE_WITH_DEFAULT = /\$\{\w{1,200}:?[=-]([^{}\n]{0,200})\}/g
 export const fillDefaults = (text: string): string => text.replaceAll(VARIABLE_WITH_DEFAULT, '$1')
 
 /**
- * Whether a value is a placeholder. The YAML parser reads an unquoted `{{ .Values.nodes }}` as a mapping whose key is
- * not a string.
+ * Whether a value is or contains a variable or a template. A mapping with an empty key counts too, because the YAML
+ * parser reads an unquoted `{{ .Values.nodes }}` that way.
  */
 export const isPlaceholder = (value: JsonValue | undefined): boolean =>
   typeof value === 'string' ? /\$[{(\w]|\{\{/.test(value) : isJsonObject(value) && Object.hasOwn(value, '')
@@ -24,12 +24,16 @@ export const isPlaceholder = (value: JsonValue | undefined): boolean =>
  */
 const UNEVALUATED = /^[ \t]*(?:[\w-]+[ \t]*=[ \t]*"?)?(?:\{\{[^{}\n]*\}\}|\$\{\w+\})"?[ \t]*$/m
 
-/** Whether any setting of a configuration depends on a template, or on a variable without a default. */
+/**
+ * Whether a configuration has a line or a whole value that is only a template, or only a variable without a default. A
+ * placeholder that is part of a longer string does not count.
+ */
 export const hasUnevaluatedLine = (text: string): boolean => UNEVALUATED.test(fillDefaults(text))
 
 /**
- * Removes the templates and variables from a configuration, so that it can be parsed. Variables get their defaults, and
- * the line numbers stay the same.
+ * Replaces the placeholders in a configuration, so that it can be parsed. Variables get their defaults. A line that is
+ * then only a placeholder, or sets a key to one, becomes empty. Any other Go template becomes the word `template`. The
+ * line numbers stay the same.
  */
 export const removePlaceholders = (text: string): string =>
   fillDefaults(text)

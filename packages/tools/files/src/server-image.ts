@@ -50,8 +50,9 @@ export const hasOpenBaoTag = (image: ServerImage | null): boolean =>
 export const isEnterpriseTag = (tag: string): boolean => /[-+_]ent\b/.test(tag)
 
 /**
- * Reads the product, edition and version from the name of an image. Returns null for a custom image, whose tag need not
- * be the server's version.
+ * Reads the product, edition and version from the name of an image. An image with an `-ent` tag counts as Vault
+ * Enterprise even in a custom repository. Returns null for any other custom image, because its tag need not be the
+ * server's version.
  */
 export function readImage(written: string, isReplaceable: boolean): ServerImage | null {
   const [name = ''] = fillDefaults(written).split('@')
