@@ -73,7 +73,8 @@ const HOLDING_MAX = 2_000
 
 /**
  * Returns the milliseconds for which a standby delays the response to a forwarded write, or null for OpenBao, which
- * does not delay it. A Vault standby waits until it has applied the write, so the delay is the lag, up to HOLDING_MAX.
+ * does not delay it. A Vault standby waits until it has applied the write, so the delay is taken to be the probed
+ * median lag of the slowest standby, up to HOLDING_MAX. It is 0 if no lag was measured.
  */
 function findHolding(dialect: DialectName, probe: SavedProbe | null): Holding {
   if (dialect === 'openbao') return null

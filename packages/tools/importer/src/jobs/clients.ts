@@ -65,8 +65,8 @@ interface Choice {
 }
 
 /**
- * Whether lag can hurt these jobs: they use a new token, need something that was just written, or had stale reads in
- * the log.
+ * Whether lag can hurt these jobs: they log in, use a new token, need something that was just written, or had stale
+ * reads in the log.
  */
 const isExposed = ({ steps, traits, wait, observed }: Kind): boolean =>
   findLogin(steps) !== null ||
@@ -170,7 +170,7 @@ function listFeatures({ steps, traits, program, isBatch, delays }: Kind): readon
 /**
  * Picks at most `placesMax` groups of jobs to become clients, and merges each remaining group into the most similar
  * one. It first picks groups with a feature that no larger group has, then groups with stale reads, and then the
- * largest.
+ * largest. If `placesMax` is 0, all groups are left out.
  */
 function gather(kinds: readonly Kind[], placesMax: number): readonly Group[] {
   const features = new Map(kinds.map((kind) => [kind, listFeatures(kind)]))

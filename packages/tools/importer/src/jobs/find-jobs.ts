@@ -82,7 +82,8 @@ export function findJobs(
     failedRows.filter((row) => log.at(row).refusal !== 'quota'),
   )
   /**
-   * The time since which the log has no long gap. A token that was issued earlier is not reported as lacking its login.
+   * The time since which the log has no long gap, in milliseconds since 1970. A token that was issued earlier is not
+   * reported as lacking its login.
    */
   let start = log.at(rows[0] ?? 0).began
   let previous = start

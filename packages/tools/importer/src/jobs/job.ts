@@ -91,8 +91,8 @@ export interface Job {
   readonly began: number
   readonly caller: Caller
   /**
-   * The job's requests, in order. If the first step is not a login, the job uses a token that is old enough for every
-   * node to have it.
+   * The job's requests, in order. If the first step is not a login and is not sent with a wrapping token, the job's
+   * token is assumed to be old enough for every node to have it.
    */
   readonly steps: readonly LoggedStep[]
   readonly wait: Wait | null

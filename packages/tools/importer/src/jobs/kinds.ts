@@ -26,7 +26,7 @@ const CUT_SHORT_SHARE = 0.25
 const GIVEN_UP_SHARE = 0.75
 /**
  * The limits for adding steps for errors that lag did not cause and that the typical job does not get. An error is
- * added to the flow if at least `shareMin` of the jobs get it. At most `stepsMax` such steps are added.
+ * added to the flow if it occurs at least `shareMin` times per job on average. At most `stepsMax` such steps are added.
  */
 const EXPECTED_ERRORS = { shareMin: 0.1, stepsMax: 4 }
 
@@ -155,8 +155,8 @@ export class Kinds {
   }
 
   /**
-   * Returns the groups of similar jobs, the largest first. Jobs that ended early are merged into the group of the
-   * complete jobs.
+   * Returns the groups of similar jobs, the largest first. A group whose jobs seem to have ended early is merged into a
+   * group of the same role that does everything that they do, if there is one.
    */
   list(): readonly Kind[] {
     const hasGivenUp = ({ cutShort, starts }: Group): boolean => cutShort >= GIVEN_UP_SHARE * starts.length

@@ -9,7 +9,7 @@ import { STEPS_MAX, type OpenJob } from './open-job.ts'
 
 /**
  * The longest pause within a job of a long-lived token, in milliseconds. A later request starts a new job, unless it
- * reads what the job wrote.
+ * reads what the job wrote or retries the job's refused request.
  */
 const PAUSE_MAX = 1_000
 /** The most open jobs that are remembered for each token, and for each path that the token writes. */

@@ -15,7 +15,7 @@ import { addCount, nameStep, type RequestCounts } from './request-counts.ts'
 
 /**
  * The number of steps after which a job accepts only steps with a behavior that it does not have yet, such as its first
- * revocation.
+ * revocation. It accepts at most TELLING_STEPS_MAX such further steps.
  */
 export const STEPS_MAX = 12
 const TELLING_STEPS_MAX = 8
@@ -23,7 +23,10 @@ const TELLING_STEPS_MAX = 8
 const DELETED = -2
 /** Marks a request that has no row in the log, such as a missing login that was copied from another login. */
 export const NO_ROW = -1
-/** A request that equals a refused request counts as its retry only within this many milliseconds. */
+/**
+ * A request that equals a refused request counts as its retry only if it begins within this many milliseconds of the
+ * refusal.
+ */
 const RETRY_TIME_MAX = 10_000
 
 interface JobDeps {
@@ -43,8 +46,8 @@ export class OpenJob {
   readonly steps: LoggedStep[] = []
   readonly tokens: number[] = []
   /**
-   * Maps each path that the job has written, and each folder that it has changed, to the index of the step that last
-   * did so.
+   * Maps the hash of each path that the job has written, and of each folder that it has changed, to the index of the
+   * step that last did so. A path that the job has deleted maps to DELETED.
    */
   readonly written: Map<number, number> = new Map()
   ended: number

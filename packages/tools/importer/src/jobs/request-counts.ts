@@ -6,7 +6,10 @@ import type { LoggedStep } from './job.ts'
 /** Maps each name from `nameStep` to the number of requests with that name. */
 export type RequestCounts = Map<string, number>
 
-/** At most this many names are counted. Requests with any further name are reported as left out of the scenario. */
+/**
+ * The most names from `nameStep` that are counted for one job or one group of jobs. Requests with any further name are
+ * reported as left out of the scenario.
+ */
 const NAMES_MAX = 256
 
 type NamedStep = Pick<LoggedStep, 'operation' | 'expected' | 'isOnNewMount'>

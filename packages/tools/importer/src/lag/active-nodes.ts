@@ -68,7 +68,7 @@ export class ActiveNodes {
     this.hasWrites = this.#terms.length > 0
     const isOfStandby = (row: number): boolean => this.roleOf(log.detailsAt(row).node, log.at(row).began) === 'standby'
     // If no file shows a standby, a file with writes may contain the entries of all nodes, so its node's role is
-    // unknown.
+    // unknown. This does not apply if other inputs show that the standbys have answered nothing.
     if (!log.hasIdleStandbys && !rows.some(isOfStandby)) for (const { node } of this.#terms) this.#mixed.add(node)
     this.areKnown = this.hasWrites && this.#mixed.size === 0
   }

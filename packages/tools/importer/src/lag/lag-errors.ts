@@ -91,7 +91,10 @@ const RETRY_TIME_MAX = 30_000
 
 interface Refused {
   readonly request: LoggedRequest
-  /** Whether the node that refused the request was the active node or a standby. */
+  /**
+   * Whether the active node or a standby refused the request, or `unknown` if the log does not show it. A forwarded
+   * request counts as refused by the active node.
+   */
   readonly role: NodeRole
   readonly write: RelatedWrite | null
 }

@@ -29,8 +29,9 @@ type Subject = number | string
 const LAG_MAX = 600_000
 /**
  * Defines when a request follows a write too closely to be a coincidence. Within `time` milliseconds, a write of the
- * exact token, path or name that the request needs is close. Within `timeMax` milliseconds, any related write is close
- * if such writes are rare: at most `shareMax` of the log's duration may lie equally soon after one.
+ * exact token, path or name that the request needs is close, unless the request repeats that write's operation. Within
+ * `timeMax` milliseconds, any related write is close if such writes are rare: at most `shareMax` of the log's duration
+ * may lie equally soon after one.
  */
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
 const ACCESS_RULES = 'access rules'
@@ -54,8 +55,8 @@ export class RelatedWrites {
   }
 
   /**
-   * Returns the latest write that the request may depend on, preferring writes that it follows closely, or null if
-   * there is none.
+   * Returns the latest write that the request may depend on, preferring writes that it follows closely. Returns null if
+   * there is no such write in the LAG_MAX milliseconds before the request.
    */
   find(request: LoggedRequest): RelatedWrite | null {
     const found = this.#listNeeded(request).flatMap((subject): RelatedWrite[] => {
@@ -105,7 +106,10 @@ export class RelatedWrites {
     return before.operation.key === operation.key
   }
 
-  /** Whether the node that handled a request did not know its token, although that token had just been issued. */
+  /**
+   * Whether the node that handled a request did not know its token, although that token had been issued at most
+   * `CLOSE.timeMax` milliseconds earlier.
+   */
   lacksNewToken(request: LoggedRequest): boolean {
     if (this.#log.detailsAt(request.row).isTokenKnown) return false
     const { before } = this.#findAround(request.token, request.began)

@@ -13,7 +13,10 @@ export interface RequestKind {
   readonly rows: number[]
 }
 
-/** Requests without a token are grouped under this client name, unless they are the logins of a known role. */
+/**
+ * Requests without a token are grouped under this client name, unless their role has at least KNOWN_ROLE_LOGINS_MIN
+ * successful logins in the log.
+ */
 export const ANYONE = 'anyone'
 const KNOWN_ROLE_LOGINS_MIN = 3
 

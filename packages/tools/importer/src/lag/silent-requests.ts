@@ -24,7 +24,10 @@ export interface SilentKind {
   readonly silent: number
   /** The total number of requests with this role, method and path pattern, on all nodes. */
   readonly requests: number
-  /** Whether the log shows that a standby answered each of the requests that are counted in `silent`. */
+  /**
+   * Whether the log shows that standbys answered all of this group's requests that may have failed silently. It is
+   * false if the log does not show which node answered one of them.
+   */
   readonly isCertain: boolean
 }
 
@@ -35,7 +38,8 @@ export interface SilentKind {
  */
 const AGE_MAX = { read: 2_000, change: 10_000 }
 /**
- * A client counts as polling if less than this share of its requests comes shortly after a write that they depend on.
+ * A client counts as polling if less than this share of its requests comes shortly after a write that they depend on. A
+ * polling client's read of another token's write is then not reported as a possible silent failure.
  */
 const FOLLOWING_SHARE_MIN = 0.5
 

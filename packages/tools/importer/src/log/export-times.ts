@@ -29,8 +29,9 @@ export class ExportTimes {
   }
 
   /**
-   * Warns if any audit entries use the export's timestamps instead of Vault's own. Throws UserError if at least half of
-   * the file's entries do, and those timestamps are too coarse to order the requests.
+   * Warns if any audit entries use the export's timestamps instead of Vault's own. Throws UserError instead if those
+   * timestamps are too coarse to order the requests, and are used by at least SAMPLE_MIN entries and at least half of
+   * the file's entries.
    */
   check(name: string, allEntries: number, warn: (text: string) => void): void {
     if (this.#entries === 0) return

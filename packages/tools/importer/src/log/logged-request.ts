@@ -32,9 +32,15 @@ export interface LoggedRequest extends References {
    * They can be compared with `path`.
    */
   readonly folders: readonly number[]
-  /** The KV version 2 version number in the response, or NOTHING_FOUND. It is NaN if the log does not show it. */
+  /**
+   * The version number of the KV version 2 secret in the response. It is NOTHING_FOUND if a read found no secret, and
+   * NaN if the log shows no version.
+   */
   readonly version: number
-  /** The KV version 2 version that a read asks for: LATEST, a version number, or NaN if the log hides it. */
+  /**
+   * The version of a KV version 2 secret that a read asks for: LATEST, a version number, or NaN if the log hides it. It
+   * is LATEST for any other request.
+   */
   readonly wantedVersion: number
   /** Whether a standby has forwarded the request to the active node. */
   readonly isForwarded: boolean

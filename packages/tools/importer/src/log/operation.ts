@@ -23,7 +23,10 @@ export interface Operation {
   readonly action: Action
   /** The path of the namespace. It is empty for the root namespace. */
   readonly namespace: string
-  /** The type of the mount, such as `kv` or `approle`. It is empty if the log does not show the type. */
+  /**
+   * The type of the mount, such as `kv` or `approle`. If the log does not show the type, it is guessed from the
+   * request, and is empty if that fails.
+   */
   readonly engine: string
   /** The mount within the namespace, such as `secret` or `auth/approle`. */
   readonly mount: string
@@ -171,8 +174,9 @@ export const isUndeletion = (operation: Operation): boolean =>
   isWrite(operation.action) && isKv(operation) && operation.key.startsWith('undelete/')
 
 /**
- * Matches a word that looks randomly generated: six or more hexadecimal digits, such as `3fa9c1`, or eight or more
- * characters in which a letter follows a digit, such as `x7kq2mzp`.
+ * Matches a word that looks randomly generated. That is six or more hexadecimal characters with a digit among them
+ * (`3fa9c1`), eight or more hexadecimal characters, or eight or more characters in which a letter follows a digit
+ * (`x7kq2mzp`).
  */
 const RANDOM_WORD = /(?<![a-z\d])(?:(?=[a-f]*\d|[a-f]{8})[\da-f]{6,}|(?=[a-z]*\d+[a-z])[a-z\d]{8,})(?![a-z\d])/gi
 
@@ -183,8 +187,9 @@ const RANDOM_WORD = /(?<![a-z\d])(?:(?=[a-f]*\d|[a-f]{8})[\da-f]{6,}|(?=[a-z]*\d
 export const maskKey = (key: string): string => key.replaceAll(RANDOM_WORD, '0').replaceAll(/(?:ID|\d)+/g, '#')
 
 /**
- * Returns a path that is unique to each simulated job, by appending `-${session}` and removing any number or ID at the
- * end. For example, `builds/run-42` becomes `builds/run-${session}`.
+ * Returns a path that is unique to each simulated job, by appending `-${session}` in place of any number or ID that
+ * follows the last name. For example, `builds/run-42` becomes `builds/run-${session}`. A random word elsewhere in the
+ * path becomes `ID`.
  */
 export function nameAfterSession(path: string): string {
   const stem = path.replaceAll(RANDOM_WORD, 'ID').replace(/(?<=[^/])(?:[-_.]?(?:\d+|ID))+$/, '')
@@ -242,7 +247,8 @@ export function readTransitRequest({ engine, key }: Operation): TransitRequest |
 /**
  * Returns the path below the mount of the data that a request reads or writes, so that reads can be matched with
  * writes. For example, `data/db` and `metadata/db` in KV both give `db`, and `encrypt/app` in transit gives `keys/app`.
- * A listing gives its folder with a trailing slash, or the empty string for the top folder.
+ * A listing gives its folder with a trailing slash, or the empty string for the top folder. A read by a generated ID
+ * gives ANY_ID.
  */
 export function findStoredPath(operation: Operation): string {
   const transit = readTransitRequest(operation)

@@ -145,7 +145,8 @@ export class RequestLog {
 
   /**
    * Fills in the role of each request that was refused for a bad login or an unknown token, because the log names no
-   * role for such a request. The role is copied from a successful request with the same token or credentials.
+   * role for such a request. The role is copied from a successful request with the same token or credentials, if the
+   * log has one.
    */
   #restoreCallers(rows: Uint32Array, failedRows: Uint32Array): void {
     const credentialOf = (row: number): number => this.#cell(row, COLUMN.token) || this.#cell(row, COLUMN.call)

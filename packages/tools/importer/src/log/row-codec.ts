@@ -62,8 +62,8 @@ export class RowCodec {
   readonly #versionNames = new VersionNames()
   readonly #references = new ReferenceCells()
   /**
-   * Whether any successful response has data. A log that was stripped of its data would otherwise look as if every read
-   * had got a 404.
+   * Whether any successful response in the log has data. If none has, the log was probably stripped of its data, so an
+   * empty response is not treated as a 404.
    */
   #hasData = false
   #entries = 0
@@ -198,7 +198,10 @@ export class RowCodec {
   }
 }
 
-/** Returns a digest of the top-level keys and values of a body. The order of the keys does not change the digest. */
+/**
+ * Returns a digest of the top-level keys and values of a body. The order of the keys does not change the digest, and
+ * neither does the content of a nested object or array.
+ */
 function digestBody(body: JsonObject): number {
   let sum = 0
   for (const [key, value] of Object.entries(body))

@@ -15,7 +15,7 @@ import { findFirst, readsShared, type WriteIndex } from './write-index.ts'
 export const PAIRS_MAX = 5_000
 /**
  * If at least this share of a client's reads comes too soon after writes to be chance, its slower reads are also
- * treated as depending on those writes.
+ * treated as depending on those writes, up to GAP_MAX milliseconds after a write.
  */
 const MOST_READS = 0.5
 /**

@@ -136,7 +136,11 @@ function groupByRoles(log: RequestLog, uses: readonly Prerequisite[]): readonly 
   )
 }
 
-/** Returns the logins that are the first to use a newly created secret ID, with one list for each role. */
+/**
+ * Returns the logins that are the first to use a secret ID which was created at most GAP_MAX milliseconds earlier, with
+ * one list for each role. An ID that is used for several logins counts only if its role has at least SECRET_IDS_MIN
+ * such first logins.
+ */
 function findNewSecretIds(log: RequestLog, rows: Uint32Array): readonly (readonly Pick<Sample, 'row' | 'write'>[])[] {
   const made = new Map<number, { readonly write: number; logins: number }>()
   for (const row of rows) {

@@ -26,8 +26,9 @@ const OLD: Observed = { ...FRESH, oldReads: 1 }
 const MISSING: Observed = { ...FRESH, missingReads: 1 }
 
 /**
- * The longest time after a write or a deletion, in milliseconds, for which a read that contradicts it counts as stale.
- * After that, a change that is missing from the log is a more likely cause than lag.
+ * The longest time, in milliseconds, for which a 404 after a write or a secret that is still returned after its
+ * deletion counts as a stale read. After that, a change that is missing from the log is a more likely cause than lag.
+ * The limit does not apply to a read that returns an older version.
  */
 const MISSING_TIME_MAX = 600_000
 
@@ -60,7 +61,10 @@ export function observeRead(read: LoggedRequest, writes: WriteIndex): Observed {
   return isDue && deletions.length === 0 ? MISSING : FRESH
 }
 
-/** Whether the last change before a read deleted the secret, and no concurrent write can have restored it. */
+/**
+ * Whether the last change before a read was a DELETE of the secret, at most MISSING_TIME_MAX milliseconds earlier, and
+ * no concurrent write can have restored the secret.
+ */
 function isDeleted(read: LoggedRequest, writes: WriteIndex): boolean {
   const [deletion, before] = writes.listBefore(read)
   if (deletion?.operation.action !== 'delete' || read.began - deletion.ended > MISSING_TIME_MAX) return false

@@ -45,7 +45,8 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
     const request = log.at(row)
     const wanted = findWantedValue(request)
     if (wanted === null || wanted[1] === NO_VALUE || opened.has(wanted[1])) continue
-    // Later uses of an unwrapped token are ignored, because every node refuses them regardless of lag.
+    // Once a wrapping token has been unwrapped, its later uses are ignored, because every node refuses them regardless
+    // of lag.
     if (wanted[0] === 'wrapping' && request.refusal === null) opened.add(wanted[1])
     if (wanted[0] !== 'ciphertext' || usesNewKey(request)) uses.push([row, ...wanted])
   }
@@ -70,7 +71,10 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
   })
 }
 
-/** Returns the requests to each new mount, up to the first one that was accepted. `rows` are sorted by time. */
+/**
+ * Returns the requests to each new mount, up to and including the first one that was accepted. Logins are left out, and
+ * so are requests that come more than GAP_MAX milliseconds after the mount was enabled. `rows` must be sorted by time.
+ */
 export function findMountUses(log: RequestLog, rows: Uint32Array): readonly Prerequisite[] {
   const unused = new Map<string, LoggedRequest>()
   const uses: Prerequisite[] = []

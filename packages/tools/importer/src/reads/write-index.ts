@@ -66,12 +66,18 @@ export class WriteIndex {
       yield this.#log.at(this.#rows[at] ?? 0)
   }
 
-  /** Lists the writes to a request's path that were answered before the request began, the latest first. */
+  /**
+   * Lists the writes to a request's path that were answered before the request began, the latest first. The list ends
+   * after NEIGHBORS_MAX writes.
+   */
   listBefore({ path, began }: LoggedRequest): Iterable<LoggedRequest> {
     return this.#walk(path, this.#search(path, began) - 1, -1)
   }
 
-  /** Lists the writes to a request's path that were answered after the request began, the earliest first. */
+  /**
+   * Lists the writes to a request's path that were answered after the request began, the earliest first. The list ends
+   * after NEIGHBORS_MAX writes.
+   */
   listAfter({ path, began }: LoggedRequest): Iterable<LoggedRequest> {
     return this.#walk(path, this.#search(path, began), 1)
   }

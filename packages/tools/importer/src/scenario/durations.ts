@@ -8,7 +8,10 @@ import { formatDuration, milliseconds } from '@fourtwelve/protocol'
  */
 const SAME = { difference: 1, share: 0.1 }
 
-/** Formats a duration. It is rounded down to 1 ms below 100 ms, to 10 ms below one second, and to 100 ms above that. */
+/**
+ * Formats a duration that is given in milliseconds. It is rounded down to a multiple of 1 ms if it is below 100 ms, of
+ * 10 ms if it is below one second, and otherwise of 100 ms.
+ */
 function format(time: number): string {
   const unit = time < 100 ? 1 : time < 1_000 ? 10 : 100
   return formatDuration(milliseconds(Math.floor(time / unit + 1e-6) * unit))

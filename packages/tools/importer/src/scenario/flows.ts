@@ -50,8 +50,8 @@ const TTL_MARGIN = 30
 const OTHER_WRITES = { countMin: 1.5, rateMin: 0.005, clientsMax: 5 }
 
 /**
- * If the log has at least this many writes of a client and none was forwarded, the client is assumed to bypass the load
- * balancer and write directly to the active node.
+ * On Vault, if the log has at least this many hand-overs of a client's write and no standby forwarded any of them, the
+ * client is assumed to bypass the load balancer and send that write directly to the active node.
  */
 const UNFORWARDED_WRITES_MIN = 10
 

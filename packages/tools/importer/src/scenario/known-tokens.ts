@@ -18,7 +18,8 @@ const FRESH_READS_MIN = 20
 
 /**
  * Whether the step at index `at` uses a token that the job created to read something that was written after the token
- * was created. `isHanded` says that the write came from another job.
+ * was created. `isHanded` says that the write came from another job. The result is always false for a cubbyhole, and
+ * for a client with at least FRESH_READS_MIN logged reads of which none was stale.
  */
 export function readsAfterToken({ kind: { steps, wait }, observed }: Client, at: number, isHanded: boolean): boolean {
   const step = steps[at]

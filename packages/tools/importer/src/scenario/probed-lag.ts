@@ -19,7 +19,10 @@ const ROUGH_RAFT_LAG_MAX = 50
  * slowest.
  */
 const SAME_LAG_SHARE = 0.8
-/** A lag is simulated as constant if its 90th percentile is at most this fraction above its median. */
+/**
+ * The lag of a standby that is faster than the slowest is simulated as constant if its 90th percentile is at most this
+ * fraction, or 1 ms, above its median.
+ */
 const CONSTANT_SHARE = 0.1
 /** The 90th percentile of a normal distribution is this many standard deviations above the median. */
 const P90_DEVIATIONS = 1.28

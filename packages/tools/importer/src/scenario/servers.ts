@@ -122,7 +122,11 @@ function identifyProduct(sources: Sources): Servers {
   }
 }
 
-/** Whether the inputs show something that cannot happen in a cluster whose standbys forward every request. */
+/**
+ * Whether the inputs contradict an edition or a version whose standbys forward every request. The evidence is a lag
+ * error, a stale read, a 412, a lag that a probe measured on the other product (Vault or OpenBao), or a Vault
+ * namespace, which only Vault Enterprise has.
+ */
 function showsStandbyReads({ dialect, clients, log, probe, accessLog }: Sources): boolean {
   const hasMeasuredLag = probe?.lag != null && probe.product !== dialect
   return (

@@ -50,7 +50,11 @@ export const makeSecretId = ({ namespace, mount }: Operation, role: string, setu
   save: { id: 'data.secret_id' },
 })
 
-/** Generates the request for a step, and asks for a wrapped response if the logged request did. */
+/**
+ * Generates the request for a step, and asks for a wrapped response if the logged request did. Logins and refused
+ * requests are never wrapped. A request whose response may be empty or is needed later is either left unwrapped, or
+ * replaced with a request that can be wrapped.
+ */
 export function writeWrappedStep(
   steps: readonly TypicalStep[],
   tied: TiedStep,
