@@ -12,8 +12,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describeReply, NOT_SENT, type Endpoint, type Failure, type Reply, type Request } from './endpoint.ts'
 
 /**
- * The requests per second that are sent to an address whose rate limit quota is unknown. Without a token, the quota
- * cannot be learned before it is exceeded.
+ * The default requests per second to an address whose rate limit quota is unknown. Without a token, the quota cannot be
+ * learned before it is exceeded.
  */
 export const CAUTIOUS_RATE = 5
 /** The share of a rate limit quota that is left unused for the cluster's other clients. */
@@ -57,8 +57,8 @@ const readRetryAfter = ({ retryAfter }: Reply): number | null =>
   /^\d{1,9}$/.test(retryAfter ?? '') ? Number(retryAfter) : null
 
 /**
- * Returns the milliseconds to wait after a quota has refused a request. It adds one second to `Retry-After`, because
- * the server rounds that value down.
+ * Returns the milliseconds to wait after a quota has refused a request, which is at least AFTER_REFUSAL_MS. It adds one
+ * second to `Retry-After`, because the server rounds that value down.
  */
 export const measureQuotaWait = (refusal: Reply): number =>
   Math.max(AFTER_REFUSAL_MS, ((readRetryAfter(refusal) ?? 0) + 1) * 1000)
@@ -85,8 +85,8 @@ export function guardQuotas(unguarded: readonly Endpoint[]): QuotaGuard {
   function guard(endpoint: Endpoint): Endpoint {
     const { address } = endpoint
     /**
-     * Maps each path to the earliest time at which it may be requested again. Paths are tracked separately, because
-     * each may have its own quota.
+     * Maps each path to the earliest time at which it may be requested again, in milliseconds from `performance.now()`.
+     * Paths are tracked separately, because each may have its own quota.
      */
     const nextAt = new Map<string, number>()
 

@@ -1,6 +1,7 @@
 /**
- * Sends the requests with which a run sets up and cleans up a real cluster. Unlike the requests of the scenario's
- * clients, these are always retried after a temporary error.
+ * Sends the requests with which a run sets up and cleans up a real cluster. These requests are retried after a
+ * temporary error, whatever the retry policy of the scenario's clients is. A request that may already have taken effect
+ * is retried only if it is idempotent.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -79,8 +80,8 @@ export class Operator {
   }
 
   /**
-   * Sends a request to the active node first, and then to the others. It keeps retrying until it gets a success or a
-   * permanent error, or until `mayGoOn` returns false.
+   * Sends a request to the active node, and after a temporary error to the other nodes in turn. It keeps retrying until
+   * it gets a success or an error that must not be retried, or until `mayGoOn` returns false.
    */
   async send(order: Order, mayGoOn: () => boolean): Promise<Answer> {
     for (; ; await sleep(RETRY_MS)) {
@@ -89,7 +90,10 @@ export class Operator {
     }
   }
 
-  /** Sends a request as `send` does, but tries each node at most once. */
+  /**
+   * Sends a request to the active node, and after a temporary error to the other nodes in turn. It tries each node at
+   * most once, and returns the last response or failure.
+   */
   async sendOnce(order: Order, mayGoOn: () => boolean = () => true): Promise<Answer> {
     const { nodes, server } = this.#connection
     const forwarding = server.product === 'openbao' ? { 'X-Vault-Inconsistent': 'forward-active-node' } : {}
@@ -102,7 +106,7 @@ export class Operator {
     return answer
   }
 
-  /** Checks the nodes again, and returns whether any of them answers. */
+  /** Checks again which node is active, and returns whether any node answers. */
   look(): Promise<boolean> {
     return this.#connection.look()
   }

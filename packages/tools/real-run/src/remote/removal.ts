@@ -26,7 +26,10 @@ const PAUSE_MS_MAX = 2_000
  */
 const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 
-/** Sends one request of a removal. Returns the response, or null if the request failed. */
+/**
+ * Sends one request of a removal. Returns the response if the request succeeded or the object is already gone, and null
+ * if the request failed or was skipped.
+ */
 export type Ask = (order: Omit<Order, 'isRepeatable'>) => Promise<Answer | null>
 
 /**
