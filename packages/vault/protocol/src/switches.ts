@@ -5,7 +5,7 @@
  * To add one, add an entry and read it from `node.config.switches`.
  */
 
-/** `values`: the default first. `help`: what they decide, in 60 characters at most, so that the tables stay narrow. */
+/** Lists the `values` of each switch, with the default first. `help` says what the switch decides. */
 export const SWITCHES = {
   edition: {
     values: ['enterprise', 'community'],
