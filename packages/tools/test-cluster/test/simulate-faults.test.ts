@@ -22,6 +22,26 @@ test.each<[SimulateOptions, (number | null)[]]>([
   })
 })
 
+test.each([
+  ['worst-case', 'west/n1', 200],
+  ['worst-case', 'east/n1', 502],
+  ['active', 'west/n1', 200],
+  ['active', 'west/n2', 200],
+  ['active', 'east/n0', 502],
+])('after an election in west, the route %s and a crash of %s give %i', async (route, node, status) => {
+  const faults = [
+    { fault: 'step-down', request: 1, node: 'west/n0' },
+    { fault: 'crash', request: 2, node },
+  ]
+  const options = { clusters: 2, lag: '0s', route: [route], healthCheck: '2s', faults, allow: ['failed-requests'] }
+  await simulate(options, async ({ url, token }) => {
+    const read = () => fetch(`${url}/v1/sys/mounts`, { headers: { 'X-Vault-Token': token } })
+    await read()
+    await new Promise((resolve) => setTimeout(resolve, 5_000))
+    expect((await read()).status).toBe(status)
+  })
+})
+
 test('another write to the same path does not make up for an ignored one', async () => {
   const faults = [{ fault: 'overload', request: 1, for: '0s' }] as const
   const run = simulate({ route: [], given, faults }, async ({ url, token }) => {

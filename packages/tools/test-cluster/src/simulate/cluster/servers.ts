@@ -21,6 +21,7 @@ import {
 } from '@fourtwelve/http'
 import {
   callRecord,
+  clusterOf,
   isBehind,
   milliseconds,
   readAccess,
@@ -77,6 +78,8 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const unnoticed = new Map<string, number>()
   let lastActive = activeNode(simulation.state())
   let routed = 0
+  /** The routes `active` and `worst-case` lead only to the nodes of the first cluster. */
+  const isInFirstCluster = (node: NodeId): boolean => clusterOf(node) === simulation.clusters[0]?.name
 
   const begin = (method: string, path: string, node: NodeId | null): LoggedRequest => {
     const outcome = {
@@ -165,7 +168,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     const crashed = simulation.nodes.find(
       (node) =>
         simulation.now() < (unnoticed.get(node) ?? -Infinity) + settings.healthCheck &&
-        (wanted === WORST_CASE || node === (wanted === 'active' ? lastActive : wanted)),
+        (wanted === WORST_CASE ? isInFirstCluster(node) : node === (wanted === 'active' ? lastActive : wanted)),
     )
     if (crashed !== undefined) return crashed
     const statuses = simulation.state()
@@ -239,7 +242,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     },
     observe(record) {
       if (record.kind === 'renumber') staleReads.clear()
-      if (record.kind === 'lead') lastActive = record.node
+      if (record.kind === 'lead' && isInFirstCluster(record.node)) lastActive = record.node
       if (record.kind !== 'fault' || (record.fault !== 'kill' && record.fault !== 'restart')) return
       if (record.fault === 'kill') unnoticed.set(record.target, record.t)
       else unnoticed.delete(record.target)
