@@ -38,6 +38,11 @@ test('hides the secrets of the command in its output', () => {
   )
 })
 
+test('hides each item of a list of known secrets', () => {
+  const { maskText } = createMask([], { password: ['first-secret', 'second-secret'], policies: ['deployer'] })
+  expect(maskText('deployer tried second-secret')).toBe('deployer tried REDACTED')
+})
+
 test('hides a value with a comma in a script, and a token in a path', () => {
   expect(mask(['sh', '-c', 'login password=a,b}c now'])).toEqual(['sh', '-c', 'login password=REDACTED now'])
   const { maskText } = createMask(['--root-token', 'MyRootToken'], {})

@@ -138,8 +138,8 @@ function listSpellings(secret: string): readonly string[] {
 }
 
 /**
- * Lists the non-empty strings at any depth of `value` whose own key `isSecret` accepts. By default, it accepts keys
- * that end in a word such as `password`, `token` or `secret_id`.
+ * Lists the non-empty strings at any depth of `value` whose key `isSecret` accepts. By default, it accepts keys that
+ * end in a word such as `password`, `token` or `secret_id`. The items of a list have the key of the list.
  */
 export function listSecrets(
   value: unknown,
@@ -148,5 +148,6 @@ export function listSecrets(
 ): readonly string[] {
   if (typeof value === 'string') return value !== '' && isSecret(name) ? [value] : []
   if (typeof value !== 'object' || value === null) return []
+  if (Array.isArray(value)) return value.flatMap((item: unknown) => listSecrets(item, isSecret, name))
   return Object.entries(value).flatMap(([key, inner]) => listSecrets(inner, isSecret, key))
 }
