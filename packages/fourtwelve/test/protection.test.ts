@@ -50,6 +50,7 @@ describe('a remote state', () => {
       'T=terraform; $T refresh',
       `sh -ec 'tofu workspace select -or-create b'`,
       '(cd local && tofu apply); tofu init -migrate-state',
+      'cd local; DIR=; cd ${DIR:-..} && tofu apply',
       'pushd local > /dev/null; popd > /dev/null; tofu apply',
       'cd ..; if true; then cd -P work 2> /dev/null; tofu apply; fi',
       ['bash', '-c', 'tofu.exe taint a.b'],
@@ -70,6 +71,7 @@ describe('a remote state', () => {
     'echo tofu apply',
     'tofu -chdir=local apply',
     'cd local && tofu apply',
+    'cd local; DIR=; tofu -chdir=./${DIR-..} apply',
   ])('accepts %j', (command) => {
     expect(createProject({ 'main.tf': S3, 'local/main.tf': '' }).plan(command).warnings).toEqual([])
   })

@@ -104,11 +104,14 @@ function splitWords(line: string): readonly (string | { readonly op: string })[]
 }
 
 /**
- * Replaces `${NAME}` and `${NAME:-default}` in a word with the value of the environment variable. A variable that is
- * not set is replaced with the default, or with nothing.
+ * Replaces `${NAME}`, `${NAME-default}` and `${NAME:-default}` in a word as a shell does. The default applies if the
+ * variable is not set, and with `:-` also if the variable is empty.
  */
 const expandVariables = (word: string, env: Environment): string =>
-  word.replaceAll(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name: string, fallback?: string) => env[name] ?? fallback ?? '')
+  word.replaceAll(/\$\{(\w+)(?:(:?)-([^}]*))?\}/g, (_, name: string, colon?: string, fallback?: string) => {
+    const value = env[name]
+    return value === undefined || (value === '' && colon === ':') ? (fallback ?? '') : value
+  })
 
 const expandHome = (path: string, env: Environment): string => path.replace(/^~(?=\/|$)/, () => env['HOME'] ?? '~')
 
