@@ -222,7 +222,7 @@ const fence = (text: string): string => `\`\`\`\n${text}\`\`\`\n`
 function formatWithoutTargets(sections: readonly Section[]): string {
   const withoutTargets = sections.map(({ title, rows }) => ({
     title: title.replace('Rival:', 'Compared with:'),
-    rows: rows.map(({ target: _, ...row }) => row),
+    rows: rows.map((row) => ({ ...row, target: undefined })),
   }))
   return tableText(withoutTargets).replace(/rival(?= +ratio$)/m, 'other')
 }

@@ -24,7 +24,7 @@ export const addForwardingOptions = (command: Command): Command =>
       300,
     )
     .option('--jobs <n>', 'jobs for each lag and mitigation', between(1, JOBS_MAX), 600)
-    .option('--standbys <n>', 'number of standbys that those jobs read from', between(1, STANDBYS_MAX), 2)
+    .option('--standbys <n>', 'standbys in first-read; the jobs read from n1', between(1, STANDBYS_MAX), 2)
     .addOption(
       new Option('--token-standbys <list>', 'numbers of standbys to test in token-types')
         .argParser(listOf(between(0, STANDBYS_MAX)))
