@@ -38,7 +38,7 @@ Examples:
 
 --against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if it could not remove everything. After kill -9, \`fourtwelve cleanup\` removes what it has left.
 
-Values of a client's \`mitigation\` in a file (\`compare --list\` has all names for --mitigation):
+Values of a client's \`mitigation\` in a file (\`compare --help\` has all names for --mitigation):
 ${Object.entries(CURRENT_PRESETS)
   .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
   .join('\n')}

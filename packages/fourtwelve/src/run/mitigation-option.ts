@@ -13,7 +13,7 @@ export function readMitigation(name: string): Mitigation {
   if (!('error' in parsed)) return parsed
   const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
   throw new UserError(
-    `--mitigation: ${parsed.error}${match === null ? ': see compare --list' : ` (did you mean "${match}"?)`}`,
+    `--mitigation: ${parsed.error}${match === null ? ': see compare --help' : ` (did you mean "${match}"?)`}`,
   )
 }
 

@@ -1,7 +1,7 @@
 /**
  * The changes that mitigations consist of. `compare` plays each of MITIGATIONS, `--only` any combination.
  *
- * To add one, add an entry to CHANGES. Table, code, `--list` and documentation derive from it.
+ * To add one, add an entry to CHANGES. Table, code, `compare --help` and documentation derive from it.
  */
 
 import { PROGRAMS, selectPrograms, type RetryPreset } from '@fourtwelve/client'
