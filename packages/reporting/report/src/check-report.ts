@@ -47,8 +47,8 @@ interface CheckJson {
   readonly records: number
   readonly ended_ms: number
   /**
-   * The number of request attempts with each outcome. `committed` counts writes that got no response but are in the
-   * log.
+   * The number of request attempts with each outcome. `committed` counts writes that are in the Raft log although their
+   * result was unclear to the client, for example because it got no response or a 5xx.
    */
   readonly outcomes: OutcomeCounts
   readonly invariants: readonly InvariantJson[]

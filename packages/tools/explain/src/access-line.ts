@@ -26,8 +26,8 @@ export interface AccessLine {
 }
 
 /**
- * The maximum number of characters that are parsed of each line. Load balancers truncate their lines well before this
- * length.
+ * The maximum number of characters that are parsed of each line. Ordinary lines are far shorter, and the limit bounds
+ * the time that the patterns take on a very long line.
  */
 const READ_LENGTH_MAX = 16_384
 

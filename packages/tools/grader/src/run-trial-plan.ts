@@ -3,7 +3,8 @@
  * request, unless the plan asks for one run per request. A client may have a single retry budget for all its work, so
  * if a request fails after earlier faults in the same run, it is tested again in a run without those faults.
  *
- * Invariant: a trial passes only if each chosen request got through in a run that succeeded.
+ * Invariant: a trial passes only if the fault affected at least one chosen request, and every affected request has the
+ * verdict `pass`. The run that gave that verdict must have succeeded, unless the fault never ends (`isHopeless`).
  */
 
 import { nameRequest } from '@fourtwelve/report'

@@ -1,9 +1,11 @@
 /**
- * Finds the reads that must be simulated with an old token on OpenBao. A standby learns that an entry is committed when
- * it receives the next write. So a standby that has confirmed a write has every older token, and answers that token's
- * reads itself. A probed lag delays the token as much as the write, so a simulated standby would wrongly forward those
- * reads. Using an old token avoids that, but overstates the stale reads of a standby that is too slow to be in the
- * quorum.
+ * Finds the reads that must be simulated with a token that every standby already has. This applies only to OpenBao with
+ * a lag that `probe` has measured.
+ *
+ * Suppose that a job logs in, writes a secret and reads it back. A real standby that has acknowledged the write already
+ * knows the job's token, so it answers the read itself, possibly with a stale value. A simulated standby gets the token
+ * as late as the write, so it would forward the read and hide the stale value. Replacing the token avoids that, but
+ * overstates the stale reads of a standby that is too slow to be in the quorum.
  */
 
 import type { Client } from '../jobs/clients.ts'
