@@ -103,8 +103,21 @@ test('a job takes the same position in each list of pauses', () => {
   expect(new Set(pauses.map(String))).toEqual(new Set(['1,2', '20,40']))
 })
 
+test('a wrapped listing hands over its wrapping token', () => {
+  const listing = { list: 'secret/metadata', wrap_ttl: '5m', save: { wrapped: 'wrap_info.token' }, hand_over: 'db' }
+  const unwrap = { post: 'sys/wrapping/unwrap', after: 'db', body: { token: '${wrapped}' } }
+  const played = play(
+    writeFile([
+      { ...WRITER, flow: [listing] },
+      { ...READER, routing: 'n0', flow: [unwrap] },
+    ]),
+  )
+  expect(countJobs(played, 'reader')).toEqual([20, 0, 0, 0])
+})
+
 test.each([
   [[WRITER], 'no job waits for "db"'],
+  [[{ ...WRITER, flow: [{ list: 'secret/metadata', hand_over: 'db' }] }, READER], 'a listing writes nothing'],
   [[WRITER, { ...READER, flow: [{ ...READ, after: 'bd' }] }], 'no request has `hand_over: bd`'],
   [[WRITER, { ...READER, arrival: { rate: '1/s' } }], 'write {per_hand_over: 1}'],
   [[WRITER, { ...READER, flow: [{ get: READ.get }] }], 'no request of this flow has `after`'],

@@ -18,16 +18,18 @@ const problem = (path: Path, message: string, suggestion: string | null = null):
 
 export function checkHandOvers(clients: readonly ClientLoad[]): Finding[] {
   const written = clients.flatMap(({ flow }, at) =>
-    flow.flatMap(({ handOver: name, method }, row) =>
-      name === undefined ? [] : [{ name, method, path: ['clients', at, 'flow', row, 'hand_over'] }],
+    flow.flatMap(({ handOver: name, method, wrapTtl }, row) =>
+      name === undefined ? [] : [{ name, method, wrapTtl, path: ['clients', at, 'flow', row, 'hand_over'] }],
     ),
   )
   const names = written.map(({ name }) => name)
   const awaited = new Set(clients.flatMap(({ flow }) => flow.map(({ after }) => after)))
   const ofReaders = clients.flatMap((client, at) => checkReader(client, ['clients', at], names, clients))
-  const ofWriters = written.flatMap(({ name, method, path }, at): Finding[] => {
+  const ofWriters = written.flatMap(({ name, method, wrapTtl, path }, at): Finding[] => {
     if (names.indexOf(name) < at) return [problem(path, `duplicate hand-over "${name}": choose another name`)]
-    if (method === 'LIST') return [problem(path, 'a listing writes nothing: move `hand_over` to a write')]
+    // A wrapped listing is a write, because it stores the response for the reader to unwrap.
+    if (method === 'LIST' && wrapTtl === undefined)
+      return [problem(path, 'a listing writes nothing: move `hand_over` to a write')]
     return awaited.has(name) || ofReaders.length > 0
       ? []
       : [problem(path, `no job waits for "${name}": add \`after: ${name}\` to a request of another client`)]
