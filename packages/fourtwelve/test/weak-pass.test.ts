@@ -18,6 +18,16 @@ test('the verdict counts the jobs that failed', async () => {
   })
 })
 
+test.each([
+  ['platform: kubernetes', true],
+  ['platform: aws\nbalancing: connection', true],
+  ['platform: aws\nbalancing: request', false],
+  ['', false],
+])('with %j, a pass of active-only warns of open connections: %s', async (platform, warns) => {
+  const { code, text } = await run(writeFile('{ get: sys/mounts }', platform, 'routing: active-only, '))
+  expect([code, text.includes('open connections on this platform stay on a standby')]).toEqual([0, warns])
+})
+
 test('a missed `expect` of a job is not called met', async () => {
   const { text } = await run(
     writeFile('{ get: sys/mounts, expect: 404 }', 'expect: { thresholds: { http_412: [count==0] } }'),

@@ -1,5 +1,6 @@
 /** Words the verdict of a run, and the warnings that the user should read before relying on it. */
 
+import { strandsClients } from '@fourtwelve/comparison'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
@@ -104,6 +105,9 @@ export function listRunWarnings({ scenario, run, evaluation }: RunReport): reado
     ...notes,
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
       ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
+      : []),
+    ...(strandsClients(scenario)
+      ? ['Not simulated: after a step-down, open connections on this platform stay on a standby. Run compare.']
       : []),
     ...(isLivenessUnknown
       ? ['The liveness was not checked, which needs a running majority and a write after the kill.']
