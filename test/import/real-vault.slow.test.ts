@@ -91,7 +91,8 @@ describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { ti
       expect(scenario).toContain(`post: crypto/${path},`)
     for (const path of ['keys/tenant-1', 'datakey/plaintext/tenant-1', 'encrypt/user-1', 'decrypt/user-1'])
       expect(scenario).toContain(`post: "crypto/${path}-\${session}"`)
-    const flags = ['--set', 'duration=5s', '--set', 'lag=5s', '--verbose']
+    // A busy machine records the jobs at a lower rate, so the run must be long enough for some of them to fail.
+    const flags = ['--set', 'duration=60s', '--set', 'lag=5s', '--verbose']
     const run = await command(['run', 'mine.yaml', ...flags], { files: { 'mine.yaml': scenario } })
     expect(run.code).toBe(3)
     expect(run.out).toMatch(/encryption key not found|version is too new/)

@@ -82,7 +82,7 @@ async function checkServer(context: TestContext, cluster: RealCluster, binary: s
 
   const lossy = await loseLogins(context, address, () => null)
   const interrupted = startRun(context, writeJobs('1m'), lossy.address, token)
-  await eventually(() => expect(lossy.logins.count).toBeGreaterThan(0))
+  await eventually(() => expect(lossy.logins.count, interrupted.output.text).toBeGreaterThan(0))
   interrupted.child.kill('SIGINT')
   await sleep(1200)
   interrupted.child.kill('SIGINT')
@@ -90,7 +90,7 @@ async function checkServer(context: TestContext, cluster: RealCluster, binary: s
 
   const refusing = await loseLogins(context, address, () => 403)
   const blocked = startRun(context, writeJobs('1m'), refusing.address, token)
-  await eventually(() => expect(refusing.logins.count).toBeGreaterThan(0))
+  await eventually(() => expect(refusing.logins.count, blocked.output.text).toBeGreaterThan(0))
   blocked.child.kill('SIGTERM')
   expect(await blocked.ended).toBe(1)
   expect(blocked.output.text).not.toContain(token)

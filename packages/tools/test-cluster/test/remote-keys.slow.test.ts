@@ -46,7 +46,9 @@ async function start(options: StartOptions = {}, config?: Record<string, string>
     { put: 'auth/jwt/role/job', body: ROLE },
     ...(config === undefined ? [] : [{ put: 'auth/jwt/config', body: config }]),
   ]
-  const cluster = await startCluster({ standbys: 1, lag: '0s', storage: 'memory', given: { requests }, ...options })
+  // On a busy machine, a node's first TLS connection can block it for longer than the default election timeout of 1 s.
+  const usual = { standbys: 1, lag: '0s', storage: 'memory', config: { election_timeout: '20s' } } as const
+  const cluster = await startCluster({ ...usual, given: { requests }, ...options })
   async function put(path: string, body: object, token: string, node: string) {
     const init = { method: 'PUT', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
     const response = await fetch(`${cluster.address(node)}/v1/auth/jwt/${path}`, init)
