@@ -19,7 +19,7 @@ const BUSY = [
   'packages/fourtwelve/test/{check-heap,compare,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
   'packages/tools/importer/test/real-log.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
-  'test/corpus/simulate.slow.test.ts',
+  'test/corpus/simulate*.slow.test.ts',
   'test/random-faults.slow.test.ts',
   'test/releases/surface.slow.test.ts',
 ]

@@ -1,0 +1,20 @@
+/** Checks that `simulate` passes the correct clients. They have a file of their own, to run beside the broken ones. */
+
+import { expect, test, vi } from 'vitest'
+import { sampleRows } from '../long-tests.ts'
+import { runs } from '../random-runs.ts'
+import { CORRECT } from './clients/index.js'
+import { IS_UPDATE, needsUpdate, storeResult } from './results.ts'
+import { findFalseFailure } from './simulate-client.ts'
+
+vi.setConfig({ testTimeout: 1_200_000 })
+
+/** A property that holds makes all its runs, so correct clients get fewer seeds. `FOURTWELVE_RUNS=5` gives them ten. */
+const SEEDS = runs(IS_UPDATE ? 2 : 1, 2)
+
+test.each(IS_UPDATE ? CORRECT : sampleRows(16, CORRECT))('passes $name', async (client) => {
+  if (!needsUpdate('simulate', client)) return
+  const failure = await findFalseFailure(client, SEEDS)
+  if (IS_UPDATE) storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
+  expect(failure).toBeNull()
+})
