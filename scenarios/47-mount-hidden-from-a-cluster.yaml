@@ -21,7 +21,8 @@ steps:
   - { node: west/n0, put: secret/data/app, body: { data: { color: red } }, expect: 404 }
   - { node: east/n1, get: secret/data/app, expect: { status: 200, body: { data.data.color: green } } }
   - { node: east/n0, delete: sys/replication/performance/primary/paths-filter/west, expect: 204 }
-  - { wait: 2s }
+  # The secondary needs up to a second to fetch the mount, and another second until the mount is ready.
+  - { wait: 3s }
   - { node: west/n1, get: secret/data/app, expect: { status: 200, body: { data.data.color: green } } }
 expect:
   must_happen: [http_404 == 2]
