@@ -187,18 +187,6 @@ describe.concurrent('run --against', () => {
     },
   )
 
-  test('agrees with the simulation on a live cluster that has the lag of the file', TIMEOUT, async () => {
-    await using cluster = await startCluster({ standbys: 1, lag: '1s' })
-    const addresses = `${cluster.address('n1')},${cluster.url}`
-    const names = ['36-terraform-reads-back-too-early', '41-stop-a-leaked-batch-token']
-    for (const name of names) {
-      const { json, text } = await against(read(`scenarios/${name}.yaml`), [addresses, ...FAST, '--json'], {
-        VAULT_TOKEN: cluster.token,
-      })
-      expect([json?.verdict, json?.simulation.verdict], text).toEqual(['pass', 'pass'])
-    }
-  })
-
   test('shows the first job that failed, on one screen', TIMEOUT, async () => {
     await using cluster = await startCluster({ standbys: 1, lag: '0s' })
     const file = writeJobs('200ms').replace('{ get: plain/key }', '{ get: plain/missing, expect: 200 }')
@@ -354,4 +342,17 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
     expect([code, text]).toEqual([2, expect.stringContaining('it was stopped, because no address answers any more')])
     expect(await takeStock(cluster.url, cluster.token)).toEqual(before)
   })
+})
+
+// This test runs after the others, because their simulations can block this process for longer than the lag of 1 s.
+test('agrees with the simulation on a live cluster that has the lag of the file', TIMEOUT, async () => {
+  await using cluster = await startCluster({ standbys: 1, lag: '1s' })
+  const addresses = `${cluster.address('n1')},${cluster.url}`
+  const names = ['36-terraform-reads-back-too-early', '41-stop-a-leaked-batch-token']
+  for (const name of names) {
+    const { json, text } = await against(read(`scenarios/${name}.yaml`), [addresses, ...FAST, '--json'], {
+      VAULT_TOKEN: cluster.token,
+    })
+    expect([json?.verdict, json?.simulation.verdict], text).toEqual(['pass', 'pass'])
+  }
 })
