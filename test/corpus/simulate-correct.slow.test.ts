@@ -9,7 +9,10 @@ import { findFalseFailure } from './simulate-client.ts'
 
 vi.setConfig({ testTimeout: 1_200_000 })
 
-/** A property that holds makes all its runs, so correct clients get fewer seeds. `FOURTWELVE_RUNS=5` gives them ten. */
+/**
+ * The number of seeds for each correct client. It is low, because a property that holds makes all 300 runs for each
+ * seed. `FOURTWELVE_RUNS=5` raises it to ten in `test:long`.
+ */
 const SEEDS = runs(IS_UPDATE ? 2 : 1, 2)
 
 test.each(IS_UPDATE ? CORRECT : sampleRows(16, CORRECT))('passes $name', async (client) => {

@@ -1,4 +1,6 @@
-/** Describes the errors that lag has caused in an audit log, but that the simulation does not reproduce. */
+/**
+ * Words the warning for errors that an audit log shows to be caused by lag, but that the simulation does not reproduce.
+ */
 
 import type { LagErrorCheck } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'

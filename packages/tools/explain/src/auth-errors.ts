@@ -1,4 +1,4 @@
-/** The errors about logins, tokens and leases that `explain` knows. */
+/** Lists the known errors of `explain` that concern logins, tokens and leases. */
 
 import { NOT_EXECUTED, type KnownError } from './known-error.ts'
 

@@ -1,4 +1,7 @@
-/** The server log lines that `explain` knows about background tasks, and the routine lines of a healthy server. */
+/**
+ * Lists the server log lines that `explain` recognizes as coming from background tasks, and the routine lines that a
+ * healthy server logs.
+ */
 
 import type { KnownError } from './known-error.ts'
 import { describeEvent } from './log-events.ts'

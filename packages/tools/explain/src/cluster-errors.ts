@@ -1,4 +1,7 @@
-/** The errors that `explain` knows about starting, unsealing and joining nodes, and about setting up replication. */
+/**
+ * Lists the known errors of `explain` that occur when a node starts, is unsealed or joins a cluster, or when
+ * replication is set up.
+ */
 
 import { MAYBE_EXECUTED, type KnownError } from './known-error.ts'
 

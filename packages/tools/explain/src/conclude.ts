@@ -1,4 +1,4 @@
-/** Writes the end of the output of `explain`: a summary, hints on what to do next, and whether lag is the cause. */
+/** Writes the last section that `explain` prints: a summary, hints on what to do next, and whether lag is the cause. */
 
 import {
   countOutOf,

@@ -1,4 +1,4 @@
-/** The errors that `explain` knows about tokens and leases that have ended or cannot be renewed. */
+/** Lists the known errors of `explain` that concern tokens and leases which have ended or cannot be renewed. */
 
 import { NOT_EXECUTED, type KnownError } from './known-error.ts'
 

@@ -153,7 +153,7 @@ export const OUTAGE_ERRORS: readonly KnownError[] = [
     name: 'no-healthy-node',
     title: 'no server is available',
     status: 503,
-    // These are the messages of HAProxy, Envoy and nginx.
+    // HAProxy, Envoy and nginx produce the messages below.
     pattern:
       /No server is available to handle this request|no healthy upstream|no live upstreams|has no server available/,
     isGeneric: true,

@@ -11,11 +11,12 @@ import { TRANSIT_ERRORS } from './transit-errors.ts'
  * their own words.
  */
 const NOT_FOUND_WORDS = [
-  // These come from the vault CLI, the Terraform provider, and the templates of Vault Agent, Consul Template and Nomad.
+  // The messages below come from the vault CLI, the Terraform provider, and the templates of Vault Agent, Consul
+  // Template and Nomad.
   /No value found at|[Nn]o secret found at|no secret exists at/,
-  // These come from the Secrets Operator, the CSI provider, and Spring.
+  // The messages below come from the Secrets Operator, the CSI provider, and Spring.
   /empty response from (?:Vault, path|"\S{1,300}", warnings)|Vault location \[[^\]]{1,300}\] not resolvable: Not found/,
-  // These come from vault-action, Jenkins, and Ansible.
+  // The messages below come from vault-action, Jenkins, and Ansible.
   /Unable to retrieve result for \S{1,300} because it was not found|Vault credentials not found for '/,
   /Invalid or missing path \[/,
 ]

@@ -18,7 +18,10 @@ export interface Until {
 
 const NOT_FOUND_CODE = 127
 const INTERVAL_MS = 100
-/** How long a daemon keeps running after it has done its work, because it may only then renew its token. */
+/**
+ * How long the grader lets a daemon keep running after its work is done. The daemon may not send its first token
+ * renewal until then.
+ */
 const LINGER_MS = 500
 /**
  * The longest time that a daemon gets to retry a failed request after it has done its work. Each later fault restarts

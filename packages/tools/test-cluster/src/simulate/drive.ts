@@ -103,7 +103,7 @@ export async function drive(run: Run): Promise<string | null> {
 export async function endRun({ sockets, io, loop, timers }: Run): Promise<void> {
   const end = readRealTime() + LAST_WAIT_MAX_MS
   for (let round = 0; round < CLOSE_ROUNDS_MAX; round++) {
-    // Wait for pending I/O. Code that resumed after it later would send its requests to the next run's cluster.
+    // Wait for pending I/O. Otherwise the program could resume later, and send its requests to the next run's cluster.
     while (io.findOperation() !== null && readRealTime() < end) await waitInRealTime().then(() => loop.settle())
     if (!sockets.closeAll()) break
     await loop.settle()
