@@ -116,3 +116,13 @@ describe('two clusters', () => {
     expect(await read(await both.waitUntilActive())).toEqual({ color: 'gray' })
   })
 })
+
+test.for(['plain', 'perfstandbyok', 'worst-case'] as const)(
+  'a token of the first cluster always works through the load balancer %s',
+  async (balancer, { onTestFinished }) => {
+    const cluster = await startCluster({ clusters: 2, standbys: 0, lag: '0s', balancer })
+    onTestFinished(() => cluster.stop())
+    const token = await createToken(cluster.address('east/n0'), cluster.token)
+    for (let count = 0; count < 4; count++) expect(await tokenStatus(cluster.url, token)).toBe(200)
+  },
+)

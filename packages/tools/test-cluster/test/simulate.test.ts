@@ -54,6 +54,7 @@ describe('the cluster', () => {
     [{ balancer: 'perfstandbyok' }, 'n0 n1 n2'],
     [{ route: ['n2'], faults: [{ fault: 'crash', node: 'n2', request: 2 }] }, 'n2 n1 n1'],
     [{ clusters: 2, route: ['west/n1'] }, 'west/n1 west/n1 west/n1'],
+    [{ clusters: 2, standbys: 1, balancer: 'perfstandbyok' }, 'east/n0 east/n1 east/n0'],
   ])('routes by %j', async (options, expected) => {
     const nodes = await simulate(options, async ({ url, requests }) => {
       for (let count = 0; count < 3; count++) await ping(url)

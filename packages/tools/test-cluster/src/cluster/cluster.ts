@@ -182,10 +182,12 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   if (balancer !== null) {
     const common = { tls: tls ?? undefined, nodePaths: front === null ? undefined : backends }
     const perfStandbyOk = balancer.mode !== 'plain'
+    // The load balancer serves only the first cluster, because a service token works only in its own cluster.
+    const balanced = backends.filter(({ node }) => clusterOf(node) === served.topology[0].name)
     const server =
       balancer.mode === 'worst-case'
         ? createWorstCaseBalancer(control, common)
-        : createBalancer({ ...common, backends, perfStandbyOk, dialect: dialectOf(served.config) })
+        : createBalancer({ ...common, backends: balanced, perfStandbyOk, dialect: dialectOf(served.config) })
     undo.push(() => server.close())
     await server.listen(balancerPort ?? 0, host)
   }

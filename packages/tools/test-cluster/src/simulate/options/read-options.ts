@@ -1,7 +1,7 @@
 /** Validates the options of `simulate`, and fills in the defaults. */
 
 import { micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
-import { nodesOfTopology } from '@fourtwelve/runtime-contract'
+import { nodesOfCluster, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { createLagParser, type ParsedLag, type ServeConfig } from '@fourtwelve/scenario'
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
 import { readClusterOptions, validateOptions, writeConfig } from '../../fixture/read-cluster-options.ts'
@@ -120,7 +120,7 @@ export function readOptions(options: SimulateOptions): Settings {
     seed: readCount('seed', options.seed ?? 1, Number.MIN_SAFE_INTEGER),
     rootToken: options.rootToken ?? null,
     scheme: options.tls === true ? 'https' : 'http',
-    route: chooseRoute(options.balancer, route, nodes),
+    route: chooseRoute(options.balancer, route, nodesOfCluster(served.topology[0])),
     faults: readList('faults', options.faults).flatMap(readFault),
     latency: readTime('latency', options.latency) ?? micros(0),
     healthCheck: readTime('healthCheck', options.healthCheck) ?? micros(0),
