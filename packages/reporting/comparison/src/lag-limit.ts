@@ -85,13 +85,14 @@ function findHighLag(model: LagModel, share: number): Micros {
 
 /**
  * Returns the longest lag that the scenario can produce on any replication link, including the worst of its `lag`,
- * `spike` and `hold` faults. Other faults, such as a partition or a crash, are not considered.
+ * `spike`, `hold`, `slow-apply` and `slow-disk` faults. Outages, such as a partition or a crash, are not considered.
  */
 export function findWorstLag(workload: Workload): Micros {
   const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
   const measure = (fault: TimedFault['fault'], lasts: Micros | null): number => {
     if (fault.kind === 'lag') return findHighLag(fault.lag, TAIL_END)
     if (fault.kind === 'spike') return usual + fault.add
+    if (fault.kind === 'slow-apply' || fault.kind === 'slow-disk') return usual + fault.by
     return fault.kind === 'hold' ? usual + (lasts ?? workload.duration ?? 0) : 0
   }
   const injected = [...workload.faults, ...workload.steps].flatMap((row) => {

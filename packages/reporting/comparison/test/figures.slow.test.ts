@@ -134,8 +134,13 @@ it('does not lend the retries of Go to hvac', () => {
   expect(clients.map(({ program, mitigation }) => `${program} ${mitigation}`)).toEqual(['go go', 'hvac none'])
 })
 
-it('counts the faults of a file toward its worst lag', () => {
-  const faults = [{ at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }]
+it.each([
+  { do: 'hold', target: 'n0->n1', for: '4s' },
+  { do: 'spike', target: 'n0->n1', add: '4s' },
+  { do: 'slow-apply', target: 'n1', by: '4s' },
+  { do: 'slow-disk', target: 'n1', by: '4s' },
+])('counts the fault $do of a file toward its worst lag', (fault) => {
+  const faults = [{ at: '1s', ...fault }]
   expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(5))
 })
 
