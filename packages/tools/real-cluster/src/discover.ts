@@ -52,7 +52,8 @@ async function findLeaderPath(endpoint: Endpoint, signal: AbortSignal): Promise<
   return 'error' in reply || ![401, 403, 404].includes(reply.status)
 }
 
-async function changesRoles(target: Target, server: Server, signal: AbortSignal): Promise<boolean> {
+/** Requests the status of an address up to `LOOKS` times, and returns for each response whether its node was active. */
+export async function sampleRoles(target: Target, server: Server, signal: AbortSignal): Promise<readonly boolean[]> {
   const roles: boolean[] = []
   const end = performance.now() + LOOKING_MS_MAX
   while (roles.length < LOOKS && performance.now() < end) {
@@ -62,5 +63,10 @@ async function changesRoles(target: Target, server: Server, signal: AbortSignal)
     if ('error' in status) break
     roles.push(status.isActive)
   }
+  return roles
+}
+
+async function changesRoles(target: Target, server: Server, signal: AbortSignal): Promise<boolean> {
+  const roles = await sampleRoles(target, server, signal)
   return roles.filter((isActive, at) => at > 0 && isActive !== roles[at - 1]).length > ROLE_CHANGES_OF_NODE_MAX
 }

@@ -3,7 +3,7 @@
  * affected.
  */
 
-export { discoverCluster, LOOKS, type Cluster } from './discover.ts'
+export { discoverCluster, LOOKS, sampleRoles, type Cluster } from './discover.ts'
 export {
   createEndpoint,
   describeReply,

@@ -49,7 +49,7 @@ export async function prepareRealRun(
   const { scenario, run } = simulated
   const { requests } = run.measurements.counts()
   const plan = checkScenario(scenario)
-  requireNodes(scenario, connection)
+  await requireNodes(scenario, connection, signal)
   checkLoad(scenario, requests, connection.nodes.length, connection.rate)
   const { program, variablePrefix } = DIALECTS[connection.server.product]
   const user = readCredentials(env, connection.server.product)

@@ -81,6 +81,21 @@ test.for([
   expect([code, files.has('j.xml')]).toEqual([expected, false])
 })
 
+test.for([
+  ['plain', 0, 'PASS'],
+  ['perfstandbyok', 4, 'but a standby answers at'],
+] as const)('a step for the active node, behind the load balancer %s, exits with %i', async (row, context) => {
+  const [balancer, code, text] = row
+  const balanced = await startCluster({ standbys: 1, lag: '0s', balancer })
+  context.onTestFinished(() => balanced.stop())
+  // The load balancer takes the nodes in turn, so the requests in between let the runs start on different nodes.
+  for (let skipped = 0; skipped < 3; skipped++) {
+    for (let count = 0; count < skipped; count++) await fetch(`${balanced.url}/v1/sys/health`, { method: 'HEAD' })
+    const result = await against(READ, [balanced.url, ...FAST], { VAULT_TOKEN: balanced.token })
+    expect(result).toMatchObject({ code, text: expect.stringContaining(text) })
+  }
+})
+
 test('all addresses share half of a quota, and the cautious rate after a refusal', async (context) => {
   const { address } = await watchNode(context, cluster.url, { refuse: ({ path }) => (path === 'full' ? 429 : null) })
   const quota = 'sys/quotas/rate-limit/all'

@@ -9,6 +9,7 @@ import {
   isQuotaRefusal,
   readConnectionSettings,
   readStatus,
+  sampleRoles,
   toQuotaStop,
   type Endpoint,
   type Environment,
@@ -128,7 +129,12 @@ async function nameNodes(targets: readonly Target[], server: Server, signal: Abo
 }
 
 /** Throws UserError if the scenario names a node that has no address. */
-export function requireNodes({ steps, clients }: Scenario, { nodes }: Connection): void {
+export async function requireNodes(
+  { steps, clients }: Scenario,
+  connection: Connection,
+  signal: AbortSignal,
+): Promise<void> {
+  const { nodes, server } = connection
   const named = new Set<string | null>([
     ...steps.map((step) => ('node' in step ? step.node : null)),
     ...clients.flatMap(({ routing, flow }) => [
@@ -136,12 +142,21 @@ export function requireNodes({ steps, clients }: Scenario, { nodes }: Connection
       ...flow.map(({ node }) => node),
     ]),
   ])
-  const known = nodes[0]?.isActive === true ? ['active', ...nodes.map(({ node }) => node)] : []
+  const known = ['active', ...nodes.map(({ node }) => node)]
   const missing = [...named].find(
     (name) => name !== null && !known.includes(name) && (name !== 'standby' || nodes.length === 1),
   )
   if (missing !== undefined)
     throw new UserError(
       `it sends to the node ${missing}, but --against names ${count(nodes.length, 'node')}: give the address of every node`,
+    )
+  const [first] = nodes
+  if (first === undefined || !first.isShared || !(named.has('active') || named.has(first.node))) return
+  // One response from the active node proves nothing, because a load balancer can send the next request to a standby.
+  const reachesStandby = !first.isActive || (await sampleRoles(first, server, signal)).includes(false)
+  refuseAfterQuota(connection)
+  if (reachesStandby)
+    throw new UserError(
+      `it sends to the active node, but a standby answers at ${first.endpoint.address}: give the address of every node, or remove "node" from the flows to let the load balancer choose`,
     )
 }
