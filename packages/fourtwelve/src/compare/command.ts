@@ -46,7 +46,7 @@ Examples:
   $ fourtwelve compare --dialect openbao --client go --can-change jobs
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
-It exits with 2, and recommends nothing, if the jobs fail even without lag and faults.
+It exits with 2, and recommends nothing, if the jobs fail even without lag and faults, or if --only names no mitigation that you can deploy.
 
 Mitigations:
 ${MITIGATIONS.vault.map(describeMitigation).join('\n')}

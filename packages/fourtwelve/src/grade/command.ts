@@ -31,7 +31,7 @@ ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 lost-response and redirect run only with --strict or --only.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
 A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN.
-To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same output as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
+To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
 To set an environment variable for the command, let --setup append a line NAME=value to the file $FOURTWELVE_ENV.
 Create the command's users, roles and secrets with --setup, or under \`given\` in --config:
   given:

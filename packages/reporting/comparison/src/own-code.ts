@@ -32,7 +32,7 @@ const INSTRUCTIONS: Readonly<Partial<Record<ClientPreset, string>>> = {
 
 const SETTINGS_OF_OTHERS =
   'VaultSharp has MyHttpClientProviderFunc for that, and External Secrets has readYourWrites and forwardInconsistent. ' +
-  'The maxRetries of Jenkins covers a 412 only with vault-java-driver 6.2.1 or later.'
+  'Jenkins retries a 412 until its timeout, but only with vault-java-driver 6.2.1 or later.'
 
 export const needsOwnCode = ({ program = 'other' }: ClientLoad): boolean => OWN_CODE_PROGRAMS.includes(program)
 
