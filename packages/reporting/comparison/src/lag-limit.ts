@@ -3,14 +3,12 @@
  * simulates jobs with the worst possible timing and routing (see unlucky-jobs.ts).
  */
 
-import { statedLag, TAIL_END, type LagModel } from '@fourtwelve/runtime-contract'
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
-import type { Scenario, TimedFault } from '@fourtwelve/scenario'
+import type { Scenario } from '@fourtwelve/scenario'
 import { applyStepDown } from './kept-connections.ts'
 import type { JobTotals } from './results.ts'
 import type { RunWorkload } from './sample.ts'
 import { planUnluckyJobs } from './unlucky-jobs.ts'
-import { getStatedLag, listLags, type Workload } from './workload.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
 export type LagLimit = Micros | 'any'
@@ -65,39 +63,4 @@ export async function findLagLimit(
     else bad = middle
   }
   return STEPS[good] ?? micros(0)
-}
-
-/**
- * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
- * commit timeouts.
- */
-export const RAFT_LAG_MAX: Micros = milliseconds(100)
-
-/**
- * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum of a uniform or recorded
- * one, plus the length of a stall if the model has stalls.
- */
-function findHighLag(model: LagModel, share: number): Micros {
-  if (model.kind === 'raft') return RAFT_LAG_MAX
-  const isBounded = model.distribution.dist === 'uniform' || model.distribution.dist === 'trace'
-  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
-}
-
-/**
- * Returns the longest lag that the scenario can produce on any replication link, including the worst of its `lag`,
- * `spike`, `hold`, `slow-apply` and `slow-disk` faults. Outages, such as a partition or a crash, are not considered.
- */
-export function findWorstLag(workload: Workload): Micros {
-  const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
-  const measure = (fault: TimedFault['fault'], lasts: Micros | null): number => {
-    if (fault.kind === 'lag') return findHighLag(fault.lag, TAIL_END)
-    if (fault.kind === 'spike') return usual + fault.add
-    if (fault.kind === 'slow-apply' || fault.kind === 'slow-disk') return usual + fault.by
-    return fault.kind === 'hold' ? usual + (lasts ?? workload.duration ?? 0) : 0
-  }
-  const injected = [...workload.faults, ...workload.steps].flatMap((row) => {
-    if (row.kind === 'repeated') return row.faults.map((fault) => measure(fault, row.for?.max ?? null))
-    return 'fault' in row ? [measure(row.fault, row.for)] : []
-  })
-  return micros(Math.max(usual, ...injected))
 }

@@ -5,7 +5,8 @@
 
 import { seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
-import { findWorstLag, type LagLimit } from './lag-limit.ts'
+import type { LagLimit } from './lag-limit.ts'
+import { findWorstLag } from './worst-lag.ts'
 import {
   EFFORT,
   findObstacle,

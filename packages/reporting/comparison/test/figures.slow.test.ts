@@ -134,14 +134,29 @@ it('does not lend the retries of Go to hvac', () => {
   expect(clients.map(({ program, mitigation }) => `${program} ${mitigation}`)).toEqual(['go go', 'hvac none'])
 })
 
+const SPIKE = { at: '1s', for: '2s', do: 'spike', target: 'n0->n1', add: '4s' }
+const SLOW_APPLY = { at: '2s', do: 'slow-apply', target: 'n1', by: '4s' }
+
 it.each([
-  { do: 'hold', target: 'n0->n1', for: '4s' },
-  { do: 'spike', target: 'n0->n1', add: '4s' },
-  { do: 'slow-apply', target: 'n1', by: '4s' },
-  { do: 'slow-disk', target: 'n1', by: '4s' },
-])('counts the fault $do of a file toward its worst lag', (fault) => {
-  const faults = [{ at: '1s', ...fault }]
-  expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(5))
+  ['a hold', 5, [{ at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }]],
+  ['a spike', 5, [SPIKE]],
+  ['a slow apply', 5, [SLOW_APPLY]],
+  ['a slow disk', 9, [{ ...SLOW_APPLY, do: 'slow-disk' }]],
+  ['a spike during a slow apply', 9, [SPIKE, SLOW_APPLY]],
+  ['a spike before a slow apply', 5, [SPIKE, { ...SLOW_APPLY, at: '3s' }]],
+  ['a spike on a higher lag', 7, [{ at: '0s', do: 'lag', target: 'n0->n1', lag: '3s' }, SPIKE]],
+  ['two spikes', 5, [SPIKE, { ...SPIKE, at: '2s' }]],
+  ['a slow active node', 1, [{ ...SLOW_APPLY, target: 'active' }]],
+  [
+    'a slow active node that steps down',
+    5,
+    [
+      { ...SLOW_APPLY, target: 'n0' },
+      { at: '3s', do: 'step-down', target: 'active' },
+    ],
+  ],
+])('with a lag of 1 s and %s, the worst lag is %i s', (_, worst, faults) => {
+  expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(worst))
 })
 
 it('keeps the steps that write what jobs read', async () => {

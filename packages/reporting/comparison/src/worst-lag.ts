@@ -1,0 +1,77 @@
+/** Finds the worst lag of a scenario, which a mitigation must survive with a margin to be called safe. */
+
+import { statedLag, TAIL_END, type LagModel } from '@fourtwelve/runtime-contract'
+import { micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import type { TimedFault } from '@fourtwelve/scenario'
+import { getStatedLag, listLags, type Workload } from './workload.ts'
+
+/**
+ * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
+ * commit timeouts.
+ */
+export const RAFT_LAG_MAX: Micros = milliseconds(100)
+
+/**
+ * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum of a uniform or recorded
+ * one, plus the length of a stall if the model has stalls.
+ */
+function findHighLag(model: LagModel, share: number): Micros {
+  if (model.kind === 'raft') return RAFT_LAG_MAX
+  const isBounded = model.distribution.dist === 'uniform' || model.distribution.dist === 'trace'
+  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
+}
+
+/** A fault, with the period of the run in which it can be in effect. */
+interface FaultPeriod {
+  readonly fault: TimedFault['fault']
+  readonly from: number
+  readonly until: number
+  /** How long one injection of the fault lasts, or null if the scenario does not say. */
+  readonly lasts: Micros | null
+}
+
+/** The kinds of faults that add to the lag. */
+const DELAYS: readonly string[] = ['lag', 'spike', 'hold', 'slow-apply', 'slow-disk']
+
+/** Lists the faults of a scenario. Steps and repeated faults have no fixed time, so their period is the whole run. */
+function listFaultPeriods({ faults, steps }: Workload): readonly FaultPeriod[] {
+  const wholeRun = { from: 0, until: Infinity }
+  return [...faults, ...steps].flatMap((row): readonly FaultPeriod[] => {
+    if (row.kind === 'repeated') return row.faults.map((fault) => ({ fault, ...wholeRun, lasts: row.for?.max ?? null }))
+    if (!('fault' in row)) return []
+    const period = row.kind === 'once' ? { from: row.at, until: row.at + (row.for ?? Infinity) } : wholeRun
+    return [{ fault: row.fault, ...period, lasts: row.for }]
+  })
+}
+
+/**
+ * Returns an upper bound for the lag of any standby, including the delays that the scenario's faults add. Faults of
+ * different kinds add up if they can be in effect at the same time, whichever standbys they target. Outages, such as a
+ * partition or a crash, do not count as lag.
+ */
+export function findWorstLag(workload: Workload): Micros {
+  const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
+  const periods = listFaultPeriods(workload)
+  // A slow active node does not lag behind anything, unless another fault turns that node into a standby.
+  const keepsActiveNode = periods.every(({ fault }) => DELAYS.includes(fault.kind))
+  const neverLagging: readonly string[] = keepsActiveNode ? ['active', nodeId(0, workload.topology[0].name)] : []
+
+  const findAddedLag = ({ fault, lasts }: FaultPeriod): number => {
+    if ('node' in fault && neverLagging.includes(fault.node)) return 0
+    if (fault.kind === 'lag') return findHighLag(fault.lag, TAIL_END) - usual
+    if (fault.kind === 'spike') return fault.add
+    if (fault.kind === 'hold') return lasts ?? workload.duration ?? 0
+    if (fault.kind === 'slow-apply') return fault.by
+    // An entry that arrives during a flush waits for that flush, and then for its own.
+    return fault.kind === 'slow-disk' ? 2 * fault.by : 0
+  }
+  const findLagAt = (time: number): number => {
+    const current = periods.filter(({ from, until }) => from <= time && time < until)
+    // A fault replaces an earlier fault of the same kind, so only the largest of each kind counts.
+    const added = DELAYS.map((kind) =>
+      Math.max(0, ...current.filter(({ fault }) => fault.kind === kind).map(findAddedLag)),
+    )
+    return added.reduce((sum, lag) => sum + lag, usual)
+  }
+  return micros(Math.max(usual, ...periods.map(({ from }) => findLagAt(from))))
+}
