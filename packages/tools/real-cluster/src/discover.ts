@@ -52,21 +52,28 @@ async function findLeaderPath(endpoint: Endpoint, signal: AbortSignal): Promise<
   return 'error' in reply || ![401, 403, 404].includes(reply.status)
 }
 
-/** Requests the status of an address up to `LOOKS` times, and returns for each response whether its node was active. */
-export async function sampleRoles(target: Target, server: Server, signal: AbortSignal): Promise<readonly boolean[]> {
+export interface RoleSample {
+  /** For each response, whether it came from the active node. */
+  readonly roles: readonly boolean[]
+  /** The error of the request that ended the sample early, or null. */
+  readonly error: string | null
+}
+
+/** Requests the status of an address up to `LOOKS` times, to find out which kinds of nodes answer there. */
+export async function sampleRoles(target: Target, server: Server, signal: AbortSignal): Promise<RoleSample> {
   const roles: boolean[] = []
   const end = performance.now() + LOOKING_MS_MAX
   while (roles.length < LOOKS && performance.now() < end) {
     // Two bursts that are a second apart can fall into one interval of a quota.
     await sleep(1000 / target.endpoint.readRate())
     const status = await readStatus(target, server, signal)
-    if ('error' in status) break
+    if ('error' in status) return { roles, error: status.error }
     roles.push(status.isActive)
   }
-  return roles
+  return { roles, error: null }
 }
 
 async function changesRoles(target: Target, server: Server, signal: AbortSignal): Promise<boolean> {
-  const roles = await sampleRoles(target, server, signal)
+  const { roles } = await sampleRoles(target, server, signal)
   return roles.filter((isActive, at) => at > 0 && isActive !== roles[at - 1]).length > ROLE_CHANGES_OF_NODE_MAX
 }

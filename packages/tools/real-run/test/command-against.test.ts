@@ -96,6 +96,16 @@ test.for([
   }
 })
 
+test('an address that fails a status request is not taken for the active node', async (context) => {
+  let asked = 0
+  const refuse = ({ path }) => (path === 'sys/leader' && ++asked === 10 ? 502 : null)
+  const { address } = await watchNode(context, cluster.url, { refuse })
+  expect(await against(READ, [address, ...FAST], env)).toMatchObject({
+    code: 4,
+    text: expect.stringContaining(`cannot confirm that ${address} leads only to the active node`),
+  })
+})
+
 test('all addresses share half of a quota, and the cautious rate after a refusal', async (context) => {
   const { address } = await watchNode(context, cluster.url, { refuse: ({ path }) => (path === 'full' ? 429 : null) })
   const quota = 'sys/quotas/rate-limit/all'

@@ -128,7 +128,10 @@ async function nameNodes(targets: readonly Target[], server: Server, signal: Abo
     .map((target, at) => ({ ...target, node: nodeId(at) }))
 }
 
-/** Throws UserError if the scenario names a node that has no address. */
+/**
+ * Throws UserError if the scenario names a node that has no address. A single address counts as that of the active node
+ * only if the active node answers a whole series of status requests there.
+ */
 export async function requireNodes(
   { steps, clients }: Scenario,
   connection: Connection,
@@ -153,10 +156,15 @@ export async function requireNodes(
   const [first] = nodes
   if (first === undefined || !first.isShared || !(named.has('active') || named.has(first.node))) return
   // One response from the active node proves nothing, because a load balancer can send the next request to a standby.
-  const reachesStandby = !first.isActive || (await sampleRoles(first, server, signal)).includes(false)
+  const { roles, error } = await sampleRoles(first, server, signal)
+  const { address } = first.endpoint
   refuseAfterQuota(connection)
-  if (reachesStandby)
+  if (!first.isActive || roles.includes(false))
     throw new UserError(
-      `it sends to the active node, but a standby answers at ${first.endpoint.address}: give the address of every node, or remove "node" from the flows to let the load balancer choose`,
+      `the scenario sends to the active node, but a standby answers at ${address}: give the address of every node, or use only clients that name no node`,
+    )
+  if (error !== null)
+    throw new UserError(
+      `cannot confirm that ${address} leads only to the active node (${error}): try again, or give the address of every node`,
     )
 }
