@@ -191,7 +191,7 @@ describe('compare', () => {
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
       80,
     )
-    expect(out).toContain('a performance secondary accepts tokens')
+    expect(out).toContain("Mitigations that make the primary's tokens work")
     const wide = await command(['compare', '--jobs', '1', '--verbose', ...argv], { env: { COLUMNS: '160' } })
     expect(wide.out).toMatch(/^mitigation +failed +stale +safe up to +p95 +busy +needs +active +writes +change$/m)
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')

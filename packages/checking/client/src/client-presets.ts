@@ -196,7 +196,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // A hook keeps the highest index, and urllib3 repeats the prepared request, the first time without a wait
   // (docs/mitigations.md#read-your-writes). An hvac client has one address, so a job has one client for each cluster.
   'hvac-read-your-writes': {
-    help: 'hvac that sends X-Vault-Index, and retries a 412 at short intervals for up to 36 s.',
+    help: 'hvac that sends X-Vault-Index, and retries a 412 at short intervals for up to 36.5 s.',
     ...LIBRARY,
     retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(0), ...LATER_FAST_WAITS] },
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
@@ -219,7 +219,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   // The Go client with MaxRetries 40, MinRetryWait 50 ms, MaxRetryWait 1 s, retryablehttp.DefaultBackoff, and a
   // CheckRetry that accepts only 412.
   'fast-retry': {
-    help: 'The Go client, retrying a 412 for up to 36 s. The wait starts at 50 ms and doubles, up to 1 s.',
+    help: 'The Go client, retrying a 412 for up to 36.5 s. The wait starts at 50 ms and doubles, up to 1 s.',
     ...GO,
     retry: FAST_RETRY,
   },

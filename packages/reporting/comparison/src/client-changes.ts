@@ -114,8 +114,8 @@ function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): 
 }
 
 const TWO_RETRIES = 'The retries end after 3.0 to 4.5 s.'
-const FIVE_RETRIES = 'The retries end after 15 to 22 s. They also repeat a request after a 429 or a 5xx.'
-const FAST_RETRIES = 'The retries end after 36 s, and the client no longer retries other errors.'
+const FIVE_RETRIES = 'The retries end after 15 to 22.5 s. They also repeat a request after a 429 or a 5xx.'
+const FAST_RETRIES = 'The retries end after 36.5 s, and the client no longer retries other errors.'
 
 export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
   none: {
@@ -188,7 +188,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     line: 'X-Vault-Index with hvac',
     effort: EFFORT.indexCode,
     coversOneCluster: true,
-    price: 'The retries end after 36 s.',
+    price: 'The retries end after 36.5 s.',
   }),
 
   'fast-retry': changeJobs('fast-retry', {

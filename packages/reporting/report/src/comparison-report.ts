@@ -205,5 +205,5 @@ export function acrossClustersText({ scenario, results, acrossClusters: across }
   if (across === null) return 'Whether they work across clusters is not measured on live clusters.'
   const namesIn = (working: ReadonlySet<string>): string =>
     results.flatMap(({ mitigation: { name } }) => (working.has(name) ? [name] : [])).join(', ') || 'none of these'
-  return `Across clusters: a performance secondary accepts tokens of the primary with ${namesIn(across.token)}. Jobs can read there what they wrote in the primary with ${namesIn(across.secret)}.`
+  return `Mitigations that make the primary's tokens work in a performance secondary: ${namesIn(across.token)}. Mitigations that give read-your-writes across clusters: ${namesIn(across.secret)}.`
 }

@@ -26,6 +26,8 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
     'A lagging standby also accepts revoked tokens and uses old policies.',
     'A standby that lags also accepts revoked tokens and applies old policies.',
   ],
+  ['end after 15 to 22.5 s', 'end after 15 to 22 s'],
+  ['end after 36.5 s', 'end after 36 s'],
   ['(--flow hand-over)', '(try --flow hand-over)'],
   [`to the reader. ${INDEX_FROM_EVENTS}`, 'to the reader.'],
   [
