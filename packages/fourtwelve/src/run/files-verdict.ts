@@ -6,8 +6,8 @@ import { EXIT, summarize, worstExitCode, type ExitCode } from '../terminal/exit-
 export interface FileEnding {
   readonly code: ExitCode
   /**
-   * Whether the file passed although some jobs failed or read a stale value, because it has no threshold that checks
-   * for that.
+   * Whether the file's own checks passed although some jobs failed or read a stale value, because no threshold checks
+   * for that. With `--strict`, such a file fails.
    */
   readonly isUnchecked?: boolean
 }

@@ -85,7 +85,8 @@ export const SWITCHES = {
     values: ['on', 'off'],
     help: 'Whether new service tokens contain the index of their creation (prefix `hvs.`), as they do since Vault 1.10.',
   },
-  // Quick: elections without Vault's pauses, and no setup (docs/vault/failover.md#quick-failover).
+  // With `quick`, an election takes only as long as Raft needs, and the new active node serves requests at once,
+  // without the time that Vault takes to set up an active node (docs/vault/failover.md#quick-failover).
   failover: {
     values: ['real', 'quick'],
     help: 'Whether a failover takes as long as in Vault, or only as long as Raft needs for a safe election.',

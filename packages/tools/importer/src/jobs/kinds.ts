@@ -58,7 +58,8 @@ export interface Kind {
   readonly wait: Wait | null
   /**
    * The logged pauses of the jobs that have exactly the typical steps, with one column for each step that is not
-   * `isLate`. One more column at the end has the `lead` of those jobs.
+   * `isLate`. One more column at the end has each job's `lead`, which is how long the job had been running when the
+   * write that it waits for was answered.
    */
   readonly columns: readonly Times[]
   /**

@@ -95,7 +95,8 @@ export function addDelays(delays: Delays, job: Flow): void {
 interface LoggedPauses extends Flow {
   /**
    * The logged pauses of the jobs that have exactly these steps, with one column for each step. One more column at the
-   * end has the `lead` of those jobs.
+   * end has each job's `lead`, which is how long the job had been running when the write that it waits for was
+   * answered.
    */
   readonly columns: readonly Times[]
 }

@@ -159,7 +159,7 @@ export class Inventory {
 
   /**
    * Lists everything that has not been removed yet, each with the command that removes it. The commands must be run in
-   * this order.
+   * this order. `command` is null if no command can remove the item, as for a token whose response was lost.
    */
   listRemains(program: string): readonly Remains[] {
     const run = (...words: readonly string[]): string => [program, ...words.map(shellQuote)].join(' ')
