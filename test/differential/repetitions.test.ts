@@ -67,3 +67,30 @@ test('reports a difference that is still there after three repetitions', async (
     differences: [ROUNDED],
   })
 })
+
+test.each([
+  [3, '${a_accessor}', 'invalid accessor', 4],
+  [0, '${a_accessor}', 'invalid accessor', 1],
+  [3, '${b_accessor}', 'invalid accessor', 1],
+  [3, '${a_accessor}', 'internal error', 1],
+])(
+  'after a token with %i uses, a renewal of %s that gets "%s" is sent %i times',
+  async (uses, accessor, error, times) => {
+    const created = { status: 200, body: { auth: { num_uses: uses } } }
+    const sequence = [
+      { step: { request: {}, save: { a_accessor: 'auth.accessor' } }, real: created, ours: created, differences: [] },
+      {
+        step: { request: { body: { accessor } } },
+        real: { status: 400, body: { errors: ['invalid request'] } },
+        ours: { status: 400, body: { errors: [error] } },
+        differences: [{ at: 'answer', real: '400 invalid request', ours: `400 ${error}` }],
+      },
+    ]
+    let sendings = 1
+    const last = await repeatForReasons(
+      () => Promise.resolve(sequence),
+      () => sendings++,
+    )
+    expect([sendings, last]).toEqual([times, sequence])
+  },
+)

@@ -10,7 +10,7 @@ import type { PlayedStep } from './play.ts'
 interface Reason {
   readonly name: string
   /** `ticks` is how often the clock reached a new second while the sequence was sent. */
-  explains(difference: Difference, step: PlayedStep, ticks: number): boolean
+  explains(difference: Difference, step: PlayedStep, ticks: number, sequence: readonly PlayedStep[]): boolean
 }
 
 export const REASONS: readonly Reason[] = [
@@ -23,6 +23,14 @@ export const REASONS: readonly Reason[] = [
     // A new database mount of Vault fills its rotation queue in the background.
     name: 'Vault queued a new static role twice',
     explains: (_, { real }) => real.status === 500 && JSON.stringify(real.body).includes('duplicate item'),
+  },
+  {
+    // Vault revokes a token in the background after its last use, whereas fourtwelve revokes it at once.
+    name: 'Vault had not yet revoked a used-up token',
+    explains: (difference, step, _, sequence) =>
+      listLimitedTokens(sequence.slice(0, sequence.indexOf(step))).some((name) =>
+        isKnownOnlyToVault(name, difference, step),
+      ),
   },
 ]
 
@@ -50,12 +58,29 @@ function findReasons(played: readonly PlayedStep[], ticks: number): readonly str
   const names = new Set<string>()
   for (const step of played) {
     for (const difference of step.differences) {
-      const reason = REASONS.find((one) => one.explains(difference, step, ticks))
+      const reason = REASONS.find((one) => one.explains(difference, step, ticks, played))
       if (reason === undefined) return []
       names.add(reason.name)
     }
   }
   return [...names]
+}
+
+/** Lists the placeholders, such as `${a_accessor}`, of the tokens that have a use limit. A wrapping token has one use. */
+function listLimitedTokens(steps: readonly PlayedStep[]): readonly string[] {
+  return steps
+    .filter(({ real }) => /"num_uses":[1-9]|"wrap_info":\{/.test(JSON.stringify(real.body)))
+    .flatMap(({ step }) => Object.keys(step.save ?? {}).map((name) => `\${${name}}`))
+}
+
+/** Whether only Vault lists the token with this placeholder, or fourtwelve does not find it when a request names it. */
+function isKnownOnlyToVault(placeholder: string, { at, real, ours }: Difference, played: PlayedStep): boolean {
+  const isIn = (value: unknown): boolean => JSON.stringify(value ?? null).includes(placeholder)
+  if (at === 'data.keys') return isIn(real) && !isIn(ours)
+  return (
+    isIn(played.step.request.body) &&
+    /invalid accessor|bad token|token not found|No token found/.test(JSON.stringify(played.ours.body))
+  )
 }
 
 /** The names of the fields that hold a number of seconds. */
