@@ -66,7 +66,7 @@ function findReasons(played: readonly PlayedStep[], ticks: number): readonly str
   return [...names]
 }
 
-/** Lists the placeholders, such as `${a_accessor}`, of the tokens that have a use limit. A wrapping token has one use. */
+/** Lists the placeholders, such as `${a_accessor}`, of wrapping tokens and other tokens that have a use limit. */
 function listLimitedTokens(steps: readonly PlayedStep[]): readonly string[] {
   return steps
     .filter(({ real }) => /"num_uses":[1-9]|"wrap_info":\{/.test(JSON.stringify(real.body)))
