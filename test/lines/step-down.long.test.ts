@@ -4,7 +4,16 @@ import { LINES } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
 import { ask, BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { lacks } from '../skip.ts'
+import { SECRET } from './cluster.ts'
 import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './step-down.ts'
+import { eventually } from './tools.ts'
+
+/** Waits until a node answers reads itself. After a step-down, OpenBao forwards them for up to about a second. */
+const waitForOwnReads = ({ address, token }) =>
+  eventually(async () => {
+    const headers = { 'X-Vault-Token': token, 'X-Vault-No-Request-Forwarding': 'true' }
+    expect((await fetch(`${address}/v1/${SECRET}`, { headers, redirect: 'manual' })).status).toBe(200)
+  })
 
 test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([
   ['', STALE_BEHIND_SERVICE],
@@ -13,6 +22,10 @@ test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([
   await using cluster = await startRealCluster(BAO, { delayable: true, hcl: () => hcl })
   const { active, addresses } = cluster
   await ask(active, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
-  const nodes = { addresses, token: active.token, holdFirst: () => active.hold() }
+  const holdFirst = async () => {
+    if (expected === STALE_BEHIND_SERVICE) await waitForOwnReads(active)
+    active.hold()
+  }
+  const nodes = { addresses, token: active.token, holdFirst }
   expect(await readAfterStepDown(nodes, LINES.baoActiveOnly)).toEqual(expected)
 })
