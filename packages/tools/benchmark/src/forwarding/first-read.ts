@@ -5,7 +5,7 @@
 
 import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
 import type { Host } from './host.ts'
-import { playJobs, startJobCluster } from './live-jobs.ts'
+import { playJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
 import type { Play } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
@@ -45,7 +45,7 @@ export async function measureFirstRead(
     const rows = await playJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
     for (const [mitigation, live] of rows) played.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
-  for (const { process, transport } of [usual, forwarding]) await transport.close().then(() => process.stop())
+  for (const cluster of [usual, forwarding]) await stopJobCluster(cluster)
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
   return { standbys, rate, jobs, rows: played.map(([play, live]) => addSimulation(play, live)) }

@@ -41,15 +41,22 @@ const [ACTIVE, STANDBY] = [nodeId(0), nodeId(1)]
 const WARM_UP_LAG = '10ms'
 const TURN_MS = 200
 /**
- * The most connections that the benchmark opens. The limit is high because a forwarded read occupies its connection for
- * the whole lag, and the jobs of other mitigations must not have to wait for a free one.
+ * The most connections for reads. The limit is high because a forwarded read occupies its connection for the whole lag,
+ * and the jobs of other mitigations must not have to wait for a free one.
  */
-const CONNECTIONS_MAX = 10_000
+const READ_CONNECTIONS_MAX = 10_000
+/**
+ * The most tokens that are created at once. If the machine cannot keep up with the rate, further jobs wait in this
+ * process, and the wait counts as part of their time. Thousands of requests at once would overflow the active node's
+ * listen queue, or delay its heartbeats until it steps down.
+ */
+const CREATIONS_MAX = CONNECTIONS
 
 export interface JobCluster {
   readonly process: ClusterProcess
   readonly active: Server
-  readonly transport: Transport
+  readonly creations: Transport
+  readonly reads: Transport
 }
 
 interface Job {
@@ -79,10 +86,13 @@ export async function startJobCluster(
     storage: 'nosync',
     flags: ['--config', config],
   })
-  const transport = createTransport((node) => (node === ACTIVE ? process.active : process.standby).address, {
-    connectionsMax: CONNECTIONS_MAX,
-  })
-  const cluster = { process, active: await findThread(process.active), transport }
+  const addressOf = (node: NodeId): string => (node === ACTIVE ? process.active : process.standby).address
+  const cluster = {
+    process,
+    active: await findThread(process.active),
+    creations: createTransport(addressOf, { connectionsMax: CREATIONS_MAX }),
+    reads: createTransport(addressOf, { connectionsMax: READ_CONNECTIONS_MAX }),
+  }
   const hasTime = forMs(warmUpMs)
   const warmUp = async (): Promise<void> => {
     while (hasTime())
@@ -91,6 +101,11 @@ export async function startJobCluster(
   }
   await Promise.all(Array.from({ length: CONNECTIONS / 4 }, warmUp))
   return cluster
+}
+
+export async function stopJobCluster({ process, creations, reads }: JobCluster): Promise<void> {
+  await Promise.all([creations.close(), reads.close()])
+  await process.stop()
 }
 
 /**
@@ -107,15 +122,16 @@ const send = (transport: Transport, node: NodeId, request: VaultRequest): Promis
     }),
   )
 
-async function playJob({ transport, active }: JobCluster, mitigation: Mitigation, policy: ClientPolicy): Promise<Job> {
+async function playJob(cluster: JobCluster, mitigation: Mitigation, policy: ClientPolicy): Promise<Job> {
+  const { creations, reads, active } = cluster
   const body = { kind: 'json', value: describeToken(mitigation) } as const
-  const created = await send(transport, ACTIVE, vaultRequest('POST', CREATE_PATH, { token: active.token, body }))
+  const created = await send(creations, ACTIVE, vaultRequest('POST', CREATE_PATH, { token: active.token, body }))
   const token = (created.reply.body as { auth: { client_token: string } }).auth.client_token
   const memory = remember(policy.index, EMPTY_MEMORY, created.reply.index)
   const read = prepare(policy, memory, vaultRequest('GET', SECRET_PATH, { token }))
   const createdAt = performance.now()
   for (let number = 1; ; number++) {
-    const { reply, served } = await send(transport, mitigation.reader === 'n0' ? ACTIVE : STANDBY, read)
+    const { reply, served } = await send(reads, mitigation.reader === 'n0' ? ACTIVE : STANDBY, read)
     if (reply.status === 200)
       return { createdAt, isDone: true, rejections: number - 1, isForwarded: served.forwarded !== null }
     const elapsed = micros((performance.now() - createdAt) * MICROS_PER_MS)
