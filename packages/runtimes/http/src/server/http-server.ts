@@ -24,6 +24,11 @@ export interface HttpServerOptions extends ConnectionOptions {
 /** Limits for the interval at which timeouts of connections are checked, in milliseconds. */
 const CHECK_INTERVAL_MIN_MS = 10
 const CHECK_INTERVAL_MAX_MS = 250
+/**
+ * The most connections that may wait to be accepted. The kernel lowers this to its own limit (`somaxconn`), which is
+ * what Vault gets from Go. With the 511 of Node.js, a burst of connections to a busy node would be delayed or reset.
+ */
+const BACKLOG_MAX = 65_535
 
 export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpServer {
   const connections = new Map<Socket, Connection>()
@@ -53,7 +58,7 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
     listen: (port, host) =>
       new Promise((resolve, reject) => {
         server.once('error', reject)
-        server.listen(port, host, () => {
+        server.listen(port, host, BACKLOG_MAX, () => {
           server.off('error', reject)
           // A connection that could not be accepted does not affect the others.
           server.on('error', () => undefined)
