@@ -134,11 +134,20 @@ it('does not lend the retries of Go to hvac', () => {
   expect(clients.map(({ program, mitigation }) => `${program} ${mitigation}`)).toEqual(['go go', 'hvac none'])
 })
 
+const HOLD = { at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }
 const SPIKE = { at: '1s', for: '2s', do: 'spike', target: 'n0->n1', add: '4s' }
 const SLOW_APPLY = { at: '2s', do: 'slow-apply', target: 'n1', by: '4s' }
 
 it.each([
-  ['a hold', 5, [{ at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }]],
+  ['a hold', 5, [HOLD]],
+  ['three holds that prolong each other', 11, [HOLD, { ...HOLD, at: '7s' }, { ...HOLD, at: '4s' }]],
+  ['two holds with a gap', 5, [HOLD, { ...HOLD, at: '6s' }]],
+  ['holds of two standbys', 5, [HOLD, { ...HOLD, at: '4s', target: 'n0->n2' }]],
+  [
+    'a slow flush that outlasts its fault',
+    9,
+    [{ at: '1s', for: '1s', do: 'slow-disk', target: 'n1', by: '2s' }, SLOW_APPLY],
+  ],
   ['a spike', 5, [SPIKE]],
   ['a slow apply', 5, [SLOW_APPLY]],
   ['a slow disk', 9, [{ ...SLOW_APPLY, do: 'slow-disk' }]],
@@ -157,6 +166,11 @@ it.each([
   ],
 ])('with a lag of 1 s and %s, the worst lag is %i s', (_, worst, faults) => {
   expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(worst))
+})
+
+it('counts a hold for as long as the steps wait, even beyond the duration', () => {
+  const steps = [{ hold: 'n0->n1' }, { wait: '5s' }, { release: 'n0->n1' }]
+  expect(findWorstLag(load(jobs([READ], { steps, duration: '1s', lag: '1s' })))).toBe(seconds(6))
 })
 
 it('keeps the steps that write what jobs read', async () => {
