@@ -9,7 +9,7 @@ import { OWN_ANSWER, readServer, readStatus, type Server, type Target } from './
 export const LOOKS = 24
 /** A failover changes the role behind an address once, or twice if the node is elected again. */
 const ROLE_CHANGES_OF_NODE_MAX = 2
-/** A slow address gets fewer looks. */
+/** Discovery looks at an address for at most this long, so a slow address gets fewer looks. */
 const LOOKING_MS_MAX = 5_000
 
 export interface Cluster {
@@ -60,9 +60,14 @@ export interface RoleSample {
 }
 
 /** Requests the status of an address up to `LOOKS` times, to find out which kinds of nodes answer there. */
-export async function sampleRoles(target: Target, server: Server, signal: AbortSignal): Promise<RoleSample> {
+export async function sampleRoles(
+  target: Target,
+  server: Server,
+  signal: AbortSignal,
+  msMax: number = Infinity,
+): Promise<RoleSample> {
   const roles: boolean[] = []
-  const end = performance.now() + LOOKING_MS_MAX
+  const end = performance.now() + msMax
   while (roles.length < LOOKS && performance.now() < end) {
     // Two bursts that are a second apart can fall into one interval of a quota.
     await sleep(1000 / target.endpoint.readRate())
@@ -74,6 +79,6 @@ export async function sampleRoles(target: Target, server: Server, signal: AbortS
 }
 
 async function changesRoles(target: Target, server: Server, signal: AbortSignal): Promise<boolean> {
-  const { roles } = await sampleRoles(target, server, signal)
+  const { roles } = await sampleRoles(target, server, signal, LOOKING_MS_MAX)
   return roles.filter((isActive, at) => at > 0 && isActive !== roles[at - 1]).length > ROLE_CHANGES_OF_NODE_MAX
 }
