@@ -94,3 +94,13 @@ test.each([
     expect([sendings, last]).toEqual([times, sequence])
   },
 )
+
+test.each([
+  [['${root}'], 1],
+  [[], 0],
+  [['${other}'], 0],
+])('if Vault lists a limited token and the root token, the list %j has %i reasons', async (ours, reasons) => {
+  const created = { ...stepWith([], { status: 200, body: { auth: { num_uses: 1 } } }), step: { save: { a: 'auth' } } }
+  const listed = stepWith([{ at: 'data.keys', real: ['${a}', '${root}'], ours }])
+  expect((await send([created, listed], 0)).repeated).toHaveLength(reasons)
+})

@@ -3,6 +3,7 @@
  * that an intermittent bug of fourtwelve does not disappear in a repetition.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { parseSeconds } from '../../packages/vault/sdk/dist/formats/index.js'
 import type { Difference } from './compare-answers.ts'
 import type { PlayedStep } from './play.ts'
@@ -28,9 +29,7 @@ export const REASONS: readonly Reason[] = [
     // Vault revokes a token in the background after its last use, whereas fourtwelve revokes it at once.
     name: 'Vault had not yet revoked a used-up token',
     explains: (difference, step, _, sequence) =>
-      listLimitedTokens(sequence.slice(0, sequence.indexOf(step))).some((name) =>
-        isKnownOnlyToVault(name, difference, step),
-      ),
+      isKnownOnlyToVault(listLimitedTokens(sequence.slice(0, sequence.indexOf(step))), difference, step),
   },
 ]
 
@@ -73,13 +72,25 @@ function listLimitedTokens(steps: readonly PlayedStep[]): readonly string[] {
     .flatMap(({ step }) => Object.keys(step.save ?? {}).map((name) => `\${${name}}`))
 }
 
-/** Whether only Vault lists the token with this placeholder, or fourtwelve does not find it when a request names it. */
-function isKnownOnlyToVault(placeholder: string, { at, real, ours }: Difference, played: PlayedStep): boolean {
-  const isIn = (value: unknown): boolean => JSON.stringify(value ?? null).includes(placeholder)
-  if (at === 'data.keys') return isIn(real) && !isIn(ours)
+const TOKEN_NOT_FOUND = /invalid accessor|bad token|token not found|No token found/
+
+/** Returns whether the whole difference is that only Vault lists or finds a token with one of these placeholders. */
+function isKnownOnlyToVault(
+  placeholders: readonly string[],
+  { at, real, ours }: Difference,
+  played: PlayedStep,
+): boolean {
+  const namesToken = (value: unknown): boolean =>
+    placeholders.some((name) => JSON.stringify(value ?? null).includes(name))
+  if (at === 'data.keys' && Array.isArray(real) && Array.isArray(ours))
+    return isDeepStrictEqual(
+      real.filter((key) => ours.includes(key) || !namesToken(key)),
+      ours,
+    )
   return (
-    isIn(played.step.request.body) &&
-    /invalid accessor|bad token|token not found|No token found/.test(JSON.stringify(played.ours.body))
+    namesToken(played.step.request.body) &&
+    TOKEN_NOT_FOUND.test(JSON.stringify(played.ours.body)) &&
+    !TOKEN_NOT_FOUND.test(JSON.stringify(played.real.body))
   )
 }
 
