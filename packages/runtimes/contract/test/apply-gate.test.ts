@@ -356,10 +356,8 @@ describe('more than MAX_PENDING_COMMITS commits', () => {
     expect(found.size).toBe(commits)
     expect(new Set(found.values()).size).toBeGreaterThan(MERGE_RESOLUTION / 2)
     const slice = (commits * gap) / MERGE_RESOLUTION
-    for (const [index, due] of found) {
-      expect(due - (index * gap + lag)).toBeGreaterThanOrEqual(0)
-      expect(due - (index * gap + lag)).toBeLessThanOrEqual(2 * slice)
-    }
+    const delays = Array.from(found, ([index, due]) => due - (index * gap + lag))
+    expect(delays.find((delay) => !(delay >= 0 && delay <= 2 * slice))).toBeUndefined()
   })
   test('keep their commit times behind a long lag, for a shorter one that follows', () => {
     const values = Array.from({ length: commits }, (_, i) => (i === 0 ? seconds(1000) : micros(0)))

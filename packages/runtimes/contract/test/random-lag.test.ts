@@ -57,11 +57,8 @@ describe('a random lag', () => {
     const model = lag({ dist: 'uniform', min, max }, seconds(1))
     const lags = lagsUntil(model, roundTime(model) * 2, 100_000)
     const gap = (roundTime(model) * 2) / lags.length
-    for (const [at, value] of lags.entries()) {
-      expect(value).toBeGreaterThanOrEqual(min)
-      expect(value).toBeLessThanOrEqual(max)
-      expect((lags[at - 1] ?? 0) - value).toBeLessThanOrEqual(gap + 1)
-    }
+    expect(lags.find((value) => !(value >= min && value <= max))).toBeUndefined()
+    expect(lags.find((value, at) => (lags[at - 1] ?? 0) - value > gap + 1)).toBeUndefined()
   })
   test('depends on the time alone, not on earlier calls', () => {
     const model = lag({ dist: 'lognormal', median: milliseconds(400), sigma: 1 }, seconds(1))
