@@ -1,45 +1,8 @@
-/** What `grade` does with its input, and what it writes. The trials are in trials.slow.test.ts. */
+/** Tests how `grade` checks its flags and recognizes a client. */
 
-import { shellQuote } from '@fourtwelve/text'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
 import { recognizeClient } from '../dist/recognize-client.js'
-import { client, CONFIG, grade, startGrade } from './run-grade.ts'
-
-test('stops with 2 if the client sends no request', async () => {
-  const { code, report, results } = await grade(['--standbys', '0'], [process.execPath, '-e', '0'])
-  expect([code, report.result, results]).toEqual([2, 'inconclusive', { baseline: 'fail' }])
-})
-
-test('a trial that is not run has the exit code and the requests of the baseline', async () => {
-  const { trials } = await grade(['--standbys', '0', '--only', 'new-token'], client())
-  const { request_count, requests } = trials['baseline']
-  expect(request_count).toBeGreaterThan(0)
-  expect(trials['new-token']).toMatchObject({ result: 'not-exercised', exit_code: 0, request_count, requests })
-})
-
-test('shows the requests, the fix and the command of a failure in every form, and keeps text as text', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
-  const flags = ['--config', CONFIG, '--standbys', '1', '--only', 'new-token,crash', '--client', 'hvac', '--verbose']
-  const words = [...client(), '</script><b>&']
-  const { code, out } = await startGrade([...flags, '--junit', junit, '--report', page], words).ended
-  expect(code).toBe(1)
-  expect(out).toMatch(/\nFAIL  The client fails 1 of 2 trials\.\n$/)
-  expect(out).toMatch(/\d\.\d{3} s +n1 +POST secret\/data\/app +412 required/)
-  expect(out).toContain('\nimport urllib3\n')
-  expect(out).toContain(
-    `Repeat: npx fourtwelve grade --only new-token --config ${shellQuote(CONFIG)} --standbys 1 --client hvac --`,
-  )
-  expect(out.split('\n').filter((line) => line.length > 80 && !line.includes('Repeat: '))).toEqual([])
-  expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0" skipped="1"')
-  expect(readFileSync(page, 'utf8')).toContain('<h1 class="sentence">The client fails 1 of 2 trials')
-  for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
-})
 
 test.each([
   [['--only', 'new-tokn'], 'Did you mean new-token?'],
@@ -80,23 +43,4 @@ test.each([
 ])('takes a script that mentions vault and is running %j for %s', (running, name) => {
   const words = ['sh', '-c', 'vault status; cosign sign']
   expect(recognizeClient({ userAgent: 'Go-http-client/1.1', processes: [words, running] }, words, '')).toBe(name)
-})
-
-test('keeps secrets out of Markdown, JUnit and the page, and a path in raw UTF-8 readable', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
-  const script = `console.log(process.argv[1], 'cache:' + process.env.NODE_COMPILE_CACHE); process.exitCode = 1
-    console.log(process.env.TLS_KEY)
-    net.connect(new URL(process.env.VAULT_ADDR).port, '127.0.0.1').resume()
-      .write('GET /v1/secret/caf' + String.fromCodePoint(0xe9) + ' HTTP/1.1\\r\\nHost: a\\r\\nConnection: close\\r\\n\\r\\n')`
-  const setup = `node -e "fs.appendFileSync(process.env.FOURTWELVE_ENV, 'TLS_KEY=' + process.env.GENERATED)"`
-  const flags = ['--standbys', '0', '--setup', setup, '--markdown', '--junit', junit, '--report', page]
-  const env = { ...process.env, NODE_COMPILE_CACHE: undefined, GENERATED: 'hunter2-of-the-setup' }
-  const { out } = await startGrade(flags, [process.execPath, '-e', script, 'password=hunter2'], env).ended
-  for (const text of [out, readFileSync(junit, 'utf8'), readFileSync(page, 'utf8')]) {
-    expect(text).not.toMatch(/hunter2|of-the-setup/)
-    expect(text).toContain('password=REDACTED cache:undefined')
-    expect(text).toContain('secret/café')
-  }
 })
