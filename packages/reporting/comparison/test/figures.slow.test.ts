@@ -135,6 +135,7 @@ it('does not lend the retries of Go to hvac', () => {
 })
 
 const HOLD = { at: '1s', for: '4s', do: 'hold', target: 'n0->n1' }
+const REPEATED_HOLD = { every: '5s', for: '1s', do: 'hold', target: 'n0->n1' }
 const SPIKE = { at: '1s', for: '2s', do: 'spike', target: 'n0->n1', add: '4s' }
 const SLOW_APPLY = { at: '2s', do: 'slow-apply', target: 'n1', by: '4s' }
 
@@ -142,6 +143,10 @@ it.each([
   ['a hold', 5, [HOLD]],
   ['three holds that prolong each other', 11, [HOLD, { ...HOLD, at: '7s' }, { ...HOLD, at: '4s' }]],
   ['two holds with a gap', 5, [HOLD, { ...HOLD, at: '6s' }]],
+  ['a repeated hold', 2, [REPEATED_HOLD]],
+  ['a repeated hold that can bridge a gap', 12, [HOLD, { ...HOLD, at: '6s' }, REPEATED_HOLD]],
+  ['a repeated hold that cannot bridge a gap', 7, [HOLD, { ...HOLD, at: '7s' }, REPEATED_HOLD]],
+  ['a hold of any standby', 8, [HOLD, { ...HOLD, at: '4s', target: 'n0->random-standby' }]],
   ['holds of two standbys', 5, [HOLD, { ...HOLD, at: '4s', target: 'n0->n2' }]],
   [
     'a slow flush that outlasts its fault',
@@ -165,12 +170,20 @@ it.each([
     ],
   ],
 ])('with a lag of 1 s and %s, the worst lag is %i s', (_, worst, faults) => {
-  expect(findWorstLag(load(jobs([READ], { faults, lag: '1s' })))).toBe(seconds(worst))
+  expect(findWorstLag(load(jobs([READ], { faults, duration: '20s', lag: '1s' })))).toBe(seconds(worst))
 })
 
-it('counts a hold for as long as the steps wait, even beyond the duration', () => {
-  const steps = [{ hold: 'n0->n1' }, { wait: '5s' }, { release: 'n0->n1' }]
-  expect(findWorstLag(load(jobs([READ], { steps, duration: '1s', lag: '1s' })))).toBe(seconds(6))
+const LINK = 'n0->n1'
+const holdEvery = (wait) => Array.from({ length: 3 }, () => [{ hold: LINK, for: '2s' }, { wait }]).flat()
+
+it.each([
+  ['hold beyond the duration', 6, '1s', [{ hold: LINK }, { wait: '5s' }, { release: LINK }]],
+  ['wait after a release', 3, '1s', [{ hold: LINK }, { wait: '2s' }, { release: LINK }, { wait: '20s' }]],
+  ['release another link', 6, '1s', [{ hold: LINK }, { release: 'n0->n2' }, { wait: '5s' }]],
+  ['hold with gaps', 3, '20s', holdEvery('3s')],
+  ['hold without gaps', 5, '20s', holdEvery('1s')],
+])('with a lag of 1 s and steps that %s, the worst lag is %i s', (_, worst, duration, steps) => {
+  expect(findWorstLag(load(jobs([READ], { steps, duration, lag: '1s' })))).toBe(seconds(worst))
 })
 
 it('keeps the steps that write what jobs read', async () => {
