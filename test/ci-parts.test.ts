@@ -34,7 +34,12 @@ test('the tests of simulate, which uses private fields of Node.js, run on Node.j
 test('macOS and Windows install, start and test', () => {
   const { strategy, steps } = CHECK.start
   for (const os of ['macos-latest', 'windows-latest']) expect(strategy.matrix.include).toContainEqual({ os, node: 24 })
-  expect(steps.flatMap(({ run }: { run?: string }) => run ?? [])).toEqual(['npm ci', 'npm start', 'npm test'])
+  expect(steps.flatMap(({ run }: { run?: string }) => run ?? [])).toEqual([
+    'npm ci',
+    'npm start',
+    'npm test',
+    'npx vitest run grader/test/reports real-run/test/command',
+  ])
 })
 
 test('the long tests run every night', () => {

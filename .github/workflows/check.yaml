@@ -54,3 +54,4 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+      - run: npx vitest run grader/test/reports real-run/test/command
