@@ -19,7 +19,8 @@ export function findHeldTimes(workload: Workload): ReadonlyMap<PlannedFault, num
   // A hold without `for` can last until both the duration and the steps are over.
   const runTime = Math.max(duration ?? 0, waited)
   const timed = faults.flatMap((row) => (row.kind === 'once' ? placeHold(row.fault, row.at, row.for ?? runTime) : []))
-  // The steps form one series of holds, and so does each repeated row. A series can meet other holds at any time.
+  // Holds in `steps` or with `every` have no fixed start, so they can overlap any other hold. Each list below contains
+  // the holds of the steps, or those of one fault with `every`.
   const series = [
     placeHoldsOfSteps(workload, waited),
     ...faults
@@ -29,7 +30,7 @@ export function findHeldTimes(workload: Workload): ReadonlyMap<PlannedFault, num
 
   const times = new Map<PlannedFault, number>()
   const all = [...timed, ...series.flat()]
-  // Joined holds end with the run, but a single hold counts with the whole length that the scenario states.
+  // Overlapping holds count for at most the length of the run, unless one hold alone is longer than that.
   const timeMax = duration === null ? Infinity : Math.max(runTime, ...all.map(measurePeriod))
   const record = ({ holds }: HeldPeriod, time: number): void => {
     for (const hold of holds) times.set(hold, Math.max(times.get(hold) ?? 0, Math.min(time, timeMax)))
@@ -41,7 +42,7 @@ export function findHeldTimes(workload: Workload): ReadonlyMap<PlannedFault, num
     const untimed = series.map((periods) => mergePeriods(periods.filter(canReach), 0))
     const untimedLength = untimed.reduce((sum, periods) => sum + Math.max(0, ...periods.map(measurePeriod)), 0)
     for (const period of untimed.flat()) record(period, untimedLength)
-    // Holds without a fixed time can bridge a gap between timed holds, and can prolong them at both ends.
+    // A hold without a fixed start can fill the gap between two holds with `at`, or come right before or after them.
     for (const period of mergePeriods(timed.filter(canReach), untimedLength))
       record(period, measurePeriod(period) + 2 * untimedLength)
   }
@@ -54,7 +55,10 @@ const measurePeriod = ({ from, until }: HeldPeriod): number => until - from
 const placeHold = (fault: PlannedFault, from: number, length: number): readonly HeldPeriod[] =>
   fault.kind === 'hold' ? [{ holds: [fault], from, until: from + length }] : []
 
-/** Returns the periods of the holds in `steps`, on a clock that only the `wait` steps advance, up to `waited`. */
+/**
+ * Returns the periods of the holds in `steps`. A hold's start is estimated as the sum of the `wait` steps before it.
+ * `waited` is the sum of all `wait` steps.
+ */
 function placeHoldsOfSteps({ steps, duration }: Workload, waited: number): readonly HeldPeriod[] {
   const periods: HeldPeriod[] = []
   const nextReleases = new Map<string | null, number>()
@@ -64,7 +68,8 @@ function placeHoldsOfSteps({ steps, duration }: Workload, waited: number): reado
     if (step.kind !== 'fault') continue
     const receiver = findReceiver(step.fault)
     if (step.fault.kind === 'release' && receiver !== null) nextReleases.set(receiver, time)
-    // Requests before the release take an unknown time, so a hold without `for` counts for at least the duration.
+    // A hold without `for` lasts until its `release` step. The requests in between take an unknown time, so the hold
+    // counts for at least the scenario's `duration`.
     const untilRelease = Math.max(duration ?? 0, (nextReleases.get(receiver) ?? waited) - time)
     periods.push(...placeHold(step.fault, time, step.for ?? untilRelease))
   }
@@ -86,7 +91,10 @@ function mergePeriods(periods: readonly HeldPeriod[], gapMax: number): readonly 
   return merged
 }
 
-/** Returns the node or the link between clusters that a fault delays, or null if a role leaves the node open. */
+/**
+ * Returns the node at the receiving end of a fault's link, or the link's name if it connects two clusters. Returns null
+ * if the fault has no link, or names the node by a role such as `random-standby`, which is resolved only in the run.
+ */
 function findReceiver(fault: PlannedFault): string | null {
   if (!('link' in fault)) return null
   if (typeof fault.link === 'string') return fault.link

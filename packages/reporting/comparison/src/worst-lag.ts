@@ -32,7 +32,10 @@ interface FaultPeriod {
 /** The kinds of faults that add to the lag. */
 const DELAYS: readonly string[] = ['lag', 'spike', 'hold', 'slow-apply', 'slow-disk']
 
-/** Returns the delay of a slow disk. An entry that arrives during a flush waits for it, and then for its own. */
+/**
+ * Returns the lag that a `slow-disk` fault adds, or 0 for any other fault. The delay counts twice, because a log entry
+ * can wait for the flush in progress and then for its own flush.
+ */
 const findDiskDelay = (fault: FaultPeriod['fault']): number => (fault.kind === 'slow-disk' ? 2 * fault.by : 0)
 
 /** Lists the faults of a scenario. The exact times of steps and repeated faults are unknown, so they span the run. */
