@@ -17,7 +17,7 @@ export interface BatchEntry {
   readonly displayName: string
   /** Unix time in seconds. */
   readonly creationTime: number
-  /** Seconds. */
+  /** The token's lifetime in seconds. */
   readonly ttl: number
   readonly role: string
   readonly entityId: string
@@ -29,11 +29,13 @@ export interface BatchEntry {
 export const BATCH_PREFIX = 'hvb.'
 const FIRST_KEY_TERM = 1
 const BARRIER_VERSION = 2
-/** At the end of the sealed entry. */
+/** The length of the authentication tag at the end of the sealed entry. */
 const TAG_BYTES = 16
 const HEADER_BYTES = 5
 
-/** `keyTerm`: which of the barrier's keys seals it. They differ in their number only. */
+/**
+ * Encrypts an entry as a batch token. `keyTerm` only appears in the header, because all terms use the same key here.
+ */
 export function sealBatchToken(crypto: CryptoPort, entry: BatchEntry, keyTerm: number = FIRST_KEY_TERM): string {
   const header = Uint8Array.of(keyTerm >>> 24, keyTerm >>> 16, keyTerm >>> 8, keyTerm, BARRIER_VERSION)
   const nonce = crypto.random(SEAL_NONCE_BYTES)
@@ -47,7 +49,7 @@ interface BatchBlob {
   readonly sealed: Uint8Array
 }
 
-/** Decodes without the key. Null if it is not a batch token. */
+/** Splits a batch token into its parts without decrypting it. Returns null if the text is not a batch token. */
 export function readBatchBlob(token: string): BatchBlob | null {
   if (!token.startsWith(BATCH_PREFIX)) return null
   const blob = fromBase64Url(token.slice(BATCH_PREFIX.length).split('.')[0] ?? '')
@@ -61,7 +63,9 @@ export function readBatchBlob(token: string): BatchBlob | null {
   }
 }
 
-/** The sealed entry. Null if the token is not from this cluster, or its key is newer than `lastKeyTerm`. */
+/**
+ * Decrypts a batch token. Returns null if the token is not from this cluster, or its key is newer than `lastKeyTerm`.
+ */
 export function openBatchToken(
   crypto: CryptoPort,
   token: string,
@@ -90,7 +94,7 @@ const FIELD = {
   type: 18,
 } as const
 
-/** Of `TokenEntry.type`. */
+/** The value of `TokenEntry.type` for a batch token. */
 const TYPE_BATCH = 2
 const NANOS_PER_SECOND = 1_000_000_000
 
@@ -119,7 +123,7 @@ function encodeEntry(entry: BatchEntry): Uint8Array {
   return new Uint8Array(out)
 }
 
-/** Null for anything but the entry of a batch token. */
+/** Returns null if the bytes are not the entry of a batch token. */
 function decodeEntry(plain: Uint8Array): BatchEntry | null {
   const fields = readFields(plain)
   if (fields === null || numberField(fields, FIELD.type) !== TYPE_BATCH) return null
@@ -143,12 +147,12 @@ function decodeEntry(plain: Uint8Array): BatchEntry | null {
   }
 }
 
-/** Base62 characters at its beginning. The id of a namespace can follow. */
+/** An accessor begins with this many base62 characters. The id of a namespace can follow them. */
 const ACCESSOR_LENGTH = 24
-/** That many characters fit into 143 bits. */
+/** The 24 base62 characters of an accessor fit into 143 bits. */
 const PACKED_BYTES = 18
 
-/** In three quarters of its length, so that the token is not longer than Vault's. */
+/** Packs an accessor into three quarters of its length, so that the batch token is not longer than Vault's. */
 function packAccessor(accessor: string): Uint8Array {
   const rest = utf8(accessor.slice(ACCESSOR_LENGTH))
   const packed = new Uint8Array(PACKED_BYTES + rest.length)

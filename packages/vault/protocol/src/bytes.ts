@@ -13,7 +13,7 @@ const asciiDecoder = new TextDecoder('utf-8')
 
 export const asciiText = (codes: Uint8Array): string => asciiDecoder.decode(codes)
 
-/** UTF-8 bytes. ASCII text, which most is, skips the encoder. */
+/** Encodes a text as UTF-8. Most texts are ASCII, and take a faster path than `TextEncoder`. */
 export const utf8 = (text: string): Uint8Array => asciiBytes(text, new Uint8Array(text.length)) ?? encoder.encode(text)
 
 /** Writes ASCII text into `buffer`. Null if it is not ASCII. */
@@ -79,7 +79,6 @@ export function codesOf(alphabet: string): Uint8Array {
 
 const PADDING_CODE = 61
 
-/** Base64 of the concatenated parts. */
 function encode(parts: readonly Uint8Array[], alphabet: Uint8Array, padded: boolean): string {
   let length = 0
   for (const part of parts) length += part.length

@@ -10,13 +10,18 @@ export interface CryptoPort {
   seal(plain: Uint8Array, nonce: Uint8Array): Uint8Array
   /** Reverses `seal`. Null if a bit or the key differs. */
   open(sealed: Uint8Array, nonce: Uint8Array): Uint8Array | null
-  /** Opens a nonce and what follows it with the cipher of an earlier release. Only clusters on disks need it. */
+  /**
+   * Decrypts a nonce followed by its ciphertext, with the cipher of an earlier release. Only persistent clusters need
+   * this.
+   */
   openLegacy?(blob: Uint8Array): Uint8Array | null
-  /** A keyed one-way hash as text: the form of ids in storage (docs/vault/formats.md#stored-ids). */
+  /** Hashes an id with a key, which gives the form that ids have in storage (docs/vault/formats.md#stored-ids). */
   saltedId(id: string): string
   /** A live node has the RSA of its platform. Without it, RSA is computed in JavaScript, with keys from `random`. */
   readonly rsa?: RsaPort
-  /** What a live node has last fetched from a source; undefined if it has not. A simulation has no network. */
+  /**
+   * Returns the keys that a live node last fetched from the source, if any. A simulation has no network to fetch them.
+   */
   readonly findFetchedKeys?: (source: KeySource) => FetchedKeys | undefined
 }
 
@@ -24,14 +29,14 @@ export interface CryptoPort {
 export interface KeySource {
   readonly kind: 'jwks' | 'discovery'
   readonly url: string
-  /** Empty for the system's CAs. */
+  /** The CA certificates to trust. If the text is empty, the system's CAs are used. */
   readonly caPem: string
 }
 
 export interface FetchedKeys {
-  /** Of the last fetch that succeeded. */
+  /** The keys from the last fetch that succeeded. */
   readonly keys: readonly { readonly id: string; readonly pem: string }[]
-  /** Of the last fetch. `isRemote`: it was not tried, because the address is not loopback. */
+  /** Why the last fetch failed. `isRemote` means that no fetch was tried, because the address is not loopback. */
   readonly failure: { readonly stage: KeySource['kind']; readonly reason: string; readonly isRemote: boolean } | null
 }
 
@@ -46,7 +51,7 @@ export interface RsaPort {
 }
 
 export const SEAL_NONCE_BYTES = 12
-/** Of the keys that sign identity tokens. */
+/** The size of each prime in the RSA keys that sign identity tokens. */
 export const RSA_PRIME_BITS = 1024
 export const MAC_BYTES = 32
 
@@ -83,11 +88,11 @@ export function randomBase62(crypto: CryptoPort, length: number): string {
   return asciiText(codes)
 }
 
-/** A text in the same alphabet as a number of `bytes` bytes, which must be large enough for it. */
+/** Converts base62 text to a big-endian number of `bytes` bytes, which must be enough to hold it. */
 export function packBase62(text: string, bytes: number): Uint8Array {
   const number = new Uint8Array(bytes)
   for (let at = 0; at < text.length; at++) {
-    // Times 62, plus the next digit.
+    // Multiply the number by 62, and add the next digit.
     let carry = BASE62_VALUES[text.charCodeAt(at)] ?? 0
     for (let i = bytes - 1; i >= 0; i--) {
       carry += (number[i] ?? 0) * 62
@@ -98,12 +103,12 @@ export function packBase62(text: string, bytes: number): Uint8Array {
   return number
 }
 
-/** Reverses `packBase62`. `length`: of the text. */
+/** Reverses `packBase62`. `length` is the length of the original text. */
 export function unpackBase62(packed: Uint8Array, length: number): string {
   const number = packed.slice()
   const codes = new Uint8Array(length)
   for (let at = length - 1; at >= 0; at--) {
-    // Divided by 62. The rest is the digit.
+    // Divide the number by 62. The remainder is the digit.
     let rest = 0
     for (let i = 0; i < number.length; i++) {
       const value = (rest << 8) | (number[i] ?? 0)
@@ -115,7 +120,7 @@ export function unpackBase62(packed: Uint8Array, length: number): string {
   return asciiText(codes)
 }
 
-/** Reused, because every response has a UUID. */
+/** This buffer is reused, because every response needs a UUID. */
 const uuidCodes = [...codesOf('00000000-0000-0000-0000-000000000000')]
 const DASH = 0x2d
 

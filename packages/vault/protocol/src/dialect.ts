@@ -18,11 +18,11 @@ export type IndexValue = Pick<IndexState, 'clusterId' | 'localIndex' | 'replicat
 
 export interface Dialect {
   readonly name: DialectName
-  /** For people. */
+  /** The product's name as messages and reports show it. */
   readonly product: string
   /** What the product calls a standby that serves reads. */
   readonly standby: string
-  /** Its command line program, and the beginning of that program's environment variables. */
+  /** The product's command line program. Its environment variables begin with `variablePrefix`. */
   readonly program: 'vault' | 'bao'
   readonly variablePrefix: 'VAULT' | 'BAO'
   /** The reply of a node that lacks what X-Vault-Index requires. */
@@ -33,21 +33,24 @@ export interface Dialect {
     local: WalIndex,
     replicated: WalIndex,
   ) => string
-  /** Null if the header has another format. It does not check a signature. */
+  /** Decodes X-Vault-Index without checking its signature. Returns null if the header has another format. */
   readonly decodeIndex: (header: string) => IndexValue | null
-  /** A service token that carries an index. */
+  /** Encodes a service token that carries an index. */
   readonly encodeToken: (crypto: CryptoPort, inner: string, index: WalIndex, epoch: Epoch) => string
   /** The responses that have X-Vault-Index. */
   readonly indexOn: 'writes' | 'successes'
   /** When a node checks X-Vault-Index: after it has decided not to forward, or before everything else. */
   readonly indexCheck: 'after-forwarding' | 'first'
-  /** Whether a standby refuses a token whose index it lacks as a node that is behind, or as if it were invalid. */
+  /** How a standby rejects a token whose index it has not applied: with the reply `behind`, or as an invalid token. */
   readonly newToken: 'behind' | 'denied'
   /** What a standby does with a token that it cannot find. */
   readonly unknownToken: 'denied' | 'forwarded'
-  /** Whether a standby forwards a write at once, or only when its handler comes to store something. */
+  /** Whether a standby forwards a write at once, or only when the handler tries to write to storage. */
   readonly writes: 'forwarded' | 'tried-first'
-  /** Whether a standby calls the active node for a part of a request, such as its token, or forwards all. */
+  /**
+   * Whether a standby can use an RPC for a part of a request, such as storing a token, instead of forwarding the
+   * request.
+   */
   readonly callsActive: boolean
   /**
    * Whether a standby forgets the failed logins that it has counted when the user logs in through it or is unlocked.
@@ -126,15 +129,15 @@ const OPENBAO: Dialect = {
 
 export const DIALECTS: Readonly<Record<DialectName, Dialect>> = { vault: VAULT, openbao: OPENBAO }
 
-/** Of a configuration or a history. One that names none is Vault's. */
+/** Returns the dialect that a configuration or a history names. The default is Vault. */
 export const dialectOf = ({ dialect }: { readonly dialect?: DialectName | undefined }): Dialect =>
   dialect === 'openbao' ? OPENBAO : VAULT
 
-/** The dialect in whose format a value of X-Vault-Index is; null for none. */
+/** Returns the dialect that can decode this value of X-Vault-Index, or null if none can. */
 export const dialectOfIndex = (header: string): Dialect | null =>
   Object.values(DIALECTS).find((dialect) => dialect.decodeIndex(header) !== null) ?? null
 
-/** Of a `ReplyRecord`. */
+/** The fields of a `ReplyRecord` that `isBehind` reads. */
 interface RecordedReply {
   readonly status: number
   readonly errors: readonly string[]
@@ -142,9 +145,9 @@ interface RecordedReply {
 }
 
 /**
- * Whether a reply, or its record in a history, says that the node has not applied what the request requires. It holds
- * for both dialects. A 429 alone does not say so: that of a quota has an error, and that of `sys/health` has no list of
- * errors.
+ * Returns whether a reply, or its record in a history, means that the node has not applied the required index, in
+ * either dialect. OpenBao then sends a 429 with an empty list of errors. By contrast, the 429 of a quota has an error,
+ * and the 429 of `sys/health` has no list of errors.
  */
 export function isBehind(reply: Pick<VaultReply, 'status' | 'body'> | RecordedReply): boolean {
   if (reply.status !== OPENBAO.behind.status) return reply.status === VAULT.behind.status

@@ -20,7 +20,7 @@ export function mixText(digest: number, text: string): number {
   return (mixed ^ (mixed >>> 15)) >>> 0
 }
 
-/** Markers for other values and for ends: numbers that rarely occur in data, unlike 0 and 1. */
+/** These numbers mark types, constants and the end of a list or object. Unlike 0 and 1, they rarely occur in data. */
 const MARKS = {
   null: 0x6e75_6c6c,
   true: 0x7472_7565,
@@ -51,7 +51,7 @@ export function mixValue(digest: number, value: unknown): number {
       if (Array.isArray(value))
         for (let i = 0; i < value.length; i++) mixed = mixValue(mixText(mixed, `${i}`), value[i])
       else {
-        // Objects of all shapes come here, so V8 would search for each key.
+        // `value[key]` would be slow: objects of all shapes come here, so V8 would search for each key.
         const values = Object.values(value)
         let at = 0
         for (const key of Object.keys(value)) mixed = mixValue(mixText(mixed, key), values[at++])

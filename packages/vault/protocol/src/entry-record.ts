@@ -18,7 +18,7 @@ export function entryRecord(t: Micros, node: NodeId, entry: WalEntry): EntryReco
     if (fact !== null) facts.push(fact)
   }
   const deleted = first?.value === null
-  // Written out, because V8 takes ten times as long for an object that is spread.
+  // The fields are listed one by one, because V8 takes ten times as long to spread an object.
   const record: { -readonly [K in keyof EntryRecord]: EntryRecord[K] } = {
     kind: 'entry',
     t,
@@ -43,17 +43,17 @@ const LEASES = 'sys/expire/id/'
 const OWNED_LEASES = 'sys/expire/token/'
 const MOUNTED = 'logical/'
 const METADATA = '/metadata/'
-/** How far a secondary has copied its primary's log. */
+/** The storage key that records how much of the primary's log a secondary has copied. */
 const PRIMARY_POSITION = 'core/performance-replication/position'
 
 interface Position {
   readonly index: WalIndex
 }
 
-/** Characters of a salted id in a history: 64 bits and a prefix. */
+/** A history keeps this many characters of a salted id: the prefix, and 64 bits in hexadecimal. */
 const ID_LENGTH = 17
 
-/** The fields that facts need. A stored value may have anything else in them. */
+/** The fields of stored values from which an `EntryFact` is built. They can hold values of any type. */
 interface Stored {
   readonly saltedId?: unknown
   readonly parent?: unknown
@@ -85,7 +85,7 @@ function factOf({ key, value, scope }: Change, now: Micros): EntryFact | null {
 
 type SecretFact = Extract<EntryFact, { readonly what: 'secret' | 'secret-deleted' }>
 
-/** A KV version 1 secret below `metadata/` may have anything in these fields. */
+/** Checks the type of each field, because a KV version 1 secret below `metadata/` can hold anything in them. */
 function secretFact(key: string, { currentVersion, versions }: Stored, now: Micros): SecretFact | null {
   if (typeof currentVersion !== 'number') return null
   const { deletionTime, destroyed } = versions?.[currentVersion] ?? NOT_DELETED
@@ -110,12 +110,12 @@ function tokenFact(id: string, value: StoredValue | null, now: Micros): EntryFac
   }
 }
 
-/** The last part of a key: of a token's lease the salted id, of a secret's lease something random. */
+/** Returns the last segment of a lease's key, which is the salted id for a token and a random name for a secret. */
 const nameIn = (key: string): string => key.slice(key.lastIndexOf('/') + 1)
 
 const SALTED_ID = /^h(?:[0-9a-f]{16}|[0-9a-f]{64})$/
 
-/** Secrets have facts of their own, from the index of their owners. */
+/** Returns the fact for the lease of a token. Leases of secrets are covered by `ownedLeaseFact`. */
 function leaseFact(name: string, value: StoredValue | null, now: Micros): EntryFact | null {
   if (!SALTED_ID.test(name)) return null
   const id = name.slice(0, ID_LENGTH)

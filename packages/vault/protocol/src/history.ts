@@ -31,7 +31,7 @@ export type HistoryRecord =
   | FinalStateRecord
   | FaultRecord
 
-/** The first record. */
+/** The first record of a history, which describes the run. */
 export interface RunRecord {
   readonly kind: 'run'
   readonly t: Micros
@@ -41,11 +41,14 @@ export interface RunRecord {
   readonly runtime: 'simulation' | 'live'
   readonly cluster: ClusterId
   readonly nodes: readonly NodeId[]
-  /** The checker needs them: the same history can be correct with one value and a violation with another. */
+  /**
+   * The checker needs the switches, because the same history can be correct with one value and a violation with
+   * another.
+   */
   readonly switches: Switches
   /** What the `replication` stanza allows a standby to forward. Absent if unknown. */
   readonly forwarding?: ForwardingAllowed
-  /** Absent for Vault. */
+  /** If the dialect is absent, it is Vault. */
   readonly dialect?: DialectName
   /** OpenBao's options. Absent for Vault, and if unknown. */
   readonly listener?: ListenerStanza
@@ -60,9 +63,9 @@ export interface ReplicatedCluster {
 }
 
 export interface ForwardingAllowed {
-  /** `allow_forwarding_via_header` */
+  /** Whether `allow_forwarding_via_header` is in effect. */
   readonly header: boolean
-  /** `allow_forwarding_via_token` */
+  /** Whether `allow_forwarding_via_token` is in effect. */
   readonly token: boolean
 }
 
@@ -86,9 +89,9 @@ export type TokenRecord =
 export interface CallRecord {
   readonly kind: 'call'
   readonly t: Micros
-  /** Unique for each attempt of a run. */
+  /** Identifies this attempt within the run. */
   readonly id: number
-  /** The same for all attempts of an operation. */
+  /** Identifies the operation. A request and its retries have the same number. */
   readonly op: number
   readonly attempt: number
   readonly session: string
@@ -119,22 +122,22 @@ export interface ReplyRecord extends Partial<ServeInfo> {
   readonly id: number
   readonly status: number
   readonly errors: readonly string[]
-  /** This 429 says that the node is behind. Use `isBehind`, which knows Vault's reply, too. */
+  /** Marks a 429 of OpenBao that is due to lag. Use `isBehind`, which also recognizes Vault's 412. */
   readonly behind?: true
   /** X-Vault-Index of the response. */
   readonly index: string | null
   /** The token that the request created, or null. */
   readonly token: TokenRecord | null
-  /** The terms of that token. */
+  /** The TTL, use limit and orphan status of the token that the request created. */
   readonly grant?: TokenGrant
   /** The current version of a KV version 2 secret, after a write or a read without a version; 0 if there is none. */
   readonly version?: number
 }
 
 export interface TokenGrant {
-  /** 0 never expires. */
+  /** A token with a TTL of 0 never expires. */
   readonly ttl: Micros
-  /** 0 is unlimited. */
+  /** How often the token can be used. 0 means no limit. */
   readonly uses: number
   readonly orphan: boolean
 }
@@ -147,18 +150,18 @@ export interface EntryRecord {
   readonly term: Term
   readonly index: WalIndex
   readonly request: string
-  /** The first of its keys. */
+  /** The first storage key that the entry changes. */
   readonly key: string
-  /** The number of its keys. */
+  /** The number of storage keys that the entry changes. */
   readonly keys: number
   /** Whether the first key is deleted. */
   readonly deleted: boolean
   readonly digest: number
-  /** What it changes in tokens, leases and secrets, in the order of its keys. Absent if nothing. */
+  /** What the entry changes in tokens, leases and secrets, in the order of its keys. An empty list is omitted. */
   readonly facts?: readonly EntryFact[]
   /**
-   * In a performance secondary, for a copy of what the primary has written: everything that is replicated up to this
-   * index of the primary's log is here now.
+   * If a performance secondary copied this entry from the primary, it now has all replicated data up to this index of
+   * the primary's log.
    */
   readonly primaryIndex?: WalIndex
 }
@@ -168,16 +171,16 @@ export interface EntryRecord {
  * of the entry.
  */
 export type EntryFact =
-  /** The first write of a new token. */
+  /** An accessor is stored, which is the first write for a new token. */
   | { readonly what: 'accessor'; readonly id: string }
   | {
       readonly what: 'token'
       readonly id: string
-      /** Empty for an orphan. */
+      /** The id of the parent token, which is empty for an orphan. */
       readonly parent: string
       /** Remaining uses; 0 is unlimited, -1 means that it can no longer be used. */
       readonly uses: number
-      /** Since it was created. */
+      /** The time since the token was created. */
       readonly age: Micros
       /** The explicit max TTL; 0 for none. */
       readonly maxTtl: Micros
@@ -193,15 +196,17 @@ export type EntryFact =
       readonly what: 'secret'
       readonly key: string
       readonly version: number
-      /** When that version is deleted; 0 or less if it is already. Absent for never. */
+      /**
+       * The time until the version is deleted: 0 or less if it is deleted already, and absent if no deletion is set.
+       */
       readonly until?: Micros
       readonly destroyed?: true
-      /** It stays in this cluster, because its mount does. */
+      /** The secret is in a local mount, so it is not replicated to other clusters. */
       readonly local?: true
     }
   | { readonly what: 'secret-deleted'; readonly key: string; readonly local?: true }
 
-/** Everything up to `index` is committed. */
+/** All entries up to `index` are committed. */
 export interface CommitRecord {
   readonly kind: 'commit'
   readonly t: Micros
@@ -268,7 +273,7 @@ export interface FinalStateRecord {
   readonly persisted: WalIndex
   readonly applied: WalIndex
   readonly chain: number
-  /** Operations of clients that have not ended: the same number in the record of every node. */
+  /** The number of unfinished client operations in the whole run. Every node's record has the same number. */
   readonly pending: number
 }
 
@@ -276,10 +281,10 @@ export interface FinalStateRecord {
 export interface FaultRecord {
   readonly kind: 'fault'
   readonly t: Micros
-  /** Its name in the fault catalog of @fourtwelve/runtime-contract. */
+  /** The fault's name in the catalog of @fourtwelve/runtime-contract. */
   readonly fault: string
-  /** Empty for the whole cluster. */
+  /** The target is empty if the fault affects the whole cluster. */
   readonly target: NodeId | LinkId | ''
-  /** Its parameters, for people. */
+  /** The fault's parameters as readable text. */
   readonly note: string
 }

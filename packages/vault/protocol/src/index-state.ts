@@ -34,7 +34,7 @@ export function encodeIndexState(
 }
 
 const UINT64_MAX = (1n << 64n) - 1n
-/** Every number with so many digits is exact without a BigInt, which costs ten times as much. */
+/** A number with at most this many digits is exact without a BigInt, which costs ten times as much. */
 const SAFE_DIGITS = 15
 
 export function parseUint64(text: string): Uint64 | null {
@@ -45,12 +45,15 @@ export function parseUint64(text: string): Uint64 | null {
   return value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : value
 }
 
-/** A client compares a value with each new one and sends it with each retry, so the last ones are kept. */
+/**
+ * The size of the cache of decoded headers. A client compares its index with each new one, and resends it with each
+ * retry.
+ */
 const DECODED_MAX = 256
 const DECODED_LENGTH_MAX = 256
 const DECODED = new Map<string, IndexState>()
 
-/** Decodes without the key. Check `hasValidIndexMac` before using the result. */
+/** Decodes X-Vault-Index without verifying it. Check `hasValidIndexMac` before trusting the result. */
 export function decodeIndexState(header: string): IndexState | IndexStateError {
   const known = DECODED.get(header)
   if (known !== undefined) return known

@@ -24,7 +24,7 @@ export function parseJsonObject(text: string): JsonObject | null {
 
 const NOTHING: JsonObject = {}
 
-/** Like the three after it, it returns an empty value in place of one that is missing or of another type. */
+/** `asObject`, `asList`, `asText` and `textsOf` return an empty value if theirs is missing or has another type. */
 export const asObject = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : NOTHING)
 export const asList = (value: JsonValue | undefined): readonly JsonValue[] => (Array.isArray(value) ? value : [])
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : '')

@@ -56,10 +56,15 @@ type Widened<T> = T extends string
 /** A record that can be read by the names of either format. */
 export type LegacyRecord = Widened<HistoryRecord>
 
-/** Format 3 lacks some switches, which then have their defaults. Both lack the optional `keys` of replies. */
+/**
+ * Format 3 lacks some switches, which then have their defaults. Formats 3 and 4 lack the optional `keys` of replies.
+ */
 const VERSIONS_WITH_FEWER_FIELDS: readonly unknown[] = [3, 4]
 
-/** Returns a function for the records of one history, in order. Each run in it can have another format. */
+/**
+ * Returns a function that upgrades the records of a history, which it must get in order. Each run can have its own
+ * format.
+ */
 export function createHistoryUpgrader(): (record: unknown) => unknown {
   let isLegacy = false
   return (record) => {
@@ -78,6 +83,9 @@ export function downgradeRecord(record: HistoryRecord): LegacyRecord {
   return downgradeNames(versioned, LEGACY_RECORD, 'keys') as LegacyRecord
 }
 
-/** The result is still today's format, whose readers ignore unknown fields but reject unknown switches. */
+/**
+ * Adds the field names of format 2 to a record, except for switches. The result is still valid in today's format, whose
+ * readers ignore unknown fields but reject unknown switches.
+ */
 export const addLegacyRecordFields = (record: HistoryRecord): HistoryRecord & LegacyRecord =>
   addLegacyFields(record, WITHOUT_SWITCHES) as HistoryRecord & LegacyRecord

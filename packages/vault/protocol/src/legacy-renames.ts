@@ -44,7 +44,10 @@ export const upgradeNames = <T>(value: T, renames: Renames): T => translate(valu
 export const upgradeValue = <T>(value: T, renames: Renames, warn?: (message: string) => void): T =>
   translate(value, renames, (mapping, { upgrade }) => upgrade?.(mapping, (message) => warn?.(message)) ?? mapping)
 
-/** An old key that contradicts its new one stays, so that validation rejects it and neither value is lost silently. */
+/**
+ * Replaces old names at every depth. If an old key and its new key have different values, both stay, so that validation
+ * rejects them and neither value is lost silently.
+ */
 function translate<T>(
   value: T,
   renames: Renames | undefined,
@@ -62,7 +65,10 @@ function translate<T>(
   return finish(Object.fromEntries(entries), renames) as T
 }
 
-/** `keeps` says what stays of today's names. Below an old key, there are only old names. */
+/**
+ * Replaces today's names with the old ones. `keeps` selects which of today's names stay as well. The value of an old
+ * key contains only old names.
+ */
 export function downgradeNames(
   value: unknown,
   renames: Renames | undefined,
@@ -87,6 +93,6 @@ export function downgradeNames(
   return Object.fromEntries([...current, ...legacy])
 }
 
-/** Output has the fields of every release, because the reader of a missing field would get no error. */
+/** Adds each renamed field under its old name too, because a program that reads a missing field would get no error. */
 export const addLegacyFields = <T>(value: T, renames: Renames): T =>
   downgradeNames(value, renames, 'keys-and-values') as T

@@ -9,7 +9,7 @@ export type FallbackBehavior = (typeof FALLBACK_BEHAVIORS)[number]
 export interface ListenerStanza {
   /** How long a request with `await-state` waits for its index. */
   readonly consistency_max_index_wait: Micros
-  /** What happens after that, unless the request says it. */
+  /** What a standby does when the wait for an index times out, unless the request names its own fallback. */
   readonly consistency_fallback_behavior: FallbackBehavior
   /** A standby forwards every request that has neither X-Vault-Index nor X-Vault-Inconsistent. */
   readonly consistency_missing_header_forward: boolean

@@ -19,7 +19,7 @@ export function micros(value: number): Micros {
 export const milliseconds = (value: number): Micros => micros(value * MICROS_PER_MS)
 export const seconds = (value: number): Micros => micros(value * MICROS_PER_SECOND)
 
-/** Rounded down, as in Vault's integer fields. */
+/** Rounds down, as Vault does for its integer fields. */
 export const wholeSeconds = (value: Micros): number => Math.floor(value / MICROS_PER_SECOND)
 
 const UNIT_MICROS: Readonly<Record<string, number>> = {
@@ -52,7 +52,7 @@ export function parseDuration(text: string): Micros | null {
   return Number.isSafeInteger(rounded) ? micros(sign * rounded) : null
 }
 
-/** `400ms`, `2s`, `1.5s`, `1h5s`. */
+/** Formats a duration like `400ms`, `2s`, `1.5s` or `1h5s`. */
 export function formatDuration(value: Micros): string {
   if (value < 0) return `-${formatDuration(micros(0 - value))}`
   if (value < MICROS_PER_MS) return value === 0 ? '0s' : `${value}us`

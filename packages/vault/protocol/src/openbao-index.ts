@@ -34,7 +34,7 @@ export function decodeOpenBaoIndex(header: string): OpenBaoIndex | null {
   return clusterId === undefined || index === null ? null : { clusterId, index }
 }
 
-/** Reads X-Vault-Index as a server of this cluster does. `none` is also for the index of another cluster. */
+/** Reads X-Vault-Index as an OpenBao server does. Returns `none` if the index is empty or from another cluster. */
 export function readOpenBaoHeader(header: string, clusterId: string): number | 'none' | 'unreadable' | 'malformed' {
   if (header === '') return 'none'
   const fields = parseFields(header)
@@ -50,6 +50,6 @@ function parseFields(header: string): JsonObject | null {
   return parseJsonObject((bytes === null ? null : fromUtf8(bytes)) ?? '')
 }
 
-/** Null for a token of Vault, which has no such field. */
+/** Returns the index in an OpenBao token, or null for a Vault token, which lacks OpenBao's field. */
 export const readOpenBaoTokenIndex = ({ signed }: ServiceToken): Uint64 | null =>
   readDecimalIndex(readFields(signed) ?? [])

@@ -33,7 +33,7 @@ export function pushBytesField(out: number[], field: number, bytes: Uint8Array):
   for (let i = 0; i < bytes.length; i++) out.push(bytes[i] ?? 0)
 }
 
-/** What precedes the bytes of a field. */
+/** Writes the tag and the length that precede the bytes of a field. */
 export function pushBytesHeader(out: number[], field: number, length: number): void {
   pushVarint(out, (field << 3) | WIRE_BYTES)
   pushVarint(out, length)

@@ -14,7 +14,7 @@ import type { ServedReply, ServeInfo, VaultReply } from './vault-reply.ts'
 import { inconsistentValues, type VaultRequest } from './vault-request.ts'
 import type { NodeId } from './wal.ts'
 
-/** `lost`: no reply will come. */
+/** An attempt is `lost` if no reply will ever arrive. */
 type AttemptResult =
   | { readonly kind: 'reply'; readonly value: ServedReply }
   | { readonly kind: 'lost'; readonly reason: string }
@@ -83,7 +83,10 @@ type ReplyWith<Token> = Omit<ReplyRecord, 'token'> & { readonly token: Token | n
 export const replyRecord = (t: Micros, attempt: Attempt, result: AttemptResult): ReplyRecord =>
   replyWith(tokenRecord, t, attempt, result)
 
-/** A reply whose new token is not decoded yet, for a history that may never be read. It must not leave the process. */
+/**
+ * A reply record whose new token is not decoded yet, which saves work if the history is never read. A draft contains
+ * the token itself, so it must not leave the process.
+ */
 export type ReplyDraft = ReplyWith<string>
 
 export const replyDraft = (t: Micros, attempt: Attempt, result: AttemptResult): ReplyDraft =>
@@ -105,7 +108,7 @@ function replyWith<Token>(
   const { reply, served } = result.value
   const created = createdToken(reply.body, request)
   const version = created === null ? versionIn(reply, request) : null
-  // Written out, because V8 takes several times as long for an object that is spread.
+  // The fields are listed one by one, because V8 takes several times as long to spread an object.
   const record: { -readonly [K in keyof ReplyWith<Token>]: ReplyWith<Token>[K] } = {
     kind: 'reply',
     t,
@@ -133,10 +136,10 @@ function replyWith<Token>(
   return record
 }
 
-/** Returns what an earlier request created. */
+/** A token in a response from this path is not new, because an earlier request created it. */
 const UNWRAP = 'sys/wrapping/unwrap'
 
-/** The token in a reply. A renewal returns the token of the request, which is not a new one. */
+/** Returns the token that the request created, or null. The token in the response to a renewal is not new. */
 function createdToken(body: JsonValue, request: VaultRequest): string | null {
   if (request.path === UNWRAP) return null
   const auth = isJsonObject(body) ? body['auth'] : undefined
@@ -155,7 +158,7 @@ function grantIn(body: JsonValue): TokenGrant {
   }
 }
 
-/** A secret of a kv version 2 mount. */
+/** Matches the path of a KV version 2 secret. */
 const SECRET_PATH = /^[^/]+\/data\/./
 
 /** The current version of a secret, if the reply has it. A write returns it in `data`, a read in `data.metadata`. */
@@ -214,7 +217,7 @@ function decodeToken(token: string): TokenRecord {
   }
 }
 
-/** 64 bits: with 32, two of some ten thousand tokens would have the same id. */
+/** Returns a 64-bit digest of a token. With 32 bits, ids would collide among some tens of thousands of tokens. */
 const idOf = (text: string): string =>
   `${eightDigits(mixText(DIGEST_START, text))}${eightDigits(mixText(SECOND_START, text))}`
 const SECOND_START = 0x9e3779b9

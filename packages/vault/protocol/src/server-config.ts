@@ -13,7 +13,7 @@ export interface ReplicationStanza {
   readonly allow_forwarding_via_header: boolean
   readonly allow_forwarding_via_token: '' | 'new_token'
   readonly best_effort_wal_wait_duration: Micros
-  /** Entries kept for standbys. One that needs older entries gets a snapshot. */
+  /** How many log entries are kept for standbys. A standby that needs older entries gets a snapshot. */
   readonly logshipper_buffer_length: number
   /**
    * How often the active node writes its clock, so that standbys know how far they lag; 0 is never. Vault's default is
@@ -39,8 +39,9 @@ export interface ServerConfig {
   readonly max_lease_ttl: Micros
   readonly max_request_duration: Micros
   /**
-   * A standby campaigns after one to three of these without the active node. The leader lease is half of it, and
-   * heartbeats are ten times as frequent: the timeouts of Raft with Vault's default performance_multiplier.
+   * A standby starts an election after one to three of these timeouts without contact with the active node. The leader
+   * lease lasts half a timeout, and ten heartbeats are sent per timeout, as with Vault's default
+   * performance_multiplier.
    */
   readonly election_timeout: Micros
   readonly enable_unauthenticated_access: readonly UnauthenticatedAccess[]
@@ -93,7 +94,9 @@ export const DEFAULT_SERVER_CONFIG: ServerConfig = {
   version: '1.18.5+ent',
 }
 
-/** Where OpenBao does what Vault does with some setting, its defaults have that setting. */
+/**
+ * The defaults of each dialect. Where a switch can make Vault behave like OpenBao, OpenBao's defaults set that switch.
+ */
 export const DEFAULT_SERVER_CONFIGS: Readonly<Record<DialectName, ServerConfig>> = {
   vault: DEFAULT_SERVER_CONFIG,
   openbao: {
@@ -112,7 +115,7 @@ export const DEFAULT_SERVER_CONFIGS: Readonly<Record<DialectName, ServerConfig>>
   },
 }
 
-/** What the checker must know of a configuration: fields of the first record of a history. */
+/** Returns the settings that the checker needs, for the first record of a history. */
 export function runSettings(config: ServerConfig): Pick<RunRecord, 'switches' | 'forwarding' | 'dialect' | 'listener'> {
   const { switches, dialect, listener } = config
   return dialect === 'openbao' ? { switches, dialect, listener } : { switches, forwarding: forwardingAllowed(config) }

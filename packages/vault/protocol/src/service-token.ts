@@ -50,7 +50,7 @@ export function encodeServiceToken(crypto: CryptoPort, inner: string, index: Wal
   return signServiceToken(crypto, new Uint8Array(token))
 }
 
-/** `signed`: the fields of the inner token. */
+/** Builds an `hvs.` token from `signed`, the encoded inner message, and its MAC. */
 export function signServiceToken(crypto: CryptoPort, signed: Uint8Array): string {
   const mac = crypto.mac(signed)
   const beforeMac: number[] = []
@@ -61,7 +61,7 @@ export function signServiceToken(crypto: CryptoPort, signed: Uint8Array): string
   return SERVICE_PREFIX + base64Url(new Uint8Array(beforeMac), mac, new Uint8Array(beforeSigned), signed)
 }
 
-/** Decodes without the key. */
+/** Decodes a token without verifying its MAC. */
 export function decodeServiceToken(token: string): ServiceToken | TokenError {
   const bytes = fromBase64Url(token.slice(SERVICE_PREFIX.length))
   if (bytes === null) return 'not-base64'
@@ -81,7 +81,7 @@ export function decodeServiceToken(token: string): ServiceToken | TokenError {
   }
 }
 
-/** OpenBao has its index here, as a text, in place of Vault's number. */
+/** The protobuf field in which OpenBao stores a token's index as decimal text. Vault uses a numeric field. */
 export const DECIMAL_INDEX_FIELD = 50
 
 export const readDecimalIndex = (fields: readonly ProtoField[]): Uint64 | null =>

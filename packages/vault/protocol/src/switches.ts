@@ -16,7 +16,7 @@ export const SWITCHES = {
     values: ['raft', 'consul'],
     help: 'The storage backend. With `consul`, standbys see a write as soon as it is committed, and new tokens get no 412.',
   },
-  // GH-15879.
+  // See Vault's GH-15879.
   consul_index_check: {
     values: ['off', 'on'],
     help: 'Whether standbys on Consul check the index in a token and return needless 412s, as they did before Vault 1.10.5.',
@@ -49,7 +49,7 @@ export const SWITCHES = {
     values: ['two-errors', 'one-error'],
     help: 'Whether an unknown token gets "permission denied" and "invalid token", or only the first error, as before Vault 1.16.',
   },
-  // Clusters that replicate share the key that signs tokens; whether that is so in Vault is inferred.
+  // Here, clusters that replicate share the key that signs tokens. That Vault does the same is inferred.
   foreign_token: {
     values: ['412-then-403', '403'],
     help: 'Whether a service token from another cluster gets a 412 until the local log reaches its index and then a 403, or always a 403.',
@@ -71,7 +71,7 @@ export const SWITCHES = {
     values: ['waits', 'ready'],
     help: 'Whether a standby rejects requests to a new KV version 2 mount for a second, or serves them at once.',
   },
-  // A scenario has few JWTs, whereas real jobs bring one each.
+  // `always-new` exists because a scenario has only a few JWTs, whereas each real job has its own.
   alias_metadata: {
     values: ['compared', 'always-new'],
     help: 'Whether a login writes its entity alias only if the metadata has changed, or always, as if each job had its own JWT claims.',
@@ -80,7 +80,8 @@ export const SWITCHES = {
     values: ['on', 'off'],
     help: 'Whether repeated failed logins lock a user out. The lockout setting of an auth mount takes precedence.',
   },
-  // Off: `s.` and `b.`, as with VAULT_DISABLE_SERVER_SIDE_CONSISTENT_TOKENS of 1.10 to 1.13.
+  // With `off`, tokens begin with `s.` and `b.`, as with VAULT_DISABLE_SERVER_SIDE_CONSISTENT_TOKENS in Vault 1.10 to
+  // 1.13.
   consistent_tokens: {
     values: ['on', 'off'],
     help: 'Whether new service tokens contain the index of their creation (prefix `hvs.`), as they do since Vault 1.10.',
@@ -91,13 +92,13 @@ export const SWITCHES = {
     values: ['real', 'quick'],
     help: 'Whether a failover takes as long as in Vault, or only as long as Raft needs for a safe election.',
   },
-  // Unknown: reads fail with 412 on an idle cluster until the first write
+  // With `unknown`, reads on an idle cluster get a 412 until the first write
   // (docs/vault/failover.md#index-after-election).
   index_after_election: {
     values: ['known', 'unknown'],
     help: 'Whether a standby knows its index after an election. Before Vault 1.13.2, 1.12.6 and 1.11.10, a bug caused 412s until the next write.',
   },
-  // Checked: by an index that means nothing any more (docs/vault/requests.md#old-epoch).
+  // With `checked`, a node requires an index of a log that no longer exists (docs/vault/requests.md#old-epoch).
   old_epoch: {
     values: ['ignored', 'checked'],
     help: 'Whether a node ignores the index in a token from before a DR promotion or restore, or checks it, as a bug in Vault did.',
@@ -106,7 +107,7 @@ export const SWITCHES = {
     values: ['keeps-tokens', 'loses-tokens'],
     help: 'Whether existing tokens still work after a second DR promotion. `loses-tokens` simulates a bug in Vault.',
   },
-  // Kept: tokens that are newer than the backup get 412, even on the active node.
+  // With `unchanged`, tokens that are newer than the backup get a 412 even on the active node.
   epoch_on_restore: {
     values: ['incremented', 'unchanged'],
     help: 'Whether restoring a backup increments the index epoch. If it does not, tokens that are newer than the backup get a 412.',

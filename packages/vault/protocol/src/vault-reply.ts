@@ -1,12 +1,15 @@
-/** A response of Vault, and how it came about. */
+/** A response of Vault, and the details of how it was served. */
 
 import type { JsonObject } from './json.ts'
 import type { Epoch, NodeId, WalIndex } from './wal.ts'
 
-/** The content type of a snapshot: the text is its JSON, and the HTTP server packs it. */
+/** The content type of a snapshot. The node returns the snapshot as JSON text, and the HTTP server compresses it. */
 export const SNAPSHOT_TYPE = 'application/gzip'
 
-/** The size of that JSON, in a restore. It is one string, and those of V8 end just below 512 MiB. */
+/**
+ * The maximum size of a snapshot's JSON in a restore. The JSON is one string, and V8 limits strings to just below 512
+ * MiB.
+ */
 export const SNAPSHOT_MIB_MAX = 511
 export const SNAPSHOT_BYTES_MAX: number = SNAPSHOT_MIB_MAX * 1024 * 1024
 
@@ -35,24 +38,27 @@ export const FORWARD_CAUSES = [
   'unknown-entity', // the token's entity is not known here
   'unknown-token', // OpenBao: the token is not known here
   'missing-header', // OpenBao: consistency_missing_header_forward, and the request has neither header
-  'always', // paths that only the active node handles
-  'plain-standby', // not a performance standby
+  'always', // only the active node handles this path
+  'plain-standby', // the node is not a performance standby
   'write', // only the active node writes
-  'rpc', // only the storage of a new token, of a wrapped response, or of a lease
-  'primary', // a performance secondary: only the primary cluster writes what is replicated between clusters
+  'rpc', // the active node was only asked to store a new token, a wrapped response or a lease
+  'primary', // a performance secondary sent a write of replicated data to the primary cluster
 ] as const
 export type ForwardCause = (typeof FORWARD_CAUSES)[number]
 
-/** It has the warnings of a response that Vault would not give, because a 204 has no body for them. */
+/** This header carries warnings that Vault itself would not give. They need a header because a 204 has no body. */
 export const WARNING_HEADER = 'X-Fourtwelve-Warning'
 
-/** How a response came about. A real Vault does not tell; debug headers and histories have it. */
+/** How a request was served, for debug headers and histories. A real Vault does not report this. */
 export interface ServeInfo {
   /** The node that received the request. */
   readonly node: NodeId
-  /** The node that handled it: the active node if it was forwarded. */
+  /** The node that handled the request, which is the active node if the request was forwarded. */
   readonly servedBy: NodeId
-  /** What `servedBy` had applied, and used to check indexes. Reads saw the same state, except with Consul storage. */
+  /**
+   * The applied index of `servedBy`, against which it checked the request. Reads saw the same state, except with Consul
+   * storage.
+   */
   readonly applied: WalIndex
   /** What `node` had applied when the request arrived. */
   readonly nodeApplied: WalIndex
@@ -74,7 +80,8 @@ export interface ServeInfo {
   /** Whether `node` responded before it had applied the writes (`best_effort_wal_wait_duration`). */
   readonly waitTimedOut: boolean
   /**
-   * The error is none of Vault's: the request needs this, which is not simulated. `pki`, `auth/ldap`, `sys/audit`.
+   * The feature that the request needs but that is not simulated, such as `pki` or `auth/ldap`. The error is then not
+   * Vault's.
    */
   readonly unsupported?: string
 }

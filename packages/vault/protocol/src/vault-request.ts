@@ -6,7 +6,7 @@ export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'HEA
 
 export interface VaultRequest {
   readonly method: Method
-  /** Without `/v1/` and the query. */
+  /** The path has neither the prefix `/v1/` nor the query. */
   readonly path: string
   /** The beginning of `path` that came in `X-Vault-Namespace`: `team/`, or nothing. */
   readonly headerNamespace: string
@@ -18,7 +18,10 @@ export interface VaultRequest {
   readonly index: readonly string[]
   /** The first value of `X-Vault-Inconsistent`; empty when absent. */
   readonly inconsistent: string
-  /** All of its values, if there are several or an empty one. Only OpenBao reads them: use `inconsistentValues`. */
+  /**
+   * All values of `X-Vault-Inconsistent`, if there are several or an empty one. Only OpenBao reads them, through
+   * `inconsistentValues`.
+   */
   readonly inconsistentLines?: readonly string[]
   /** The first value of `X-Vault-Forward`; empty when absent. */
   readonly forward: string
@@ -26,14 +29,14 @@ export interface VaultRequest {
   readonly noForwarding: boolean
   /** The client's IP address. */
   readonly remoteAddress: string
-  /** These two are only for the audit log. A simulated client has neither. */
+  /** The port and the user agent are only for the audit log. A simulated client has neither. */
   readonly remotePort?: number
   readonly userAgent?: string
   /** `X-Vault-Wrap-TTL` as it was sent; empty when absent. */
   readonly wrapTtl: string
   /** `X-Vault-Wrap-Format` is `jwt`. */
   readonly wrapsAsJwt?: true
-  /** `Accept` asks for metrics as Prometheus does. */
+  /** The `Accept` header asks for metrics in the format of Prometheus. */
   readonly acceptsPrometheus?: true
   /** The client asks for a WebSocket, and the runtime can provide one. */
   readonly isWebSocket?: true
@@ -54,19 +57,19 @@ export const NO_BODY: RequestBody = { kind: 'none' }
 
 type InconsistentFields = Pick<VaultRequest, 'inconsistent' | 'inconsistentLines'>
 
-/** The lines of X-Vault-Inconsistent. */
+/** Returns all values of X-Vault-Inconsistent. */
 export const inconsistentValues = ({ inconsistent, inconsistentLines }: InconsistentFields): readonly string[] =>
   inconsistentLines ?? (inconsistent === '' ? NO_VALUES : [inconsistent])
 
 const NO_VALUES: readonly string[] = []
 
-/** The fields of a request with these lines of X-Vault-Inconsistent. */
+/** Converts the values of X-Vault-Inconsistent to the fields of a request. */
 export function inconsistentFields(values: readonly string[]): InconsistentFields {
   const [inconsistent = ''] = values
   return values.length > 1 || values[0] === '' ? { inconsistent, inconsistentLines: values } : { inconsistent }
 }
 
-/** Of a client that has no other. */
+/** The default address of a client. */
 const LOOPBACK = '127.0.0.1'
 
 export function vaultRequest(method: Method, path: string, given: Partial<VaultRequest> = {}): VaultRequest {

@@ -9,7 +9,7 @@ import type { Micros } from './micros.ts'
 
 export type ClusterId = string & { readonly ClusterId: unique symbol }
 
-/** `east`, where there are several clusters. The only cluster has an empty name. */
+/** A name such as `east`. If there is only one cluster, its name is empty. */
 export type ClusterName = string & { readonly ClusterName: unique symbol }
 export const clusterName = (name: string): ClusterName => name as ClusterName
 export const ONLY_CLUSTER: ClusterName = clusterName('')
@@ -18,7 +18,6 @@ export const ONLY_CLUSTER: ClusterName = clusterName('')
 export type NodeId = string & { readonly NodeId: unique symbol }
 export const nodeId = (ordinal: number, cluster: ClusterName = ONLY_CLUSTER): NodeId =>
   (cluster === ONLY_CLUSTER ? `n${ordinal}` : `${cluster}/n${ordinal}`) as NodeId
-/** The cluster that a node belongs to. */
 export const clusterOf = (node: NodeId): ClusterName => clusterName(node.slice(0, Math.max(0, node.indexOf('/'))))
 
 /**
@@ -28,7 +27,7 @@ export const clusterOf = (node: NodeId): ClusterName => clusterName(node.slice(0
 export type LinkId = `${string}->${string}`
 export const linkId = (from: NodeId, to: NodeId): LinkId => `${from}->${to}`
 export const clusterLink = (primary: ClusterName, secondary: ClusterName): LinkId => `${primary}->${secondary}`
-/** Of a link between nodes. */
+/** Returns the two nodes of a link. The link must not be one between clusters. */
 export const linkEnds = (link: LinkId): readonly [from: NodeId, to: NodeId] => link.split('->') as [NodeId, NodeId]
 
 /** A position in the log. 0 is before the first entry. */
@@ -50,7 +49,7 @@ export const epoch = (value: number): Epoch => value as Epoch
 /** Performance replication between clusters copies what is `replicated`. Tokens and leases are `local`. */
 export type StorageScope = 'local' | 'replicated'
 
-/** Plain data. Never modified, because all nodes of a simulation share it. */
+/** A stored value is plain data. It is never modified, because all nodes of a simulation share it. */
 export type StoredValue = object
 
 export interface Change {
@@ -68,10 +67,13 @@ export interface WalEntry {
   readonly cluster: ClusterId
   readonly term: Term
   readonly index: WalIndex
-  /** By the clock of the active node. */
+  /** When the entry was written, by the clock of the active node. */
   readonly time: Micros
   readonly request: string
   readonly changes: readonly Change[]
-  /** A 32-bit digest of everything above. Nodes chain them to compare their logs by one number. */
+  /**
+   * A 32-bit digest of the index, term, time, keys and values. Nodes chain the digests to compare their logs by one
+   * number.
+   */
   readonly digest: number
 }

@@ -11,7 +11,10 @@ import { append, installSnapshot, termAt, truncate, type Log, type Snapshot } fr
 import type { RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
-/** Both logs match up to `prevIndex`. Skips entries that this node has, and replaces those of a former leader. */
+/**
+ * Appends the leader's entries after `prevIndex`, up to which both logs match. Skips entries that this node already
+ * has, and replaces conflicting entries of a former leader.
+ */
 export function receiveEntries(turn: RaftTurn, prevIndex: WalIndex, entries: readonly WalEntry[]): void {
   const { raft, effects } = turn
   const { log } = raft
@@ -25,24 +28,28 @@ export function receiveEntries(turn: RaftTurn, prevIndex: WalIndex, entries: rea
   if (missing.length > 0) effects.push({ kind: 'append', origin: 'received', entries: missing })
   const last = entries.at(-1)?.index ?? prevIndex
   matchThrough(raft, last)
-  // No flush follows if all of them are persisted already, so the leader would wait for its next write.
+  // If all entries are persisted already, no flush will acknowledge them, and the leader would wait until its next
+  // write.
   if (entries.length > 0 && last <= log.persisted) return acknowledge(turn)
   catchUp(turn)
   applyReleased(turn)
 }
 
-/** Whether the log has another leader's entry at this index. A compacted entry is applied, so it is the same. */
+/**
+ * Returns whether the log has another leader's entry at this index. Compacted entries are applied, so they never
+ * conflict.
+ */
 function isConflicting(log: Log, { index, term }: WalEntry): boolean {
   return index >= log.firstIndex && index <= log.lastIndex && termAt(log, index) !== term
 }
 
-/** A snapshot replaces the log. Until it may be applied, reads see the old state. */
+/** Replaces the log with the leader's snapshot. Reads see the old state until the snapshot is applied. */
 export function receiveSnapshot(turn: RaftTurn, snapshot: Snapshot): void {
   const { raft, effects } = turn
   const { log } = raft
   const { index, term } = snapshot
   if (index <= Math.min(log.lastIndex, log.matched) || termAt(log, index) === term) {
-    // It may have acknowledged entries after the snapshot, so it keeps its log (thesis, chapter 5).
+    // The follower may have acknowledged entries after the snapshot, so it keeps its log (thesis, chapter 5).
     matchThrough(raft, index)
     return acknowledge(turn)
   }
@@ -57,7 +64,7 @@ function matchThrough(raft: RaftState, index: WalIndex): void {
   raft.matchedInTerm = raft.term
 }
 
-/** Acknowledges what is persisted, and applies it if it may. */
+/** Acknowledges the persisted entries to the leader, and applies those that are committed and released. */
 export function acknowledge(turn: RaftTurn): void {
   const { log, leader, term } = turn.raft
   const matchIndex = walIndex(Math.min(log.persisted, log.matched))

@@ -23,9 +23,9 @@ export function learnCommit(turn: RaftTurn, through: WalIndex, commitTime: Micro
 }
 
 /**
- * A restarted node or former leader may have applied more than it knows to be committed now, so it must not serve
- * reads. It has caught up with everything that was committed when the current leader first committed an entry of its
- * own term.
+ * Ends `isCatchingUp` once the node has everything that was committed when the current leader first committed an entry
+ * of its own term. Until then, a restarted node or former leader must not serve reads, because it may earlier have
+ * applied more than it now knows to be committed.
  */
 export function catchUp(turn: RaftTurn): void {
   const { raft } = turn
@@ -38,7 +38,7 @@ export function catchUp(turn: RaftTurn): void {
   release(turn, through)
 }
 
-/** The replication lag has passed for everything up to `through`. */
+/** Lets a follower apply the entries up to `through`, because their replication lag has passed. */
 export function release(turn: RaftTurn, through: WalIndex): void {
   const { role, log } = turn.raft
   if (role === 'leader' || through <= log.released) return
@@ -46,14 +46,14 @@ export function release(turn: RaftTurn, through: WalIndex): void {
   applyReleased(turn)
 }
 
-/** Applies what is released, committed and persisted, whichever came last. */
+/** Applies the entries that are committed, persisted and released (their replication lag has passed). */
 export function applyReleased(turn: RaftTurn): void {
   const { log, config } = turn.raft
   const limit = config.appliesOnCommit ? log.committed : Math.min(log.released, log.committed)
   turn.machine.onApplied(turn, apply(turn, walIndex(Math.min(limit, log.persisted, log.matched))))
 }
 
-/** A new leader applies its whole log: entries that are not committed yet will be, with its own first entry. */
+/** Applies a new leader's whole log. Uncommitted entries will be committed together with the leader's first entry. */
 export function applyAll(turn: RaftTurn): void {
   const { log } = turn.raft
   const entries = apply(turn, log.lastIndex)
@@ -97,7 +97,7 @@ function apply(turn: RaftTurn, target: WalIndex): readonly WalEntry[] {
   for (const entry of entries) applyEntry(turn, entry)
   log.applied = target
   log.appliedTerm = entries.at(-1)?.term ?? log.appliedTerm
-  // Should it become the leader, it needs the rest for its followers.
+  // Keep the last entries, because this node needs them for its followers if it becomes the leader.
   compact(log, walIndex(Math.min(target, log.committed, log.lastIndex - raft.trailingLogs)))
   turn.effects.push({ kind: 'applied', from, through: target, chain: log.chain })
   return entries

@@ -1,10 +1,11 @@
 /**
- * When a leader has committed what. A follower that reconnects applies entries by these times, not by one late time.
+ * Records when a leader committed its entries. A follower that reconnects measures its lag from each of these times,
+ * instead of from the latest one.
  *
  * Invariants:
  * - Indexes rise, and times never fall.
- * - At most COMMIT_TIMES_MAX are kept. Beyond that, commits close in time are merged into the latest of them: their
- *   times are too late by less than 2 / MERGE_RESOLUTION of the period, and never too early.
+ * - At most COMMIT_TIMES_MAX are kept. Beyond that, commits close in time are merged into the latest of them. Their
+ * times are then too late by less than 2 / MERGE_RESOLUTION of the period, and never too early.
  */
 
 import type { Micros, WalIndex } from '@fourtwelve/protocol'
@@ -18,7 +19,7 @@ interface CommitTime {
   readonly sentIndex: WalIndex
 }
 
-/** Also limits the messages to a follower that returns. */
+/** Limits the commit times that a leader keeps, and thus the messages that it sends to a follower that reconnects. */
 export const COMMIT_TIMES_MAX = 1_024
 const MERGE_RESOLUTION: number = COMMIT_TIMES_MAX / 2
 
@@ -31,14 +32,14 @@ export class CommitTimes {
     if (this.#times.length > COMMIT_TIMES_MAX) this.#merge()
   }
 
-  /** Removes what all followers have received, when each has everything up to `matchIndex`. */
+  /** Removes the commits that all followers know of, given that each has the log up to `matchIndex`. */
   compact(matchIndex: WalIndex): void {
     let received = 0
     while ((this.#times[received]?.sentIndex ?? matchIndex) < matchIndex) received += 1
     if (received > 0) this.#times.splice(0, received)
   }
 
-  /** The commits that a follower may have missed which has everything up to `matchIndex`; oldest first. */
+  /** Returns the commits that a follower with the log up to `matchIndex` may have missed, oldest first. */
   missedBy(matchIndex: WalIndex): readonly CommitTime[] {
     return this.#times.filter(({ sentIndex }) => sentIndex >= matchIndex)
   }
@@ -50,7 +51,7 @@ export class CommitTimes {
   /** Keeps the last commit of each slice of time. */
   #merge(): void {
     const period = (this.#times.at(-1)?.at ?? 0) - (this.#times[0]?.at ?? 0)
-    // A power of two, so that a slice of an earlier merge never crosses the border of a later one.
+    // The length of a slice is a power of two, so that a slice of an earlier merge never spans two later slices.
     let slice = 1
     while (slice * MERGE_RESOLUTION < period) slice *= 2
     const sliceOf = (time: CommitTime | undefined): number => (time === undefined ? -1 : Math.floor(time.at / slice))

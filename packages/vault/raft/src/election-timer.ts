@@ -20,7 +20,7 @@ export function randomDelay(raft: RaftState, least: number, spread: number): Mic
   return micros(Math.floor(least + (raft.random / 2 ** 32) * spread))
 }
 
-/** One to two timeouts. */
+/** Returns a random duration between one and two election timeouts. */
 export const randomTimeout = (raft: RaftState): Micros =>
   randomDelay(raft, raft.config.electionTimeout, raft.config.electionTimeout)
 
@@ -31,7 +31,7 @@ export function resetElectionTimer({ raft, monotonicNow }: RaftTurn): void {
   setElectionDeadline(raft, monotonicNow + raft.electionTimeout)
 }
 
-/** After so many, the time to the next check no longer depends on when the timer was started. */
+/** After this many timeouts, the time until the election timer next fires no longer depends on when it was started. */
 const EARLIER_TIMEOUTS = 20
 
 /** Sets the timer as if the node had run for long, so that a failover takes as long at the start of a run as later. */
@@ -57,7 +57,10 @@ export function nextTick({ role, voters, nextHeartbeatAt, leaseEnd, electionDead
   return voters.length === 1 ? null : micros(Math.min(nextHeartbeatAt, leaseEnd + 1))
 }
 
-/** Takes a span of time out of the lease and the timeouts. That is safe only if all voters take out the same span. */
+/**
+ * Postpones the end of the lease and all election timeouts. This is safe only if all voters postpone by the same
+ * duration.
+ */
 export function postponeTimeouts(raft: RaftState, by: Micros): void {
   for (const time of ['leaseEnd', 'lastContactAt', 'electionDeadline', 'noVoteUntil'] as const)
     raft[time] = micros(raft[time] + by)

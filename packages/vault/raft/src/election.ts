@@ -16,13 +16,19 @@ import type { MessageOf } from './messages.ts'
 import { electsQuickly, quorum, type RaftState } from './state.ts'
 import { persistHardState, type RaftTurn } from './turn.ts'
 
-/** Parts of the election timeout. A quick election that is lost is soon repeated: a pre-vote disrupts nothing. */
+/**
+ * The delay before a lost quick election is repeated, in fractions of the election timeout. It can be short, because a
+ * pre-vote disrupts nothing.
+ */
 const RETRY_AFTER = 0.1
 const RETRY_SPREAD = 0.5
-/** A follower that reaches a quorum without a leader waits at most this long: the whole cluster has just started. */
+/**
+ * When a whole cluster starts, a follower that is connected to a quorum but has no leader campaigns within this
+ * fraction of the election timeout.
+ */
 const COLD_START_SPREAD = 0.02
 
-/** A new connection may complete a quorum. If there is no leader, there is no reason to wait for a timeout. */
+/** With quick elections, campaigns early if a new connection completes a quorum and there is no leader to wait for. */
 export function hastenElection({ raft, monotonicNow }: RaftTurn): void {
   if (!electsQuickly(raft) || raft.role !== 'follower' || raft.leader !== null || !canReachQuorum(raft)) return
   const soon = monotonicNow + randomDelay(raft, 0, raft.config.electionTimeout * COLD_START_SPREAD)
@@ -47,7 +53,7 @@ export function campaignIfTimedOut(turn: RaftTurn): void {
   requestVotes(turn, asTerm(raft.term + 1), false)
 }
 
-/** Campaigns in the next term. `transfer`: the leader asked for it. */
+/** Campaigns in the next term. `transfer` means that the leader asked this node to take over. */
 export function campaign(turn: RaftTurn, transfer: boolean): void {
   const { raft } = turn
   enterTerm(turn, asTerm(raft.term + 1), raft.id)
@@ -135,8 +141,8 @@ function isLogUpToDate({ log }: RaftState, lastLogTerm: Term, lastLogIndex: WalI
 }
 
 /**
- * Whether a leader may still count on this node: then it votes for no other. hashicorp/raft holds to a leader until its
- * own timer notices the silence, so a majority must have noticed a crash before anyone wins.
+ * Returns whether this node must refuse its vote, because a leader may still rely on it. In hashicorp/raft, a follower
+ * keeps its leader until its own timer fires, so a majority must have noticed a crash before anyone wins.
  */
 function holdsToLeader({ raft, monotonicNow }: RaftTurn, candidate: NodeId): boolean {
   if (raft.role === 'leader' || monotonicNow <= raft.noVoteUntil) return true

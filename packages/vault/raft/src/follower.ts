@@ -31,7 +31,7 @@ export function loseLeader(turn: RaftTurn): void {
   raft.leader = null
 }
 
-/** Whether a message that only a leader sends is from the current leader. Follows it if it is new. */
+/** Returns whether a leader's message is from the current term or a newer one. If so, this node follows the sender. */
 export function acceptFromLeader(turn: RaftTurn, from: NodeId, term: Term): boolean {
   const { raft, monotonicNow, effects } = turn
   if (term < raft.term) {
@@ -46,7 +46,10 @@ export function acceptFromLeader(turn: RaftTurn, from: NodeId, term: Term): bool
   return true
 }
 
-/** Whether a message to the leader of `term` is for this node. */
+/**
+ * Returns whether this node is the leader of `term`. If that term is newer than its own, the node enters it as a
+ * follower.
+ */
 export function acceptFromFollower(turn: RaftTurn, term: Term): boolean {
   const { raft } = turn
   if (term > raft.term) enterTerm(turn, term, null)
@@ -70,7 +73,8 @@ function follow(turn: RaftTurn, leader: NodeId): void {
   // The leader's probe may have been sent before this end was connected.
   if (raft.peers.get(leader)?.isConnected !== true) return
   effects.push({ kind: 'send', to: leader, message: probeResponse(turn) })
-  // It may have persisted entries while it knew of no leader, and a compacted log cannot match them by their terms.
+  // This node may have persisted entries while it had no leader. A leader that has compacted them cannot match them by
+  // term.
   if (Math.min(log.persisted, log.matched) > log.committed) acknowledge(turn)
 }
 

@@ -31,7 +31,7 @@ export function becomeLeader(turn: RaftTurn): void {
     peer.pendingSnapshot = null
     peer.sentIndex = NO_INDEX
     peer.matchIndex = NO_INDEX
-    // A quorum has voted since then.
+    // The votes count as contact, and all of them were cast after the campaign started.
     peer.lastContactAt = campaignStartedAt
     if (peer.isConnected) effects.push({ kind: 'send', to: peer.id, message: { kind: 'probe', term } })
   }
@@ -47,7 +47,10 @@ export function becomeLeader(turn: RaftTurn): void {
 
 const HEARTBEATS_PER_TIMEOUT = 10
 
-/** Counted from when a heartbeat was sent. Its receiver holds to the leader for twice as long, from a later time. */
+/**
+ * The lease counts from when a heartbeat was sent. The receiver refuses other candidates for twice as long, from its
+ * arrival.
+ */
 export const leaseDuration = ({ electionTimeout }: RaftConfig): number => electionTimeout / 2
 
 export function sendHeartbeats({ raft, monotonicNow: sentAt, effects }: RaftTurn): void {
@@ -69,7 +72,7 @@ export function receiveHeartbeatResponse({ raft }: RaftTurn, from: NodeId, sentA
   raft.leaseEnd = micros(Math.max(raft.leaseEnd, quorumAt + leaseDuration(raft.config)))
 }
 
-/** Steps down when no quorum has answered for as long as a lease lasts. Call it first in every turn. */
+/** Steps down if no quorum has answered within the lease. Call this first when handling any event. */
 export function checkQuorum(turn: RaftTurn): void {
   const { role, voters, leaseEnd } = turn.raft
   if (role === 'leader' && voters.length > 1 && turn.monotonicNow > leaseEnd) stepDown(turn)

@@ -25,7 +25,6 @@ import { assert } from './assert.ts'
 import { CommitTimes } from './commit-times.ts'
 import { UndoLog } from './undo-log.ts'
 
-/** A place in the log. */
 export interface LogPosition {
   readonly index: WalIndex
   /** The term of the entry at `index`. */
@@ -40,10 +39,10 @@ export interface Snapshot extends LogPosition {
 }
 
 export interface Log {
-  /** The entry at `firstIndex` is at `start`; the places before it are compacted. */
+  /** `entries[start]` is the entry at `firstIndex`. The elements before it are compacted. */
   entries: WalEntry[]
   start: number
-  /** One past `lastIndex` when no entry is held. */
+  /** The index of the oldest entry that the log holds, or `lastIndex + 1` if it holds none. */
   firstIndex: WalIndex
   /** The term of the entry before `firstIndex`. */
   prevTerm: Term
@@ -55,9 +54,9 @@ export interface Log {
   committed: WalIndex
   /** When `committed` was reached, on the leader. */
   committedAt: Micros
-  /** Leader: earlier commits, for followers that have missed them. */
+  /** A leader keeps the times of earlier commits for followers that have missed them. */
   readonly commitTimes: CommitTimes
-  /** Leader: what uncommitted entries have replaced. */
+  /** A leader keeps the values that its uncommitted entries have replaced. */
   readonly undoLog: UndoLog
   /** The last entry that the runtime has released: its replication lag has passed. */
   released: WalIndex
@@ -66,7 +65,7 @@ export interface Log {
   appliedTerm: Term
   /** The chained digests of all applied entries. */
   chain: number
-  /** A snapshot between `applied` and `firstIndex` that may not be applied yet. */
+  /** A snapshot that was received but is not applied yet. It covers the gap between `applied` and `firstIndex`. */
   pendingSnapshot: Snapshot | null
 }
 
@@ -120,7 +119,7 @@ export const appliedPosition = ({ applied, appliedTerm, chain }: Log): LogPositi
   chain,
 })
 
-/** What is committed and known to be in this node's log. */
+/** Returns the last committed index up to which this node's log is known to match the leader's. */
 export const knownCommitted = (log: Log): WalIndex => walIndex(Math.min(log.committed, log.matched))
 
 /** Removes the entries after `after`. Throws when one of them is known to be committed, because that is final. */
@@ -133,7 +132,7 @@ export function truncate(log: Log, after: WalIndex): void {
   log.matched = walIndex(Math.min(log.matched, after))
 }
 
-/** Compacted places to keep before the rest is copied. */
+/** The array of entries is copied to drop its compacted elements only when there are at least this many. */
 const COMPACTED_MAX = 1024
 
 /** Removes the entries up to `through`. */
@@ -157,7 +156,7 @@ export function installSnapshot(log: Log, snapshot: Snapshot): void {
   log.prevTerm = snapshot.term
   log.lastIndex = snapshot.index
   log.matched = snapshot.index
-  // The disk is being overwritten: until then only what is applied is known to be on it.
+  // Until the snapshot has overwritten the disk, only the applied entries are known to be persisted.
   log.persisted = walIndex(Math.min(log.persisted, log.applied))
 }
 

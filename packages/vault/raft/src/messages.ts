@@ -9,7 +9,7 @@ import type { Micros, Term, WalEntry, WalIndex } from '@fourtwelve/protocol'
 import type { Snapshot } from './log.ts'
 
 export type RaftMessage =
-  /** Leader: entries to append after `prevIndex`, up to which both logs are known to match. */
+  /** The leader sends entries to append after `prevIndex`, up to which both logs are known to match. */
   | {
       readonly kind: 'append'
       readonly term: Term
@@ -18,13 +18,15 @@ export type RaftMessage =
       readonly commit: WalIndex
       readonly commitTime: Micros
     }
-  /** Leader: the commit index, and since when it has been there. */
+  /** The leader announces its commit index, and the time at which it reached that index. */
   | { readonly kind: 'commit'; readonly term: Term; readonly commit: WalIndex; readonly commitTime: Micros }
-  /** Leader: replaces the log of a follower that lacks entries which are compacted. */
+  /** The leader replaces the log of a follower that needs entries which are already compacted. */
   | { readonly kind: 'snapshot'; readonly term: Term; readonly snapshot: Snapshot }
-  /** Leader, on a new connection or in a new term: where does your log match mine? */
+  /** On a new connection or in a new term, the leader asks a follower to describe its log. */
   | { readonly kind: 'probe'; readonly term: Term }
-  /** Follower: its log is committed up to `commit`. The rest, up to `lastIndex`, has these terms. */
+  /**
+   * A follower reports that its log is committed up to `commit`, and lists the terms of the rest, up to `lastIndex`.
+   */
   | {
       readonly kind: 'probe-response'
       readonly term: Term
@@ -32,12 +34,12 @@ export type RaftMessage =
       readonly commit: WalIndex
       readonly terms: readonly TermRun[]
     }
-  /** Follower: everything up to `matchIndex` is persisted, and matches the leader's log. */
+  /** A follower reports that its log up to `matchIndex` is persisted and matches the leader's. */
   | { readonly kind: 'append-response'; readonly term: Term; readonly matchIndex: WalIndex }
-  /** Leader. The response returns `sentAt`, which is the leader's own monotonic time. */
+  /** The leader sends its own monotonic time as `sentAt`, and the response returns that time. */
   | { readonly kind: 'heartbeat'; readonly term: Term; readonly sentAt: Micros }
   | { readonly kind: 'heartbeat-response'; readonly term: Term; readonly sentAt: Micros }
-  /** Candidate. With `transfer` the leader itself wants this election, so voters do not protect it. */
+  /** A candidate asks for a vote. With `transfer`, the leader asked for the election, so voters ignore its lease. */
   | {
       readonly kind: 'vote-request'
       readonly term: Term
@@ -47,9 +49,9 @@ export type RaftMessage =
       readonly transfer: boolean
     }
   | { readonly kind: 'vote-response'; readonly term: Term; readonly granted: boolean; readonly preVote: boolean }
-  /** Leader, to the node that is to replace it: campaign now. */
+  /** The leader asks its successor to campaign at once. */
   | { readonly kind: 'timeout-now'; readonly term: Term }
-  /** Your message was from an old term. */
+  /** A node answers a leader's message from an old term with the current term. */
   | { readonly kind: 'stale-term'; readonly term: Term }
 
 export type MessageOf<K extends RaftMessage['kind']> = Extract<RaftMessage, { readonly kind: K }>
@@ -60,7 +62,10 @@ export interface TermRun {
   readonly from: WalIndex
 }
 
-/** Heartbeats and votes do not wait behind log entries. */
+/**
+ * Returns the lane (an ordered channel) of a message. Heartbeats and votes have their own, so they never wait behind
+ * entries.
+ */
 export function laneOf({ kind }: RaftMessage): 'log' | 'leadership' {
   switch (kind) {
     case 'append':
@@ -69,7 +74,7 @@ export function laneOf({ kind }: RaftMessage): 'log' | 'leadership' {
     case 'probe':
     case 'probe-response':
     case 'append-response':
-    // It must arrive after the entries that were sent before it.
+    // `timeout-now` must arrive after the entries that were sent before it.
     case 'timeout-now':
       return 'log'
     case 'heartbeat':

@@ -27,7 +27,8 @@ type Proposal = Omit<WalEntry, 'term' | 'index' | 'digest'>
 export const UNCOMMITTED_MAX = 100_000
 
 /**
- * Check it before proposing, so that the log of a leader without a quorum is bounded. One request may exceed the limit.
+ * Check this before proposing, so that the log of a leader without a quorum is bounded. One request may exceed the
+ * limit.
  */
 export const isAtUncommittedLimit = ({ role, log }: RaftState): boolean =>
   role === 'leader' && log.lastIndex - log.committed >= UNCOMMITTED_MAX

@@ -1,7 +1,9 @@
 /** A first-in first-out queue. Invariant: `take` costs the same, however long the queue is. */
 
 export class Queue<T> {
-  /** Taken items are removed at once: garbage that stays here for a while costs the collector far more. */
+  /**
+   * The slot of a taken item is cleared at once, because objects that live longer cost the garbage collector far more.
+   */
   #items: (T | undefined)[] = []
   #taken = 0
 
@@ -17,7 +19,6 @@ export class Queue<T> {
     return this.#items[this.#taken]
   }
 
-  /** Copies what is left, oldest first. */
   toArray(): T[] {
     return this.#items.slice(this.#taken) as T[]
   }

@@ -15,23 +15,25 @@ import { committedState } from './snapshot.ts'
 import { nthHighest, quorum, type Progress, type RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
-/** The leader has persisted more of its log. */
+/** Sends newly persisted entries to the followers, and advances the commit index. */
 export function replicate(turn: RaftTurn): void {
   for (const peer of turn.raft.peers.values()) replicateTo(turn, peer)
   advanceCommit(turn)
 }
 
-/** A follower has persisted everything up to `matchIndex`. */
+/** Records that a follower has persisted everything up to `matchIndex`. */
 export function receiveAppendResponse(turn: RaftTurn, from: NodeId, matchIndex: WalIndex): void {
   const peer = turn.raft.peers.get(from)
   if (peer === undefined || matchIndex <= peer.matchIndex) return
   peer.matchIndex = matchIndex
-  // A quorum may have persisted it before.
+  // The entry may be committed already, if a quorum persisted it before this follower did.
   if (matchIndex > turn.raft.log.committed) advanceCommit(turn)
   compactLog(turn.raft)
 }
 
-/** A follower has described its log: send what it lacks. It may do so twice, because either end may start. */
+/**
+ * Sends a follower the entries that it lacks. The response can arrive twice, because a follower also sends it unasked.
+ */
 export function receiveProbeResponse(turn: RaftTurn, from: NodeId, response: MessageOf<'probe-response'>): void {
   const { raft } = turn
   const peer = raft.peers.get(from)
@@ -49,7 +51,7 @@ export function receiveProbeResponse(turn: RaftTurn, from: NodeId, response: Mes
   compactLog(raft)
 }
 
-/** The last entry before the first one whose term differs (thesis, 3.5). */
+/** Returns the last index before the terms of the two logs first differ (thesis, 3.5). */
 function findMatchIndex(log: Log, { lastIndex, commit, terms }: MessageOf<'probe-response'>): WalIndex {
   let match: number = commit
   for (const [at, run] of terms.entries()) {

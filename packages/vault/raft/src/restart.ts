@@ -18,7 +18,7 @@ export interface PersistedState extends PersistedLog {
   readonly values: Iterable<readonly [string, StoredValue]>
 }
 
-/** The same for a state machine that has loaded its state already. */
+/** The log on a node's disk, without the checkpoint's values, for a state machine that has loaded them already. */
 export interface PersistedLog extends LogPosition {
   readonly entries: Iterable<WalEntry>
   /** The last commit index that was persisted; the log may be committed further. */
@@ -56,13 +56,16 @@ export function startTimeouts(turn: RaftTurn): void {
   raft.leaseEnd = micros(monotonicNow + leaseDuration(raft.config))
 }
 
-/** Entries that are read before they are applied, so that a long log is never in memory as a whole. */
+/** A restart reads and applies entries in batches of this size, so that a long log is never in memory as a whole. */
 const REPLAYED_AT_ONCE = 256
 
-/** The first timeout of a node that starts is so much longer (Vault's `initialTimeoutMultiplier`). */
+/** The first election timeout after a start is longer by this factor (Vault's `initialTimeoutMultiplier`). */
 const FIRST_TIMEOUT_FACTOR = 3
 
-/** Continues from what a disk held. `isClusterStart`: all nodes start together, so no leader counts on this one. */
+/**
+ * Restores a node from its disk. `isClusterStart` means that all nodes start together, so no leader's lease relies on
+ * this one.
+ */
 export function restart(turn: RaftTurn, persisted: PersistedState | PersistedLog, isClusterStart: boolean): void {
   const { raft, machine, monotonicNow } = turn
   const { log } = raft
@@ -77,7 +80,7 @@ export function restart(turn: RaftTurn, persisted: PersistedState | PersistedLog
   const replay = (): void => {
     log.persisted = log.lastIndex
     applyCommitted(turn, walIndex(Math.min(log.lastIndex, Math.max(committed, index))))
-    // Trailing entries are kept for followers, but these are not the last ones.
+    // Followers need only the last `trailingLogs` entries, so older ones are dropped during the replay.
     compact(log, walIndex(Math.min(log.applied, committed - raft.trailingLogs)))
   }
   for (const entry of entries) {

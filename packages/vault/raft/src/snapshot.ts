@@ -20,7 +20,7 @@ export function committedState({ log }: RaftState, applied: Applied): Snapshot {
   return { index, term: termAt(log, index) ?? log.prevTerm, chain, values: [...values] }
 }
 
-/** What is on the disk of a node that has persisted its log up to `through`. For runtimes without a real disk. */
+/** Returns what the disk would hold with the log persisted up to `through`, for runtimes that have no real disk. */
 export function persistedState(raft: RaftState, applied: Applied, through: WalIndex): PersistedState {
   const { log, term, votedFor } = raft
   const { pendingSnapshot } = log

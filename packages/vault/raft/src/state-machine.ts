@@ -1,27 +1,24 @@
-/**
- * What the log is applied to. Raft calls it synchronously, so its effects and those of the state machine are in order.
- */
+/** The state machine to which the log is applied. Raft calls it synchronously, so the effects of both stay in order. */
 
 import type { StoredValue, WalEntry, WalIndex } from '@fourtwelve/protocol'
 
-/** A key and its new value; null deletes it. */
 export interface KeyChange {
   readonly key: string
   readonly value: StoredValue | null
 }
 
-/** `turn` is the one that Raft was called with. */
+/** Each method gets the `turn` (the context of one event) that Raft itself was called with. */
 export interface StateMachine<Turn> {
   /** Applies a change of an entry, or undoes one. Returns the value before; null for none. */
   apply(turn: Turn, change: KeyChange): StoredValue | null
-  /** Everything it holds, for a snapshot. */
+  /** Returns all keys and values, for a snapshot. */
   entries(turn: Turn): Iterable<readonly [string, StoredValue]>
-  /** Replaces everything it holds. */
+  /** Replaces all keys and values. */
   restore(turn: Turn, values: Iterable<readonly [string, StoredValue]>): void
 
   /** `entries` were applied. Also called without entries, when only `released` has changed, and after a rollback. */
   onApplied(turn: Turn, entries: readonly WalEntry[]): void
-  /** Leader: everything up to `through` is committed. */
+  /** Called on the leader when everything up to `through` is committed. */
   onCommitted(turn: Turn, through: WalIndex): void
   /** This node has applied its whole log. The state machine must propose the first entry of the new term. */
   onBecameLeader(turn: Turn): void

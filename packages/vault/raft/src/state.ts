@@ -11,8 +11,7 @@ import { createLog, type Log, type Snapshot } from './log.ts'
 
 export interface RaftConfig {
   /**
-   * A follower campaigns when it has not heard from a leader for one to three of these. A leader's lease lasts half of
-   * one.
+   * A follower campaigns after one to three of these timeouts without a leader. A leader's lease lasts half a timeout.
    */
   readonly electionTimeout: Micros
   /** Elections take only as long as safety requires. Otherwise they have the timers of hashicorp/raft. */
@@ -21,7 +20,7 @@ export interface RaftConfig {
   readonly appliesOnCommit: boolean
 }
 
-/** Must survive a crash: without it a node could vote twice in a term. */
+/** The state that must survive a crash, because a node could otherwise vote twice in a term. */
 export interface HardState {
   readonly term: Term
   readonly votedFor: NodeId | null
@@ -41,47 +40,51 @@ export interface RaftState {
   readonly votes: Set<NodeId>
   readonly log: Log
   readonly peers: ReadonlyMap<NodeId, Progress>
-  /** Applied entries to keep for followers that lag. A follower that lacks older ones gets a snapshot. */
+  /** How many applied entries are kept for followers that lag. A follower that lacks older ones gets a snapshot. */
   trailingLogs: number
-  /** Other clusters copy the log, and have everything up to here. Null: none does. */
+  /** The index up to which all secondary clusters have copied the log, or null if no cluster copies it. */
   copiedIndex: WalIndex | null
 
-  /** When it last heard from the leader. */
+  /** When this node last heard from the leader. */
   lastContactAt: Micros
-  /** Random, and chosen again for each leader and each vote. */
+  /** This node's random timeout, which is drawn again for each new leader and each vote. */
   electionTimeout: Micros
-  /** When it campaigns, unless it hears from a leader before. With hashicorp/raft's timers: when it checks that. */
+  /** When the election timer fires next. The node then campaigns, unless it has recently heard from a leader. */
   electionDeadline: Micros
   /** All nodes have started together, and this one has not seen a leader yet. */
   isClusterStart: boolean
-  /** It does not campaign before: it handed its leadership over, or has restarted. */
+  /** The node does not campaign before this time, because it has handed over its leadership or has restarted. */
   noCampaignUntil: Micros
-  /** Whether it may become the leader. It votes and acknowledges in any case. */
+  /** Whether this node may become the leader. It votes and acknowledges entries in any case. */
   canCampaign: boolean
-  /** It votes for no other node before: a leader may still count on its last heartbeat response or vote. */
+  /**
+   * The node votes for no other node until this time, because a leader's lease may rely on its last heartbeat response
+   * or vote.
+   */
   noVoteUntil: Micros
   campaignStartedAt: Micros
   /** The state of the random generator for timeouts. Never 0. */
   random: number
 
-  /** Leader: a quorum follows no other node before. */
+  /** The end of the leader's lease. No other node can be elected before this time. */
   leaseEnd: Micros
-  /** Leader: when the next heartbeats are due. */
+  /** When the leader sends its next heartbeats. */
   nextHeartbeatAt: Micros
-  /** Leader: its first entry. Entries before it are committed only together with it (thesis, 3.6.2). */
+  /** The leader's first entry in its term. Earlier entries are committed only together with it (thesis, 3.6.2). */
   firstIndexOfTerm: WalIndex
 
-  /**
-   * It has restarted or lost its leadership, and may have applied more than it knows to be committed. See `catchUp`.
-   */
+  /** The node has restarted or lost its leadership, and must not serve reads yet. See `catchUp`. */
   isCatchingUp: boolean
-  /** Where catching up ends; null until the leader's commit index is known to be complete. */
+  /**
+   * The index at which catching up ends. It is null until the leader is known to have committed an entry of its own
+   * term.
+   */
   catchUpIndex: WalIndex | null
   /** The last term in which a leader has confirmed where this node's log matches its own. */
   matchedInTerm: Term | null
 }
 
-/** What a node knows of a peer. All but the connection is for the leader. */
+/** What a node knows about a peer. Followers use only the fields about the connection. */
 export interface Progress {
   readonly id: NodeId
   isConnected: boolean
@@ -89,7 +92,7 @@ export interface Progress {
   connectionChangedAt: Micros | null
   /** The peer has answered the probe, so the leader knows where to continue. */
   isProbed: boolean
-  /** Sent before any further entries, once this node has persisted its index. */
+  /** A snapshot that the leader sends before any further entries, once it has persisted the snapshot's index. */
   pendingSnapshot: Snapshot | null
   sentIndex: WalIndex
   /** The last entry that the peer has persisted. */
@@ -109,7 +112,7 @@ interface RaftOptions {
   readonly seed: number
 }
 
-/** A node with an empty log. */
+/** Creates a node with an empty log. */
 export function createRaft({ id, voters, leader, term, config, trailingLogs, seed }: RaftOptions): RaftState {
   const never = micros(0)
   return {
@@ -158,10 +161,12 @@ const createProgress = (id: NodeId): Progress => ({
 /** The first election of a cluster is always quick: it is no failover. */
 export const electsQuickly = ({ config, isClusterStart }: RaftState): boolean => config.electsQuickly || isClusterStart
 
-/** How many voters are a majority. */
 export const quorum = ({ voters }: RaftState): number => Math.floor(voters.length / 2) + 1
 
-/** From 1. A sort of so few numbers costs more than the rest of a turn. Undefined if there are fewer. */
+/**
+ * Returns the nth highest value, counting from 1, or undefined if there are too few. Sorting would cost more than all
+ * the rest of handling an event.
+ */
 export function nthHighest<T extends number>(nth: number, values: readonly T[]): T | undefined {
   return values.find((value) => {
     let higher = 0

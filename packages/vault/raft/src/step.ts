@@ -64,7 +64,7 @@ function receiveFromLeader(turn: RaftTurn, from: NodeId, message: FromLeader): v
   }
 }
 
-/** The disk has everything up to `through`. */
+/** Handles the runtime's report that the disk has all entries up to `through`. */
 export function persisted(turn: RaftTurn, through: WalIndex): void {
   const { role, log } = turn.raft
   if (through > log.persisted) log.persisted = through
@@ -72,7 +72,7 @@ export function persisted(turn: RaftTurn, through: WalIndex): void {
   else acknowledge(turn)
 }
 
-/** Call it at `nextTick`. */
+/** Sends heartbeats or starts an election, if either is due. Call this at the time that `nextTick` returns. */
 export function tick(turn: RaftTurn): void {
   const { role, voters, nextHeartbeatAt } = turn.raft
   if (role === 'leader' && voters.length > 1 && turn.monotonicNow >= nextHeartbeatAt) sendHeartbeats(turn)
@@ -80,8 +80,8 @@ export function tick(turn: RaftTurn): void {
 }
 
 /**
- * The follower reports what is in its log, and the leader continues from there. Either end may learn of the connection
- * first.
+ * Handles a new connection to a peer. The follower describes its log, and the leader continues from there. Either end
+ * may learn of the connection first.
  */
 export function connected(turn: RaftTurn, id: NodeId): void {
   const { raft, effects } = turn
@@ -95,7 +95,7 @@ export function connected(turn: RaftTurn, id: NodeId): void {
   else if (raft.leader === id) effects.push({ kind: 'send', to: id, message: probeResponse(turn) })
 }
 
-/** What was being sent on the connection is lost. */
+/** Handles a lost connection to a peer. Messages that were in flight on it are lost. */
 export function disconnected(turn: RaftTurn, id: NodeId): void {
   const { raft, machine } = turn
   const peer = raft.peers.get(id)

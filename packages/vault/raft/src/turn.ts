@@ -1,5 +1,5 @@
 /**
- * The handling of one event: what Raft functions read, and where their effects go.
+ * A turn is the handling of one event. It holds what the Raft functions read, and collects their effects.
  *
  * Invariant: entries proposed in a turn are persisted together, before anything that is sent after them.
  */
@@ -18,7 +18,7 @@ export type RaftEffect =
   | { readonly kind: 'append'; readonly origin: 'written' | 'received'; readonly entries: readonly WalEntry[] }
   /** Persist a snapshot in place of the log, then call `persisted` with its index. */
   | { readonly kind: 'install'; readonly snapshot: Snapshot }
-  /** Remove the entries after `after`. If they are being persisted, do not report it. */
+  /** Remove the entries after `after`. Do not call `persisted` for any of them that are still being written. */
   | { readonly kind: 'truncate'; readonly after: WalIndex }
   /** Persist this before the next effect. */
   | { readonly kind: 'hard-state'; readonly hardState: HardState }
@@ -26,12 +26,13 @@ export type RaftEffect =
   | { readonly kind: 'lead'; readonly term: Term; readonly index: WalIndex }
   /** This node no longer leads, and has undone everything after `index`. */
   | { readonly kind: 'resign'; readonly term: Term; readonly index: WalIndex; readonly chain: number }
-  /** This node follows another leader: the replication lag is that of the connection from there. */
+  /** This node follows a new leader, so the replication lag of the link from that leader now applies. */
   | { readonly kind: 'follow'; readonly leader: NodeId }
-  /** Leader: everything up to `through` is committed. */
+  /** This node, as the leader, has committed everything up to `through`. */
   | { readonly kind: 'committed'; readonly through: WalIndex }
   /**
-   * Follower: everything up to `through` has been committed since `commitTime`. Call `release` when the lag has passed.
+   * A follower has learned that the entries up to `through` were committed at `commitTime`. Call `release` after the
+   * lag.
    */
   | { readonly kind: 'commit-known'; readonly through: WalIndex; readonly commitTime: Micros }
   /** The entries after `from`, up to `through`, are applied. */
@@ -53,7 +54,7 @@ export interface RaftTurn {
   readonly written: WalEntry[]
   /** How many of `written` are in `effects` already. */
   emitted: number
-  /** Where in `effects` those end. Later entries go behind them. */
+  /** The position in `effects` after the last emitted entries. Later entries are never inserted before it. */
   emittedThrough: number
 }
 

@@ -19,7 +19,7 @@ interface Step {
 interface Rollback {
   readonly index: WalIndex
   readonly chain: number
-  /** Newest change first, so the last value of a key counts. */
+  /** The changes that restore the state, to be applied in this order. The newest write is undone first. */
   readonly changes: readonly KeyChange[]
 }
 
@@ -30,12 +30,12 @@ export class UndoLog {
     this.#steps.push({ index, chain, key, before })
   }
 
-  /** Entries up to `through` are committed, and never undone. */
+  /** Forgets the entries up to `through`, because committed entries are never undone. */
   commit(through: WalIndex): void {
     while ((this.#steps.peek()?.index ?? Number.POSITIVE_INFINITY) <= through) this.#steps.take()
   }
 
-  /** Null when nothing is uncommitted. */
+  /** Returns the changes that would undo all uncommitted entries, or null if there are none. */
   rollback(): Rollback | null {
     const oldest = this.#steps.peek()
     if (oldest === undefined) return null
