@@ -1,6 +1,8 @@
 /**
- * The lasting faults of a cluster that have not ended. Invariant: one fault of a kind on each target. A later one
- * replaces it, and a restart of a node ends what was done to its process.
+ * Tracks the faults that are currently in effect in a cluster.
+ *
+ * Invariant: a target has at most one fault of each kind, so a later fault replaces an earlier one. Killing or
+ * restarting a node ends the faults of its process.
  */
 
 import {
@@ -17,7 +19,7 @@ import {
 import { FAULT_NAMES, faultSpec, type FaultName } from './fault-catalog.ts'
 import { faultTarget, hasNoEffect, type Fault, type FaultOf } from './fault.ts'
 
-/** The lasting fault that each name begins or ends: `release` ends `hold`. */
+/** Maps a fault's name to the lasting fault that it begins or ends. Both `hold` and `release` map to `hold`. */
 const LASTING: ReadonlyMap<FaultName, FaultName> = new Map(
   FAULT_NAMES.flatMap((name) => {
     const { endedBy } = faultSpec(name)
@@ -52,7 +54,8 @@ export class ActiveFaults {
   }
 
   /**
-   * Counts a 412 of a node against the holds with `rejections` on the links that it follows. Returns those that end.
+   * Counts a node's 412 toward each hold that has a `rejections` limit and is on a link that the node replicates from.
+   * Removes the holds that reach their limit, and returns their links.
    */
   countRejection(isFollowed: (link: LinkId) => boolean): readonly LinkId[] {
     return this.all().flatMap((fault) => {
@@ -65,12 +68,12 @@ export class ActiveFaults {
     })
   }
 
-  /** Forgets a fault that was ended by one that does not show it, such as a `lag` that is the usual one. */
+  /** Removes a fault whose end `add` cannot recognize, such as a `lag` that was set back to the configured lag. */
   remove(fault: Fault): void {
     this.#faults.delete(keyOf(fault.kind, faultTarget(fault)))
   }
 
-  /** Ends what a node does not keep when it starts again. */
+  /** Ends the faults that do not survive a restart of these nodes: `kill`, and the faults of a process. */
   #endOnNodes(isStarted: (node: NodeId) => boolean): void {
     for (const [key, fault] of this.#faults) {
       const isOfProcess = fault.kind === 'kill' || faultSpec(fault.kind).target === 'process'
@@ -79,32 +82,34 @@ export class ActiveFaults {
   }
 
   get<N extends FaultName>(kind: N, target: NodeId | LinkId): FaultOf<N> | undefined {
-    // The key holds the kind.
+    // The cast is safe because the key contains the kind.
     return this.#faults.get(keyOf(kind, target)) as FaultOf<N> | undefined
   }
 
-  /** Whether the fault was added, lasts, and has not ended. */
+  /** Returns whether this very fault object is still in effect. */
   has(fault: Fault): boolean {
     return this.#faults.get(keyOf(fault.kind, faultTarget(fault))) === fault
   }
 
-  /** Whether `fault` ends one of these. */
+  /** Returns whether `fault` would end an active fault of another kind, as `release` ends `hold`. */
   isEndedBy(fault: Fault): boolean {
     const kind = LASTING.get(fault.kind)
     return kind !== undefined && kind !== fault.kind && this.#faults.has(keyOf(kind, faultTarget(fault)))
   }
 
-  /** In the order in which they began. */
+  /** Returns the active faults in the order in which they began. */
   all(): readonly Fault[] {
     return [...this.#faults.values()]
   }
 }
 
-/** Whether a node has said that it is behind, and not passed that on from a node to which it forwarded. */
+/**
+ * Returns whether the node rejected the request because of its own lag, instead of relaying another node's rejection.
+ */
 export const isOwnRejection = ({ reply, served }: ServedReply): boolean =>
   isBehind(reply) && served.servedBy === served.node
 
-/** The record of a hold that has ended by its `rejections`. */
+/** Creates the history record for a hold that ends because it has reached its `rejections` limit. */
 export const releaseRecord = (t: Micros, link: LinkId): FaultRecord => ({
   kind: 'fault',
   t,
@@ -113,6 +118,6 @@ export const releaseRecord = (t: Micros, link: LinkId): FaultRecord => ({
   note: 'after its last rejection',
 })
 
-/** A cut has one name from both ends, because `heal` restores both directions. */
+/** A cut has the same key for `n0->n1` and `n1->n0`, because `heal` restores both directions. */
 const keyOf = (kind: FaultName, target: string): string =>
   `${kind} ${kind === 'cut' ? target.split('->').toSorted().join(' ') : target}`

@@ -27,59 +27,58 @@ export type ControlCommand =
   /** Replaces the cluster with a new one: the `given` data, and new keys, so no earlier token is accepted. */
   | { readonly kind: 'reset' }
 
-/** `rejected`: the reason is a sentence for the user. */
+/** The `reason` of a rejected command is a sentence for the user. */
 export type ControlResult =
   | { readonly kind: 'done'; readonly state: ClusterState }
   | { readonly kind: 'rejected'; readonly reason: string }
 
 export interface ClusterControl {
-  /** `n0` first. */
   readonly nodes: readonly NodeId[]
-  /** The clock of its records. */
+  /** Returns the current time on the clock that timestamps the history records. */
   clock(): Micros
   state(onState: (state: ClusterState) => void): void
   execute(command: ControlCommand, onResult: (result: ControlResult) => void): void
-  /** The records since the start or the last reset, in order. Of a long history, the newest. */
+  /** Reads the records since the start or the last reset, in order. A long history has lost its oldest records. */
   history(onRecords: (records: readonly HistoryRecord[]) => void): void
   /**
-   * The records that arrived after a position, for readers that follow the history. For null, or a position that is
-   * gone: the record of the run, and the newest ones.
+   * Reads the records that arrived after `position`, for readers that follow the history. If the position is null or no
+   * longer available, the result is the `run` record and the newest records.
    */
   recordsAfter(position: string | null, onPart: (part: HistoryPart) => void): void
 }
 
 export interface HistoryPart {
-  /** In the order in which they arrived. */
+  /** The records are in the order in which they arrived. */
   readonly records: readonly HistoryRecord[]
-  /** Where the next part starts. */
+  /** The position to pass to the next call of `recordsAfter`. */
   readonly position: string
 }
 
 export interface ClusterState {
   readonly cluster: ClusterId
-  /** Absent for Vault. */
+  /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName
   /** With performance replication: all clusters, of which `cluster` is the first. */
   readonly clusters?: readonly ReplicatedClusterState[]
-  /** Null if it is unknown: a cluster on disk keeps only a hash of it. */
+  /** The root token, or null if it is unknown because the cluster was loaded from disk, which holds only its hash. */
   readonly rootToken: string | null
   readonly nodes: readonly NodeControlState[]
   readonly links: readonly LinkControlState[]
-  /** Those that last, in the order in which they began. */
+  /** The faults that are in effect, in the order in which they began. */
   readonly faults: readonly Fault[]
 }
 
 export interface ReplicatedClusterState extends ReplicatedCluster {
-  /** Null while it has no active node. */
+  /** The mode is null while the cluster has no active node. */
   readonly mode: 'primary' | 'secondary' | null
-  /** The cluster whose log it copies, or null. */
+  /** The cluster that this cluster replicates from, or null if there is none. */
   readonly primary: ClusterName | null
 }
 
-/** `role` to `chain` are those of NodeStatus. They are null while the node does not run. */
+/** The fields from `role` to `chain` mean the same as in `NodeStatus`, and are null while the node is not running. */
 export interface NodeControlState {
   readonly node: NodeId
-  /** Base URL of its Vault API. */
+  /** The base URL of the node's Vault API. */
   readonly address: string
   readonly running: boolean
   readonly paused: boolean

@@ -6,26 +6,26 @@ import type { DialectName, JsonValue, LinkId, NodeId } from '@fourtwelve/protoco
 import type { NodeStatus } from './cluster.ts'
 import type { ReplicatedClusterState } from './cluster-control.ts'
 
-// Type aliases, because interfaces are no JsonObject.
+// The types in this file are aliases, because an interface is not assignable to `JsonObject`.
 
 export type ClusterStatus = {
   readonly cluster_id: string
-  /** Absent for Vault. */
+  /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName
   /** With performance replication: all clusters, of which `cluster_id` is the first. */
   readonly clusters?: readonly ReplicatedClusterJson[]
   readonly nodes: readonly NodeStatusJson[]
   readonly links: readonly LinkStatusJson[]
-  /** Those that last. */
+  /** The faults that are currently in effect. */
   readonly faults: readonly FaultStatusJson[]
 }
 
 export type ReplicatedClusterJson = {
   readonly cluster: string
   readonly cluster_id: string
-  /** Null while it has no active node. */
+  /** The mode is null while the cluster has no active node. */
   readonly mode: ReplicatedClusterState['mode']
-  /** The cluster whose log it copies, or null. */
+  /** The cluster that this cluster replicates from, or null if there is none. */
   readonly primary: string | null
 }
 
@@ -41,14 +41,14 @@ export type NodeStatusJson = {
   readonly persisted: number | null
   readonly applied: number | null
   readonly chain: number | null
-  /** Entries that the active node of its cluster has and this one has not applied. */
+  /** The number of entries that the cluster's active node has persisted and this node has not applied. */
   readonly behind: number | null
   readonly forwarding: { readonly delay: string; readonly fails: boolean }
 }
 
 export type LinkStatusJson = {
   readonly link: LinkId
-  /** As scenario files have it. */
+  /** The lag in the syntax of scenario files. */
   readonly lag: JsonValue
   readonly held: boolean
   readonly cut: boolean
@@ -57,6 +57,6 @@ export type LinkStatusJson = {
 export type FaultStatusJson = {
   readonly fault: FaultName
   readonly target: NodeId | LinkId | ''
-  /** In words. */
+  /** The fault's parameters as text for people, such as `by 20ms`. */
   readonly parameters: string
 }

@@ -23,9 +23,9 @@ import type { Random } from './lag/distributions.ts'
 export interface Cluster {
   readonly id: ClusterId
   readonly runtime: 'simulation' | 'live'
-  /** `n0` first: the node that is active at the start. With several clusters, those of the primary come first. */
+  /** The list starts with `n0`, which is active at the start. With several clusters, the primary's nodes come first. */
   readonly nodes: readonly NodeId[]
-  /** Every cluster has one with this text. */
+  /** With several clusters, this root token is valid in each of them. */
   readonly rootToken: string
   now(): Micros
   /** A named stream of random numbers: the same in every run with this seed. */
@@ -34,13 +34,16 @@ export interface Cluster {
   after(delay: Micros, then: () => void): void
   /** Sends a request to a node. `id` numbers the attempts of the whole run, from 1; log entries name it. */
   send(node: NodeId, id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
-  /** For a real cluster, whose `state` has no positions: waits until the node has caught up, or says why it has not. */
+  /**
+   * Waits until the node has caught up, or reports why it has not. A real cluster needs this method, because its
+   * `state` has no log indexes.
+   */
   awaitApplied?(node: NodeId, done: (problem: string | null) => void): void
   inject(fault: Fault): void
   state(): readonly NodeStatus[]
-  /** Adds a record of a client to the history. The cluster adds its own. */
+  /** Adds a client's record to the history. The cluster adds the records of its nodes by itself. */
   record(record: HistoryRecord): void
-  /** The history needs no `call` and `reply` records. */
+  /** If true, clients need not add `call` and `reply` records to the history. */
   readonly isLean?: boolean
 }
 
@@ -50,8 +53,8 @@ export type SendResult =
   | { readonly kind: 'lost'; readonly reason: string }
 
 /**
- * The active node of a cluster, or null. Two nodes can report that they are active: the one with the higher term is.
- * `cluster`: by default, the one of the first node.
+ * Returns the active node of `cluster`, or null. If two nodes report that they are active, the one with the higher term
+ * is returned.
  */
 export function activeNode(
   nodes: readonly ActiveNodeFields[],
@@ -65,7 +68,7 @@ export function activeNode(
   return found?.node ?? null
 }
 
-/** Why no election can succeed: fewer than a majority of the nodes can vote. Null if they can. */
+/** Explains that no election can succeed if fewer than a majority of the nodes can vote. Otherwise, returns null. */
 export function explainLostMajority(
   nodes: readonly { readonly running: boolean; readonly paused: boolean }[],
 ): string | null {
@@ -81,13 +84,13 @@ type ActiveNodeFields = Pick<NodeStatus, 'node' | 'running'> & {
 
 export interface NodeStatus {
   readonly node: NodeId
-  /** If false, the other fields are those of the moment when it was killed. */
+  /** If the node is not running, the other fields describe the moment when it was killed. */
   readonly running: boolean
   readonly role: 'active' | 'performance-standby' | 'standby'
   readonly term: Term
-  /** The last index on its own disk. */
+  /** The last index on the node's own disk. */
   readonly persisted: WalIndex
-  /** The last index that it knows to be committed. */
+  /** The last index that the node knows to be committed. */
   readonly committed: WalIndex
   /** The last index that reads see. */
   readonly applied: WalIndex

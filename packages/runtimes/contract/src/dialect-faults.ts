@@ -1,15 +1,17 @@
-/** The faults that a dialect lacks. They are refused, because their result would say nothing about its server. */
+/**
+ * Rejects faults that cannot occur in a dialect's server, such as a DR promotion in OpenBao, because the result would
+ * say nothing about that server.
+ */
 
 import type { Dialect } from '@fourtwelve/protocol'
 import type { FaultName } from './fault-catalog.ts'
 
-/** A fault, or its name alone. */
 interface NamedFault {
   readonly kind: FaultName
   readonly condition?: unknown
 }
 
-/** Returns a sentence for the user, or null if the server of the dialect can have this fault. */
+/** Explains to the user why the dialect does not support this fault, or returns null if it does. */
 export function explainMissingFault({ kind, condition }: NamedFault, dialect: Dialect): string | null {
   if (dialect.hasEnterpriseFaults) return null
   const refuse = (why: string, instead: string): string =>

@@ -3,7 +3,8 @@
  * fixture, the fuzzer, histories and the documentation derive from this table.
  *
  * To add a fault, add an entry. The compiler then asks for its two implementations:
- * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or `server/src/cluster/live-control.ts`.
+ * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or
+ * `test-cluster/src/cluster/live-control.ts`.
  */
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
@@ -161,49 +162,47 @@ export const FAULTS = {
 
 export type FaultName = keyof typeof FAULTS
 
-/** What an entry of the table says. */
 export interface FaultSpec {
-  /** One line, for help texts and documentation. */
+  /** A one-line description for help texts and documentation. */
   readonly help: string
   readonly target: FaultTarget
   readonly parameters: Readonly<Record<string, Parameter>>
   /**
-   * The fault that ends this one. One that names itself ends when its parameters have no effect, such as `by: 0s`.
-   * Null: it does not last.
+   * The fault that ends this fault, or null if this fault is a one-time action. If a fault names itself, it is ended by
+   * injecting it again with parameters that have no effect, such as `by: 0s`.
    */
   readonly endedBy: FaultName | null
-  /** Parameters to try, as files write them. Help texts show the first, the fuzzer uses all. */
+  /** Example parameters in the syntax of scenario files. Help texts show the first example, and the fuzzer uses all. */
   readonly examples: readonly [Example, ...Example[]]
 }
 type Example = Readonly<Record<string, JsonValue>>
 
 type FaultTarget =
-  /** From one node to another. */
+  /** The target is the link from one node to another. */
   | 'link'
-  /** A node, running or not. */
+  /** The target is a node, whether or not it is running. */
   | 'node'
-  /** A running node: the fault ends when the node restarts. */
+  /** The target is a running node, and the fault ends when the node restarts. */
   | 'process'
-  /** The active node, unless another is named. */
+  /** The target is the active node, unless another node is named. */
   | 'leader'
   | 'cluster'
 
-/** A required parameter is a word of the `ctl` command, an optional one is a flag. */
+/** In the `ctl` command, a required parameter is a positional argument, and an optional parameter is a flag. */
 export type Parameter = { readonly help: string; readonly required: boolean } & (
   | { readonly type: Exclude<keyof ParameterTypes, 'choice'> }
   /** The first value is the default. */
   | { readonly type: 'choice'; readonly values: readonly string[] }
 )
 
-/** What a parameter is once it has been parsed. */
+/** Maps each parameter type to the type of its parsed value. */
 export interface ParameterTypes {
-  /** 0 to DURATION_MAX. Default 0. */
+  /** A duration is from 0 to DURATION_MAX, and defaults to 0. */
   readonly duration: Micros
   /** A duration that may be negative. Default 0. */
   readonly offset: Micros
-  /** Default false. */
   readonly boolean: boolean
-  /** 1 to COUNT_MAX. Default null: as configured. */
+  /** A count is from 1 to COUNT_MAX, or null if it was omitted. */
   readonly count: number | null
   readonly lag: LagModel
   readonly choice: string
@@ -214,7 +213,7 @@ export const COUNT_MAX = 10_000_000
 
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[]
 
-/** An entry without its literal types, for code that treats all faults alike. */
+/** Returns a fault's catalog entry without its literal types, for code that treats all faults alike. */
 export const faultSpec = (name: FaultName): FaultSpec => FAULTS[name]
 
 const TARGET_KEYS = { link: 'link', node: 'node', process: 'node', leader: 'node', cluster: null } as const
@@ -222,13 +221,19 @@ const TARGET_KEYS = { link: 'link', node: 'node', process: 'node', leader: 'node
 /** The key of a fault's target in the control API; null for a fault of the whole cluster. */
 export const targetKey = (name: FaultName): 'link' | 'node' | null => TARGET_KEYS[FAULTS[name].target]
 
-/** Whether the target can be left out: for the active node, or for every link from it. */
+/**
+ * Returns whether the fault's target can be omitted. It then defaults to the active node, or to all links from that
+ * node.
+ */
 export function isTargetOptional(name: FaultName): boolean {
   const { target } = faultSpec(name)
   return target === 'leader' || (target === 'link' && positionalKeys(name).length === 1)
 }
 
-/** The keys that `ctl` and the test fixture take as words, in this order. All others are flags or options. */
+/**
+ * Returns the keys that `ctl` and the test fixture take as positional arguments, in order. Other keys are flags or
+ * options.
+ */
 export function positionalKeys(name: FaultName): readonly string[] {
   const required = Object.entries(faultSpec(name).parameters).filter(([, parameter]) => parameter.required)
   return [targetKey(name) ?? [], ...required.map(([key]) => key)].flat()

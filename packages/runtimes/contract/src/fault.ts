@@ -20,7 +20,10 @@ export type ParameterOf<P, Types = ParameterTypes> = P extends { readonly values
     ? Types[P['type']]
     : never
 
-/** `{ kind: 'slow-disk', node: 'n1', by: 20000 }`. `Node` and `Link` may be roles that are not resolved yet. */
+/**
+ * A fault of one kind, such as `{ kind: 'slow-disk', node: 'n1', by: 20000 }`. `Node` and `Link` can be widened to
+ * allow roles, such as `active`, that are not yet resolved to nodes.
+ */
 export type FaultOf<Name extends FaultName, Node = NodeId, Link = LinkId> = Name extends FaultName
   ? { readonly kind: Name } & TargetField<Entry<Name>['target'], Node, Link> & {
         readonly [P in keyof Entry<Name>['parameters']]: ParameterOf<Entry<Name>['parameters'][P]>
@@ -58,11 +61,11 @@ export function createFault<Node = NodeId, Link = LinkId>(
   return { kind, ...field, ...parameters } as unknown as Fault<Node, Link>
 }
 
-/** The link or node; empty for the whole cluster. */
+/** Returns the link or node that a fault targets, or an empty string if it targets the whole cluster. */
 export const faultTarget = (fault: Fault): NodeId | LinkId | '' =>
   'link' in fault ? fault.link : 'node' in fault ? fault.node : ''
 
-/** The default of an optional parameter, with which it has no effect. */
+/** Returns the value that an optional parameter has when it is omitted. */
 export function defaultValue(parameter: Parameter): ParameterValue {
   switch (parameter.type) {
     case 'duration':
@@ -78,12 +81,17 @@ export function defaultValue(parameter: Parameter): ParameterValue {
   }
 }
 
-/** Whether a fault has its default in every parameter, and so ends an earlier one: `slow-disk` by 0s. */
+/**
+ * Returns whether a fault only ends an earlier one of its kind, because all its parameters have their defaults. An
+ * example is `slow-disk` by 0s.
+ */
 export const hasNoEffect = (fault: Fault<unknown, unknown>): boolean =>
   faultSpec(fault.kind).endedBy === fault.kind &&
   setParameters(fault).every(([, parameter, value]) => value === defaultValue(parameter))
 
-/** The fault that ends this one; null if it does not last. `usualLag` is the configured lag of a link. */
+/**
+ * Returns the fault that ends `fault`, or null if there is nothing to end. `usualLag` returns a link's configured lag.
+ */
 export function endOfFault(fault: Fault, usualLag: (link: LinkId) => LagModel): Fault | null {
   const { endedBy } = faultSpec(fault.kind)
   if (endedBy === null || hasNoEffect(fault)) return null

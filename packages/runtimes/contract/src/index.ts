@@ -1,4 +1,7 @@
-/** Interfaces of a cluster, faults and lag. Pure, and independent of the node. */
+/**
+ * This package defines the interfaces of a cluster, its faults and its lag. It does no I/O, and does not import the
+ * node.
+ */
 
 export { activeNode, explainLostMajority, type SendResult, type Cluster, type NodeStatus } from './cluster.ts'
 export {

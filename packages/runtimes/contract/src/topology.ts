@@ -21,7 +21,7 @@ export interface ClusterSize {
 /** One cluster, without performance replication. */
 export const oneCluster = (standbys: number): Topology => [{ name: ONLY_CLUSTER, standbys }]
 
-/** The first is active at the start. */
+/** Returns the ids of a cluster's nodes. The first node is active at the start. */
 export const nodesOfCluster = ({ name, standbys }: ClusterSize): readonly NodeId[] =>
   Array.from({ length: standbys + 1 }, (_, ordinal) => nodeId(ordinal, name))
 
@@ -32,14 +32,14 @@ interface ClustersState {
   readonly links: readonly { readonly link: LinkId }[]
 }
 
-/** What a state says of one cluster: its nodes, and the links between them. */
+/** Narrows a state to the nodes of one cluster and the links between them. */
 export const partOfCluster = <S extends ClustersState>(state: S, cluster: ClusterName): S => ({
   ...state,
   nodes: state.nodes.filter(({ node }) => clusterOf(node) === cluster),
   links: state.links.filter(({ link }) => linkEnds(link).every((end) => clusterOf(end) === cluster)),
 })
 
-/** The nodes at one end of a link: a node, or all of a cluster. */
+/** Returns the nodes at one end of a link, which names either a single node or a whole cluster. */
 export const nodesAt = (end: string, nodes: readonly NodeId[]): readonly NodeId[] =>
   nodes.filter((node) => node === end || `${clusterOf(node)}` === end)
 

@@ -6,7 +6,7 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import { fetchStatus } from './local-request.ts'
 
-/** Shorter than in most load balancers (2 s or more), to keep tests fast. */
+/** The interval is shorter than in most load balancers (2 s or more), to keep tests fast. */
 const CHECK_INTERVAL_MS = 250
 const CHECK_TIMEOUT_MS = 1_000
 
@@ -21,7 +21,7 @@ export interface HealthChecks {
 
 export interface CheckedNode {
   readonly node: NodeId
-  /** `http://127.0.0.1:8200` or `https://...`. */
+  /** The node's base URL, such as `http://127.0.0.1:8200`. */
   readonly address: string
 }
 

@@ -17,7 +17,7 @@ import { CERTIFICATE_HEADER } from './wire/debug-headers.ts'
 
 export interface Backend {
   readonly node: NodeId
-  /** `http://127.0.0.1:8200` or `https://...`. */
+  /** The node's base URL, such as `http://127.0.0.1:8200`. */
   readonly address: string
 }
 
@@ -28,21 +28,24 @@ export interface Backend {
 type Forward = (backend: Backend, body?: Buffer, target?: string) => Promise<HttpResponse | null>
 
 export interface ProxyOptions {
-  /** Null closes the connection. */
+  /** Produces the response to a request. A result of null closes the connection. */
   readonly handle: (request: HttpRequest, forward: Forward, peer: Peer) => Promise<HttpResponse | null>
-  /** A certificate that it asks for is passed on in a header. */
+  /** If the proxy asks for a client certificate, it passes the certificate to the node in a header. */
   readonly tls?: HttpServerOptions['tls']
-  /** Without it, a WebSocket handshake reaches the node as a plain GET, which the node rejects with an explanation. */
+  /**
+   * Whether WebSockets are passed through. If not, a handshake reaches the node as a plain GET, which the node rejects
+   * with an explanation.
+   */
   readonly carriesWebSockets?: boolean
 }
 
-/** Without the start of a response by then, the client gets 504. */
+/** If a node has not started to respond within this time, the client gets a 504. */
 export const RESPONSE_TIMEOUT_MS = 60_000
 
 export function createProxy({ handle, tls, carriesWebSockets = false }: ProxyOptions): HttpServer {
   const agents: Agents = {
     'http:': { agent: new PlainAgent({ keepAlive: true }), request: plainRequest },
-    // The nodes are on this machine, and their certificate may have another name.
+    // The certificate is not verified, because the nodes are on this machine and it may be issued for another name.
     'https:': { agent: new TlsAgent({ keepAlive: true, rejectUnauthorized: false }), request: tlsRequest },
   }
   const server = createHttpServer({
@@ -137,7 +140,7 @@ function forward(
   forwarded.end(body)
 }
 
-/** Alternating names and values, without those that are not forwarded. */
+/** Removes the headers that must not be forwarded from a list of alternating names and values. */
 function endToEnd(raw: readonly string[]): string[] {
   const named = new Set(NOT_FORWARDED)
   for (let at = 0; at < raw.length; at += 2) {

@@ -28,18 +28,18 @@ export interface Transport {
 export interface TransportOptions {
   /** The CA certificate of the nodes, in PEM. */
   readonly ca?: string
-  /** In place of `CONNECTIONS_MAX`. */
+  /** The maximum number of connections to one node. The default is `CONNECTIONS_MAX`. */
   readonly connectionsMax?: number
 }
 
-/** Connections to one node. Further requests wait for a free one. */
+/** The maximum number of connections to one node. Further requests wait for a free connection. */
 const CONNECTIONS_MAX = 256
-/** Longer than the timeout of a node, `max_request_duration`, which is 90 s. */
+/** The client waits longer than a node's own timeout, `max_request_duration`, which is 90 s. */
 const RESPONSE_TIMEOUT_MS = 120_000
 
 /**
- * `addressOf`: the address of a node, such as `http://127.0.0.1:8200`; null if it is unknown, and then the request is
- * lost.
+ * Creates the client. `addressOf` returns a node's URL, such as `http://127.0.0.1:8200`. If it returns null, the
+ * request is reported as lost.
  */
 export function createTransport(addressOf: (node: NodeId) => string | null, options: TransportOptions = {}): Transport {
   const pools = new Map<string, Pool>()
@@ -72,7 +72,7 @@ export function createTransport(addressOf: (node: NodeId) => string | null, opti
 
 async function sendHttp(pool: Pool, node: NodeId, request: VaultRequest): Promise<SendResult> {
   const { statusCode, headers, body } = await pool.request({
-    // The type lacks LIST, which undici accepts.
+    // undici accepts the method LIST, although its type does not include it.
     method: request.method as Dispatcher.HttpMethod,
     path: targetOf(request),
     headers: headersOf(request),
@@ -103,7 +103,7 @@ function targetOf({ path, headerNamespace, query }: VaultRequest): string {
   return `${API_PREFIX}${escapePath(path.slice(headerNamespace.length))}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
 }
 
-/** Alternating names and values, because X-Vault-Index may be repeated. */
+/** Returns the request's headers as alternating names and values, because `X-Vault-Index` may be repeated. */
 function headersOf(request: VaultRequest): string[] {
   const headers = ['X-Vault-Request', 'true', ...request.index.flatMap((value) => ['X-Vault-Index', value])]
   headers.push(CLIENT_ADDRESS_HEADER, request.remoteAddress)

@@ -16,7 +16,7 @@ interface OpenRequest {
 export interface ClientRequests {
   send(id: RequestId, node: NodeId, arrive: () => void, onResult: (result: SendResult) => void): void
   end(id: RequestId, result: SendResult): void
-  /** Ends those that have arrived at this node. */
+  /** Ends all pending requests that have arrived at this node with the result `lost`. */
   lose(node: NodeId, reason: string): void
 }
 

@@ -19,9 +19,9 @@ import type { SimulationOptions } from './simulation-options.ts'
 export interface InitialCluster {
   readonly name: ClusterName
   readonly nodes: readonly NodeId[]
-  /** Active at the start. */
+  /** The node that is active at the start. */
   readonly first: NodeId
-  /** What its nodes have in common. */
+  /** The options that all nodes of the cluster share. */
   readonly options: Omit<NodeOptions, 'id' | 'nodes' | 'active'>
   readonly initial: Bootstrap
 }
@@ -30,12 +30,12 @@ export interface InitialCluster {
 type InitialClusters = readonly [InitialCluster, ...InitialCluster[]]
 
 /**
- * The clusters that earlier simulations began with, and where that left the random numbers of their cryptography.
- * Simulations that share one must derive equal keys from equal seeds.
+ * Caches the initial clusters of earlier simulations, with the position of the crypto random stream after creating
+ * them. Simulations that share a cache must derive equal keys from equal seeds.
  */
 export type BootstrapCache = Map<string, { readonly clusters: InitialClusters; readonly position: StreamPosition }>
 
-/** A comparison alternates between about so many seeds and configurations. */
+/** The capacity of a `BootstrapCache`. A comparison alternates between about this many seeds and configurations. */
 const CACHED_MAX = 16
 
 /** `random` is the stream that `crypto` draws from. The run is the same with and without a cache. */

@@ -13,7 +13,7 @@ export interface SimEvent {
 
 export const NO_NODE = 255
 
-/** Numbers, because they are part of the fingerprint. Never reuse one. */
+/** Event kinds are numbers because they are hashed into the run's fingerprint. Never reuse a number. */
 export const EVENT_KINDS = {
   arrive: 1,
   serve: 2,

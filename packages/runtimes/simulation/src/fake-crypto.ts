@@ -83,7 +83,7 @@ function xorWithStream(key: Int32Array, nonce: Uint8Array, from: Uint8Array, to:
 
 const STATE_BYTES = 16
 
-/** The state of the current hash. One is enough, because the functions of the port are synchronous. */
+/** The state of the current hash. All calls can share it, because the functions of `CryptoPort` are synchronous. */
 const state = new Int32Array(4)
 
 const word = (at: number): number => state[at] ?? 0
@@ -94,7 +94,7 @@ function start(key: Int32Array, length: number): void {
   state[0] = word(0) ^ length
 }
 
-/** The initial state for a key: its text, absorbed into the first digits of pi. */
+/** Derives the initial hash state for a key, by absorbing the key's text into the first digits of pi. */
 function startOf(key: string): Int32Array {
   start(Int32Array.of(0x243f_6a88, 0x85a3_08d3, 0x1319_8a2e, 0x0370_7344), key.length)
   absorbText(key)
@@ -102,14 +102,17 @@ function startOf(key: string): Int32Array {
   return state.slice()
 }
 
-/** Four bytes in each round, in little-endian order. The length distinguishes padding from zeros in the data. */
+/**
+ * Absorbs four bytes per round, little-endian. The length given to `start` distinguishes padding from zeros in the
+ * data.
+ */
 function absorbBytes(bytes: Uint8Array): void {
   for (let i = 0; i < bytes.length; i += 4) {
     absorb((bytes[i] ?? 0) | ((bytes[i + 1] ?? 0) << 8) | ((bytes[i + 2] ?? 0) << 16) | ((bytes[i + 3] ?? 0) << 24))
   }
 }
 
-/** Two UTF-16 units in each round. */
+/** Absorbs two UTF-16 code units per round. */
 function absorbText(text: string): void {
   const even = text.length & ~1
   for (let i = 0; i < even; i += 2) absorb(text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16))
@@ -150,7 +153,7 @@ function round(): void {
   state[3] = d
 }
 
-/** Little-endian on every machine. */
+/** Writes the hash state in little-endian order, whatever the machine's byte order is. */
 function writeState(to: Uint8Array, at: number): void {
   for (let i = 0; i < STATE_BYTES; i += 4) {
     const bits = word(i >>> 2)

@@ -52,9 +52,9 @@ export function messageDetail(message: PeerMessage): number {
 }
 
 /**
- * A fast digest of a reply: its status, its X-Vault-Index and the top level of its body. Texts are sampled. Nested
- * values are left out, because they would take a quarter of the time of a run of lookups. What they depend on is in the
- * fingerprint by other ways.
+ * Computes a fast digest of a reply from its status, its `X-Vault-Index` and the top level of its body. Strings are
+ * only sampled. Nested values are skipped, because hashing them would take a quarter of the time in a run of lookups,
+ * and the data that they depend on reaches the fingerprint in other ways.
  */
 export function replyDigest(request: RequestId, result: SendResult): number {
   const start = mixNumber(DIGEST_START, request)
@@ -66,7 +66,7 @@ export function replyDigest(request: RequestId, result: SendResult): number {
   return digest
 }
 
-/** For values that are neither numbers nor texts. */
+/** The words that are hashed in place of values that are neither numbers nor strings. */
 const MARKERS = { null: 0x6e75_6c6c, true: 0x7472_7565, false: 0x6661_6c73, nested: 0x6e65_7374 } as const
 
 function mixPlain(digest: number, value: unknown): number {

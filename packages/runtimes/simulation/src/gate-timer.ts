@@ -1,4 +1,4 @@
-/** Releases what the gate of a link lets pass, as soon as its lag has passed. */
+/** Polls a link's apply gate in simulated time, and releases each entry as soon as its lag has elapsed. */
 
 import type { ApplyGate } from '@fourtwelve/runtime-contract'
 import { micros, type Micros, type WalIndex } from '@fourtwelve/protocol'
@@ -6,13 +6,13 @@ import { micros, type Micros, type WalIndex } from '@fourtwelve/protocol'
 export interface GateTimer {
   gate(): ApplyGate
   replace(gate: ApplyGate): void
-  /** Call it after every change of the gate. */
+  /** Releases the entries that are due, and schedules the next poll. Call this after every change to the gate. */
   poll(): void
   /** Releases everything this much later than the gate allows. */
   delay(by: Micros): void
 }
 
-/** `release` gets all that is due, also if it was due before. */
+/** Each poll calls `release` with the highest index that is due, even if that index has not changed. */
 export function createGateTimer(
   first: ApplyGate,
   now: () => Micros,

@@ -1,4 +1,4 @@
-/** A cluster in simulated time. Pure. */
+/** This package runs a cluster in simulated time, without any I/O. */
 
 export { createRandomStreams, type RandomStream } from './random-streams.ts'
 export type { BootstrapCache } from './create-clusters.ts'

@@ -7,14 +7,14 @@ export interface Kernel {
   now(): Micros
   /** Schedules an event after a delay of at least 0. */
   post(delay: Micros, kind: EventKind, node: number, detail: number, run: () => void): void
-  /** Runs events through `until`, or until `stop` returns true after one. */
+  /** Runs all events up to and including the time `until`. Stops early if `stop` returns true after an event. */
   run(until: Micros, stop: () => boolean): void
   events(): number
   /** A digest of all events so far. */
   fingerprint(): string
 }
 
-/** A run with more events has an endless loop. */
+/** A run that exceeds this many events is aborted, because it is probably in an endless loop. */
 const EVENTS_MAX = 2_000_000_000
 
 export function createKernel(): Kernel {

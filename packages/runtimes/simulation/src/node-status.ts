@@ -1,4 +1,4 @@
-/** What a cluster reports of a node. */
+/** Builds the `NodeStatus` of a simulated node. */
 
 import type { NodeStatus } from '@fourtwelve/runtime-contract'
 import { followedPrimary, reportedRole, type NodeState } from '@fourtwelve/vault-node'

@@ -1,7 +1,4 @@
-/**
- * One lane of the network between two nodes, in one direction. Messages arrive in order. A cut loses those on their
- * way.
- */
+/** Simulates a one-way channel between two nodes. Messages arrive in order, and a cut drops the messages in flight. */
 
 import type { Micros } from '@fourtwelve/protocol'
 

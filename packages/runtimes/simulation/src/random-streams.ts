@@ -24,7 +24,10 @@ export interface RandomStreams {
   stream(name: string): ResumableStream
 }
 
-/** A stream for each event would fill the memory. Name streams after what exists for the whole run, such as links. */
+/**
+ * The limit catches code that creates a stream for each event, which would fill the memory. Name streams after things
+ * that exist for the whole run, such as links.
+ */
 const STREAMS_MAX = 1_000_000
 
 /** Throws if the seed is not a safe integer. */
@@ -82,7 +85,7 @@ class Sfc32 implements ResumableStream {
     return sum >>> 0
   }
 
-  /** 53 random bits over 2^53, without rounding. */
+  /** Returns 53 random bits divided by 2^53, which needs no rounding. */
   unit(): number {
     const high = this.uint32() >>> 5
     const low = this.uint32() >>> 6
@@ -99,7 +102,7 @@ class Sfc32 implements ResumableStream {
     }
     if (bound === 1) return 0
     const last = bound - 1
-    // More than 100 rounds have a probability of 2^-100. A limit would add a bias.
+    // The loops have no limit, because a limit would add a bias. More than 100 rounds have a probability below 2^-100.
     if (last < TWO_32) {
       const mask = 0xffff_ffff >>> Math.clz32(last)
       for (;;) {
@@ -135,7 +138,7 @@ function hashOfSeed(seed: number, name: string): [number, number, number] {
   let b = absorb(0x243f_6a88, Math.floor(seed / TWO_32) | 0)
   let c = absorb(0xb7e1_5162, name.length)
   for (let i = -2; i < name.length; i++) {
-    // Two rounds first, to mix the halves of the seed even for an empty name.
+    // Two extra rounds come first, so that the halves of the seed are mixed even for an empty name.
     const code = i < 0 ? 0 : name.charCodeAt(i)
     a = absorb(a ^ c, code)
     b = absorb(b ^ a, code)

@@ -4,13 +4,13 @@ import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import { workKind, type NodeState } from '@fourtwelve/vault-node'
 import type { ServiceTimes } from './simulation-options.ts'
 
-/** Requests in the queue. A node rejects more. */
+/** The maximum number of requests in a node's queue. The node rejects any further request. */
 const QUEUE_MAX = 100_000
 
 export interface ServiceQueue {
-  /** The time until the request is finished; null if the queue is full. */
+  /** Queues a request, and returns the time until it is finished, or null if the queue is full. */
   admit(now: Micros, serviceTime: Micros): Micros | null
-  /** Call it when an admitted request is finished. */
+  /** Frees the place of an admitted request that has finished. */
   finish(): void
 }
 

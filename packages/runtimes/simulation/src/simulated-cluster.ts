@@ -51,12 +51,12 @@ import type { SimulationOptions } from './simulation-options.ts'
 
 export interface Simulation extends Cluster {
   readonly runtime: 'simulation'
-  /** The replies to `given` of the options. */
+  /** The replies to the setup requests in `SimulationOptions.given`. */
   readonly given: readonly ServedReply[]
   readonly clusters: readonly ReplicatedCluster[]
-  /** Those that last, to be read only. */
+  /** The faults that are in effect. Callers must not modify them. */
   readonly faults: ActiveFaults
-  /** Runs events through `until`, or until `stop` returns true after one. */
+  /** Runs all events up to and including the time `until`. Stops early if `stop` returns true after an event. */
   run(until: Micros, stop: () => boolean): void
   events(): number
   fingerprint(): string
@@ -188,7 +188,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     }
   }
 
-  /** `released`: what has passed the gate before. */
+  /**
+   * Creates a link's apply gate with the faults that are in effect. Entries up to `released` have already passed the
+   * gate.
+   */
   function gateOf(link: LinkId, released: WalIndex): ApplyGate {
     const lag = faults.get('lag', link)?.lag ?? lagOfLink(options.lag, link)
     const gate = createApplyGate(lag, linkSeed(seed, link), released)
@@ -233,7 +236,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     return node
   }
 
-  /** The gate of the node that follows the log over this link; null if there is none. */
+  /** Returns the gate timer of the node that replicates over this link, or null if no node does. */
   function gateTimerOf(link: LinkId): GateTimer | null {
     for (const [id, node] of nodes) {
       const copying = node.copying()
@@ -287,7 +290,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
   }
 }
 
-/** Random stream and delay of each lane. Separate streams, so that heartbeats do not change other delays. */
+/**
+ * For each lane, the name of its random stream and the option that sets its delay. The streams are separate, so that
+ * heartbeats do not change the delays of other messages.
+ */
 const LANE_DELAYS = {
   log: ['delivery', 'replication'],
   calls: ['forward', 'forwarding'],

@@ -46,13 +46,13 @@ export interface FaultDeps {
   readonly observe: (record: HistoryRecord) => void
   readonly kernel: Kernel
   readonly crypto: CryptoPort
-  /** Faults of a whole cluster are those of the primary. */
+  /** Faults that target a whole cluster, such as `restore`, apply to the primary. */
   readonly primary: InitialCluster
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>
   readonly killed: ReadonlySet<NodeId>
   readonly faults: ActiveFaults
   readonly links: SimulatedLinks
-  /** The gate of what follows the log over this link; null if there is none. */
+  /** Returns the gate timer of the node that replicates over this link, or null if no node does. */
   readonly gateTimerOf: (link: LinkId) => GateTimer | null
   readonly kill: (node: NodeId, loses: 'unflushed' | 'nothing') => void
   readonly restart: (node: NodeId) => void
@@ -64,7 +64,7 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
   const { observe, kernel, primary, nodes, killed, links } = deps
   let backup: Snapshot | null = null
 
-  /** Null for a node that does not run. */
+  /** Returns the node, or null if it was killed. Throws if the node is unknown. */
   const running = (id: NodeId): SimulatedNode | null => {
     const node = nodes.get(id)
     if (node === undefined) throw new Error(`unknown node ${id}: use ${[...nodes.keys()].join(', ')}`)
@@ -78,7 +78,6 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
     return pairs
   }
 
-  /** The states of the primary's nodes. */
   const primaryStates = (): readonly NodeState[] => primary.nodes.flatMap((id) => nodes.get(id)?.state ?? [])
 
   /** The node with the highest commit index, which may not be the active one. */
@@ -136,7 +135,7 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
     resume: ({ node }) => running(node)?.resume(),
     kill: ({ node, loses }) => deps.kill(node, loses),
     restart: ({ node }) => deps.restart(node),
-    // Links ask for it with every request.
+    // There is nothing to do, because the links look up this fault for every forwarded request.
     forwarding: () => undefined,
     'slow-disk': ({ node, by }) => running(node)?.disk.slow(by),
     'slow-apply': ({ node, by }) => running(node)?.applying.delay(by),

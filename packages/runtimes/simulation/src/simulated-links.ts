@@ -1,8 +1,8 @@
 /**
- * All links between the nodes of a simulated cluster, with three lanes in each direction.
+ * Simulates the links between all nodes. Each direction has three independent lanes: log, calls and leadership.
  *
- * A link is up while both nodes run and it is not cut. Both ends are notified of changes, except for a one-way cut: it
- * is unnoticed until it ends, and then both ends reconnect, because the lost messages are a gap.
+ * A link is up while both nodes run and it is not cut. Both ends are notified of changes, except that a one-way cut
+ * goes unnoticed until it is healed. Both ends then reconnect, because they have lost messages.
  */
 
 import { linkEnds, linkId, type LinkId, type Micros, type NodeId } from '@fourtwelve/protocol'
@@ -30,7 +30,7 @@ export interface SimulatedLinks {
   send(from: NodeId, to: NodeId, message: PeerMessage): void
   cut(link: LinkId, oneWay: boolean): void
   heal(link: LinkId): void
-  /** Call it when a node was killed or restarted. */
+  /** Updates the links of a node after it was killed or restarted. */
   refresh(node: NodeId): void
   /** Loses all messages between these nodes and heals all cuts, without notifications. */
   reset(members: readonly NodeId[]): void
@@ -41,7 +41,10 @@ const LANES: readonly Lane[] = ['log', 'calls', 'leadership']
 export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
   const { nodes, runs } = deps
   const lanes = new Map<LinkId, Lanes>()
-  /** The same by sender and receiver: building and hashing the name of a link costs more than sending a message. */
+  /**
+   * Indexes the lanes by sender and receiver, because building and hashing a link's name costs more than sending a
+   * message.
+   */
   const lanesFrom = new Map<NodeId, ReadonlyMap<NodeId, Lanes>>()
   for (const from of nodes) {
     const lanesTo = new Map<NodeId, Lanes>()
@@ -54,10 +57,10 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
     lanesFrom.set(from, lanesTo)
     for (const [to, ofLink] of lanesTo) lanes.set(linkId(from, to), ofLink)
   }
-  /** Cuts of both directions, with both names. */
+  /** The links that are cut in both directions. Each is stored under both names, such as `n0->n1` and `n1->n0`. */
   const cuts = new Set<LinkId>()
   const oneWayCuts = new Set<LinkId>()
-  /** The last notifications. */
+  /** The links that were last reported to their nodes as down. */
   const down = new Set<LinkId>()
 
   const forLanes = (link: LinkId, apply: (lane: PeerLink) => void): void => {
@@ -81,7 +84,8 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
   }
 
   const notify = (a: NodeId, b: NodeId, isUp: boolean): void => {
-    // The active node, which is first in the name of a link, is notified first of a cut, and last of its end.
+    // Node `a`, which for a cut is usually the active node, is notified first when the link goes down, and last when it
+    // comes up.
     const ends = [
       [a, b],
       [b, a],

@@ -48,9 +48,12 @@ export interface SimulatedNode {
   handle(event: NodeEvent): void
   /** Applies committed entries when the lag has passed. */
   readonly applying: GateTimer
-  /** Copies the log of another cluster when the lag has passed. Null if this node copies none. */
+  /**
+   * Returns the cluster that this node replicates from and the timer of that link's lag, or null if there is no such
+   * cluster.
+   */
   copying(): Copying | null
-  /** Positive: its clock is ahead. */
+  /** Shifts the node's clock. A positive skew puts the clock ahead. */
   setSkew(skew: Micros): void
   pause(): void
   resume(): void
@@ -62,7 +65,7 @@ export interface NodeDeps {
   readonly kernel: Kernel
   readonly crypto: CryptoPort
   readonly gate: ApplyGate
-  /** The gate of the link from another cluster, whose log is here up to `copied`. */
+  /** Creates the gate of the link from another cluster, whose log this node has already copied up to `copied`. */
   readonly clusterGate: (from: ClusterName, copied: WalIndex) => ApplyGate
   readonly serviceTime: ServiceTimes
   readonly flushTime: () => Micros
@@ -71,13 +74,13 @@ export interface NodeDeps {
   readonly reply: (id: RequestId, reply: ServedReply) => void
   readonly notify?: SimulationOptions['notify']
   readonly rejectRequest: (id: RequestId) => void
-  /** For a forwarded request or RPC of a standby. */
+  /** Rejects a standby's forwarded request or RPC, because this node's queue is full. */
   readonly rejectCall: (from: NodeId, call: number) => void
-  /** The node follows a new active node. */
+  /** Is called when the node starts to follow a new active node. */
   readonly onFollow: (active: NodeId) => void
 }
 
-/** Events that may wait for a paused node. */
+/** The maximum number of events that may wait for a paused node. */
 const PAUSED_EVENTS_MAX = 1_000_000
 
 export function createSimulatedNode(state: NodeState, deps: NodeDeps): SimulatedNode {
@@ -85,7 +88,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
   const queue = createServiceQueue()
   let isStopped = false
   let paused: (() => void)[] | null = null
-  /** Runs it now, or when the node resumes. */
+  /** Calls `run` now, or when the node resumes if it is paused. Does nothing after the node has stopped. */
   const unlessPaused = (run: () => void): void => {
     if (isStopped) return
     if (paused === null) return run()
@@ -129,7 +132,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       case 'reply':
         return deps.reply(effect.id, effect.response)
       case 'append':
-        // The copy of a standby is not a new entry.
+        // Record only newly written entries, and not the copies that standbys append.
         if (effect.origin === 'written') recorder.written(state.id, effect.entries)
         return disk.append(effect.entries.at(-1)?.index ?? walIndex(0))
       case 'truncate':
@@ -138,7 +141,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
         disk.truncate(walIndex(effect.snapshot.index - 1))
         return disk.append(effect.snapshot.index)
       case 'hard-state':
-        // Durable immediately: `persistedState` reads it from the node.
+        // The term and vote count as durable at once, because `persistedState` reads them from the node's memory.
         return
       case 'send':
         return deps.send(effect.to, effect.message)
@@ -197,7 +200,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
     return waiting
   }
 
-  /** Replaces the timer. */
+  /** Schedules the node's timer event, and cancels the previous one. */
   function wake(at: Micros): void {
     const number = ++timer
     const delay = micros(Math.max(0, at - clock()))
@@ -250,7 +253,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
     state,
     disk,
     applying,
-    // With a getter, V8 would keep this object as a hash table.
+    // This is a function, because a getter would make V8 store the whole object as a hash table.
     copying: () => copying,
     request: (id, request) =>
       unlessPaused(() => {

@@ -13,9 +13,9 @@ export interface SimulationOptions {
   readonly lag: LagPlan
   readonly network: {
     readonly client: Distribution
-    /** Log entries, acknowledgements and everything else that is not a request. */
+    /** The delay of log entries, acknowledgements and all other messages between nodes that are not requests. */
     readonly replication: Distribution
-    /** Forwarded requests and RPCs. */
+    /** The delay of forwarded requests and RPCs. */
     readonly forwarding: Distribution
   }
   readonly flush: Distribution
@@ -23,7 +23,7 @@ export interface SimulationOptions {
   readonly serviceTime: ServiceTimes
   /** Requests that create the initial state: policies, users, secrets. */
   readonly given: readonly VaultRequest[]
-  /** Null for a random root token. */
+  /** The root token to use, or null to generate a random one. */
   readonly rootToken: string | null
   /** Creates the cryptography of the cluster. */
   readonly crypto: (random: RandomStream) => CryptoPort

@@ -11,11 +11,14 @@ import { micros, milliseconds, mixNumber, NO_INDEX, walIndex, type Micros, type 
 import { lagFunction, validateLag, type LagModel, type SampledLag } from './lag-model.ts'
 import { PendingCommits } from './pending-commits.ts'
 
-/** After every call, apply up to `due(now)` and come back at `next()`. `now` may stand still but must not go back. */
+/**
+ * After every call, the caller must apply entries up to `due(now)`, and check again at `next()`. `now` must never
+ * decrease.
+ */
 export interface ApplyGate {
   /**
-   * At `now` the standby has learned that everything up to `through` is committed, since `commitTime` on the active
-   * node. What it knew already is ignored.
+   * Records that the standby learned at `now` that the active node committed all entries up to `through` at
+   * `commitTime`. An index that was already known is ignored.
    */
   learn(through: WalIndex, commitTime: Micros, now: Micros): void
   /**
@@ -23,15 +26,18 @@ export interface ApplyGate {
    * with the commit index in the message. Sampled lags ignore it.
    */
   appended(now: Micros): void
-  /** The highest index that may be applied at `now`; `from` when nothing was yet. It does not change while held. */
+  /** Returns the highest index that may be applied at `now`. During a hold, the result stops at the hold's limit. */
   due(now: Micros): WalIndex
-  /** When `due` rises next, maybe already past; null when nothing waits, or while held. */
+  /**
+   * Returns the time at which `due` next increases, which may be in the past. Returns null if no commit is waiting, or
+   * if a hold blocks it.
+   */
   next(): Micros | null
-  /** Freezes `due`, after as many more entries. Commits are still learned, and their lag runs. */
+  /** Freezes `due` after `after` more entries. The gate still learns of commits, and their lag keeps elapsing. */
   hold(after?: number): void
   /** Ends `hold`: everything that became due meanwhile is due at once. */
   release(): void
-  /** Ends `hold`, and the lag of every commit that was learned: all of them are due at once. */
+  /** Ends a hold, and makes every known commit due at once, even if its lag has not elapsed. */
   catchUp(): void
   /**
    * Changes the lag. Commits that wait get a new lag, counted from their commit time: with a lag of 0, all of them are
@@ -39,14 +45,14 @@ export interface ApplyGate {
    * @throws Error when the model is invalid; the gate is then unchanged.
    */
   setLag(model: LagModel, now: Micros): void
-  /** From now on everything is due this much later than its lag says. */
+  /** Sets an extra delay that is added to the lag of all waiting and future commits. */
   delay(by: Micros): void
 }
 
 /**
- * A gate for one link.
- * @param seed decides how the lag of this link develops: see `linkSeed`.
- * @param from what is applied already, by a standby that restarts or follows a new active node.
+ * Creates the gate of one link.
+ * @param seed determines how the link's lag varies over time (see `linkSeed`).
+ * @param from the index that is already applied, for a standby that restarts or follows a new active node.
  * @throws Error when the model is invalid. Call `validateLag` first if it comes from a user.
  */
 export function createApplyGate(model: LagModel, seed: number, from: WalIndex = NO_INDEX): ApplyGate {
@@ -104,11 +110,11 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
   }
 }
 
-/** How a model sets due times. */
+/** Decides for one lag model when a standby may apply each commit. */
 interface DueRule {
-  /** When a standby may apply what was committed at `commitTime`, and what it learns of `now`. */
+  /** Returns when a standby may apply a commit that was made at `commitTime` and that it learns of at `now`. */
   dueTime(commitTime: Micros, now: Micros): Micros
-  /** An append has arrived. Returns whether all that was learned is due now. */
+  /** Handles the arrival of an append message. Returns whether that makes all known commits due. */
   appended(now: Micros): boolean
 }
 
@@ -149,5 +155,8 @@ function raftRule(seed: number): DueRule {
 
 /** hashicorp/raft's default CommitTimeout, which Vault keeps. The timer takes between once and twice this time. */
 const COMMIT_TIMEOUT: Micros = milliseconds(50)
-/** After as many timeouts without an append, it no longer matters when the last one came. */
+/**
+ * After an idle period, the leader's timer is replayed for at most this many timeouts, because the time of the last
+ * append no longer matters by then.
+ */
 const TIMEOUTS_MAX = 20

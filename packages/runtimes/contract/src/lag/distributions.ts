@@ -13,7 +13,7 @@ import { exp, ln, normalQuantile, normalTail } from '../math/exact-math.ts'
 
 /** Random numbers from a named stream. */
 export interface Random {
-  /** At least 0, below 1. */
+  /** Returns a number that is at least 0 and below 1. */
   unit(): number
   /** A whole number of at least 0, below `bound`. */
   below(bound: number): number
@@ -42,15 +42,21 @@ export type DistributionParameter =
 interface DistributionSpec<P> {
   readonly help: string
   readonly parameters: { readonly [N in keyof P]: DistributionParameter }
-  /** What is wrong with parameters that are each within their limits. */
+  /**
+   * Checks the parameters against each other, after each has passed its own limits. Returns an error message or null.
+   */
   readonly validate?: (parameters: P) => string | null
-  /** The value that a share `p` of all samples does not exceed, from 0 to 1. It need not be whole or below MAX_LAG. */
+  /** Returns the quantile function, for `p` from 0 to 1. Its results need not be integers or below MAX_LAG. */
   readonly quantile: (parameters: P) => (p: number) => number
-  /** Samples that do not depend on chance. Default: the quantile of a random number. */
+  /**
+   * Creates a source of samples that are not random. Without `sequence`, a sample is the quantile of a random number.
+   */
   readonly sequence?: (parameters: P) => () => Micros
 }
 
-/** No lag is longer, sampled or given: the sum of a few, and of a time of the run, stays a safe integer. */
+/**
+ * The upper limit of every lag, sampled or configured. It keeps the sum of a few lags and a timestamp a safe integer.
+ */
 export const MAX_LAG: Micros = seconds(365 * 86_400)
 
 const NO_TIME = micros(0)
@@ -80,7 +86,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
         Math.min(max, min + Math.floor(p * (max - min + 1))),
   },
 
-  // Truncated at `min`, not clamped: samples do not pile up there.
+  // The distribution is truncated at `min` instead of clamped, so that samples do not pile up there.
   normal: {
     help: 'A normal distribution, truncated so that no time is below `min`.',
     parameters: {
@@ -89,7 +95,8 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
       min: { kind: 'time', help: 'Nothing below this.', default: NO_TIME },
     },
     quantile({ mean, stddev, min }) {
-      // The share of the curve above `min`. It is 0 far out, where all samples would be within stddev/37 of `min`.
+      // `share` is the probability of a value above `min`. It underflows to 0 if `min` is so far above the mean that
+      // the samples would be within about stddev/37 of `min`.
       const share = stddev === 0 ? 0 : normalTail((min - mean) / stddev)
       if (share === 0) return () => Math.max(mean, min)
       return (p) => Math.max(min, mean - stddev * normalQuantile(share * (1 - p)))
@@ -100,7 +107,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
     help: 'Most times are near `median`, and a few are much longer. A larger `sigma` spreads them more.',
     parameters: {
       median: { kind: 'time' },
-      // Beyond 20, a sample is either 0 or MAX_LAG.
+      // With a sigma above 20, many samples would be either 0 or MAX_LAG.
       sigma: { kind: 'number', help: 'Standard deviation of the logarithm, about 0.3 to 1.5.', max: 20 },
     },
     quantile:
@@ -109,7 +116,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
         median === 0 || sigma === 0 ? median : median * exp(sigma * normalQuantile(p)),
   },
 
-  // Truncated at `min`. It has no memory, so that is `min` plus a sample of this mean.
+  // An exponential distribution is memoryless, so truncating it at `min` is the same as adding `min` to each sample.
   exponential: {
     help: 'Each time is `min` plus an exponentially distributed time whose average is `mean`.',
     parameters: { mean: { kind: 'time' }, min: { kind: 'time', help: 'Nothing below this.', default: NO_TIME } },
@@ -138,13 +145,14 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
   },
 }
 
-/** Above 0 and below 1, where the quantiles of unbounded distributions are finite. */
+/** Returns a random number strictly between 0 and 1, where the quantiles of unbounded distributions are finite. */
 const openUnit = (random: Random): number => random.unit() || SMALLEST_UNIT
-/** 2^-53: one less this is still below one. */
+/** The value is 2^-53, which is just large enough that `1 - SMALLEST_UNIT` is below 1. */
 const SMALLEST_UNIT: number = Number.EPSILON / 2
 
 /**
- * A source of samples. Each takes one number from the stream, or none where samples do not depend on chance.
+ * Returns a function that draws samples. Each sample takes one number from `random`, except that constants and traces
+ * take none.
  * @throws Error when the distribution is invalid. Call `validateDistribution` first if it comes from a user.
  */
 export function sampler<D extends DistributionName>(distribution: DistributionOf<D>, random: Random): () => Micros {
@@ -153,7 +161,7 @@ export function sampler<D extends DistributionName>(distribution: DistributionOf
 }
 
 /**
- * The time that a share `p` of all samples does not exceed, from 0 to 1.
+ * Returns the distribution's quantile function, for `p` from 0 to 1, capped at MAX_LAG.
  * @throws Error when the distribution is invalid.
  */
 export function quantileOf<D extends DistributionName>(distribution: DistributionOf<D>): (p: number) => number {
@@ -200,7 +208,10 @@ export const numberError = (name: string, value: unknown, max: number): string |
     ? null
     : `${name} must be from 0 to ${max}, not ${String(value)}`
 
-/** As scenario files have it: `{ dist: uniform, min: 10ms, max: 40ms }`. Only the length of a trace is shown. */
+/**
+ * Formats a distribution as in scenario files: `{ dist: uniform, min: 10ms, max: 40ms }`. A trace shows only its
+ * length.
+ */
 export function formatDistribution(distribution: Distribution): JsonObject {
   const { dist } = distribution
   const values: Readonly<Record<string, unknown>> = distribution
@@ -212,7 +223,7 @@ export function formatDistribution(distribution: Distribution): JsonObject {
   return { dist, ...Object.fromEntries(parameters.map(([name, { kind }]) => [name, format(kind, values[name])])) }
 }
 
-/** A distribution with these parameters, which may come from a file; or what is wrong with them. */
+/** Creates a distribution from unchecked parameters, such as those of a file, or returns what is wrong with them. */
 export function createDistribution(dist: DistributionName, given: object): Distribution | { readonly error: string } {
   const values: Readonly<Record<string, unknown>> = { ...given }
   const parameters = Object.entries<DistributionParameter>(DISTRIBUTIONS[dist].parameters).map(([name, parameter]) => [

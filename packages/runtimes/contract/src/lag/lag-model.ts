@@ -28,15 +28,20 @@ export type LagModel =
    */
   { readonly kind: 'raft' } | SampledLag
 
-/** The lag is a state of the link, not of an entry: all that is committed at a time has the same. */
+/**
+ * A lag that follows a distribution. It is a state of the link, so entries that are committed at the same time have the
+ * same lag.
+ */
 export interface SampledLag {
   readonly kind: 'sampled'
   readonly distribution: Distribution
-  /** How long the link keeps a value. Without effect on a constant lag. */
+  /** How long the link keeps one lag value before it moves to the next. This has no effect on a constant lag. */
   readonly changesEvery: Micros
-  /** Regular stalls on top, or null. */
+  /** Periodic stalls that are added to the lag, or null. */
   readonly spikes: Spikes | null
-  /** How far into its development the lag is when a run starts, so that short runs can cover all of it together. */
+  /**
+   * An offset into the lag's timeline at which the run starts, so that several short runs can cover the whole timeline.
+   */
   readonly startsAt?: Micros
 }
 
@@ -54,8 +59,8 @@ export const constantLag = (value: Micros): LagModel => ({
 export const linkSeed = (seed: number, link: LinkId): number => mixText(mixNumber(DIGEST_START, seed), link)
 
 /**
- * The lag of a link: that of everything that is committed at a time, which counts from the start of the run.
- * The model, the seed and the time alone decide it.
+ * Returns a function from a commit's time, counted from the start of the run, to its lag on a link. The result depends
+ * only on the model, the seed and the time.
  */
 export function lagFunction(model: SampledLag, seed: number): LagFunction {
   const { startsAt = 0 } = model
@@ -75,17 +80,20 @@ function withoutSpikes({ distribution, changesEvery }: SampledLag, seed: number)
   }
 }
 
-/** What a model says about the lags of a long run. Spikes are not part of it. */
+/** The statistics that a lag model should produce in a long run, not counting spikes. */
 export interface StatedLag {
-  /** The lag that a share `p` of the time does not exceed. */
+  /** Returns the value that the lag stays at or below for a fraction `p` of the time. */
   readonly quantile: (p: number) => Micros
   /** How long each value lasts; longer than `changes_every` if the lag cannot fall in that time. */
   readonly changesEvery: Micros
-  /** The number of values until the distribution is met: a round of slices, or a trace. 1 for a constant lag. */
+  /**
+   * How many successive lag values cover the whole distribution: SLICES for a random lag, the length of a trace, or 1
+   * for a constant lag.
+   */
   readonly values: number
 }
 
-/** Null for `raft`: its lag depends on the writes. */
+/** Returns the statistics of a lag model, or null for `raft`, whose lag depends on the writes. */
 export function statedLag(model: LagModel): StatedLag | null {
   if (model.kind === 'raft') return null
   const { distribution, changesEvery } = model
@@ -108,7 +116,7 @@ export function validateLag(model: LagModel): string | null {
   )
 }
 
-/** In words: `400ms`, `raft`, `uniform, min 10ms, max 40ms`. */
+/** Describes a lag for people, such as `400ms`, `raft` or `uniform, min 10ms, max 40ms`. */
 export function describeLag(model: LagModel): string {
   const lag = formatLag(model)
   if (typeof lag === 'string') return lag
@@ -119,7 +127,7 @@ export function describeLag(model: LagModel): string {
     .join(', ')
 }
 
-/** As scenario files have it: `400ms`, `raft`, `{ dist: uniform, min: 10ms, max: 40ms }`. */
+/** Formats a lag as in scenario files: `400ms`, `raft` or `{ dist: uniform, min: 10ms, max: 40ms }`. */
 export function formatLag(model: LagModel): JsonValue {
   if (model.kind === 'raft') return 'raft'
   const { distribution, changesEvery, spikes } = model

@@ -9,7 +9,10 @@ export interface LagPlan {
   readonly links: readonly { readonly link: LinkId; readonly lag: LagModel }[]
 }
 
-/** Of a link without faults. After a failover, a standby keeps the lag of its link from the first active node. */
+/**
+ * Returns a link's configured lag, ignoring faults. After a failover, a standby keeps the lag of its link from the
+ * first active node.
+ */
 export function lagOfLink(plan: LagPlan, link: LinkId): LagModel {
   const end = endOf(link)
   const row = plan.links.find((known) => known.link === link) ?? plan.links.find((known) => endOf(known.link) === end)

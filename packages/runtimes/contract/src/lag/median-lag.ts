@@ -1,11 +1,15 @@
-/** The lags of a plan as one number: for a person who tries out what a cluster does with more or less of them. */
+/**
+ * Summarizes the lags of a plan as one median, and scales them, so that a user can try a cluster with more or less lag.
+ */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import { DISTRIBUTIONS, MAX_LAG, quantileOf, type Distribution, type DistributionParameter } from './distributions.ts'
 import { constantLag, type LagModel } from './lag-model.ts'
 import type { LagPlan } from './lag-plan.ts'
 
-/** That of the slowest link. Null for `raft`: its lag depends on the writes. */
+/**
+ * Returns the median lag of the slowest link. Returns null if all links use `raft`, whose lag depends on the writes.
+ */
 export function medianLag({ default: usual, links }: LagPlan): Micros | null {
   const medians = [usual, ...links.map(({ lag }) => lag)].flatMap((model) =>
     model.kind === 'sampled' ? [quantileOf(model.distribution)(0.5)] : [],
@@ -13,7 +17,10 @@ export function medianLag({ default: usual, links }: LagPlan): Micros | null {
   return medians.length === 0 ? null : micros(Math.max(...medians))
 }
 
-/** Scales all lags together, so that this is their median. Spikes stay as they are. */
+/**
+ * Scales all lags by the same factor, so that the slowest link has the given median. Spikes are not scaled. A plan
+ * without a median above 0 is replaced by a constant lag.
+ */
 export function withMedianLag(plan: LagPlan, median: Micros): LagPlan {
   const before = medianLag(plan) ?? 0
   if (before === 0) return { default: constantLag(median), links: [] }
@@ -31,6 +38,6 @@ function scaleTimes(distribution: Distribution, factor: number): Distribution {
     if (kind === 'number') return [name, value]
     return [name, Array.isArray(value) ? value.map((time) => scale(Number(time))) : scale(Number(value))]
   })
-  // A parameter keeps its type, and its limits: no time is negative or above MAX_LAG.
+  // The cast is safe because scaling keeps each parameter's type, and keeps times between 0 and MAX_LAG.
   return { ...distribution, ...Object.fromEntries(scaled) } as Distribution
 }

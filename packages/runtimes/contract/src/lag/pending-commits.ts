@@ -6,20 +6,23 @@
 import { micros, NO_INDEX, type Micros, type WalIndex } from '@fourtwelve/protocol'
 
 export interface PendingCommit {
-  /** The last index of this commit; it begins after the one before. */
+  /** The last index that this commit covers. Its first index follows the previous commit's `through`. */
   readonly through: WalIndex
   readonly commitTime: Micros
   readonly due: Micros
 }
 
-/** Commits that may wait at one link. Beyond it, neighbors are merged. */
+/** The maximum number of commits that wait on one link. If there are more, adjacent commits are merged. */
 export const MAX_PENDING_COMMITS = 16_384
 /** Merging cuts the time span of the queue into at most this many slices. */
 export const MERGE_RESOLUTION: number = MAX_PENDING_COMMITS / 4
 
 export class PendingCommits {
   #items: PendingCommit[] = []
-  /** Items before this were taken. They are removed together, because removing one moves all others. */
+  /**
+   * The position of the first item that is still waiting. Earlier items are removed in bulk, because each removal moves
+   * all other items.
+   */
   #head = 0
 
   get size(): number {
@@ -72,9 +75,9 @@ export class PendingCommits {
   }
 
   /**
-   * Halves the queue at least. Time is cut into slices. Of neighbors in the same slice, by both commit time and due
-   * time, only the later stays. So an entry may be applied later than its lag says, by less than two parts in
-   * MERGE_RESOLUTION of the queue's time span, and never earlier.
+   * Shrinks the queue to about half or less. Time is cut into slices, and if adjacent commits are in the same slice by
+   * both commit time and due time, only the later one is kept. An entry may therefore be applied late, by less than 2 /
+   * MERGE_RESOLUTION of the queue's time span, but never early.
    */
   #merge(): void {
     this.#cutTaken()

@@ -11,7 +11,10 @@
 import { micros, mixNumber, type Micros } from '@fourtwelve/protocol'
 import { MAX_LAG } from './distributions.ts'
 
-/** A round has groups with one slice from each tenth of the distribution, so that a short run meets it roughly. */
+/**
+ * A round consists of groups that have one slice from each tenth of the distribution, so that even a short run roughly
+ * follows the distribution.
+ */
 const GROUP_SIZE = 10
 const GROUPS = 4
 export const SLICES: number = GROUPS * GROUP_SIZE
@@ -19,20 +22,22 @@ export const SLICES: number = GROUPS * GROUP_SIZE
 /** During a slice, the lag falls slowly from its upper to its lower end, in this many straight lines. */
 const LINES = 5
 const TOP = SLICES * LINES
-/** The 99th percentile. Above it, the lag is lower than the distribution says if it could not fall in time. */
+/**
+ * The position of the 99th percentile in `levels`. Higher lags are capped if they could not fall within a slice's time.
+ */
 const EXACT: number = 0.99 * TOP
 
 /** A distribution without an upper end is cut at this quantile. */
 export const TAIL_END = 0.9999
 
 export interface RandomLag {
-  /** How long each slice lasts: longer than wanted if the lag could not fall in that time. */
+  /** How long each slice lasts. This is longer than requested if the lag could not fall in the requested time. */
   readonly sliceTime: Micros
-  /** Microseconds, not rounded. */
+  /** Returns the lag in microseconds, without rounding. */
   lagAt(time: Micros): number
 }
 
-/** `quantile` is for a probability from 0 to 1. */
+/** Creates a lag that varies randomly over time. `quantile` maps a probability from 0 to 1 to a lag. */
 export function randomLag(quantile: (p: number) => number, wantedTime: Micros, seed: number): RandomLag {
   const levels = new Float64Array(TOP + 1)
   for (let at = 0; at <= TOP; at++) levels[at] = quantile(at / TOP)
@@ -64,7 +69,7 @@ export function randomLag(quantile: (p: number) => number, wantedTime: Micros, s
 
 /** The lag changes in a straight line from one point to the next. Two points at the same time are a rise. */
 interface Point {
-  /** Since the start of the round. */
+  /** The time since the start of the round. */
   readonly at: number
   readonly lag: number
 }
@@ -79,7 +84,10 @@ const level = (levels: Float64Array, at: number): number => levels[at] ?? 0
 const lowerEnd = (levels: Float64Array, slice: number): number => level(levels, slice * LINES)
 const upperEnd = (levels: Float64Array, slice: number): number => level(levels, (slice + 1) * LINES)
 
-/** Enough for the lag to fall within each slice after all falls that pass it, in any order of slices. */
+/**
+ * Returns the shortest slice duration that works for any order of slices. It must cover the lag's own fall within the
+ * slice, and every fall between other slices that passes through this one.
+ */
 function shortestSliceTime(levels: Float64Array): number {
   let shortest = 0
   for (let line = 0; line < EXACT; line++) {
@@ -122,7 +130,7 @@ function pointsOf(
   return points
 }
 
-/** The slices of a round, in their order. 0 is the lowest one. */
+/** Returns the slice numbers of a round in the order in which they occur. Slice 0 has the lowest lags. */
 function slicesOf(seed: number, round: number): readonly number[] {
   const shuffle = (size: number, stream: number): readonly number[] =>
     shuffled(size, mixNumber(mixNumber(seed, round), stream))
@@ -141,7 +149,7 @@ function slicesOf(seed: number, round: number): readonly number[] {
 
 const HIGHEST: number = SLICES - 1
 
-/** 0 to size - 1 in a random order (Fisher-Yates). */
+/** Returns the numbers from 0 to `size - 1` in a random order (Fisher-Yates). */
 function shuffled(size: number, seed: number): readonly number[] {
   const list = Array.from({ length: size }, (_, at) => at)
   let state = seed

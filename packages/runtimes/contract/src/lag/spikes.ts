@@ -8,7 +8,10 @@
 import { formatDuration, micros, mixNumber, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import { numberError, timeError } from './distributions.ts'
 
-/** Every `every` (varied by the share `jitter`, 0 to 1), `add` is added to the lag for a time of `for`. */
+/**
+ * A spike adds `add` to the lag for the duration `for`, once per period `every`. Its start varies by up to the fraction
+ * `jitter` (0 to 1) of the period.
+ */
 export interface Spikes {
   readonly every: Micros
   readonly add: Micros
@@ -68,14 +71,14 @@ export function addSpikes(lagAt: LagFunction, spikes: Spikes, seed: number): Lag
   }
 }
 
-/** The lag of what is committed at a time, in microseconds that are not rounded. */
+/** Returns the lag of entries that are committed at `time`, in microseconds and without rounding. */
 export type LagFunction = (time: Micros) => number
 
 const TWO_TO_32 = 0x1_0000_0000
-/** Mixed in once more, because one round leaves neighbors alike. */
+/** The input of a second hashing round, because after one round, consecutive stalls get similar numbers. */
 const SECOND_ROUND = 0x9e3779b9
 
 /**
- * A random number of stall k. It is a digest, not a sample, so that each stall can be computed without those before.
+ * Returns a pseudorandom number for stall `k`. It is a hash, so that a stall can be computed without the earlier ones.
  */
 const shuffled = (seed: number, k: number): number => mixNumber(mixNumber(seed, k), SECOND_ROUND)

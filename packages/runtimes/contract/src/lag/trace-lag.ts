@@ -1,13 +1,15 @@
-/** How a lag develops that follows measured values: in their order, each for the same time, and then again. */
+/** Replays measured lag values in order, each for the same duration, and starts again after the last one. */
 
 import type { Micros } from '@fourtwelve/protocol'
 import type { LagFunction } from './spikes.ts'
 
-/** It rises immediately, and falls by at most 1 s per second: no write is due before an earlier one. */
+/** The lag rises immediately, but falls by at most 1 s per second, so that no write is due before an earlier one. */
 export function traceLag(values: readonly Micros[], changesEvery: Micros): LagFunction {
-  /** The lag when each value begins: above the value if the one before was much higher. */
+  /**
+   * `begins` holds the lag at the start of each value's period. It is above the value while the lag is still falling.
+   */
   const begins = new Float64Array(values.length)
-  // In the second round, the first values follow the last ones.
+  // The loop runs twice because the trace repeats, so its last values affect its first ones.
   let lag = 0
   for (let round = 0; round < 2; round++) {
     for (const [at, value] of values.entries()) {

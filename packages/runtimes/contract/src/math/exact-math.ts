@@ -14,7 +14,8 @@ export function ln(x: number): number {
   let exponent = (high >>> 20) - EXPONENT_BIAS - (small ? SUBNORMAL_SHIFT : 0)
   DOUBLE.setUint32(0, (high & 0xfffff) | (EXPONENT_BIAS << 20))
   let mantissa = DOUBLE.getFloat64(0)
-  // Between sqrt(1/2) and sqrt(2), so that the logarithm of a number near 1 is not a difference of two large ones.
+  // Keep the mantissa between sqrt(1/2) and sqrt(2), so that the logarithm of a number near 1 is not computed as the
+  // difference of two large numbers.
   if (mantissa > Math.SQRT2) {
     mantissa /= 2
     exponent += 1
@@ -28,7 +29,7 @@ export function exp(x: number): number {
   if (!(x > EXP_LOWEST && x < EXP_HIGHEST)) return x <= EXP_LOWEST ? 0 : x >= EXP_HIGHEST ? Infinity : x
   const power = Math.round(x * INVERSE_LN2)
   const rest = x - power * LN2_HIGH - power * LN2_LOW
-  // Two steps, because 2^1024 and 2^-1074 are not normal numbers.
+  // Scale in two steps, because 2^1024 and 2^-1074 are not normal floating-point numbers.
   const half = Math.trunc(power / 2)
   return polynomial(EXP_SERIES, rest) * powerOfTwo(half) * powerOfTwo(power - half)
 }
@@ -44,7 +45,7 @@ export function normalTail(x: number): number {
     for (let k = TAIL_TERMS; k >= 1; k--) fraction = x + k / fraction
     return density / fraction
   }
-  // One half less the density times x + x^3/3 + x^5/(3*5) + ...
+  // Near the center, the tail is 1/2 - density * (x + x^3/3 + x^5/(3*5) + ...).
   let term = x
   let sum = x
   for (let k = 1; k <= CENTRE_TERMS; k++) {
@@ -55,8 +56,8 @@ export function normalTail(x: number): number {
 }
 
 /**
- * The number that a standard normal one is below with probability p. -Infinity at 0, Infinity at 1.
- * Wichura's algorithm AS 241 (Applied Statistics 37, 1988), PPND16: about 16 digits.
+ * Returns the quantile `p` of the standard normal distribution: -Infinity at 0, and Infinity at 1. Uses PPND16 of
+ * Wichura's algorithm AS 241 (Applied Statistics 37, 1988), which is accurate to about 16 digits.
  */
 export function normalQuantile(p: number): number {
   const q = p - 0.5
@@ -88,7 +89,7 @@ function powerOfTwo(power: number): number {
   return DOUBLE.getFloat64(0)
 }
 
-/** One double, to be taken apart. DataView is big-endian whatever the machine is. */
+/** A buffer for reading and writing the bits of a double. DataView is big-endian on every machine. */
 const DOUBLE = new DataView(new ArrayBuffer(8))
 const EXPONENT_BIAS = 1023
 const SMALLEST_NORMAL = 2.2250738585072014e-308
@@ -100,7 +101,8 @@ const LN2_HIGH = 0.6931471803691238
 const LN2_LOW = 1.9082149292705877e-10
 const INVERSE_LN2 = 1.4426950408889634
 const INVERSE_SQRT_2PI = 0.3989422804014327
-// Beyond these no power of two would do; between them the products themselves overflow and vanish where they should.
+// Outside these bounds, `exp` returns Infinity or 0 directly. Inside them, its multiplications overflow or underflow at
+// the right point by themselves.
 const EXP_HIGHEST = 710
 const EXP_LOWEST = -746
 
@@ -108,14 +110,15 @@ const EXP_LOWEST = -746
 const ATANH_TERMS = 12
 const ATANH_SERIES: readonly number[] = Array.from({ length: ATANH_TERMS }, (_, i) => 1 / (2 * (ATANH_TERMS - i) - 1))
 
-// 1/n!; with |x| at most ln(2)/2 the first term left out is below 1e-17.
+// `exp` uses the Taylor series up to this degree. With |x| at most ln(2)/2, the first omitted term is below 1e-17.
 const EXP_DEGREE = 14
 const EXP_SERIES: readonly number[] = Array.from({ length: EXP_DEGREE + 1 }, (_, i) => 1 / factorial(EXP_DEGREE - i))
 function factorial(n: number): number {
   return n <= 1 ? 1 : n * factorial(n - 1)
 }
 
-// Where the series and the fraction meet, both are good to 1e-13 with these numbers of terms.
+// `normalTail` switches from a series to a continued fraction at this value, where both are accurate to 1e-13 with the
+// numbers of terms below.
 const TAIL_STARTS_AT = 2.5
 const TAIL_TERMS = 100
 const CENTRE_TERMS = 40

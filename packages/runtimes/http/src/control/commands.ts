@@ -16,8 +16,8 @@ import type { JsonObject, LinkId, NodeId } from '@fourtwelve/protocol'
 import { findTargets, type Lookup } from './targets.ts'
 
 /**
- * Parses the parameters in a body, which may have the fault's target too. An error is a sentence that begins with the
- * key.
+ * Parses a fault's parameters from a request body, which may also contain the target. An error message begins with the
+ * key that is wrong.
  */
 export type ParseParameters = (
   fault: FaultName,
@@ -27,14 +27,14 @@ export type ParseParameters = (
 export interface ControlContext {
   readonly nodes: readonly NodeId[]
   readonly parseParameters: ParseParameters
-  /** Resolves `active` and `standby`. */
+  /** The state is used to resolve the roles `active` and `standby` to nodes. */
   readonly state: ClusterState
 }
 
-/** Everything that can be POSTed. */
+/** The paths of the control API that accept a POST. */
 export const CONTROL_VERBS: readonly string[] = [...FAULT_NAMES, 'reset']
 
-/** One command for each node or link. `verb` is one of CONTROL_VERBS. */
+/** Parses a request into one command for each node or link that it targets. `verb` is one of CONTROL_VERBS. */
 export function parseCommands(
   verb: string,
   body: JsonObject,

@@ -13,7 +13,7 @@ import { statusJson } from './status.ts'
 
 export interface EventStreamOptions {
   readonly control: ClusterControl
-  /** A record as JSON, without a newline. */
+  /** Serializes a record as JSON, without a newline. */
   readonly writeRecord: (record: HistoryRecord) => string
 }
 
@@ -24,22 +24,22 @@ export interface EventStream {
   update(): void
 }
 
-/** A browser has six connections to a host at most. */
+/** The maximum number of open event streams. One browser opens at most six connections to a host. */
 const READERS_MAX = 32
 const PERIOD_MS = 100
-/** The state is asked from every node, so less often. */
+/** The state is sent only once in this many periods, because getting it requires a query to every node. */
 const PERIODS_PER_STATE = 5
 
 interface Reader {
   readonly response: ServerResponse
   position: string | null
-  /** For the next part of the history. */
+  /** Whether a call of `recordsAfter` for this reader is still pending. */
   isWaiting: boolean
 }
 
 /**
- * `event: status` has the state of the cluster and the time on its clock. All other events are records of the history,
- * one on each line. Their id continues the stream: `Last-Event-ID`.
+ * Creates the stream. A `status` event has the cluster's state and clock. All other events contain history records, one
+ * on each line, and have an id that a browser can send as `Last-Event-ID` to resume.
  */
 export function createEventStream({ control, writeRecord }: EventStreamOptions): EventStream {
   const readers = new Set<Reader>()
@@ -65,7 +65,7 @@ export function createEventStream({ control, writeRecord }: EventStreamOptions):
   const sendState = (): void => {
     const own = ++asked
     withState((event) => {
-      // A node that starts answers late: by then, there is a newer state.
+      // Drop this state if a newer one was already sent, which happens when a starting node answers late.
       if (own < sent) return
       sent = own
       for (const { response } of readers) if (!response.writableNeedDrain) response.write(event)

@@ -28,20 +28,20 @@ import { LEGACY_ROUTES } from '../wire/legacy-api.ts'
 export interface ControlServerOptions {
   readonly control: ClusterControl
   readonly parseParameters: ParseParameters
-  /** A record as JSON, without a newline. */
+  /** Serializes a record as JSON, without a newline. */
   readonly writeRecord: (record: HistoryRecord) => string
-  /** Draws the console, a page in HTML. Null: there is none. */
+  /** Renders the console as an HTML page. It is null if the server has no console. */
   readonly drawPage: ((status: ClusterStatus) => Promise<string>) | null
 }
 
 export interface ControlServer {
-  /** Returns the port: 0 picks a free one. Rejects if the operating system does. */
+  /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
   listen(port: number): Promise<number>
   close(): Promise<void>
 }
 
 const BODY_BYTES_MAX = 65_536
-/** Lines of the history in one turn of the event loop. */
+/** The number of history lines that are written in one iteration of the event loop. */
 const HISTORY_SLICE_LINES = 2_000
 
 export function createControlServer(options: ControlServerOptions): ControlServer {
@@ -124,7 +124,10 @@ async function serve(
 
 const READS: readonly string[] = ['status', 'history', 'events']
 
-/** Why a command was rejected, and the commands before it that were executed: `all` can mean several. */
+/**
+ * Formats why a command was rejected, and lists the commands that already ran, because the target `all` expands to
+ * several.
+ */
 export function formatRejection(reason: string, executed: readonly ControlCommand[]): string {
   const texts = executed.map((command) =>
     `${command.kind} ${'link' in command ? command.link : 'node' in command ? command.node : ''}`.trim(),
@@ -148,7 +151,7 @@ function send(response: ServerResponse, status: number, body: JsonObject): void 
   response.end(text)
 }
 
-/** No other page may have it in a frame, and make people press its buttons. */
+/** Sends the console page. Framing is forbidden, so that another site cannot trick users into pressing its buttons. */
 function sendPage(response: ServerResponse, html: string): void {
   response.writeHead(200, {
     'Content-Type': 'text/html; charset=utf-8',
@@ -177,8 +180,8 @@ async function sendHistory(response: ServerResponse, { control, writeRecord }: C
 }
 
 /**
- * An error for requests of other web pages, which can reach the loopback interface too: with their Origin, or with a
- * host name that resolves to it.
+ * Returns an error if the request has a foreign Origin or a Host that is not a loopback name, and otherwise null. This
+ * blocks other web pages, which can also reach the loopback interface.
  */
 function rejectBrowser({ headers }: IncomingMessage): string | null {
   if (headers.origin !== undefined && headers.origin !== `http://${headers.host ?? ''}`)

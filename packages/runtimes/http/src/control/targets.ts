@@ -19,7 +19,6 @@ import { explainNoActiveNode } from './status.ts'
 export type Lookup<T> = { readonly found: T } | Rejected
 
 interface Rejected {
-  /** A sentence for the caller. */
   readonly error: string
   /** The command is valid, but not in the cluster's present state. */
   readonly notNow?: true
@@ -34,10 +33,13 @@ interface Targets {
 
 const ROLES = ['active', 'standby'] as const
 
-/** The marks in the cluster's state of what a fault ends. */
+/** For each fault that ends another, the flag of `LinkControlState` that it clears. */
 const MARKS: Readonly<Partial<Record<FaultName, 'held' | 'cut'>>> = { release: 'held', heal: 'cut' }
 
-/** The targets of a fault; `word` is the value of `node` or `link`. A fault of the whole cluster has one: ''. */
+/**
+ * Resolves `word`, the value of `node` or `link`, to a fault's targets. A fault of the whole cluster has the single
+ * target ''.
+ */
 export function findTargets(
   fault: FaultName,
   word: JsonValue | undefined,
@@ -56,7 +58,7 @@ export function findTargets(
   }
 }
 
-/** One node, a role, or `all`. */
+/** Resolves a node's name, a role or `all` to nodes. */
 export function targetNodes(word: JsonValue = null, context: Targets): Lookup<readonly NodeId[]> {
   const { nodes } = context
   if (word === null) return { error: `"node" is missing: give one of ${nodes.join(', ')}, active, standby, or all` }
@@ -80,11 +82,13 @@ function nodeNamed(word: JsonValue, context: Targets): Lookup<NodeId> {
 
 interface NamedRole {
   readonly role: (typeof ROLES)[number]
-  /** Of the cluster where it has this role. */
+  /** The state of the one cluster that the role refers to. */
   readonly state: ClusterState
 }
 
-/** `active` in the first cluster, or `west/active`. Null for any other word. */
+/**
+ * Parses a role such as `active`, which refers to the first cluster, or `west/active`. Returns null for any other word.
+ */
 function roleNamed(word: JsonValue | undefined, { nodes, state }: Targets): NamedRole | null {
   const [first] = nodes
   if (typeof word !== 'string' || first === undefined) return null
@@ -96,8 +100,8 @@ function roleNamed(word: JsonValue | undefined, { nodes, state }: Targets): Name
 }
 
 /**
- * Nodes that can step down: the one that is named, or the active one. `all` includes former leaders that do not know it
- * yet.
+ * Returns the nodes that should step down, by default the active node. `all` includes former leaders that still believe
+ * that they are active.
  */
 function targetLeaders(word: JsonValue = 'active', context: Targets): Lookup<readonly NodeId[]> {
   const leaders = context.state.nodes
@@ -118,10 +122,12 @@ function targetLeaders(word: JsonValue = 'active', context: Targets): Lookup<rea
 }
 
 /**
- * `n0->n1` is a link between any two nodes of a cluster, `east->west` one between clusters. `n1` is the link from the
- * active node to it, and `west` the one from its primary. `all` (the default) means every link from an active node.
- * `ends` adds the links with this mark, whichever node led when they got it. Without an active node, the links in the
- * state are used, so that `heal` also ends the cut that caused it.
+ * Resolves `word` to links. `n0->n1` is a link between two nodes of a cluster, and `east->west` a link between
+ * clusters. `n1` is the link from the active node to n1, and `west` the link from that cluster's primary. `all`, the
+ * default, means every link from an active node.
+ *
+ * `ends` adds the links that are held or cut, even if their source is no longer active. If no node is active, the links
+ * in the state are used, so that `heal` can end the cut that caused the outage.
  */
 function targetLinks(
   word: JsonValue = 'all',
@@ -159,14 +165,16 @@ function targetLinks(
   return clusterOf(first.found) === clusterOf(end) ? { found: [linkId(first.found, end)] } : none
 }
 
-/** Of one cluster. Without an active node, those that are known. */
+/** Returns the links from one cluster's active node to its standbys, or all links in the state if no node is active. */
 function linksFromActive({ nodes, links }: ClusterState): readonly LinkId[] {
   const active = activeNode(nodes)
   if (active === null) return links.map(({ link }) => link)
   return nodes.filter(({ node }) => node !== active).map(({ node }) => linkId(active, node))
 }
 
-/** `east->west`, or `west` for the link from its primary. */
+/**
+ * Parses a link between clusters: `east->west`, or `west` for the link from its primary. Returns null for other words.
+ */
 function linkBetween(word: JsonValue, clusters: readonly ClusterName[], { links }: ClusterState): LinkId | null {
   if (typeof word !== 'string' || clusters.length < 2) return null
   const [from, to] = word.split('->', 2).map((end) => clusters.find((cluster) => cluster === end))

@@ -3,7 +3,7 @@
 const EMPTY = Buffer.alloc(0)
 
 export class ByteQueue {
-  /** Those from `#start` to `#end`. What a reader has taken is never overwritten. */
+  /** The unread bytes are those from `#start` to `#end`. Bytes that `take` has returned are never overwritten. */
   #bytes: Buffer = EMPTY
   #start = 0
   #end = 0
@@ -12,7 +12,7 @@ export class ByteQueue {
     return this.#end - this.#start
   }
 
-  /** Keeps the first piece as it is, because most requests arrive in one. */
+  /** Appends bytes. The first piece is not copied, because most requests arrive in one piece. */
   add(piece: Buffer): void {
     const { length } = this
     if (length === 0) {
@@ -38,13 +38,13 @@ export class ByteQueue {
     return taken
   }
 
-  /** Where these bytes begin, at `from` or later; -1 if they are not here. */
+  /** Returns the offset of the first occurrence of `wanted` at or after `from`, or -1. */
   find(wanted: Buffer, from: number): number {
     const at = this.#bytes.indexOf(wanted, this.#start + from)
     return at === -1 || at + wanted.length > this.#end ? -1 : at - this.#start
   }
 
-  /** One character for each byte. */
+  /** Returns a range of the unread bytes as text with one character for each byte, without removing them. */
   text(from: number, to: number): string {
     return this.#bytes.toString('latin1', this.#start + from, Math.min(this.#end, this.#start + to))
   }

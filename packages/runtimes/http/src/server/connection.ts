@@ -16,13 +16,13 @@ import { errorResponse, textResponse, writeResponse, type HttpResponse } from '.
 import { LINGER_MS, type ServerLimits } from './options.ts'
 import { RequestReader, type AdmitSnapshot, type HttpRequest, type ReadResult } from './request-reader.ts'
 
-/** Null closes the connection without a response. Only the first call counts. */
+/** Sends the response, or closes the connection without one if it is null. Only the first call has an effect. */
 export type Respond = (response: HttpResponse | null) => void
 
 export interface Peer {
   /** When the client closed its side of the connection, by `performance.now()`; null while that is open. */
   readonly closedAt: number | null
-  /** The client's, in DER, if it was asked for one and has shown one. */
+  /** The client's TLS certificate in DER, if the server asked for one and the client presented it. */
   readonly certificate?: Buffer | undefined
 }
 
@@ -35,15 +35,18 @@ export interface ConnectionOptions {
     remotePort: number,
     peer: Peer,
   ) => void
-  /** A load balancer cannot check tokens, so it has none. */
+  /**
+   * Decides whether to accept a snapshot above the body limit. A load balancer omits this, because it cannot check
+   * tokens.
+   */
   readonly admitSnapshot?: AdmitSnapshot
-  /** For a request that was not handled in time. */
+  /** Returns the response to a request that was not handled in time. */
   readonly timedOut: (request: HttpRequest) => HttpResponse
-  /** Alternating names and values for every response. */
+  /** The headers that are added to every response, as alternating names and values. */
   readonly commonHeaders: readonly string[]
 }
 
-/** Bytes of later requests that a client may send before it gets its response. */
+/** While a response is pending, the socket is paused once more than this many bytes of later requests are buffered. */
 const READ_AHEAD_MAX = 65_536
 
 const ERRORS: Readonly<
@@ -52,7 +55,7 @@ const ERRORS: Readonly<
   invalid: textResponse(400, '400 Bad Request'),
   'no-host': textResponse(400, '400 Bad Request: missing required Host header'),
   'headers-too-large': textResponse(431, '431 Request Header Fields Too Large'),
-  // Vault's, which reads no more than this of a body.
+  // This is Vault's error text. Vault stops reading a body at the limit, and then fails to parse it.
   'body-too-large': errorResponse(413, 'error parsing JSON'),
   'snapshot-needs-node': errorResponse(
     413,
@@ -78,12 +81,12 @@ export class Connection {
   #phase: Phase = 'request'
   /** When the phase began, by `performance.now()`. */
   #since = performance.now()
-  /** The one that is handled now. */
+  /** The request that is currently being handled. */
   #request: HttpRequest | null = null
   #served = 0
-  /** The client sends no more. */
+  /** Whether the client has closed its side of the connection. */
   #hasEnded = false
-  /** The server closes the connection after the response. */
+  /** Whether the server will close the connection after the current response. */
   #isClosing = false
 
   constructor(socket: Duplex & Partial<Pick<Socket, 'remoteAddress' | 'remotePort'>>, options: ConnectionOptions) {
@@ -106,13 +109,13 @@ export class Connection {
     socket.on('error', () => (this.#peer.closedAt ??= performance.now()))
   }
 
-  /** Closes it after the response to the current request. */
+  /** Closes the connection after the response to the current request, or at once if it is idle or a WebSocket. */
   close(): void {
     this.#isClosing = true
     if (this.#phase === 'request' || this.#phase === 'taken over') this.#socket.destroy()
   }
 
-  /** To be called regularly. */
+  /** Enforces the timeout of the current phase. The server calls this periodically. */
   checkTimeout(now: number): void {
     const { limits, timedOut } = this.#options
     const isOver = (limit: Micros): boolean => now - this.#since > limit / MICROS_PER_MS
@@ -157,10 +160,10 @@ export class Connection {
         const { request } = result
         this.#begin('response')
         this.#request = request
-        // The server reads from all connections, then handles, then writes. Without system calls between the requests,
-        // a batch token takes almost half the CPU time.
+        // Defer the handling, so that the server first reads from all connections, then handles all requests, and then
+        // writes. Avoiding system calls between requests almost halves the CPU time for a batch token.
         return void setImmediate(() => {
-          // Otherwise it has timed out meanwhile.
+          // Skip the request if it has timed out in the meantime.
           if (this.#request === request)
             this.#options.handle(
               request,
@@ -209,7 +212,8 @@ export class Connection {
     const connection = isLast ? 'close' : request.version === '1.0' ? 'keep-alive' : null
     this.#send(response, connection, request.method === 'HEAD')
     if (isLast) return this.#end()
-    // Not from here, because a client may send many requests at once, whose responses are ready immediately.
+    // Read the next request in a later iteration of the event loop, because a client may pipeline many requests whose
+    // responses are ready immediately.
     if (this.#reader.length > 0) setImmediate(() => this.#continue())
     else this.#waitForRest()
   }
@@ -223,7 +227,7 @@ export class Connection {
     takeOver(this.#socket, [...headers, ...this.#options.commonHeaders])
   }
 
-  /** A slow client has to read its responses before the next one is made. */
+  /** Reads the next request, but first waits until a slow client has read its earlier responses. */
   #continue(): void {
     if (!this.#socket.writableNeedDrain) return this.#readNext()
     this.#begin('drain')

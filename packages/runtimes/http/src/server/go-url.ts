@@ -22,7 +22,7 @@ export interface Query {
   readonly isMalformed: boolean
 }
 
-/** `url.ParseQuery`: skips a pair with a semicolon or an invalid escape. */
+/** Parses a query like Go's `url.ParseQuery`, which skips a pair that has a semicolon or an invalid escape. */
 export function parseQuery(text: string): Query {
   const values = new Map<string, string[]>()
   let isMalformed = false
@@ -55,7 +55,7 @@ export function cleanPath(path: string): string {
   return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean
 }
 
-/** `URL.EscapedPath`, for a Location header. */
+/** Escapes a path like Go's `URL.EscapedPath`. */
 export const escapePath = (path: string): string => escapeBytes(path, 'utf8', /[^\w\-.~$&+,/:;=@]/g)
 
 /** Escapes what is not printable ASCII, like `http.Redirect`. */

@@ -6,19 +6,19 @@ import type { JsonObject } from '@fourtwelve/protocol'
 
 export interface HttpResponse {
   readonly status: number
-  /** Alternating names and values, in addition to those of every response. */
+  /** The headers that are specific to this response, as alternating names and values. */
   readonly headers: readonly string[]
   /** Null is an empty body. */
   readonly body: string | Buffer | null
   /**
-   * A response with the status 101 takes the connection over, and writes itself with the given headers. The socket is
-   * null if the connection was lost before.
+   * A 101 response has this function, which takes over the socket and writes the response with the given headers. The
+   * socket is null if the connection was already lost.
    */
   readonly takeOver?: (socket: Duplex | null, headers: readonly string[]) => void
 }
 
 const NO_HEADERS: readonly string[] = []
-/** On every response of Vault. */
+/** Vault sends this header with every response. */
 export const NO_STORE: readonly string[] = ['Cache-Control', 'no-store']
 const JSON_TYPE: readonly string[] = ['Content-Type', 'application/json']
 const TEXT_TYPE: readonly string[] = ['Content-Type', 'text/plain; charset=utf-8']
@@ -57,7 +57,7 @@ export const redirectToClean = (location: string, isGet: boolean): HttpResponse 
   body: isGet ? `<a href="${escapeHtml(location)}">Moved Permanently</a>.\n\n` : null,
 })
 
-/** `commonHeaders`: alternating names and values, in addition to those of the response. */
+/** Writes a response with its own headers and `commonHeaders`, which is a list of alternating names and values. */
 export function writeResponse(
   to: Writable,
   { status, headers, body }: HttpResponse,
@@ -87,7 +87,7 @@ export function headerLines(headers: readonly string[]): string {
 let dateSecond = 0
 let date = ''
 
-/** Formatted once in a second. */
+/** Returns the Date header line, which is formatted at most once per second. */
 function dateLine(): string {
   const second = Math.floor(Date.now() / 1000)
   if (second !== dateSecond) {

@@ -1,6 +1,6 @@
 /**
- * An HTTP/1.1 server for whole requests and responses. That of Node.js takes twice the CPU time, because each request
- * and each response is a stream, and its parser rejects the method LIST.
+ * An HTTP/1.1 server that handles requests and responses as whole values. The server of Node.js takes twice the CPU
+ * time, because each request and response is a stream, and its parser rejects the method LIST.
  */
 
 import { createServer, type Socket } from 'node:net'
@@ -10,14 +10,17 @@ import { CLOSE_GRACE_MS } from './options.ts'
 import { createTlsHandshake } from './tls-handshake.ts'
 
 export interface HttpServer {
-  /** Returns the port: 0 picks a free one. Rejects if the operating system does. */
+  /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
   listen(port: number, host: string): Promise<number>
-  /** Accepts no more connections, and closes the others after CLOSE_GRACE_MS at the latest. */
+  /** Stops accepting connections, and closes the open ones within CLOSE_GRACE_MS. */
   close(): Promise<void>
 }
 
 export interface HttpServerOptions extends ConnectionOptions {
-  /** PEM. Without it, the server speaks plain HTTP. A certificate that it asks for is optional, and is not checked. */
+  /**
+   * The server's key and certificate in PEM. Without them, the server speaks plain HTTP. With `asksForCertificate`, a
+   * client certificate is requested, but neither required nor verified.
+   */
   readonly tls?: { readonly key: string; readonly cert: string; readonly asksForCertificate?: boolean } | undefined
 }
 
@@ -40,9 +43,9 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
   const asking = tls?.asksForCertificate === true ? { requestCert: true, rejectUnauthorized: false } : {}
   const begin =
     tls === undefined ? accept : createTlsHandshake({ ...tls, ...asking }, readHeaders / MICROS_PER_MS, accept)
-  /** Also those whose handshake has not ended. */
+  /** All open sockets, including those whose TLS handshake is not complete. */
   const sockets = new Set<Socket>()
-  // A client that has sent its last request still reads the response.
+  // Half-open connections are allowed, because a client may close its side and still read the response.
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     sockets.add(socket.on('close', () => sockets.delete(socket)))
     begin(socket)

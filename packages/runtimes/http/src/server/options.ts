@@ -12,13 +12,16 @@ import {
 
 export interface VaultServerOptions {
   readonly node: NodeId
-  /** Default: `vault`. */
+  /** The default dialect is `vault`. */
   readonly dialect?: DialectName
   /** Passes a request to the node. Only the first call of `onResult` counts. */
   serve(request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
   /** Whether `serve` takes a subscriber. Otherwise, the node sees a WebSocket handshake as a plain GET. */
   readonly carriesWebSockets?: boolean
-  /** Whether this is the active node, and the token permits the request. Only then is a large snapshot kept. */
+  /**
+   * Returns whether this is the active node and the token permits the request. Only then is the body of a large
+   * snapshot restore kept in memory.
+   */
   isPermitted(request: VaultRequest): boolean
   /** The address of a node, such as `http://127.0.0.1:8200`, for the Location of a 307; null if it is unknown. */
   addressOf(node: NodeId): string | null
@@ -27,22 +30,22 @@ export interface VaultServerOptions {
   /** Vault's own headers that name the node that answered, such as `X-Vault-Hostname`. */
   readonly nodeHeaders?: readonly string[]
   readonly limits?: Partial<ServerLimits>
-  /** PEM. Without it, the server speaks plain HTTP. */
+  /** The server's key and certificate in PEM. Without them, the server speaks plain HTTP. */
   readonly tls?: { readonly key: string; readonly cert: string }
 }
 
 export interface ServerLimits {
-  /** Bytes in the body of a request: `max_request_size`. */
+  /** The maximum size of a request body in bytes (Vault's `max_request_size`). */
   readonly body: number
-  /** Bytes in the headers of a request: Go's default. */
+  /** The maximum size of a request's headers in bytes. The default is the same as in Go. */
   readonly headers: number
-  /** From the end of the request to the response: `max_request_duration`. */
+  /** The maximum time from the end of a request to its response (Vault's `max_request_duration`). */
   readonly response: Micros
-  /** From the first byte of a request to the end of its headers: `http_read_header_timeout`. */
+  /** The maximum time from a request's first byte to the end of its headers (Vault's `http_read_header_timeout`). */
   readonly readHeaders: Micros
-  /** From the first byte of a request to the last: `http_read_timeout`. */
+  /** The maximum time from a request's first byte to its last (Vault's `http_read_timeout`). */
   readonly readRequest: Micros
-  /** Between requests: `http_idle_timeout`. */
+  /** The maximum time between two requests on a connection (Vault's `http_idle_timeout`). */
   readonly idle: Micros
 }
 

@@ -27,7 +27,10 @@ export function readJson(text: string): RequestBody {
   return { kind: 'json', value }
 }
 
-/** Go's decoder stops at the end of the first value, whatever follows. Empty if no object ends. */
+/**
+ * Returns the text up to the end of the first JSON object, or '' if no object ends. Go's decoder ignores whatever
+ * follows the first value.
+ */
 function cutFirstObject(text: string): string {
   let depth = 0
   let isQuoted = false
@@ -44,11 +47,14 @@ function cutFirstObject(text: string): string {
 /** An escape in JSON: a pair of surrogates, a lone one, or the start of any other. */
 const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g
 
-/** They become U+FFFD, as in Go. UTF-8 has none, so a disk and a standby would get another text than the client. */
+/**
+ * Replaces escaped lone surrogates with U+FFFD, as Go does. UTF-8 cannot encode them, so the disk and the standbys
+ * would otherwise get different text than the client.
+ */
 const withoutLoneSurrogates = (json: string): string =>
   json.includes('\\u') ? json.replace(ESCAPE, (escape, lone) => (lone === undefined ? escape : '\ufffd')) : json
 
-/** curl sets this type by default, so a body that looks like JSON is not a form. */
+/** A body that looks like JSON is not treated as a form, because curl sends the form content type by default. */
 const isForm = (text: string, contentType: string): boolean =>
   !/^[ \t\r\n]*[{[]/.test(text) && mediaType(contentType) === 'application/x-www-form-urlencoded'
 
@@ -59,7 +65,10 @@ function readForm(text: string): RequestBody | 'bad-form' {
   return { kind: 'json', value: Object.fromEntries([...values].map(([name, given]) => [name, given.join(',')])) }
 }
 
-/** A number such as 1e999 is parsed as infinite, and would be read back as null. */
+/**
+ * Returns whether a value is nested more deeply than `depth`, or contains a number such as 1e999, which is parsed as
+ * Infinity and would be read back as null.
+ */
 export function exceedsLimits(depth: number, value: JsonValue): boolean {
   if (typeof value === 'number') return !Number.isFinite(value)
   if (typeof value !== 'object' || value === null) return false

@@ -64,7 +64,8 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       if (rejection !== null) return respond(rejection)
     }
     const path = pathInNamespace(headers.namespace, target.path)
-    // A namespace has no snapshots, and a body of that size must not be parsed as JSON.
+    // Ignore the body of a snapshot request in a namespace. Namespaces have no snapshots, and the body may be too large
+    // to parse as JSON.
     const kind = path !== target.path && SNAPSHOT_PATHS.has(target.path) ? 'none' : known.body
     const body = readBodyFor(kind, path, request.body, headers.contentType)
     if (body === 'bad-form') return respond(errorResponse(400, 'error parsing form data'))
@@ -114,14 +115,14 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
   }
 }
 
-/** For a request that takes longer than `max_request_duration`. */
+/** Returns the response to a request that takes longer than `max_request_duration`. */
 export const timedOut: HttpServerOptions['timedOut'] = ({ headers }) =>
   withNamespace(readVaultHeaders(headers), TIMED_OUT)
 
 const withNamespace = ({ namespace }: VaultHeaders, response: HttpResponse): HttpResponse =>
   namespace === null ? response : { ...response, headers: [...response.headers, 'X-Vault-Namespace', namespace] }
 
-/** The response to a forwarded request names the active node, as in Vault. */
+/** Adds the headers that name the answering node. For a forwarded request, that is the active node, as in Vault. */
 const withNodeName = (names: readonly string[], node: string, response: HttpResponse): HttpResponse =>
   names.length === 0
     ? response
@@ -147,10 +148,13 @@ function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean
   }
 }
 
-/** What Go's `strconv.ParseBool` accepts, or nothing. */
+/** Matches the values that Go's `strconv.ParseBool` accepts, and the empty string. */
 const GO_BOOL = /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)?$/
 
-/** The header overrides Sentinel policies, which have no effect here, so only its form matters. */
+/**
+ * Returns the error for a malformed `X-Vault-Policy-Override`. The header overrides Sentinel policies, which have no
+ * effect here, so only its syntax is checked.
+ */
 function rejectPolicyOverride(value: string): HttpResponse {
   const cause = `cannot parse '' as bool: strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`
   return errorResponse(400, `failed to parse X-Vault-Policy-Override header: ${cause}`)
@@ -165,7 +169,7 @@ function rejectPatchType(contentType: string): HttpResponse | null {
     : errorResponse(415, `PATCH requires Content-Type of ${MERGE_PATCH}, provided ${type}`)
 }
 
-/** `location`: the target of the request, for a redirect to the same path on another node. */
+/** Converts a node's reply to an HTTP response. `location` returns the request's path and query, for a redirect. */
 function toHttp(
   reply: VaultReply,
   debug: readonly string[],
@@ -187,7 +191,10 @@ function toHttp(
   return { status: reply.status, headers: ['Content-Type', type, ...headers], body }
 }
 
-/** A server that accepts IPv6 sees an IPv4 address as `::ffff:10.0.0.1`. */
+/**
+ * Returns the client's IP address, without the prefix `::ffff:` that an IPv6 socket adds to IPv4 addresses. A debug
+ * header can override the address.
+ */
 const addressOf = (
   remoteAddress: string,
   { clientAddress }: VaultHeaders,

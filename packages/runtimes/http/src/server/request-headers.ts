@@ -8,9 +8,11 @@ import { CLIENT_ADDRESS_HEADER } from '../wire/debug-headers.ts'
 
 export interface VaultHeaders {
   readonly token: string | null
-  /** All values, from repeated headers and, for Vault, from lists separated by commas. */
+  /**
+   * All values of `X-Vault-Index`. The header may be repeated, and in Vault's dialect may be a comma-separated list.
+   */
   readonly index: readonly string[]
-  /** All lines. */
+  /** The value of each `X-Vault-Inconsistent` header line. */
   readonly inconsistent: readonly string[]
   readonly forward: string
   readonly noForwarding: boolean
@@ -31,7 +33,10 @@ export interface VaultHeaders {
 const NO_VALUES: readonly string[] = []
 const BEARER = 'Bearer '
 
-/** `headers`: alternating names, in lower case, and values. Of a repeated header, the first value counts. */
+/**
+ * Reads Vault's headers from a list of alternating lowercase names and values. If a header that takes a single value is
+ * repeated, the first value is used.
+ */
 export function readVaultHeaders(headers: readonly string[], dialect: DialectName = 'vault'): VaultHeaders {
   const found: { -readonly [K in keyof VaultHeaders]?: VaultHeaders[K] } = {}
   let index = NO_VALUES
@@ -74,7 +79,7 @@ export function readVaultHeaders(headers: readonly string[], dialect: DialectNam
         found.contentType ??= value
         break
       case 'accept':
-        // OpenMetrics counts only at the start of the first line (docs/vault/system.md#metrics).
+        // The OpenMetrics type counts only at the start of the first Accept header (docs/vault/system.md#metrics).
         found.acceptsPrometheus ??= value.startsWith('application/openmetrics-text')
         found.acceptsPrometheus ||= value.includes('prometheus/telemetry')
         break
@@ -104,7 +109,10 @@ export function readVaultHeaders(headers: readonly string[], dialect: DialectNam
 
 const CLIENT_ADDRESS = CLIENT_ADDRESS_HEADER.toLowerCase()
 
-/** A header without a value is one invalid value: the node decides what to do with it. */
+/**
+ * Splits an `X-Vault-Index` header at its commas. An empty header yields one empty, invalid value for the node to
+ * handle.
+ */
 function indexValues(value: string): readonly string[] {
   if (!value.includes(',')) return [value]
   const values = value.split(',').map((part) => part.trim())
@@ -132,8 +140,8 @@ export const HANDLED_FIRST: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The path with its namespace in front, as nodes expect it. In one that does not exist, nothing is mounted: 404
- * `no handler for route "ns1/secret/data/app". route entry not found.`, or 403.
+ * Prefixes the path with the namespace from the header, as nodes expect. A namespace that does not exist has no mounts,
+ * so the node returns 403, or 404 `no handler for route "ns1/secret/data/app". route entry not found.`
  */
 export function pathInNamespace(namespace: string | null, path: string): string {
   if (namespace === null || HANDLED_FIRST.has(path)) return path

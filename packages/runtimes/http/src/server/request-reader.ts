@@ -12,9 +12,9 @@ import { ARCHIVE_BYTES_MAX, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 
 export interface HttpRequest {
   readonly method: string
-  /** As sent, with one character for each byte. */
+  /** The path and query as the client sent them, with one character for each byte. */
   readonly target: string
-  /** Alternating names, in lower case, and values. */
+  /** The headers, as alternating lowercase names and values. */
   readonly headers: readonly string[]
   readonly body: Buffer
   readonly version: '1.0' | '1.1'
@@ -29,7 +29,7 @@ export type ReadResult =
   | { readonly kind: 'expects-continue' }
   | ReadError
 
-/** Nothing can be read after it. */
+/** An error after which no further request can be read from the connection. */
 interface ReadError {
   readonly kind:
     | 'invalid'
@@ -41,12 +41,12 @@ interface ReadError {
 }
 
 export interface SizeLimits {
-  /** Bytes of the headers. */
+  /** The maximum size of the headers in bytes. */
   readonly headers: number
   readonly body: number
 }
 
-/** Says from the head of a request whether the node would read its snapshot. */
+/** Decides from the path and headers of a restore request whether the node would read the snapshot in its body. */
 export type AdmitSnapshot = (path: string, headers: readonly string[]) => boolean
 
 /** A body that is dropped is read to its end, and its request is handled without it. */
@@ -54,7 +54,7 @@ type BodyUse = 'keep' | 'drop'
 
 interface Head extends Omit<HttpRequest, 'body'> {
   readonly kind: 'head'
-  /** Of the body. */
+  /** The length of the body in bytes. */
   readonly length: number | 'chunked'
   readonly expectsContinue: boolean
 }
@@ -64,27 +64,29 @@ const INVALID: ReadError = { kind: 'invalid' }
 const NO_BYTES = Buffer.alloc(0)
 const LINE_END = Buffer.from('\r\n')
 const HEAD_END = Buffer.from('\r\n\r\n')
-/** Bytes of a line with the size of a chunk and its extensions. */
+/** The maximum length in bytes of a line in a chunked body, such as a chunk's size with its extensions. */
 const CHUNK_LINE_MAX = 4096
 /**
- * Between two requests, Go waits as an idle connection for this many bytes. After a POST, it skips those of them that
- * are CR or LF, which old clients send after a body. Anywhere else, an empty line is an invalid request.
+ * Go treats a connection as idle until this many bytes of the next request have arrived. After a POST, it skips leading
+ * CR and LF among them, which old clients send after a body. Anywhere else, an empty line is an invalid request.
  */
 const PEEKED_BYTES = 4
 
 export class RequestReader {
   readonly #limits: SizeLimits
   readonly #received = new ByteQueue()
-  /** Bytes of an incomplete head that were searched for its end. */
+  /** How many bytes of an incomplete request head have already been searched for the empty line that ends it. */
   #searched = 0
-  /** Of a request whose body is incomplete. */
+  /** The head of the current request, while its body is incomplete. */
   #head: Head | null = null
   #chunks: ChunkReader | null = null
   readonly #admitSnapshot: AdmitSnapshot | undefined
-  /** It is decided once for a request, when its body passes the usual limit. */
+  /**
+   * Whether the current request's body is kept or dropped. This is decided once, when the body exceeds the usual limit.
+   */
   #use: BodyUse | null = null
   #dropped = 0
-  /** Of the last request, until the next one begins. */
+  /** The method of the previous request. It is reset to null when the next request begins. */
   #lastMethod: string | null = null
 
   constructor(limits: SizeLimits, admitSnapshot?: AdmitSnapshot) {
@@ -92,12 +94,12 @@ export class RequestReader {
     this.#limits = limits
   }
 
-  /** Bytes that were not read. */
+  /** The number of bytes that were received but not yet parsed. */
   get length(): number {
     return this.#received.length
   }
 
-  /** Where the next request stops; null if there is nothing of it. */
+  /** The part of the next request that is still incomplete, or null if that request has not begun. */
   get incompletePart(): 'head' | 'body' | null {
     if (this.#head !== null) return 'body'
     return this.length > 0 && this.#lastMethod === null ? 'head' : null
@@ -157,7 +159,10 @@ export class RequestReader {
     return this.#dropped < length ? INCOMPLETE : NO_BYTES
   }
 
-  /** A snapshot has all data of a cluster, so a client that may restore it can pass the limit of other requests. */
+  /**
+   * Checks a body's length against the limit. A client that may restore a snapshot can exceed the usual limit, because
+   * a snapshot contains all data of a cluster.
+   */
   #checkSize({ target, headers }: Head, length: number): BodyUse | ReadError {
     if (length <= this.#limits.body) return 'keep'
     if (this.#use === null) {
@@ -174,7 +179,7 @@ export class RequestReader {
 const REQUEST_LINE = /^([\w!#$%&'*+.^`|~-]+) ([!-~\x80-\xff]+) HTTP\/(1\.[01])\r\n/
 const HEADER = /([\w!#$%&'*+.^`|~-]+):[\t ]*([\t -~\x80-\xff]*)\r\n/y
 const LENGTH = /^\d{1,15}$/
-/** These bytes are invalid in every head, so there is no need to wait for its end. */
+/** Matches bytes that no request head may contain, so that a request can be rejected before its head is complete. */
 const NEVER_IN_HEAD = /[^\t\r\n -~\x80-\xff]|[^\r]\n/
 const CHUNK_SIZE = /^([\da-f]{1,12})[\t ]*(?:;[\t -~\x80-\xff]*)?$/i
 
@@ -236,7 +241,7 @@ class ChunkReader {
   #use: BodyUse = 'keep'
   #length = 0
   readonly #body = new ByteQueue()
-  /** Bytes that are missing of the current chunk. */
+  /** The number of bytes of the current chunk that have yet to be read. */
   #missing = 0
   #nextLine: 'size' | 'end of chunk' | 'trailer' = 'size'
   #trailerBytes = 0
@@ -281,7 +286,7 @@ class ChunkReader {
     }
   }
 
-  /** Without its end. */
+  /** Reads one line, and returns it without its CRLF. */
   #readLine(): string | typeof INCOMPLETE | ReadError {
     const end = this.#received.find(LINE_END, 0)
     const length = end === -1 ? this.#received.length : end

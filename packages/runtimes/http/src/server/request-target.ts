@@ -9,21 +9,21 @@ import { cleanPath, escapeNonAscii, escapePath, parseQuery, unescape } from './g
 export type Target =
   /** `rawQuery`: the query as sent, without the question mark. */
   | { readonly kind: 'vault'; readonly path: string; readonly query: VaultRequest['query']; readonly rawQuery: string }
-  /** An invalid escape: Go rejects the request line. */
+  /** The path has an invalid escape, so Go rejects the request line. */
   | { readonly kind: 'malformed' }
-  /** Has a control character or similar. */
+  /** The path has an unprintable character, such as a control character. */
   | { readonly kind: 'unprintable' }
-  /** Not below `/v1/`. */
+  /** The path is not below `/v1/`. */
   | { readonly kind: 'elsewhere' }
-  /** Has `//`, `/./` or `/../`, or is `/v1/sys`: redirected to `location`. */
+  /** The path contains `//`, `/./` or `/../`, or is `/v1/sys`, and is redirected to `location`. */
   | { readonly kind: 'unclean'; readonly location: string }
 
 export const API_PREFIX = '/v1/'
 
-/** Go's router redirects it to its directory. */
+/** Go's router redirects `/v1/sys` to `/v1/sys/`. */
 const SYS = `${API_PREFIX}sys`
 
-/** What Go's `unicode.IsPrint` does not accept. */
+/** Matches the characters that Go's `unicode.IsPrint` rejects. */
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 const SCHEME_AND_HOST = /^[A-Za-z][A-Za-z0-9+.-]*:\/\/[^/?]*/
 const NO_QUERY = {}
@@ -46,7 +46,7 @@ export function readTarget(url: string): Target {
   return { kind: 'vault', path: path.slice(API_PREFIX.length), query: queryOf(rawQuery), rawQuery }
 }
 
-/** The target for a decoded path and a raw query. */
+/** Builds the Location of a redirect from a decoded path and a raw query. */
 export const locationOf = (path: string, rawQuery: string): string =>
   escapePath(path) + (rawQuery === '' ? '' : `?${escapeNonAscii(rawQuery)}`)
 

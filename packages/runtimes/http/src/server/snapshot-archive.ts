@@ -1,6 +1,6 @@
 /**
- * Snapshots in the form of `vault operator raft snapshot`: a gzipped tar. Its `state.bin` is JSON here, so Vault cannot
- * restore it. Of the other files, the command line only wants that they exist.
+ * Packs and unpacks snapshots as a gzipped tar, the format of `vault operator raft snapshot`. Our `state.bin` is JSON,
+ * so a real Vault cannot restore it. The Vault CLI only requires that the other files exist.
  */
 
 import { createHash } from 'node:crypto'
@@ -11,21 +11,29 @@ import { Header } from 'tar/header'
 import { JSON_DEPTH_MAX } from './options.ts'
 import { exceedsLimits } from './request-body.ts'
 
-/** Their requests are archives, not JSON. */
+/** The API paths whose request body is a snapshot archive instead of JSON. */
 export const SNAPSHOT_PATHS: ReadonlySet<string> = new Set([
   'sys/storage/raft/snapshot',
   'sys/storage/raft/snapshot-force',
 ])
 
-/** The size of an archive, packed or not. It has room for the other files, and for what gzip adds at worst. */
+/**
+ * The maximum size of an archive, compressed or not. It leaves room for the metadata files and gzip's worst overhead.
+ */
 export const ARCHIVE_BYTES_MAX: number = SNAPSHOT_BYTES_MAX + 512 * 1024
-/** A snapshot has some levels around the deepest body that a client may write. */
+/**
+ * The maximum nesting of a snapshot's JSON. It exceeds the limit for requests, because a snapshot wraps stored request
+ * bodies in further levels.
+ */
 const SNAPSHOT_DEPTH_MAX = 2 * JSON_DEPTH_MAX
 
 const STATE_FILE = 'state.bin'
 const BLOCK_BYTES = 512
 
-/** It compresses in another thread, so that the active node keeps sending heartbeats. */
+/**
+ * Packs the state into an archive. Compression runs in another thread, so that the active node keeps sending
+ * heartbeats.
+ */
 export async function packSnapshot(state: string): Promise<Buffer> {
   const sums = `${createHash('sha256').update(state).digest('hex')}  ${STATE_FILE}\n`
   const files = { 'meta.json': '{"Version":1}\n', [STATE_FILE]: state, SHA256SUMS: sums, 'SHA256SUMS.sealed': sums }
@@ -47,7 +55,7 @@ export async function packSnapshot(state: string): Promise<Buffer> {
   return promisify(gzip)(Buffer.concat([...packed, Buffer.alloc(2 * BLOCK_BYTES)]))
 }
 
-/** The JSON of a snapshot that is to be restored. */
+/** Unpacks an archive that is to be restored, and parses its state as JSON. */
 export function readSnapshot(archive: Uint8Array): UnpackedSnapshot {
   try {
     const state = findState(gunzipSync(archive, { maxOutputLength: ARCHIVE_BYTES_MAX, chunkSize: 1024 * 1024 }))
@@ -59,7 +67,7 @@ export function readSnapshot(archive: Uint8Array): UnpackedSnapshot {
   }
 }
 
-/** The state in an archive; null if there is none. */
+/** Returns the content of `state.bin` in a tar archive, or null if it cannot be found. */
 function findState(tar: Buffer): string | null {
   for (let at = 0; at + BLOCK_BYTES <= tar.length;) {
     const { path, size, cksumValid } = new Header(tar, at)

@@ -4,13 +4,15 @@ import type { Socket } from 'node:net'
 import { createServer, type TlsOptions } from 'node:tls'
 import { LINGER_MS } from './options.ts'
 
-/** Bytes of the header of a TLS record. */
 const RECORD_HEADER_BYTES = 5
-/** Go recognizes only these, so LIST, PATCH and DELETE get no response. */
+/** Go recognizes plain HTTP on a TLS port only by these first bytes, so LIST, PATCH and DELETE get no response. */
 const PLAIN_STARTS: ReadonlySet<string> = new Set(['GET /', 'HEAD ', 'POST ', 'PUT /', 'OPTIO'])
 const NOT_TLS = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n'
 
-/** Returns what takes a new connection. `accept` gets it after the handshake, which has `timeoutMs` to begin. */
+/**
+ * Returns a handler for new connections, which passes each to `accept` after the TLS handshake. The client must begin
+ * the handshake within `timeoutMs`.
+ */
 export function createTlsHandshake(
   options: TlsOptions,
   timeoutMs: number,

@@ -11,18 +11,18 @@ import {
 } from '@fourtwelve/protocol'
 import { addLegacyHeaders } from './legacy-api.ts'
 
-/** The node that received the request. On every response, also on those that the HTTP server sends itself. */
+/** Names the node that received the request. It is also set on the errors that the HTTP server sends by itself. */
 export const NODE_HEADER = 'X-Fourtwelve-Node'
-/** On a 307: the node in `Location`. */
+/** On a 307 response, this header names the node that `Location` points to. */
 export const REDIRECT_HEADER = 'X-Fourtwelve-Redirect-To'
 
-/** On a request: the IP address that the node sees. In a test, all clients have the same one. */
+/** This request header overrides the client IP address that the node sees, because all clients of a test share one. */
 export const CLIENT_ADDRESS_HEADER = 'X-Fourtwelve-Client-Address'
 
-/** On a request from a proxy: the certificate that the client has shown to it, as DER in base64. */
+/** A proxy uses this request header to pass on the client's TLS certificate, as DER in base64. */
 export const CERTIFICATE_HEADER = 'X-Fourtwelve-Client-Certificate'
 
-/** Alternating names and values, without NODE_HEADER. */
+/** Returns the debug headers of a response, except NODE_HEADER, as alternating names and values. */
 export function debugHeaders(served: ServeInfo): readonly string[] {
   const headers = [
     'X-Fourtwelve-Served-By',
@@ -47,8 +47,8 @@ export function debugHeaders(served: ServeInfo): readonly string[] {
 }
 
 /**
- * Reverses `debugHeaders`. `header` returns the value of a header by its name in lower case. A response without them
- * comes from the HTTP server of the node itself.
+ * Parses the headers that `debugHeaders` writes. `header` looks up a value by its lowercase name. A response without
+ * these headers comes from the node's HTTP server itself.
  */
 export function parseDebugHeaders(node: NodeId, header: (name: string) => string | undefined): ServeInfo {
   const number = (name: string): number => Number(header(`x-fourtwelve-${name}`) ?? NO_INDEX)
