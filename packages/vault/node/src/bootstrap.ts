@@ -45,12 +45,12 @@ import { startRevocation } from './tokens/revoke-tree.ts'
 const TEMPORARY = 'founder' as NodeId
 
 export interface Bootstrap {
-  /** Revoked already if the cluster waits for `sys/init`. */
+  /** If the cluster waits for `sys/init`, this token is already revoked. */
   readonly rootToken: string
-  /** Its only key share, as `vault server -dev` prints it. */
+  /** The cluster's only key share, as `vault server -dev` prints it. */
   readonly unsealKey: string
   readonly entries: readonly WalEntry[]
-  /** To `requests`, in their order. */
+  /** The replies to the `requests` of `bootstrapCluster`, in the same order. */
   readonly replies: readonly ServedReply[]
 }
 
@@ -66,7 +66,7 @@ export function bootstrapCluster(
   crypto: CryptoPort,
 ): Bootstrap {
   const id = TEMPORARY
-  // The requests come all at once, and are not those of clients.
+  // The write limit is off, because these requests all come at once and are not from clients.
   const config = { ...options.config, max_writes_per_second: null }
   const node = new NodeState({ ...options, config, id, nodes: [id], active: id })
   const isUninitialized = options.config.starts_uninitialized
@@ -97,7 +97,10 @@ export function bootstrapCluster(
   raiseEpoch()
   return { rootToken: root, unsealKey: firstUnsealKey(crypto), entries, replies }
 
-  /** Last, as in a promotion: tokens that the requests created have an older epoch. */
+  /**
+   * Writes the configured epoch. This comes last, so that the tokens created so far have an older epoch, as after a
+   * promotion.
+   */
   function raiseEpoch(): void {
     const { epoch } = options.config
     if (epoch === 0) return
@@ -159,7 +162,7 @@ export function bootstrapSecondary(
   return { rootToken: root, unsealKey: firstUnsealKey(crypto), entries: [...turn.written], replies: [] }
 }
 
-/** A node that has persisted, committed and applied the first entries of its cluster. */
+/** Creates a node that has persisted, committed and applied the first entries of its cluster. */
 export function bootstrapNode(
   options: NodeOptions,
   entries: readonly WalEntry[],
@@ -179,16 +182,16 @@ export function bootstrapNode(
 }
 
 /**
- * For nodes that were created one after the other, and handle their first event now that all of them run: their
- * timeouts count from `startedAt`.
+ * Restarts a node's Raft timeouts at `startedAt`, so that nodes that were created one after another count from the same
+ * time. Call this before the node's first event.
  */
 export function startTogether(node: NodeState, startedAt: Micros, crypto: CryptoPort): void {
   startTimeouts(beginTurn(node, startedAt, crypto))
 }
 
 /**
- * The entries of a new log that starts with this state: after a DR promotion, or from a restored backup. Start nodes
- * with them by `bootstrapNode`, in a new term. `epoch`: of tokens issued from then on; null keeps the one in the state.
+ * Returns the entries of a new log that holds the given state, after a DR promotion or a restore. Pass them to
+ * `bootstrapNode` with a new term. `epoch` is the epoch of future tokens, or null to keep the stored one.
  */
 export function renumberLog(
   options: Omit<NodeOptions, 'id' | 'nodes' | 'active'>,
@@ -200,9 +203,9 @@ export function renumberLog(
   const id = TEMPORARY
   const turn = beginTurn(new NodeState({ ...options, id, nodes: [id], active: id }), now, crypto)
   const all = Array.from(values, ([key, value]) => ({ key, value }))
-  // As a copy, because the cluster may be a secondary, which writes nothing else that is replicated.
+  // The cluster may be a secondary, which can write replicated keys only through `writeCopy`.
   for (let at = 0; at < all.length; at += KEYS_PER_ENTRY) writeCopy(turn, all.slice(at, at + KEYS_PER_ENTRY))
-  // So that its secondaries do not take it for the log that they have copied.
+  // Mark the start of the new log, so that secondaries do not mistake it for the log that they have copied.
   if ((options.others ?? []).length > 0) write(turn, NO_REQUEST, LOG_START_KEY, { term: options.term })
   if (epoch !== null) {
     const counter: GenerationCounter = { counter: epoch }

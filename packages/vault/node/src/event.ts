@@ -15,7 +15,7 @@ export type NodeEvent =
   | { readonly kind: 'persisted'; readonly through: WalIndex }
   /** The replication lag has passed for everything up to `through`: it may be applied once it is here and committed. */
   | { readonly kind: 'release'; readonly through: WalIndex }
-  /** Active node of a secondary: the lag between the clusters has passed for everything up to `through`. */
+  /** On the active node of a secondary, the lag between the clusters has passed for everything up to `through`. */
   | { readonly kind: 'release-primary'; readonly through: WalIndex }
   /** The time of the last `wake` effect has come. */
   | { readonly kind: 'timer' }

@@ -1,4 +1,7 @@
-/** Lets a server ask about a request before it keeps a large body. The request is checked again when it is served. */
+/**
+ * Lets a server check a request's permission before it buffers a large body. The request is checked again when it is
+ * served.
+ */
 
 import type { CryptoPort, Micros, VaultRequest } from '@fourtwelve/protocol'
 import type { NodeState } from './state/node-state.ts'

@@ -29,7 +29,7 @@ interface LegacyEntity extends Pick<Entity, 'id' | 'name' | 'metadata' | 'creati
 }
 
 interface LegacyUser {
-  /** A field that was not given by its older name is false or 0. */
+  /** Which fields were set by their deprecated names, such as `ttl` for `token_ttl`. The others are false or 0. */
   readonly older: Readonly<Record<string, boolean | number>>
 }
 
@@ -61,7 +61,7 @@ export function convertLegacyState(values: Values, now: Micros): Values {
     else if (key.startsWith(ENTITY_PREFIX)) converted.set(key, convertEntity(value as LegacyEntity))
     else if (key.startsWith(LEASE_PREFIX)) {
       const lease = value as LegacyLease
-      // Only tokens had leases, so one without a token stands for nothing.
+      // In format 2, only tokens had leases, so a lease without a token is dropped.
       const token = values.get(tokenKey(lease.saltedId)) as LegacyToken | undefined
       if (token !== undefined) converted.set(tokenLeaseKey(token), convertLease(lease, token))
     } else if (!key.startsWith(MOUNT_PREFIX)) converted.set(key, value)

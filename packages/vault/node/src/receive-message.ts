@@ -82,7 +82,7 @@ function receiveCall(turn: Turn, from: NodeId, { id, call, what }: MessageOf<'ca
   if (unsent !== null) refuse(turn, from, call, unsent)
 }
 
-/** Without its token, which only the secondary knows. */
+/** Handles a request from a secondary. The token is not checked again, because only the secondary has stored it. */
 function receiveFromSecondary(turn: Turn, from: NodeId, message: MessageOf<'handle'>): void {
   const { id, call, request, token, sudo } = message
   const error = callError(turn.node) ?? (isSecondary(turn.node) ? NOT_ACTIVE : null)
@@ -90,7 +90,7 @@ function receiveFromSecondary(turn: Turn, from: NodeId, message: MessageOf<'hand
   handle(turn, resolveRequest(turn, id, request, { kind: 'secondary', node: from, call }), token, sudo)
 }
 
-/** It depends on nothing that is stored, so it does not wait. */
+/** Answers a call with an error at once. The error depends on no stored data, so it waits for no commit. */
 function refuse(turn: Turn, to: NodeId, call: number, result: ErrorResult): void {
   const { node } = turn
   const { lastIndex: head } = node.raft.log
@@ -98,7 +98,7 @@ function refuse(turn: Turn, to: NodeId, call: number, result: ErrorResult): void
   sendWhen(turn, { kind: 'peer', to, call, reply: { result, ...work, head } }, 'nothing')
 }
 
-/** To the active node of this cluster, or of the primary. */
+/** Fails a lost call, whether it went to this cluster's active node or to the primary's. */
 export const loseCall = (turn: Turn, call: number): void =>
   failPrimaryCall(turn, call) ? undefined : failCall(turn, call)
 

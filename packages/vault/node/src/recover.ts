@@ -8,7 +8,7 @@ import { NodeState, type NodeOptions } from './state/node-state.ts'
 import { beginTurn } from './step.ts'
 
 interface RecoverOptions extends Omit<NodeOptions, 'active'> {
-  /** All nodes start together, so none has promised anything to a leader. */
+  /** All nodes start together, so no leader's lease relies on this node. */
   readonly isClusterStart?: boolean
 }
 
@@ -23,7 +23,7 @@ export function recoverNode(
   const log = typeof persisted === 'function' ? loadNodeState(node, persisted) : persisted
   restart(beginTurn(node, now, crypto), log, options.isClusterStart === true)
   node.condition = firstCondition(node)
-  // Calls are numbered from the time on: a reply to a call from before the restart must match none.
+  // Call numbers start at the current time, so that a reply to a call from before the restart matches no new call.
   node.waiting.nextCall = now
   return node
 }

@@ -16,7 +16,10 @@ import type { PresentedToken } from '../records/token-entry.ts'
 import type { Turn } from '../state/turn.ts'
 import { describeRequest, describeResponse, withoutEmpty } from './entry.ts'
 
-/** Why a request is rejected, or else how to find out whether it creates something. */
+/**
+ * Holds the error for a rejected request. For an allowed request, it says whether the operation is `create` or
+ * `update`.
+ */
 type Admission = { readonly error: string } | { readonly isCreating: () => boolean }
 
 /** Logs a request before it is handled, or with the error that rejects it. Returns the request to continue with. */
@@ -37,7 +40,7 @@ export function auditRequest<R extends ResolvedRequest>(
   return audited
 }
 
-/** The response to a client lacks the display name of its token, but the log has it. */
+/** Keeps the display name of a new token for the audit log, because the response itself does not contain it. */
 export const withDisplayName = (request: ResolvedRequest, content: Content): ResolvedRequest =>
   request.audit === undefined || content.kind !== 'auth'
     ? request

@@ -22,7 +22,7 @@ import type { Turn } from '../state/turn.ts'
 import { builtinVersion, isEnterprise } from '../state/version.ts'
 import { hashData, hashesOf, hashFields, type Hash } from './hash.ts'
 
-/** `auth` and `request`, which both kinds of entries have. */
+/** Returns the fields that the entries for a request and for its response share, such as `auth` and `request`. */
 export function describeRequest(turn: Turn, request: ResolvedRequest, device: AuditDevice): JsonObject {
   const { http, route, audit, operation, given, origin } = request
   const { data, secret, accessor } = hashesOf(turn.crypto, device)
@@ -61,19 +61,21 @@ export function describeRequest(turn: Turn, request: ResolvedRequest, device: Au
 /** Returns the host and the port of a URL. */
 const findHost = (url: string): string => url.split('/')[2] ?? url
 
-/** Vault has taken the index off a token when it logs the request, so `auth` has another hash of it. */
+/**
+ * Returns a token's inner id. Vault logs that id in `request` and the whole token in `auth`, so the two hashes differ.
+ */
 function findTokenId(token: string): string {
   const decoded = isConsistentToken(token) ? decodeServiceToken(token) : token
   return typeof decoded === 'string' ? token : decoded.inner
 }
 
-/** Only a request with a query has it. */
+/** Returns the `request_uri`, which is logged only for a request with a query. */
 function describeUri({ path, headerNamespace, query }: VaultRequest): string {
   const pairs = Object.entries(query).flatMap(([name, values]) => [values].flat().map((value) => `${name}=${value}`))
   return pairs.length === 0 ? '' : `/v1/${path.slice(headerNamespace.length)}?${pairs.join('&')}`
 }
 
-/** A node knows only the headers that it needs. */
+/** Returns the audited headers. Only the few headers that `VaultRequest` carries can be logged. */
 function describeHeaders(audited: AuditedHeaders, http: VaultRequest, hash: Hash): JsonObject {
   const known = new Map<string, readonly string[]>([
     ['user-agent', [http.userAgent ?? '']],
@@ -101,7 +103,10 @@ const describeToken = (token: TokenEntry): JsonObject => ({
   token_issue_time: rfc3339Nano(micros(token.creationTime - (token.creationTime % MICROS_PER_SECOND))),
 })
 
-/** `response`, unless it has no body. For a login also `auth`, which then describes the new token, if any. */
+/**
+ * Returns the field `response` of an audit entry, unless the response is empty. For a login, also returns `auth`, which
+ * then describes the new token, if any.
+ */
 export function describeResponse(
   turn: Turn,
   { route, audit }: ResolvedRequest,

@@ -5,11 +5,13 @@ import type { AuditDevice } from '../records/audit-device.ts'
 
 export type Hash = (text: string) => string
 
-/** `hmac-sha256:` and 64 hexadecimal digits. */
+/** Returns `hmac-sha256:` followed by 64 hexadecimal digits. */
 export const auditHash = (crypto: CryptoPort, { salt }: AuditDevice, text: string): string =>
   `hmac-sha256:${hex(crypto.mac(utf8(`audit ${salt} ${text}`)))}`
 
-/** What a device writes for the texts of data, for tokens, and for accessors. Only in data is an empty one hashed. */
+/**
+ * Returns a device's hash functions for data, tokens and accessors. Only the function for data hashes an empty string.
+ */
 export function hashesOf(
   crypto: CryptoPort,
   device: AuditDevice,

@@ -42,9 +42,13 @@ export function tokenOf(context: RequestContext): PresentedToken {
   return context.token
 }
 
-/** The body alone, for engines that store whatever they get; empty when there is none. */
+/**
+ * Returns the JSON body without the path's parameters, or an empty object, for engines that store whatever they get.
+ */
 export const bodyOf = ({ request: { http } }: RequestContext): JsonObject =>
   http.body.kind === 'json' ? http.body.value : {}
 
-/** The part of the path below the mount, with its `/` at the end: storage keeps `app` and `app/` apart. */
+/**
+ * Returns the part of the path below the mount. A trailing `/` is kept, because `app` and `app/` are different keys.
+ */
 export const pathBelowMount = (context: RequestContext): string => context.path.slice(context.mount.path.length)

@@ -8,7 +8,7 @@ import { Store } from '../storage/store.ts'
 import type { RequestContext } from './context.ts'
 import { StorageView, WritableView } from './storage-view.ts'
 
-/** The prefix of a mount's own keys in a directory: `role/`. */
+/** Returns a function that gives the storage prefix of a directory, such as `role/`, within a mount. */
 export const below =
   (directory: `${string}/`) =>
   (mount: Mount): string =>
@@ -21,7 +21,9 @@ export interface NamedEntries<T extends object> extends Entries<T, RequestContex
   readonly names: (node: Source, mount: Mount) => readonly string[]
 }
 
-/** Names keep their case. `builtIn` has the entries that exist before they are stored. */
+/**
+ * Defines a collection of entries with case-sensitive names. `builtIn` has the entries that exist without being stored.
+ */
 export function namedEntries<T extends object>(
   prefix: (mount: Mount) => string,
   builtIn?: ReadonlyMap<string, T>,

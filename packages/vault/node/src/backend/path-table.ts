@@ -89,7 +89,7 @@ function matchSegments(segments: readonly Segment[], parts: readonly string[]): 
 
 /** Vault's `logical.Backend`. */
 export interface Backend {
-  /** `kv`, `userpass`: the `type` of its mounts. */
+  /** The `type` of the backend's mounts, such as `kv` or `userpass`. */
   readonly type: string
   readonly paths: (options: Mount['options']) => PathTable
 }

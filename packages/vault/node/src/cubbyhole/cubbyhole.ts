@@ -39,7 +39,7 @@ function checked(
     if (tokenOf(context).entry.type !== 'service')
       return errorOutcome(400, 'cubbyhole operations are only supported by "service" type tokens')
     const relative = refuseRelativePath(operation, pathBelowMount(context))
-    // Earlier releases stored such paths, so what exists stays within reach.
+    // Earlier releases accepted relative paths, so a value that is already stored at one stays accessible.
     return relative === null || context.turn.node.store.has(keyOf(context)) ? handle(context) : relative
   }
 }
@@ -58,7 +58,7 @@ function read(context: RequestContext): Outcome {
   return data === undefined ? { kind: 'missing' } : { kind: 'data', data, warnings: [] }
 }
 
-/** The way to unwrap before Vault 0.8. */
+/** Before Vault 0.8, clients unwrapped a response by reading `cubbyhole/response`. */
 const USE_UNWRAP =
   "Reading from 'cubbyhole/response' is deprecated. Please use sys/wrapping/unwrap to unwrap responses, as it provides additional security checks and other benefits."
 
@@ -69,7 +69,7 @@ function list(context: RequestContext): Outcome {
 
 function write(context: RequestContext): Outcome {
   const body = bodyOf(context)
-  // In Vault, this is a 400 in KV and a 500 here.
+  // Vault returns 500 for this in the cubbyhole, although it returns 400 in KV.
   if (Object.keys(body).length === 0) return wrappedErrorOutcome(500, 'missing data fields')
   if (pathBelowMount(context) === '') return wrappedErrorOutcome(500, 'missing path')
   const tooLarge = entrySizeError(body)
@@ -83,7 +83,7 @@ function remove(context: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** The root can be listed. */
+/** The empty path is included, so that the root of the cubbyhole can be listed. */
 const PATHS = compilePaths([{ ...SECRET, path: '' }, SECRET])
 
 export const cubbyhole: Backend = { type: 'cubbyhole', paths: () => PATHS }

@@ -9,7 +9,7 @@ import type { NodeState } from '../state/node-state.ts'
 const WHY = 'toEntity and at least one fromEntity have aliases with the same mount accessor'
 const ADVICE = 'repeat the merge request specifying exactly one fromEntity, clashes: '
 
-/** The error names every pair of aliases, and `data` has both of each. */
+/** Returns an error that names each pair of conflicting aliases. Its `data` describes both aliases of each pair. */
 export function clashOutcome(node: NodeState, to: Entity, from: readonly Entity[]): Outcome {
   const texts: string[] = []
   const data: JsonObject[] = []

@@ -50,7 +50,7 @@ interface FoundAlias {
   readonly entity: Entity
 }
 
-/** In the namespace of the request. */
+/** Finds an alias by id within the request's namespace. */
 export function findAlias({ turn, mount }: RequestContext, id: string): FoundAlias | undefined {
   for (const entity of entitiesIn(turn.node, mount.namespace)) {
     const alias = entity.aliases.find((one) => one.id === id)
@@ -162,7 +162,10 @@ function update(
   return store(context, target, after, removalOf(entity, alias))
 }
 
-/** Writes the entity with the alias in it, in place of the one with the same id, after what is removed elsewhere. */
+/**
+ * Adds the alias to the entity, replacing one with the same id. The changes in `removed` come first in the same log
+ * entry.
+ */
 function store(context: RequestContext, entity: Entity, alias: Alias, removed: readonly Change[]): Outcome {
   const others = entity.aliases.filter(({ id }) => id !== alias.id)
   const stored: StoredAlias = { id: alias.id, entityId: entity.id }

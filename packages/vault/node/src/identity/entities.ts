@@ -82,7 +82,7 @@ export const ENTITIES_PATHS: readonly PathSpec[] = [
   entityPath('entity/name/:name*', byName),
 ]
 
-/** Only those in the namespace of the request are found. */
+/** Finds an entity by id within the request's namespace. */
 export function entityIn({ turn, mount }: RequestContext, id: string): Entity | undefined {
   const entity = entityOf(turn.node, id)
   return entity?.id === id && entity.namespace === mount.namespace ? entity : undefined
@@ -154,7 +154,7 @@ function write(context: RequestContext): Outcome {
   return { kind: 'data', data: { aliases: null, id: entity.id, name: entity.name } }
 }
 
-/** The response is the same whether they existed or not. */
+/** Deletes entities. The response is the same whether they existed or not. */
 function remove(context: RequestContext, entities: readonly (Entity | undefined)[]): Outcome {
   const existing = entities.filter((entity) => entity !== undefined)
   if (existing.length > 0) putAll(context, [...replaceMembers(context, existing, []), ...deletionsOf(existing)])
@@ -179,7 +179,7 @@ function removeSeveral(context: RequestContext): Outcome {
   )
 }
 
-/** In all groups that some entities are in, others take their place. */
+/** Returns the changes that replace `entities` with the entity ids in `by`, in every group that they are members of. */
 function replaceMembers(
   { turn }: RequestContext,
   entities: readonly Entity[],
@@ -233,7 +233,7 @@ function merge(context: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** Null when two aliases are of the same mount and `kept` does not choose one. */
+/** Returns null if two aliases are on the same mount and `kept` has the id of neither. */
 function mergeAliases(to: readonly Alias[], from: readonly Alias[], kept: readonly string[]): readonly Alias[] | null {
   const byMount = new Map<string, Alias>()
   for (const alias of [...to, ...from]) {

@@ -50,7 +50,7 @@ export const GROUPS_PATHS: readonly PathSpec[] = [
   groupPath('group/name/:name*', byName),
 ]
 
-/** Of the namespace of the request. */
+/** Returns the groups in the request's namespace. */
 export const groupsIn = ({ turn, mount }: RequestContext): readonly Group[] =>
   groupIndex(turn.node).all.filter(({ namespace }) => namespace === mount.namespace)
 
@@ -179,7 +179,9 @@ const changedMembers = (before: Group, after: Group): readonly string[] => [
   ...after.memberGroupIds.filter((id) => !before.memberGroupIds.includes(id)),
 ]
 
-/** Vault stores a group's parents in it, so a new parent is a change of the group. */
+/**
+ * Increments the modify index of a group whose parents change, because Vault stores the parents in the group itself.
+ */
 function touch(context: RequestContext, id: string): void {
   const group = groupWithId(context, id)
   if (group !== undefined) put(context, groupKey(id), { ...group, modifyIndex: group.modifyIndex + 1 })
@@ -202,10 +204,10 @@ function memberError(context: RequestContext, group: Group): Outcome | null {
   return null
 }
 
-/** Takes it out of the groups that contain it. The response is the same whether it existed or not. */
+/** Deletes a group, and removes it from its parents. The response is the same whether the group existed or not. */
 function remove(context: RequestContext, group: Group | undefined): Outcome {
   if (group === undefined) return { kind: 'done' }
-  // The groups that contain it do not count as changed.
+  // The parents keep their modify index and their update time.
   const parents = parentsOf(context, group).map((parent): Change => {
     const memberGroupIds = parent.memberGroupIds.filter((id) => id !== group.id)
     return [groupKey(parent.id), { ...parent, memberGroupIds }]

@@ -39,7 +39,7 @@ const lookupPath = (path: string, find: (context: RequestContext, query: Query) 
   },
 })
 
-/** The error is a 400 text. */
+/** Returns the query, or the error text for a 400. */
 function readQuery(context: RequestContext): Query | string {
   const given = fieldsOf(context.data, FIELDS)
   const { alias_name: name = '', alias_mount_accessor: mountAccessor = '' } = given

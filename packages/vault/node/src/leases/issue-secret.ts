@@ -20,7 +20,7 @@ import { findBySaltedId } from '../tokens/find-token.ts'
 import { calculateTtl, limitsOf, NEGATIVE_MAX_TTL } from '../tokens/ttl.ts'
 import { leaseIdOf } from './lease-id.ts'
 
-/** The outcome of a request for a secret. Its operation must be `on: 'shared'`. */
+/** Asks the active node to store the lease of a new secret. The calling operation must be declared `on: 'shared'`. */
 export function issueSecret(context: RequestContext, { data, internal, ttl, maxTtl }: CreatedSecret): Outcome {
   const { entry } = tokenOf(context)
   const isBatch = entry.type === 'batch'
@@ -36,7 +36,7 @@ export function issueSecret(context: RequestContext, { data, internal, ttl, maxT
   return { kind: 'call-active', call: { kind: 'issue-secret', secret } }
 }
 
-/** Characters of a lease id after its path. */
+/** The number of random characters that follow the path in a lease id. */
 const NAME_LENGTH = 24
 
 /** Stores the lease of a secret. Only on the active node. */
@@ -76,7 +76,9 @@ export function storeSecret(turn: Turn, request: RequestId, secret: NewSecret): 
   }
 }
 
-/** The owner may have been revoked since a standby accepted it; or this request was its last use. */
+/**
+ * Returns an error if the owning token was revoked after a standby accepted it, or if this request was its last use.
+ */
 function ownerRejection({ node, now }: Turn, owner: string): ActiveResult | null {
   if (owner === '') return null
   const found = findBySaltedId(node, now, owner, { tainted: true })

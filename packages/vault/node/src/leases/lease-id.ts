@@ -6,7 +6,7 @@ import type { Lease } from '../records/lease.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { LEASE_PREFIX } from '../storage/keys.ts'
 
-/** `database/creds/app/<24 characters>`, `auth/token/create/h<salted id>`. */
+/** Returns a lease id such as `database/creds/app/<24 characters>` or `auth/token/create/h<salted id>`. */
 export const leaseIdOf = (node: NodeState, namespace: string, key: string): string =>
   pathWithin(namespace, key.slice(LEASE_PREFIX.length)) + idSuffix(node, namespace)
 
@@ -16,7 +16,7 @@ export interface FoundLease {
   readonly lease: Lease
 }
 
-/** Without a namespace's id, a lease belongs to the root namespace. */
+/** Finds a lease by id. An id that does not end in a namespace's id refers to the root namespace. */
 export function findLease(node: NodeState, id: string): FoundLease | undefined {
   const dot = id.lastIndexOf('.')
   const isSuffixed = dot > id.lastIndexOf('/')

@@ -1,6 +1,7 @@
 /**
  * Renews the lease of a secret (docs/vault/secrets.md#lease-renewal).
- * Invariant: one write. An increment replaces the time that is left. The secret itself does not change.
+ *
+ * Invariant: a renewal is one write. Its increment replaces the remaining time, and the secret itself does not change.
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
@@ -21,7 +22,7 @@ export function renewalError({ expireTime, renewable }: Lease, now: Micros): str
   return renewable ? null : 'lease is not renewable'
 }
 
-/** `increment` in seconds; 0 for the TTL of its role. */
+/** `increment` is in seconds. With 0, the TTL of the secret's role is used. */
 export function renewSecret(context: RequestContext, { key, lease }: FoundLease, increment: number): Outcome {
   const { node, now } = context.turn
   const error = renewalError(lease, now)
@@ -58,6 +59,6 @@ export function renewSecret(context: RequestContext, { key, lease }: FoundLease,
   }
 }
 
-/** Vault prints the response that its engine did not return. */
+/** Vault's error text includes the engine's nil response, as Go prints it. */
 const failed = (why: string): Outcome =>
   errorOutcome(400, `failed to renew entry: resp: (*logical.Response)(nil) err: ${why}`)

@@ -8,10 +8,10 @@ import type { TokenType } from '../records/token-entry.ts'
 
 /** What only the active node can do for a standby that has checked everything else (docs/vault/requests.md#rpc). */
 export type ActiveCall =
-  /** Mint a child token. The parent is checked again there (docs/vault/requests.md#rpc). */
+  /** Create a child token. The active node checks the parent again (docs/vault/requests.md#rpc). */
   | {
       readonly kind: 'create-token'
-      /** Of `create/:role_name`; empty for none. */
+      /** The token role from `create/:role_name`, or an empty string. */
       readonly role: string
       readonly parent: string
       /** Path of the token's namespace. */
@@ -20,9 +20,9 @@ export type ActiveCall =
       readonly orphan: boolean
       readonly sudo: boolean
       readonly data: JsonObject
-      /** Whose entity it gets, instead of that of its parent; null for none. */
+      /** The alias whose entity the token gets instead of its parent's entity, if any. */
       readonly alias: LoginAlias | null
-      /** In a secondary: that entity, if it was new and the primary has stored it. */
+      /** In a secondary, the id of the alias's entity, if the primary had to store it first. */
       readonly entityId?: string
     }
   /** Store a login's token, and its entity when that is new or has changed. */
@@ -38,33 +38,33 @@ export type ActiveCall =
 
 export interface LoginIdentity {
   readonly alias: LoginAlias
-  /** What the alias is to have as its metadata; null for none. */
+  /** The metadata to store in the alias, if any. */
   readonly metadata: Metadata | null
-  /** Names of its external groups; null when the auth method knows none. */
+  /** The names of the user's external groups, or null if the auth method reports no groups. */
   readonly groups: readonly string[] | null
 }
 
 /** A token that an auth method grants, before it exists. Plain data: a standby sends it to the active node. */
 export interface LoginDraft extends LoginIdentity {
   readonly type: TokenType
-  /** Path of the namespace of its mount. */
+  /** The path of the auth mount's namespace. */
   readonly namespace: string
-  /** Of the login request. */
+  /** The path of the login request. */
   readonly path: string
   readonly displayName: string
   readonly meta: Readonly<Record<string, string>>
   readonly parameters: TokenParameters
-  /** In a secondary: its entity, which the primary has stored. */
+  /** In a secondary, the id of the user's entity, if the primary had to store it first. */
   readonly entityId?: string
 }
 
-/** A secret that is to be leased. Lengths in seconds, 0 for the mount's. */
+/** A secret that is to be leased. Its TTLs are in seconds, and 0 selects the mount's TTL. */
 export interface NewSecret {
-  /** Of the request, with its namespace. */
+  /** The path of the request, including its namespace. */
   readonly path: string
-  /** Salted id of the token that will own it; empty for none. */
+  /** The salted id of the token that will own the lease, or an empty string if none will. */
   readonly owner: string
-  /** When it ends at the latest, whatever the TTL; null for no such limit. */
+  /** The time at which the lease ends at the latest, whatever its TTL, or null for no such limit. */
   readonly latest: Micros | null
   readonly data: JsonObject
   readonly internal: JsonObject
@@ -74,17 +74,17 @@ export interface NewSecret {
 
 /** A response that is to be wrapped. */
 export interface Wrapping {
-  /** Seconds. */
+  /** The lifetime of the wrapping token in seconds. */
   readonly ttl: number
   /** Path of the namespace that the wrapping token belongs to. */
   readonly namespace: string
-  /** Of the request. */
+  /** The path of the request that creates the wrapping token. */
   readonly path: string
-  /** Of the request whose response it is, as its namespace sees it. */
+  /** The path of the request that produced the response, relative to its namespace. */
   readonly creationPath: string
   /** The whole response, as JSON. */
   readonly response: string
-  /** Of the token or secret id in the response; empty for none. */
+  /** The accessor of the token or secret id in the response, or an empty string. */
   readonly accessor: string
 }
 

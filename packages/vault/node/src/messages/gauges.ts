@@ -4,21 +4,24 @@ import { micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 
 /** What a standby knows of its lag and its clock, in milliseconds. Named as in `sys/health`. */
 export interface Gauges {
-  /** How long the last echo took. */
+  /** The round-trip time of the last echo request to the active node. */
   readonly echo_duration_ms: number
-  /** The clock of the active node minus the own one, when the reply to the last echo arrived. */
+  /** The active node's clock minus the standby's, when the reply to the last echo arrived. */
   readonly clock_skew_ms: number
-  /** The own clock minus the time in the canary: the lag, if the clocks agree, plus the time since the last write. */
+  /**
+   * The standby's clock minus the time in the last canary that it has applied. If the clocks agree, this is the lag
+   * plus the time since it applied that canary.
+   */
   readonly replication_primary_canary_age_ms: number
 }
 
 export interface EchoState {
   /** When the next canary (active node) or echo (standby) is due, in monotonic time. */
   dueAt: Micros
-  /** Standby: from the last echo. */
+  /** On a standby, the round-trip time and the clock skew that its last echo measured. */
   duration: Micros
   skew: Micros
-  /** Active node: what each standby has sent with its last echo, and when that arrived. */
+  /** On the active node, the gauges that each standby last sent, and when they arrived. */
   readonly standbys: Map<NodeId, { readonly gauges: Gauges; readonly at: Micros }>
 }
 

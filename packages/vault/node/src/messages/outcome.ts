@@ -5,7 +5,7 @@ import { errorList } from '@fourtwelve/vault-sdk/formats'
 import type { Content } from '@fourtwelve/vault-sdk'
 import type { ActiveCall, LoginDraft } from './active-call.ts'
 
-/** Of a handler. */
+/** What the handler of a path returns. */
 export type Outcome =
   | Content
   /** A login succeeded: its token is to be created. */
@@ -17,10 +17,10 @@ export type Outcome =
   | { readonly kind: 'call-active'; readonly call: ActiveCall; readonly content?: Content }
   /** The response follows when a revocation is done, or when a subscription is confirmed. */
   | { readonly kind: 'later' }
-  /** Of a standby that has noticed that it must write: the active node handles the whole request. */
+  /** A standby has found that the request must write, so the active node handles the whole request. */
   | { readonly kind: 'forward' }
 
-/** A list whose names have details: 404 when it is empty. */
+/** Builds a list response with `key_info`. An empty list becomes a 404. */
 export function listWithInfo(rows: readonly { readonly key: string; readonly info: JsonObject }[]): Content {
   const keys = rows.map(({ key }) => key)
   if (keys.length === 0) return { kind: 'keys', keys }
@@ -30,10 +30,10 @@ export function listWithInfo(rows: readonly { readonly key: string; readonly inf
   }
 }
 
-/** Of a check. One that returns null lets the request pass to the next check. */
+/** What a check decides about a request. A check returns null instead to pass the request on to the next check. */
 export type Decision =
   | { readonly kind: 'forward'; readonly cause: ForwardCause }
-  /** An error that depends on what is stored waits for the commit of that. */
+  /** If the error depends on stored data, the response waits until that data is committed. */
   | {
       readonly kind: 'reject'
       readonly status: number
@@ -41,7 +41,7 @@ export type Decision =
       readonly waitFor: 'nothing' | 'commit'
     }
 
-/** Before anything stored was read. */
+/** Rejects a request without waiting for a commit. Use this only if the error depends on no stored data. */
 export const reject = (status: number, error: string): Decision => ({
   kind: 'reject',
   status,

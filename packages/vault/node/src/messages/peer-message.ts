@@ -27,13 +27,13 @@ import type { RequestId } from './resolved-request.ts'
 export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage | EventMessage
 
 export type CallMessage =
-  /** Standby: a client's request. */
+  /** A standby forwards a client's request. */
   | { readonly kind: 'forward'; readonly call: number; readonly id: RequestId; readonly request: VaultRequest }
-  /** Standby: the part of a request that only the active node can do. */
+  /** A standby asks for the part of a request that only the active node can do. */
   | { readonly kind: 'call'; readonly call: number; readonly id: RequestId; readonly what: ActiveCall }
   /**
-   * Secondary, to its primary: a request that writes what is replicated. Its token and its policies are checked. The
-   * reply is the outcome, which the secondary completes: tokens and leases are its own.
+   * A secondary sends its primary a request that writes replicated data, after checking the token and its policies. The
+   * primary replies with the handler's outcome. The secondary completes it, because tokens and leases are local.
    */
   | {
       readonly kind: 'handle'
@@ -44,25 +44,28 @@ export type CallMessage =
       readonly sudo: boolean
     }
   | { readonly kind: 'reply'; readonly call: number; readonly reply: PeerReply }
-  /** The call was not executed, as if the connection had lost it. `isRefused`: the node has no server for calls. */
+  /**
+   * The call was not executed, and counts as lost. `isRefused` means that the node is not serving as the active node,
+   * so the caller backs off.
+   */
   | { readonly kind: 'decline'; readonly call: number; readonly isRefused?: true }
-  /** Standby: its lag and its clock. `sentAt` is its monotonic time, which the reply returns. */
+  /** A standby reports its lag and its clock skew. `sentAt` is its monotonic time, which the reply returns. */
   | { readonly kind: 'echo'; readonly sentAt: Micros; readonly gauges: Gauges }
-  /** With the clock of the active node. */
+  /** The active node answers an echo with the time on its own clock. */
   | { readonly kind: 'echo-reply'; readonly sentAt: Micros; readonly clock: Micros }
 
-/** Between the active nodes of a primary and a secondary cluster. See `replication/`. */
+/** The messages between the active nodes of a primary and a secondary cluster. See `replication/`. */
 export type ReplicationMessage =
-  /** Secondary: it has this log up to `received`, and room for so many entries more. */
+  /** A secondary reports that it has the log up to `received`, and asks for at most `room` more entries. */
   | { readonly kind: 'wal-request'; readonly log: string; readonly received: WalIndex; readonly room: number }
-  /** Primary: what is replicated of the entries after `after`. */
+  /** The primary sends the replicated changes in the entries that follow `after`. */
   | {
       readonly kind: 'wal'
       readonly log: string
       readonly after: WalIndex
       readonly entries: readonly ReplicatedEntry[]
     }
-  /** Primary: everything that is replicated, up to `index`. */
+  /** The primary sends all replicated data as of `index`. */
   | {
       readonly kind: 'wal-snapshot'
       readonly cluster: ClusterId
@@ -72,14 +75,16 @@ export type ReplicationMessage =
       readonly values: readonly (readonly [string, StoredValue])[]
     }
 
-/** `at`: when it was written, in the primary's monotonic time. */
+/** `at` is the time at which the entry was written, in the primary's monotonic time. */
 export interface ReplicatedEntry {
   readonly index: WalIndex
   readonly at: Micros
   readonly changes: readonly KeyChange[]
 }
 
-/** Calls do not wait behind log entries, nor heartbeats behind calls. */
+/**
+ * Returns the lane (an ordered channel) of a message. Calls never wait behind log entries, nor heartbeats behind calls.
+ */
 export function laneOf(message: PeerMessage): 'log' | 'calls' | 'leadership' {
   switch (message.kind) {
     case 'forward':

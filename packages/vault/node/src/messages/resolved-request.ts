@@ -5,36 +5,39 @@ import type { InputTraits, PathOperation } from '@fourtwelve/vault-sdk'
 import type { Mount, MountTable } from '../mounts/mount.ts'
 import type { PresentedToken } from '../records/token-entry.ts'
 
-/** Unique in the cluster. */
+/** A request id is unique within the cluster. */
 export type RequestId = number
-/** The node's own work. */
+/** The id for work that the node does on its own, without a client's request. */
 export const NO_REQUEST: RequestId = 0
 
 export interface ResolvedRequest {
   readonly id: RequestId
   readonly origin: RequestOrigin
-  /** As the client sent it. */
+  /** The request as the client sent it. */
   readonly http: VaultRequest
-  /** Null when nothing is mounted at its path. */
+  /** The route is null if nothing is mounted at the request's path. */
   readonly route: RequestRoute | null
   readonly operation: RequestedOperation
   /** Query (reads) or body (writes), as the client sent it. Policies restrict these parameters. */
   readonly given: JsonObject
-  /** The same, with what the path captured on top. */
+  /** The parameters of `given`, overridden by those captured from the path. */
   readonly data: JsonObject
   /** The index of this node when the request arrived. */
   readonly applied: WalIndex
-  /** The highest index that its token and its X-Vault-Index values require; 0 for none. */
+  /** The highest index that the request's token and X-Vault-Index values require, or 0. */
   readonly required: WalIndex
-  /** Of a request in the audit log, so that its response follows. `id` is the `request_id` of both. */
+  /** Set once the request is in the audit log, so that its response is logged too, with the same `id`. */
   readonly audit?: AuditedRequest
-  /** Of its response: those of a rate limit. */
+  /** The rate limit headers to add to the response. */
   readonly headers?: Readonly<Record<string, string>>
-  /** In a secondary: what its primary did for it. `isLate`: there was no copy in time. */
+  /**
+   * In a secondary, how the primary handled the request. `isLate` means that its writes were not replicated back in
+   * time.
+   */
   readonly primary?: Omit<Work, 'forwarded'> & { readonly isLate: boolean }
-  /** Whether this node lacks the state that its X-Vault-Index values require. */
+  /** Whether this node lacks the state that the request's X-Vault-Index values require. */
   readonly isStateMissing: boolean
-  /** Null if it needs nothing that only a real Vault has. */
+  /** The feature that the request needs but that is not simulated, if any. */
   readonly unsupported: Unsupported | null
 }
 
@@ -42,21 +45,21 @@ interface AuditedRequest {
   readonly id: string
   readonly token: PresentedToken | null
   readonly isAllowed: boolean
-  /** Whether it writes what does not exist yet. */
+  /** Whether the request writes something that does not exist yet. */
   readonly isCreating: boolean
-  /** Of the token in its response. */
+  /** The display name of the token in the response. */
   readonly displayName?: string
 }
 
-/** What a request needs and is not simulated. */
+/** A feature of Vault that a request needs but that is not simulated. */
 export interface Unsupported {
-  /** `pki`, `auth/ldap`, `sys/pprof`. */
+  /** A name such as `pki`, `auth/ldap` or `sys/pprof`. */
   readonly name: string
-  /** For the client. */
+  /** The explanation that is added to the errors of the response. */
   readonly error: string
 }
 
-/** A list is one of a directory, so its path ends in `/`. */
+/** Returns the request's path. A LIST refers to a directory, so its path gets a trailing `/`. */
 export const requestedPath = ({ operation, http: { path } }: ResolvedRequest): string =>
   operation === 'list' && !path.endsWith('/') ? `${path}/` : path
 
@@ -78,7 +81,7 @@ interface RequestRoute {
   readonly mount: Mount
   /** Null when the mount does not know the path. */
   readonly spec: PathTraits | null
-  /** What the path captured. */
+  /** The parameters captured from the path. */
   readonly params: Readonly<Record<string, string>>
 }
 
@@ -86,9 +89,9 @@ export type RequestedOperation = PathOperation | 'help' | 'unsupported' | 'bad-l
 
 /** What a path declares about its requests and responses. */
 export interface PathTraits extends InputTraits {
-  /** Every node answers it about itself, without a token and before all checks. */
+  /** Each node answers this path itself, without a token and before all checks. */
   readonly nodeLocal?: true
-  /** The Go struct that Vault decodes its body into. Such a path converts no field to its type. */
+  /** The Go struct into which Vault decodes the body. Such a path does not convert a field that has the wrong type. */
   readonly struct?: string
   /** Answers HEAD like GET, without the body. */
   readonly allowsHead?: true
@@ -99,37 +102,44 @@ export interface PathTraits extends InputTraits {
   readonly openBefore2?: UnauthenticatedAccess
   /** Needs a valid token, but no policy: the handler decides what the token may see. */
   readonly ownPolicy?: true
-  /** Switch `kv_preflight` decides whether the index of its token is checked. */
+  /** The switch `kv_preflight` decides whether the index in the request's token is checked. */
   readonly kvPreflight?: true
   /** Needs the capability `sudo`, in addition to the operation's own. */
   readonly sudo?: true
   /** A write enables a plugin of this kind. */
   readonly enables?: MountTable
-  /** Its `data` is at the top level of the response, too (docs/vault/http.md#envelope). */
+  /** The fields of `data` are repeated at the top level of the response (docs/vault/http.md#envelope). */
   readonly inject?: true
   /** A body field with another token, which gets the same index check (docs/vault/requests.md#tokens-in-bodies). */
   readonly bodyToken?: string
-  /** What a request names that may belong to another namespace, where it needs permission, too. */
+  /**
+   * The kind of object that the request refers to. If the object is in another namespace, the request needs permission
+   * there too.
+   */
   readonly subject?: 'token' | 'accessor' | 'lease' | 'lease-prefix'
   /**
-   * It is about a wrapping token: the one in its body, or its own. Without a valid one it is a 400, before permissions
-   * are checked (docs/vault/secrets.md#unwrap).
+   * The path acts on a wrapping token, which is in the body or is the request's own token. If that token is invalid,
+   * the request gets a 400 before permissions are checked (docs/vault/secrets.md#unwrap).
    */
   readonly wrappingToken?: true
-  /** It revokes tokens: its response has X-Vault-Index only with switch `index_on_revoke`. */
+  /** The path revokes tokens, so its response has X-Vault-Index only with the switch `index_on_revoke`. */
   readonly revokes?: true
-  /** Its response contains nothing that is stored, so it does not wait for a commit. */
+  /** The response contains no stored data, so it does not wait for a commit. */
   readonly skipsCommitWait?: true
-  /** Below `sys/`: an OpenBao standby runs its handler until that writes, as it does for all other mounts. */
+  /**
+   * An OpenBao standby runs the handler of this `sys/` path until it tries to write, as it does for all other mounts.
+   */
   readonly triedFirst?: true
-  /** Only the active node handles it: a standby forwards it without checking the token. */
+  /** A standby forwards every request for this path without checking the token. */
   readonly alwaysForward?: true
-  /** A standby does not forward it, but sends the client to the active node. */
+  /** A standby redirects the client to the active node instead of forwarding the request. */
   readonly redirects?: true
-  /** It is about this node and needs a token, so it is never forwarded (docs/vault/requests.md#local-only-paths). */
+  /**
+   * The path needs a token but concerns this node, so it is never forwarded (docs/vault/requests.md#local-only-paths).
+   */
   readonly neverForward?: true
   /** The Community edition and OpenBao do not have this path. */
   readonly enterpriseOnly?: true
-  /** Also handled in a DR secondary. */
+  /** The path is also available in a DR secondary. */
   readonly onDrSecondary?: true
 }

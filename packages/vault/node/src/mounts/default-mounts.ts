@@ -31,8 +31,8 @@ const DEFAULT_MOUNTS: readonly DefaultMount[] = [
 ]
 
 /**
- * In the order in which they are written. `namespace` is its path; empty for a new cluster. `hasSecret` adds `secret/`,
- * as in dev mode.
+ * Creates the default mounts in the order in which they are written. `namespace` is a path, which is empty for the root
+ * namespace. `hasSecret` adds `secret/`, as in dev mode.
  */
 export const defaultMounts = (crypto: CryptoPort, namespace: string, hasSecret: boolean): readonly Mount[] =>
   DEFAULT_MOUNTS.filter(({ path }) => hasSecret || path !== 'secret/').map((mount) =>
@@ -58,9 +58,11 @@ function createMount(crypto: CryptoPort, namespace: string, mount: DefaultMount)
   }
 }
 
-/** Vault has types of their own for what every namespace has: `ns_token`. */
+/** Within a namespace, Vault's built-in mounts have types with this prefix, such as `ns_token`. */
 export const NAMESPACE_TYPE_PREFIX = 'ns_'
 
-/** `kv_1a2b3c4d`, `auth_userpass_1a2b3c4d`. `path` is as its namespace sees it. */
+/**
+ * Returns an accessor such as `kv_1a2b3c4d` or `auth_userpass_1a2b3c4d`. `path` is relative to the mount's namespace.
+ */
 export const newAccessor = (crypto: CryptoPort, path: string, type: string): string =>
   `${path.startsWith('auth/') ? 'auth_' : ''}${type}_${hex(crypto.random(4))}`

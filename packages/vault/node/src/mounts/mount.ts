@@ -10,17 +10,17 @@ import type { Store } from '../storage/store.ts'
 
 /** Stored at `core/mounts/<path>`. */
 export interface Mount {
-  /** Path of its namespace: empty for the root namespace, or `team/`. */
+  /** The path of the mount's namespace, such as `team/`. It is empty for the root namespace. */
   readonly namespace: string
-  /** With its namespace, and a `/` at the end: `secret/`, `auth/userpass/`, `team/secret/`. */
+  /** The path includes the namespace and ends in `/`, as in `secret/`, `auth/userpass/` or `team/secret/`. */
   readonly path: string
-  /** Of its backend: `kv`. */
+  /** The type of the backend, such as `kv`. */
   readonly type: string
   readonly accessor: string
   readonly uuid: string
   readonly description: string
   readonly options: Readonly<Record<string, string>> | null
-  /** Seconds; 0 takes the system's. */
+  /** Both TTLs are in seconds, and 0 selects the server's setting. */
   readonly defaultLeaseTtl: number
   readonly maxLeaseTtl: number
   readonly local: boolean
@@ -39,14 +39,14 @@ export interface LockoutSettings {
   readonly isDisabled: boolean
 }
 
-/** A node, as far as its mounts go. */
+/** The fields of a node that are needed to look up mounts. */
 export interface MountSource {
   readonly store: Store
   /** Longest path first. Derived from `store`; null when it must be derived again. */
   mounts: readonly Mount[] | null
 }
 
-/** The mount that serves a path, which ends in `/`: the longest one that it begins with. */
+/** Returns the mount with the longest path that is a prefix of `path`. `path` must end in `/`. */
 export function mountOver(node: MountSource, path: string): Mount | undefined {
   for (const mount of longestFirst(node)) if (path.startsWith(mount.path)) return mount
   return undefined
@@ -56,7 +56,7 @@ export function mountOver(node: MountSource, path: string): Mount | undefined {
 export const mountWithAccessor = (node: MountSource, accessor: string): Mount | undefined =>
   longestFirst(node).find((mount) => mount.accessor === accessor)
 
-/** The same list until a mount changes. */
+/** Returns all mounts, longest path first. The result is the same array until a mount changes. */
 export function longestFirst(node: MountSource): readonly Mount[] {
   node.store.onRead?.(MOUNT_PREFIX)
   node.mounts ??= allMounts(node).toSorted((a, b) => b.path.length - a.path.length)
@@ -67,7 +67,7 @@ export function longestFirst(node: MountSource): readonly Mount[] {
 export const mountAt = ({ store }: Pick<MountSource, 'store'>, path: string): Mount | undefined =>
   store.get<Mount>(mountKey(path))
 
-/** In the order of their keys. */
+/** Returns all mounts in the order of their storage keys. */
 export const allMounts = ({ store }: Pick<MountSource, 'store'>): readonly Mount[] =>
   store.list(MOUNT_PREFIX).flatMap((name) => store.get<Mount>(MOUNT_PREFIX + name) ?? [])
 
@@ -76,12 +76,12 @@ export type MountTable = 'secret' | 'auth'
 
 export const AUTH_PREFIX = 'auth/'
 
-/** A path of a request, a token or a mount as its namespace sees it. */
+/** Removes the namespace from the beginning of a path. */
 export const pathWithin = (namespace: string, path: string): string => path.slice(namespace.length)
 
 export const isAuthMount = ({ namespace, path }: Mount): boolean => path.startsWith(AUTH_PREFIX, namespace.length)
 
-/** `auth/token/`, which every namespace has. */
+/** Returns whether the mount is `auth/token/`, in any namespace. */
 export const isTokenStore = ({ type }: Mount): boolean => type === 'token' || type === 'ns_token'
 
 /** How a table names a mount: `secret/`, and `userpass/` for `auth/userpass/`. */
@@ -92,7 +92,7 @@ export const nameIn = (table: MountTable, { namespace, path }: Mount): string =>
 export const mountsIn = (node: MountSource, table: MountTable, namespace: string): readonly Mount[] =>
   allMounts(node).filter((mount) => mount.namespace === namespace && isAuthMount(mount) === (table === 'auth'))
 
-/** As tables name mounts: no `/` in front, one at the end. */
+/** Normalizes a mount path, so that it has a trailing `/` but no leading one. */
 export const sanitizePath = (path: string): string => {
   const bare = path.replace(/^\/+/, '')
   return bare.endsWith('/') ? bare : `${bare}/`

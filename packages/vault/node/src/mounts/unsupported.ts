@@ -1,9 +1,9 @@
 /**
- * Names what a request needs and only a real Vault has, so that no error of this node is taken for Vault's
- * (docs/compatibility.md#not-simulated).
+ * Identifies features of Vault that a request needs but that are not simulated, so that nobody mistakes the resulting
+ * error for Vault's (docs/compatibility.md#not-simulated).
  *
- * The tables list what Vault has, simulated or not. A name that is in the catalog, or that has a path, is supported:
- * whoever adds it has nothing to change here.
+ * The tables list what Vault has, simulated or not. A feature counts as supported once it is in the catalog or has a
+ * path, so adding one needs no change here.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
@@ -15,7 +15,7 @@ import { AUTH_PREFIX, pathWithin, type Mount, type MountTable } from './mount.ts
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 
-/** By type. */
+/** The types of Vault's secrets engines and auth methods. */
 const PLUGINS: Readonly<Record<MountTable, readonly string[]>> = {
   secret: words(`
     ad alicloud aws azure consul database gcp gcpkms keymgmt kmip kubernetes kv ldap mongodbatlas nomad
@@ -27,7 +27,7 @@ const PLUGINS: Readonly<Record<MountTable, readonly string[]>> = {
   `),
 }
 
-/** Paths that Vault has, by type of mount, without what is below them. `*` is any name. */
+/** The path prefixes that Vault has for each type of mount. `*` stands for any name. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {
   system: words(`
     audit audit-hash config/auditing config/control-group config/cors config/group-policy-application
@@ -38,7 +38,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
     remount renew replication revoke revoke-force revoke-prefix rotate seal seal-backend-status sealwrap
     storage/raft sync tools unseal utilization-report version-history wrapping
   `),
-  // Vault has the others in the root namespace only.
+  // Vault has the other `sys/` paths only in the root namespace.
   ns_system: words(`control-group internal/ui mfa namespaces/api-lock policies/egp policies/password policies/rgp`),
   identity: words(`
     alias entity entity-alias group group-alias lookup mfa oidc persona
@@ -53,7 +53,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   `),
 }
 
-/** `pki`, `auth/ldap`. Null for a type that can be enabled, and for one that Vault does not have either. */
+/** Returns a name such as `pki` or `auth/ldap` if Vault has this type but it is not simulated, and otherwise null. */
 export function unsupportedPlugin(catalog: Catalog, table: MountTable, type: JsonValue | undefined): string | null {
   if (typeof type !== 'string' || !PLUGINS[table].includes(type)) return null
   const plugins: readonly Pick<SecretsEngine, 'type' | 'aliases'>[] = catalog[table]
@@ -61,7 +61,7 @@ export function unsupportedPlugin(catalog: Catalog, table: MountTable, type: Jso
   return table === 'auth' ? AUTH_PREFIX + type : type
 }
 
-/** With what can be enabled instead: `not simulated: auth/ldap (available: approle, userpass)`. */
+/** Returns an error text such as `not simulated: auth/ldap (available: approle, userpass)`. */
 export function explainUnsupported(catalog: Catalog, name: string): string {
   const [table, type] = name.startsWith(AUTH_PREFIX)
     ? (['auth', pathWithin(AUTH_PREFIX, name)] as const)
@@ -73,13 +73,13 @@ export function explainUnsupported(catalog: Catalog, name: string): string {
 /** A mount that could not be enabled, because its type is not simulated. */
 export interface UnsupportedMount {
   readonly path: string
-  /** As in `unsupportedPlugin`. */
+  /** A name such as `pki` or `auth/ldap`. */
   readonly plugin: string
 }
 
 /**
- * What serves a path in a real Vault, if nothing does here: `pki`, `auth/ldap`, `sys/audit`. Null if Vault has no
- * such path either. `mount`: the one that the path is below.
+ * For a path that has no handler here, returns the feature that serves it in Vault, such as `pki` or `auth/ldap`.
+ * Returns null if Vault has no such path either. `mount` is the mount that contains the path, if any.
  */
 export function unsupportedPath(
   catalog: Catalog,

@@ -8,9 +8,9 @@ import type { Store } from '../storage/store.ts'
 
 /** Stored at `namespaceKey(id)`. The root namespace is not stored. */
 export interface Namespace {
-  /** Five characters. A namespace that is created again at the same path has another one. */
+  /** The id has five characters. A namespace that is created again at the same path gets a new id. */
   readonly id: string
-  /** With those above it, each with a `/` at its end: `team/app/`. */
+  /** The full path with a trailing `/`, such as `team/app/`. */
   readonly path: string
   readonly customMetadata: Readonly<Record<string, string>>
 }
@@ -21,7 +21,7 @@ export interface NamespaceSource {
   namespaces: readonly Namespace[] | null
 }
 
-/** Without the root namespace, in the order of their paths. */
+/** Returns all namespaces except the root, sorted by path. */
 export function allNamespaces(node: NamespaceSource): readonly Namespace[] {
   node.store.onRead?.(NAMESPACE_PREFIX)
   node.namespaces ??= node.store
@@ -38,17 +38,17 @@ export const namespaceAt = (node: NamespaceSource, path: string): Namespace | un
 export const namespaceOver = (node: NamespaceSource, path: string): string =>
   allNamespaces(node).findLast((namespace) => path.startsWith(namespace.path))?.path ?? ''
 
-/** The names of the namespaces directly below one: `app/`. */
+/** Returns the names of the namespaces directly below `parent`, such as `app/`. */
 export const namespacesBelow = (node: NamespaceSource, parent: string): readonly string[] =>
   allNamespaces(node)
     .filter(({ path }) => path.startsWith(parent))
     .map(({ path }) => path.slice(parent.length))
     .filter((name) => name !== '' && name.indexOf('/') === name.length - 1)
 
-/** Empty for the root namespace. */
+/** Returns an empty string for the root namespace. */
 export const namespaceIdOf = (node: NamespaceSource, path: string): string => namespaceAt(node, path)?.id ?? ''
 
-/** As responses show it. */
+/** Returns a namespace's id as responses show it, which is `root` for the root namespace. */
 export const shownNamespaceId = (node: NamespaceSource, path: string): string =>
   path === '' ? 'root' : namespaceIdOf(node, path)
 

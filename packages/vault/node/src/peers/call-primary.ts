@@ -17,7 +17,7 @@ import type { Turn } from '../state/turn.ts'
 /** Vault's text for a failed RPC. */
 export const PRIMARY_UNREACHABLE: ErrorResult = wrappedErrorOutcome(500, 'internal error')
 
-/** Returns why the primary cannot be called; null if it was. */
+/** Sends a call to the primary's active node. Returns an error if the call cannot be sent, and otherwise null. */
 export function callPrimary(
   { node, now, effects }: Turn,
   caller: PrimaryCaller,
@@ -34,8 +34,8 @@ export function callPrimary(
 }
 
 /**
- * The call that must come before another one in a secondary: the entity of a token is new, or its alias or its groups
- * may have changed. Null if this cluster can do all of it.
+ * Returns the `ensure-entity` call that a secondary must send to its primary before it performs `call`, because the
+ * entity is new or its alias or groups may have changed. Returns null if no such call is needed.
  */
 export function identityCall(node: NodeState, call: ActiveCall): ActiveCall | null {
   const identity = isSecondary(node) ? identityOf(call) : null
@@ -46,7 +46,7 @@ export function identityCall(node: NodeState, call: ActiveCall): ActiveCall | nu
     : { kind: 'ensure-entity', alias, metadata, groups }
 }
 
-/** Whom a call stores if it is new; null for nobody. */
+/** Returns the identity for which a call may have to store an entity, if any. */
 function identityOf(call: ActiveCall): LoginIdentity | null {
   switch (call.kind) {
     case 'register-login':

@@ -41,7 +41,7 @@ export const NO_ACTIVE_NODE = 'local node not active but active cluster node not
 /** Responds with what a handler returned, after the part that only the active node can do. */
 export function complete(turn: Turn, request: ResolvedRequest, outcome: Outcome): void {
   const { origin } = request
-  // The secondary completes it.
+  // A secondary gets the outcome as it is, because it creates its own tokens and leases.
   if (origin.kind === 'secondary' && outcome.kind !== 'later')
     return respondToStandby(turn, origin.node, origin.call, { kind: 'outcome', outcome })
   switch (outcome.kind) {
@@ -95,7 +95,7 @@ function completeLogin(turn: Turn, request: ResolvedRequest, draft: LoginDraft):
   callActive(turn, request, { kind: 'ensure-entity', alias, metadata, groups }, { kind: 'seal-login', draft })
 }
 
-/** On the active node the call is performed at once. */
+/** Has the active node perform a call. If this node is the active node, it performs the call itself. */
 function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next: AfterCall): void {
   const { node } = turn
   if (node.role === 'active') {
@@ -113,7 +113,7 @@ function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next
   send(turn, request, next, (id) => ({ kind: 'call', call: id, id: request.id, what: call }))
 }
 
-/** The active node has done its part. */
+/** Responds to a request on the active node, with the result of its call. */
 export const finishCall = (turn: Turn, request: ResolvedRequest, next: AfterCall, result: ActiveResult): void =>
   finish(turn, request, contentAfter(turn, next, result))
 
@@ -143,7 +143,7 @@ export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCaus
     request.route?.spec?.redirects === true ||
     (request.http.noForwarding && (cause !== 'write' || dialectOf(turn.node.config).writes === 'tried-first'))
   if (isRedirected) return respond(turn, request, redirectTo(active), 'nothing')
-  // The active node logs the response, and a second entry would count as a second request.
+  // Only the active node logs the response, because a second audit entry would count as a second request.
   const { audit: _, ...relayed } = request
   send(turn, relayed, { kind: 'relay', cause }, (call) => ({
     kind: 'forward',
@@ -168,7 +168,7 @@ function send(turn: Turn, request: ResolvedRequest, next: AfterReply, messageOf:
 
 export function receiveReply(turn: Turn, call: number, peerReply: PeerReply): void {
   const pending = turn.node.waiting.calls.get(call)
-  if (pending === undefined) return // it has timed out
+  if (pending === undefined) return // The call has timed out or failed already.
   turn.node.waiting.calls.delete(call)
   const { request, next } = pending
   const { result } = peerReply
@@ -192,12 +192,12 @@ function relay(
 ): void {
   const { servedBy, applied, epoch, lastWritten, keys, primaryApplied, head } = peerReply
   const isWrite = cause === 'write'
-  // No client reads the state of a plain standby.
+  // A plain standby need not wait, because it serves no reads.
   const waits =
     dialectOf(turn.node.config).waitsForWrites &&
     effectiveRole(turn.node) === 'performance-standby' &&
     (isWrite || turn.node.config.switches.forwarded_reply_wait === 'on')
-  // In a secondary, the primary may have written it, in another log.
+  // If the primary handled the request, `lastWritten` refers to the primary's log, and not to this cluster's.
   const isOfPrimary = clusterOf(servedBy) !== clusterOf(turn.node.id)
   const index = waits ? indexToApply(reply, isWrite && !isOfPrimary ? lastWritten : head) : NO_INDEX
   respond(
@@ -209,7 +209,7 @@ function relay(
   )
 }
 
-/** The request was handled here, and the active node only wrote. */
+/** Responds to a request that this standby handled, after the active node has performed its writes. */
 function completeCall(
   turn: Turn,
   request: ResolvedRequest,
@@ -231,10 +231,10 @@ function completeCall(
   )
 }
 
-/** After an internal error, the writes may never come. */
+/** Returns the index that a reply waits for. A 5xx waits for none, because its writes may never arrive. */
 const indexToApply = (reply: VaultReply, index: WalIndex): WalIndex => (reply.status >= 500 ? NO_INDEX : index)
 
-/** The connection to the active node broke. */
+/** Fails all pending calls, because the active node will not answer them. */
 export function failCalls(turn: Turn): void {
   const { calls } = turn.node.waiting
   const lost = [...calls.values()]
@@ -242,7 +242,6 @@ export function failCalls(turn: Turn): void {
   for (const pending of lost) fail(turn, pending)
 }
 
-/** The call was lost. */
 export function failCall(turn: Turn, call: number): void {
   const { calls } = turn.node.waiting
   const pending = calls.get(call)

@@ -39,7 +39,7 @@ export function echoIfDue(turn: Turn): void {
   const isActive = node.role === 'active'
   node.echo.dueAt = micros(monotonicNow + (isActive ? interval : ECHO_INTERVAL))
   if (!isActive) return sendEcho(turn)
-  // A secondary has the canary of its primary.
+  // A secondary writes no canary, because it replicates the canary of its primary.
   if (
     isActiveAndNormal(node) &&
     node.failover.transition === null &&
@@ -49,7 +49,7 @@ export function echoIfDue(turn: Turn): void {
     write(turn, NO_REQUEST, CANARY_KEY, { time: now })
 }
 
-/** A new leader was found, or this node has become it. */
+/** Makes the next echo or canary due at once. Call this when the node finds a new leader or becomes the leader. */
 export function restartEchoes({ echo }: NodeState): void {
   echo.dueAt = micros(0)
   echo.standbys.clear()
@@ -77,7 +77,7 @@ export function receiveEchoReply({ node, now, monotonicNow }: Turn, { sentAt, cl
 
 type MessageOf<K extends CallMessage['kind']> = Extract<CallMessage, { readonly kind: K }>
 
-/** Of this node. They are 0 on the active node of a primary, and before the first canary and echo. */
+/** Returns this node's gauges. They are 0 on the active node of a primary, and before the first canary and echo. */
 export function gaugesOf(node: NodeState, now: Micros): Gauges {
   if ((node.role === 'active' && !isSecondary(node)) || canaryInterval(node) === 0) return NO_GAUGES
   const canary = node.role !== 'standby' ? node.store.get<{ readonly time: Micros }>(CANARY_KEY) : undefined

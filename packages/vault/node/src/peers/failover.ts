@@ -19,11 +19,17 @@ import { LEADER_KEY } from '../storage/keys.ts'
 const STEP_DOWN_PERIOD: Micros = seconds(10)
 /** Vault sleeps for this long before it stops its server for forwarded requests (`ListenerAcceptDeadline`). */
 const DRAIN_PERIOD: Micros = milliseconds(500)
-/** Each waits for the commit of the one before: Raft's first entry, the lock, the node's address, and feature flags. */
+/**
+ * A new active node writes four entries: Raft's first entry, the lock, its address, and feature flags. Each waits for
+ * the commit of the previous one.
+ */
 const SETUP_ENTRIES = 4
-/** The entry with the address, from 1. */
+/** The position of the setup entry that has the node's address, counted from 1. */
 const ADVERTISEMENT = 3
-/** After those, Vault loads mounts, policies and identities. This is the time that it takes if there are few. */
+/**
+ * The time that a new active node takes to load mounts, policies and identities after its setup entries, if there are
+ * few.
+ */
 const LOADING_TIME: Micros = milliseconds(10)
 /** gRPC's first pause after a connection has failed. */
 const RECONNECT_BACKOFF: Micros = seconds(1)
@@ -46,7 +52,9 @@ export function beginSetup(turn: Turn): void {
   continueSetup(turn)
 }
 
-/** Call it after every commit. */
+/**
+ * Writes the next setup entry of a new active node once the previous one is committed. Call this after every commit.
+ */
 export function continueSetup(turn: Turn): void {
   const { transition: setup } = turn.node.failover
   const { log } = turn.raft
@@ -66,18 +74,18 @@ function writeLeader(turn: Turn, hasAddress: boolean): void {
   write(turn, NO_REQUEST, LEADER_KEY, hasAddress ? leader : { ...leader, isLockOnly: true })
 }
 
-/** Call it at the `endsAt` of a transition. */
+/** Ends a setup or teardown whose `endsAt` has come. */
 export function endTransitionIfDue(turn: Turn): void {
   const { node, monotonicNow } = turn
   const { transition } = node.failover
   if (transition === null || monotonicNow < transition.endsAt) return
   if (transition.kind === 'teardown') return transferLeadership(turn, STEP_DOWN_PERIOD)
-  // A limit can end the setup before the address is written.
+  // The setup can time out before the address is written.
   if (transition.written < ADVERTISEMENT) writeLeader(turn, true)
   node.failover.transition = null
 }
 
-/** The node has lost its leadership. */
+/** Cancels a setup or teardown because the node has lost its leadership, and refuses the calls that it has held. */
 export function abandonTransition(turn: Turn): void {
   const { failover } = turn.node
   if (failover.transition?.kind === 'teardown')
@@ -85,7 +93,10 @@ export function abandonTransition(turn: Turn): void {
   failover.transition = null
 }
 
-/** Takes a call if this node has no server for calls now. Returns whether it has taken it. */
+/**
+ * Refuses a call if this node is not active or is in a transition, and returns whether it did. During a teardown, the
+ * refusal is sent when the teardown ends.
+ */
 export function refusesCall(turn: Turn, from: NodeId, call: number): boolean {
   const {
     role,
@@ -101,7 +112,7 @@ export function refusesCall(turn: Turn, from: NodeId, call: number): boolean {
 const refuse = ({ effects }: Turn, to: NodeId, call: number): void =>
   void effects.push({ kind: 'send', to, message: { kind: 'decline', call, isRefused: true } })
 
-/** `by` has refused a call of this node. */
+/** Pauses calls to the active node for `RECONNECT_BACKOFF` after it has refused one. */
 export function backOff({ node: { failover }, monotonicNow }: Turn, by: NodeId): void {
   if (by === failover.advertised) failover.reconnectsAt = micros(monotonicNow + RECONNECT_BACKOFF)
 }
@@ -114,7 +125,10 @@ export function reachableActive({ node, raft, monotonicNow }: Turn): NodeId | nu
   return active === failover.advertised && monotonicNow >= failover.reconnectsAt ? active : null
 }
 
-/** A standby names the former active node until the address of the next one is committed. It may not know a former. */
+/**
+ * Updates which node a standby reports as active. It keeps the former active node, if it knew one, until the address of
+ * the new one is committed.
+ */
 export function findActive(node: NodeState): void {
   const { active, failover } = node
   if (active === null || active === failover.advertised || !(failover.advertised === null || hasAddress(node))) return
@@ -122,7 +136,9 @@ export function findActive(node: NodeState): void {
   failover.reconnectsAt = micros(0)
 }
 
-/** Whether the leader has committed more than its lock. The replication lag does not delay this. */
+/**
+ * Returns whether the leader has committed its address, and not only its lock. The replication lag does not delay this.
+ */
 function hasAddress({ raft: { log, term } }: NodeState): boolean {
   const last = knownCommitted(log)
   if (termAt(log, last) !== term) return false

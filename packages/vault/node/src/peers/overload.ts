@@ -6,7 +6,7 @@
 import { errorOutcome, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
 import type { Turn } from '../state/turn.ts'
 
-/** Counts a write. False: reject it. */
+/** Counts a write against the limit, and returns false if the write must be rejected. */
 export function admitWrite({ node, monotonicNow }: Turn): boolean {
   if (node.condition === 'overloaded') return false
   const limit = node.config.max_writes_per_second
@@ -15,7 +15,7 @@ export function admitWrite({ node, monotonicNow }: Turn): boolean {
 
 const TRY_LATER = 'overloaded, try again later'
 export const OVERLOADED: ErrorResult = wrappedErrorOutcome(503, TRY_LATER)
-/** Of a login, and of a new token. */
+/** The error for a login or a token creation on an overloaded node. */
 export const OVERLOADED_BY_TOKENS: ErrorResult = errorOutcome(
   503,
   `failed to create token: failed to persist accessor index entry: ${TRY_LATER}: internal error`,

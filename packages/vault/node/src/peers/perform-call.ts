@@ -10,7 +10,7 @@ import type { Turn } from '../state/turn.ts'
 import { storeWrapped } from '../wrapping/wrap-response.ts'
 import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from './overload.ts'
 
-/** Only on the active node, for its own requests and for those of standbys. */
+/** Runs only on the active node, for its own requests and for those of standbys. */
 export function performCall(turn: Turn, request: RequestId, call: ActiveCall): ActiveResult {
   const isToken = call.kind === 'create-token' || call.kind === 'register-login'
   if (call.kind !== 'lock-user' && !admitWrite(turn)) return isToken ? OVERLOADED_BY_TOKENS : OVERLOADED

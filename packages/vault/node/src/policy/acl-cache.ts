@@ -23,7 +23,7 @@ export interface StoredPolicy {
   readonly text: string
 }
 
-/** Combinations of policies whose ACL is kept. */
+/** The maximum number of compiled ACLs in the cache. */
 const ACLS_KEPT = 1024
 
 export interface AclCache {
@@ -41,14 +41,14 @@ interface KeptAcl {
 
 export const createAclCache = (parsed: AclCache['parsed'] = new WeakMap()): AclCache => ({ kept: new Map(), parsed })
 
-/** A node, as far as its policies go. */
+/** The fields of a node that are needed to build an ACL. */
 interface AclSource {
   readonly store: Store
   groups: GroupIndex | null
   readonly aclCache: AclCache
 }
 
-/** A policy that this node does not have allows nothing. */
+/** Returns a token's ACL. A policy that this node does not have grants nothing. */
 export function aclOf(node: AclSource, entry: TokenEntry): Acl {
   const { kept } = node.aclCache
   const entity = entityOf(node, entry.entityId)
@@ -71,16 +71,16 @@ export function aclOf(node: AclSource, entry: TokenEntry): Acl {
 }
 
 interface NamedPolicy {
-  /** Path of its namespace. */
+  /** The path of the policy's namespace. */
   readonly namespace: string
   readonly name: string
 }
 
-/** The token's own, then those of its entity and its groups. */
+/** Returns the token's own policies, followed by those of its entity and its groups. */
 function namedPolicies(node: AclSource, entry: TokenEntry): readonly NamedPolicy[] {
   const { namespace, policies } = entry
   const own = policies.map((name) => ({ namespace, name }))
-  // It has all permissions already.
+  // A root token has all permissions already.
   if (policies.includes(ROOT_POLICY_NAME)) return own
   const ofIdentity = [...identityPolicies(node, entry)].flatMap(([path, names]) =>
     names.map((name) => ({ namespace: path, name })),
@@ -88,7 +88,7 @@ function namedPolicies(node: AclSource, entry: TokenEntry): readonly NamedPolicy
   return [...own, ...ofIdentity]
 }
 
-/** As the templates of policies name its fields. */
+/** Converts an entity to the form that policy templates read. */
 function policyEntity(node: AclSource, entity: Entity): PolicyEntity {
   const { direct, inherited } = groupsOf(node, entity.id)
   const aliases = entity.aliases.map((alias) => ({ ...alias, accessor: alias.mountAccessor }))
@@ -96,7 +96,7 @@ function policyEntity(node: AclSource, entity: Entity): PolicyEntity {
 }
 
 function isCurrent({ store }: AclSource, { policies }: TokenEntry, { ownPolicies, stored }: KeptAcl): boolean {
-  // One name may hold a comma, so that two lists of names can share a key.
+  // Compare the names too, because a name may contain a comma, so two different lists can have the same cache key.
   if (ownPolicies.length !== policies.length) return false
   for (let i = 0; i < policies.length; i++) if (ownPolicies[i] !== policies[i]) return false
   for (const { prefix, name, value } of stored) if (store.getIn(prefix, name) !== value) return false
@@ -104,8 +104,8 @@ function isCurrent({ store }: AclSource, { policies }: TokenEntry, { ownPolicies
 }
 
 /**
- * Its paths get the namespace in front, because requests are authorized by their whole path. That is not kept: the
- * built-in policies are the same objects in every namespace.
+ * Parses a policy, and prefixes its paths with the namespace, because requests are authorized by their full path. The
+ * prefixed form is not cached, because all namespaces share the objects of the built-in policies.
  */
 function parsedOf(node: AclSource, stored: StoredPolicy | undefined, namespace: string): readonly Policy[] {
   if (stored === undefined) return []

@@ -12,7 +12,7 @@ import { allowsParameters } from './parameter-rules.ts'
 import { byPriority, matchesPath, pathPattern, type WildcardPattern } from './path-pattern.ts'
 import { CAPABILITIES, joinPermissions, type Capability, type Permissions, type Policy } from './policy.ts'
 
-/** Each needs the capability of its name. Renewals and revocations are updates. */
+/** Each operation needs the capability of the same name. Renewals and revocations are updates. */
 export type AclOperation = 'read' | 'list' | 'create' | 'update' | 'delete' | 'patch'
 
 export interface AclDecision {
@@ -22,7 +22,7 @@ export interface AclDecision {
 }
 
 interface WildcardRule {
-  /** Among all rules with wildcards, the most specific first. */
+  /** The rule's position among all wildcard rules. The most specific has rank 0. */
   readonly rank: number
   readonly pattern: WildcardPattern
   readonly permissions: Permissions
@@ -33,9 +33,9 @@ type JoinedRule = Omit<WildcardRule, 'rank'>
 export interface Acl {
   readonly isRoot: boolean
   readonly exact: ReadonlyMap<string, Permissions>
-  /** By the first segment of the paths that they match, so that a request tries few rules. In order of rank. */
+  /** The wildcard rules in order of rank, grouped by their first path segment, so that a request tries only a few. */
   readonly wildcards: ReadonlyMap<string, readonly WildcardRule[]>
-  /** Those that match paths with any first segment. In order of rank. */
+  /** The wildcard rules whose first segment is not fixed, in order of rank. */
   readonly otherWildcards: readonly WildcardRule[]
 }
 
@@ -83,7 +83,7 @@ export function decide(
 }
 
 /**
- * As `sys/capabilities` lists them: sorted, `['root']` for root, `['deny']` for none
+ * Returns the sorted capabilities on a path: `['root']` for root, and `['deny']` for none
  * (docs/vault/system.md#capabilities).
  */
 export function capabilities(acl: Acl, path: string): readonly (Capability | 'root')[] {
@@ -99,7 +99,7 @@ export function allowsEvent(acl: Acl, path: string, type: string): boolean {
   return permissions?.capabilities.has('subscribe') === true && matchesGlob(permissions.subscribeEventTypes, type)
 }
 
-/** Shared, so that `decide` allocates nothing. */
+/** These objects are shared, so that `decide` allocates nothing. */
 const DECISIONS: Readonly<Record<'allowed' | 'allowedWithSudo' | 'denied' | 'deniedWithSudo', AclDecision>> = {
   allowed: { allowed: true, sudo: false },
   allowedWithSudo: { allowed: true, sudo: true },
@@ -107,7 +107,10 @@ const DECISIONS: Readonly<Record<'allowed' | 'allowedWithSudo' | 'denied' | 'den
   deniedWithSudo: { allowed: false, sudo: true },
 }
 
-/** Of the one rule that decides. For a list, the rules for the path without its trailing slash come first. */
+/**
+ * Returns the permissions of the most specific rule for a path. For a LIST without an exact rule, the path is first
+ * tried without its trailing slash.
+ */
 function permissionsFor(acl: Acl, written: string, isList: boolean): Permissions | null {
   const path = written.startsWith('/') ? written.replace(/^\/+/, '') : written
   const exact = acl.exact.get(path)
@@ -137,7 +140,7 @@ function firstMatch(rules: readonly WildcardRule[], path: string, before: number
   return null
 }
 
-/** With a limit, a request without wrapping is denied. */
+/** If a rule limits the wrapping TTL, a request without wrapping is denied. */
 function allowsWrapping({ minWrappingTtl, maxWrappingTtl }: Permissions, wrapTtl: Micros | null): boolean {
   if (minWrappingTtl === null && maxWrappingTtl === null) return true
   if (wrapTtl === null) return false
@@ -168,7 +171,7 @@ function indexed(
   return { isRoot: policies.some((policy) => policy.name === ROOT_POLICY_NAME), exact, wildcards, otherWildcards }
 }
 
-/** Null when matching paths differ in it. */
+/** Returns the first segment of a pattern, or null if that segment has a wildcard. */
 function firstSegment({ path }: WildcardPattern): string | null {
   const slash = path.indexOf('/')
   const segment = slash < 0 ? null : path.slice(0, slash)

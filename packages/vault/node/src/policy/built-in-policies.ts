@@ -8,14 +8,14 @@ import { DEFAULT_POLICY_NAME, ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
 export const RESPONSE_WRAPPING_POLICY_NAME = 'response-wrapping'
 const CONTROL_GROUP_POLICY_NAME = 'control-group'
 
-/** They cannot be written or deleted. `default` can be written. */
+/** These policies cannot be written or deleted. By contrast, `default` can be written. */
 export const IMMUTABLE_POLICIES: ReadonlySet<string> = new Set([
   ROOT_POLICY_NAME,
   RESPONSE_WRAPPING_POLICY_NAME,
   CONTROL_GROUP_POLICY_NAME,
 ])
 
-/** No token can have them, and lists of policies omit them. */
+/** Clients cannot assign these policies to a token, and lists of policies omit them. */
 export const NON_ASSIGNABLE_POLICIES: ReadonlySet<string> = new Set([
   RESPONSE_WRAPPING_POLICY_NAME,
   CONTROL_GROUP_POLICY_NAME,
@@ -115,7 +115,7 @@ path "sys/wrapping/unwrap" {
 }
 `
 
-/** Of a new cluster. */
+/** The policies that a new cluster starts with. */
 export const BUILT_IN_POLICIES: readonly { readonly name: string; readonly text: string }[] = [
   { name: ROOT_POLICY_NAME, text: '' },
   { name: DEFAULT_POLICY_NAME, text: DEFAULT_POLICY_TEXT },

@@ -17,12 +17,12 @@ interface Named {
   readonly id: string
   readonly name: string
   readonly metadata?: Texts
-  /** Only an alias has it. */
+  /** Only aliases have custom metadata. */
   readonly customMetadata?: Texts
 }
 
 interface PolicyAlias extends Named {
-  /** Of the auth mount: `auth_userpass_1a2b3c4d`. */
+  /** The accessor of the auth mount, such as `auth_userpass_1a2b3c4d`. */
   readonly accessor: string
 }
 
@@ -60,7 +60,7 @@ const ALIASES = 'aliases.'
 
 const GROUP_SELECTOR = /^identity\.groups\.(?<by>ids|names)\.(?<which>.+?)\.(?<field>id|name|metadata\..+)$/
 
-/** Names a group that the entity is in by `ids.<id>` or `names.<name>`. */
+/** Resolves a template that selects one of the entity's groups by `ids.<id>` or `names.<name>`. */
 function groupValue(selector: string, { groups = [] }: PolicyEntity): string | null {
   const { by, which, field = '' } = GROUP_SELECTOR.exec(selector)?.groups ?? {}
   const group = groups.find(({ id, name }) => (by === 'ids' ? id : name) === which)

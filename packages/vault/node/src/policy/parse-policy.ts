@@ -20,7 +20,7 @@ import { isBalancedTemplate } from './identity-template.ts'
 import { withoutLeadingSlash } from './path-pattern.ts'
 import { CAPABILITIES, type Capability, type PathRule, type Policy } from './policy.ts'
 
-/** In UTF-16 units: the size of a storage entry in Vault. */
+/** This is Vault's size limit for a storage entry, counted here in UTF-16 units. */
 export const MAX_POLICY_LENGTH = 1_048_576
 
 export interface PolicyError {
@@ -44,7 +44,10 @@ export function decodePolicyText(given: string): string {
 
 const decodeBase64 = (given: string): Uint8Array | null => fromBase64(given.replaceAll(/[\r\n]/g, ''))
 
-/** A word such as `path` is base64, too, but not of a text. Returns Vault's error for its bytes, or null. */
+/**
+ * Returns Vault's error for a policy that is valid base64 but does not decode to UTF-8, such as the word `path`, or
+ * else null.
+ */
 export function findEncodingError(given: string): string | null {
   const bytes = decodeBase64(given)
   if (bytes === null || fromUtf8(bytes) !== null) return null
@@ -94,7 +97,7 @@ function parseRules(text: string): readonly PathRule[] | string {
   return rules
 }
 
-/** JSON begins with a brace. */
+/** Parses the text as JSON if it begins with a brace, and otherwise as HCL. */
 const parseDocument = (text: string): HclDocument =>
   /^[\t\n\v\f\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]*\{/.test(text)
     ? parseHclJson(text)
@@ -150,14 +153,16 @@ const denial = (path: string): PathRule => ({
   maxWrappingTtl: null,
 })
 
-/** Null for an unknown one. */
+/** Adds the capabilities that a value such as `policy = "write"` stands for. Returns null if the value is unknown. */
 function withOldPolicy(listed: readonly string[], oldPolicy: string): readonly string[] | null {
   if (oldPolicy === 'deny') return ['deny']
   const granted = OLD_POLICIES.get(oldPolicy)
   return granted === undefined ? null : [...listed, ...granted]
 }
 
-/** `deny` replaces all others, and names after it are not checked. A string is the first name that is invalid. */
+/**
+ * Returns the capabilities, or the first invalid name. `deny` replaces all others, and names after it are not checked.
+ */
 function capabilitiesOf(names: readonly string[]): ReadonlySet<Capability> | string {
   const capabilities = new Set<Capability>()
   for (const name of names) {
@@ -185,7 +190,7 @@ function wrappingLimits(
   return { minWrappingTtl: shortest > 0 ? shortest : null, maxWrappingTtl: longest > 0 ? longest : null }
 }
 
-/** 0 for no limit. A string is an error. */
+/** Returns the TTL, which is 0 for no limit, or an error text. */
 function wrappingTtl(given: JsonValue | undefined): Micros | string {
   const duration = parseMicros(typeof given === 'number' ? Math.trunc(given) : (given ?? null))
   if ('error' in duration) return duration.error

@@ -5,15 +5,14 @@ export const withoutLeadingSlash = (path: string): string => (path.startsWith('/
 export type PathPattern = { readonly kind: 'exact'; readonly path: string } | WildcardPattern
 export interface WildcardPattern {
   readonly kind: 'wildcard'
-  /** Without a trailing `*`. */
+  /** The pattern without its trailing `*`. */
   readonly path: string
-  /** Whether it ends in `*`. */
+  /** Whether the pattern ends in `*`. */
   readonly isPrefix: boolean
-  /** Null if none of them is `+`. */
+  /** The segments of the path, or null if the pattern has no `+` wildcard. */
   readonly segments: readonly string[] | null
   /** The position of the first `+` or `*`. */
   readonly firstWildcard: number
-  /** The number of segments that are `+`. */
   readonly plusSegments: number
 }
 

@@ -5,7 +5,7 @@
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
 
-/** In the order of `sys/capabilities` (docs/vault/system.md#capabilities). */
+/** The capabilities in the order in which `sys/capabilities` lists them (docs/vault/system.md#capabilities). */
 export const CAPABILITIES = [
   'create',
   'delete',
@@ -31,7 +31,7 @@ export interface Permissions {
   readonly requiredParameters: readonly string[]
   /** Patterns of the event types that the capability `subscribe` allows. */
   readonly subscribeEventTypes: readonly string[]
-  /** Null if responses need not be wrapped. */
+  /** If either wrapping TTL is set, responses must be wrapped. */
   readonly minWrappingTtl: Micros | null
   readonly maxWrappingTtl: Micros | null
 }
@@ -43,7 +43,6 @@ export interface PathRule extends Permissions {
 
 export interface Policy {
   readonly name: string
-  /** As written. */
   readonly text: string
   readonly rules: readonly PathRule[]
 }

@@ -1,14 +1,13 @@
 /** Audit devices and their settings, as they are stored. */
 
 export interface AuditDevice {
-  /** Ends in `/`. */
+  /** The path ends in `/`. */
   readonly path: string
   readonly type: 'file'
   readonly description: string
-  /** As they were given. */
   readonly options: Readonly<Record<string, string>>
   readonly local: boolean
-  /** Differs for each device, and so do its hashes. */
+  /** Each device has its own salt, so its hashes differ from those of other devices. */
   readonly salt: string
 }
 

@@ -17,22 +17,22 @@ import {
 import { GENERATION_KEY } from '../storage/keys.ts'
 import { itemOf, type Store } from '../storage/store.ts'
 
-/** Texts whose decoding is kept, for tokens that are used again. */
+/** The maximum number of decoded tokens in the cache. */
 const READINGS_KEPT = 8192
 
 export interface DecodedToken {
-  /** Null for a text without an index. */
+  /** This is null for a token that has no index. */
   readonly decoded: ServiceToken | TokenError | null
   readonly isSigned: boolean
-  /** Of the inner id, or of the whole text when there is none. */
+  /** The salted inner id, or the salted whole token if it has no inner id. */
   readonly saltedId: string
 }
 
 export type TokenCache = Map<string, DecodedToken>
 
 /**
- * What signs the tokens of a node. Clusters that replicate share the key, unless switch `foreign_token` is 403: then
- * the id of the cluster is part of what is signed.
+ * Returns the `CryptoPort` that signs a node's tokens. Clusters that replicate share the key. If the switch
+ * `foreign_token` is `403`, the signature also covers the cluster's id.
  */
 export function tokenCrypto(
   { cluster, config }: { readonly cluster: ClusterId; readonly config: ServerConfig },
@@ -57,12 +57,12 @@ export function decodeToken(kept: TokenCache, crypto: CryptoPort, token: string)
   return reading
 }
 
-/** Stored at GENERATION_KEY. It rises only when a DR secondary is promoted. */
+/** The index epoch, stored at GENERATION_KEY. A DR promotion increments it, and so can a restore. */
 export interface GenerationCounter {
   readonly counter: number
 }
 
-/** Split once, because every request reads it. */
+/** The key is split into prefix and name in advance, because every request reads it. */
 const GENERATION = itemOf(GENERATION_KEY, null)
 
 /** The epoch in a copy of a node's state. */

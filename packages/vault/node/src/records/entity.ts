@@ -10,7 +10,7 @@ import { mountWithAccessor, pathWithin, type MountSource } from '../mounts/mount
 import { aliasKey, ENTITY_PREFIX, entityKey, mergedEntityKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-/** A login: the same name on the same auth mount is the same entity. */
+/** Identifies a user who logs in. The same name on the same auth mount always leads to the same entity. */
 export interface LoginAlias {
   readonly mountAccessor: string
   readonly name: string
@@ -21,29 +21,29 @@ export type Metadata = Readonly<Record<string, string>>
 /** Stored at `entityKey(id)`. */
 export interface Entity {
   readonly id: string
-  /** Path of its namespace. */
+  /** The path of the entity's namespace. */
   readonly namespace: string
   readonly name: string
   readonly metadata: Metadata | null
-  /** In addition to those of its tokens. */
+  /** The entity's tokens get these policies in addition to their own. */
   readonly policies: readonly string[]
-  /** Its tokens cannot be used, but are not revoked. */
+  /** The tokens of a disabled entity cannot be used, but are not revoked. */
   readonly disabled: boolean
   readonly mergedEntityIds: readonly string[]
-  /** At most one for each auth mount. */
+  /** An entity has at most one alias on each auth mount. */
   readonly aliases: readonly Alias[]
   readonly creationTime: Micros
   readonly lastUpdateTime: Micros
 }
 
-/** Of an entity, or of an external group. */
+/** The name of an entity or an external group on an auth mount. */
 export interface Alias {
   readonly id: string
   readonly mountAccessor: string
   readonly name: string
   readonly metadata: Metadata | null
   readonly customMetadata: Metadata | null
-  /** Ids of the entities that it was in before they were merged; absent for none. */
+  /** The ids of the entities that the alias belonged to before they were merged, if any. */
   readonly mergedFrom?: readonly string[]
   readonly creationTime: Micros
   readonly lastUpdateTime: Micros
@@ -63,7 +63,10 @@ interface Stored {
 export const findEntityId = (node: Stored, alias: LoginAlias): string | null =>
   node.store.get<StoredAlias>(aliasKey(alias.mountAccessor, alias.name))?.entityId ?? null
 
-/** The alias whose metadata a login must replace. As in Vault, a login in another case of the name replaces nothing. */
+/**
+ * Returns the alias if a login must replace its metadata. As in Vault, a login whose name differs in case replaces
+ * nothing.
+ */
 export function findOutdatedAlias(
   { config }: { readonly config: ServerConfig },
   entity: Entity | undefined,
@@ -89,11 +92,11 @@ export function findCurrentEntityId(
 
 /** Stored at `mergedEntityKey(id)`. */
 export interface MergedEntity {
-  /** The id of the entity that it is part of. */
+  /** The id of the entity into which this one was merged. */
   readonly entityId: string
 }
 
-/** The entity of a token. It has another id than the one given if that one was merged into it. */
+/** Returns the entity with this id, or the entity into which it was merged. */
 export function entityOf({ store }: Stored, entityId: string): Entity | undefined {
   if (entityId === '') return undefined
   const entity = store.get<Entity>(entityKey(entityId))
@@ -102,7 +105,7 @@ export function entityOf({ store }: Stored, entityId: string): Entity | undefine
   return merged === undefined ? undefined : store.get<Entity>(entityKey(merged.entityId))
 }
 
-/** Of one namespace, in the order of their ids. */
+/** Returns the entities of one namespace, sorted by id. */
 export const entitiesIn = ({ store }: Stored, namespace: string): readonly Entity[] =>
   store
     .list(ENTITY_PREFIX)
@@ -112,7 +115,7 @@ export const entitiesIn = ({ store }: Stored, namespace: string): readonly Entit
 export const nullIfEmpty = (map: Metadata | null): Metadata | null =>
   map === null || Object.keys(map).length === 0 ? null : map
 
-/** Vault changes a copy that it makes through protobuf, in which an empty map becomes null. */
+/** Turns empty metadata into null, as Vault does when it clones an entity through protobuf before a change. */
 export const copyEntity = (entity: Entity): Entity => ({
   ...entity,
   metadata: nullIfEmpty(entity.metadata),
@@ -152,13 +155,13 @@ export const createAlias = (crypto: CryptoPort, now: Micros, { mountAccessor, na
   lastUpdateTime: now,
 })
 
-/** Where an alias logs in; nothing when the mount is gone. */
+/** Returns the path and the type of an alias's auth mount, or an empty object if the mount is gone. */
 export function mountOfAlias(node: MountSource, { mountAccessor }: Pick<Alias, 'mountAccessor'>): JsonObject {
   const mount = mountWithAccessor(node, mountAccessor)
   return mount === undefined ? {} : { mount_path: pathWithin(mount.namespace, mount.path), mount_type: mount.type }
 }
 
-/** As lists of aliases show it. `canonicalId`: of its entity or group. */
+/** Describes an alias for a list response. `canonicalId` is the id of its entity or group. */
 export const aliasInfo = (node: MountSource, alias: Alias, canonicalId: string): JsonObject => ({
   canonical_id: canonicalId,
   custom_metadata: alias.customMetadata,
@@ -169,7 +172,7 @@ export const aliasInfo = (node: MountSource, alias: Alias, canonicalId: string):
   ...mountOfAlias(node, alias),
 })
 
-/** `canonicalId`: of its entity or group. */
+/** Describes an alias for a read response. `canonicalId` is the id of its entity or group. */
 export const aliasData = (node: MountSource, alias: Alias, canonicalId: string): JsonObject => ({
   canonical_id: canonicalId,
   creation_time: rfc3339Nano(alias.creationTime),

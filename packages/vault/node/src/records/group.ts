@@ -12,17 +12,17 @@ import type { TokenEntry } from './token-entry.ts'
 /** Stored at `groupKey(id)`. */
 export interface Group {
   readonly id: string
-  /** Path of its namespace. */
+  /** The path of the group's namespace. */
   readonly namespace: string
   readonly name: string
-  /** The members of an external group follow from logins, and its alias says which. */
+  /** An entity joins an external group when its login reports the name in the group's alias. */
   readonly type: 'internal' | 'external'
   readonly policies: readonly string[]
   readonly metadata: Metadata | null
   readonly memberEntityIds: readonly string[]
   readonly memberGroupIds: readonly string[]
   readonly alias: Alias | null
-  /** How often it was written. */
+  /** Counts the changes to the group. */
   readonly modifyIndex: number
   readonly creationTime: Micros
   readonly lastUpdateTime: Micros
@@ -31,13 +31,13 @@ export interface Group {
 /** Derived from the store, because every request needs the groups of its entity. */
 export interface GroupIndex {
   readonly all: readonly Group[]
-  /** By the id of a member, which is an entity or a group. */
+  /** Maps the id of an entity or group to the groups that contain it directly. */
   readonly byMember: ReadonlyMap<string, readonly Group[]>
 }
 
 interface GroupSource {
   readonly store: Store
-  /** Null when it must be derived again. */
+  /** A cache that is derived from `store`. It is null when it must be rebuilt. */
   groups: GroupIndex | null
 }
 
@@ -59,7 +59,7 @@ export function groupIndex(node: GroupSource): GroupIndex {
 
 export interface Membership {
   readonly direct: readonly Group[]
-  /** Groups that contain those. */
+  /** The groups that contain the direct groups, at any depth. */
   readonly inherited: readonly Group[]
 }
 
@@ -75,14 +75,14 @@ export function groupsOf(node: GroupSource, entityId: string): Membership {
   return { direct, inherited: [...found].slice(direct.length) }
 }
 
-/** As it is stored after a change. */
+/** Returns the group with the next modify index and a new update time. */
 export const changedGroup = (group: Group, now: Micros): Group => ({
   ...group,
   modifyIndex: group.modifyIndex + 1,
   lastUpdateTime: now,
 })
 
-/** Trimmed, sorted, each once, as Vault stores lists of names. */
+/** Trims, deduplicates and sorts names, as Vault does before it stores them. */
 export const withoutDuplicates = (names: readonly string[]): readonly string[] =>
   [...new Set(names.map((name) => name.trim()).filter((name) => name !== ''))].sort()
 

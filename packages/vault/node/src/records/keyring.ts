@@ -10,11 +10,11 @@ export interface Keyring {
   readonly installTime: Micros
   /** When the cluster was created. */
   readonly created: Micros
-  /** The last entry before it. */
+  /** The last log index before the key was installed. */
   readonly after: WalIndex
   /** Vault rotates the key on its own after so many encryptions. */
   readonly maxOperations: number
-  /** Seconds; 0 for never. */
+  /** The rotation interval in seconds, or 0 for none. */
   readonly interval: number
   readonly enabled: boolean
 }
@@ -22,7 +22,6 @@ export interface Keyring {
 const FIRST_TERM = 1
 export const OPERATIONS_MAX = 3_865_470_566
 
-/** Of a new cluster. */
 export const newKeyring = (now: Micros): Keyring => ({
   term: FIRST_TERM,
   installTime: now,
@@ -39,6 +38,9 @@ export function keyringOf({ store }: { readonly store: Store }): Keyring {
   return keyring
 }
 
-/** Of the key that new batch tokens are sealed with. A node that has not got it yet cannot open them. */
+/**
+ * Returns the term of the key that encrypts new batch tokens. A node that has not applied that term cannot decrypt
+ * them.
+ */
 export const keyTermOf = ({ store }: { readonly store: Store }): number =>
   store.get<Keyring>(KEYRING_KEY)?.term ?? FIRST_TERM

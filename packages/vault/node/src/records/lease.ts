@@ -8,28 +8,31 @@ import type { JsonObject, Micros } from '@fourtwelve/protocol'
 
 /** Stored at `leaseKey(path, name)`. */
 export interface Lease {
-  /** Salted id of the owner: for the lease of a token, that token. Empty for a secret of an orphan batch token. */
+  /**
+   * The salted id of the owning token. A token owns its own lease. A secret of an orphan batch token has an empty
+   * owner.
+   */
   readonly owner: string
   readonly issueTime: Micros
-  /** Null never expires. */
+  /** This is null if the lease never expires. */
   readonly expireTime: Micros | null
   /** Null before the first renewal. */
   readonly lastRenewal: Micros | null
   readonly renewable: boolean
   /** Uses that a token was created with: the response to a renewal shows them. 0 for a secret. */
   readonly numUses: number
-  /** Seconds: a renewal without an increment grants them again. */
+  /** The last granted TTL in seconds. A token that is renewed without an increment gets it again. */
   readonly grantedTtl: number
-  /** Seconds: the auth method's own maximum; 0 for none. */
+  /** The maximum TTL in seconds that the auth method or secrets engine has set, or 0 for none. */
   readonly maxTtl: number
   /** Absent for the lease of a token. */
   readonly secret?: LeasedSecret
 }
 
 interface LeasedSecret {
-  /** What its secrets engine needs to renew it. Clients never see it. */
+  /** The data that the secrets engine needs for a renewal. Clients never see it. */
   readonly internal: JsonObject
-  /** When the batch token that requested it expires; null if another token did. No renewal goes beyond. */
+  /** If a batch token requested the secret, this is when that token expires. No renewal extends the lease beyond it. */
   readonly latest: Micros | null
 }
 

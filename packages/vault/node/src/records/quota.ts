@@ -6,17 +6,17 @@ import type { Micros } from '@fourtwelve/protocol'
 export interface RateLimitQuota {
   readonly name: string
   /**
-   * Empty for all requests. With a `/` at the end, it is a namespace or a mount; otherwise a path in a mount, with an
-   * optional `*` at the end.
+   * What the quota applies to. An empty path means all requests, and one that ends in `/` is a namespace or a mount.
+   * Any other is a path within a mount, and may end in `*`.
    */
   readonly path: string
-  /** Requests in each interval. */
+  /** The number of requests that are allowed in each interval. */
   readonly rate: number
-  /** Seconds. */
+  /** The length of an interval in seconds. */
   readonly interval: number
   /** Seconds that a client is blocked after it has exceeded the rate; 0 for not at all. */
   readonly blockInterval: number
-  /** Whether it also limits the namespaces below its own. */
+  /** Whether the quota also applies to child namespaces. */
   readonly inheritable: boolean
 }
 
@@ -43,13 +43,13 @@ export const DEFAULT_QUOTA_CONFIG: QuotaConfig = {
   ],
 }
 
-/** By quota and address of the client, the oldest first. */
+/** The usage for each pair of quota and client address, oldest first. */
 export type RateLimits = Map<string, Usage>
 
 export interface Usage {
-  /** When it is replaced, the count starts again. */
+  /** When the quota is replaced, counting starts again. */
   readonly quota: RateLimitQuota
-  /** The first request. Intervals are counted from here. */
+  /** The time of the first request, from which intervals are counted. */
   readonly since: Micros
   interval: number
   remaining: number

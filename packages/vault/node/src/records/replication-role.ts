@@ -28,7 +28,7 @@ export type ReplicationRole =
 /** Stored at PRIMARY_POSITION_KEY: everything that is replicated up to `index` of this log is here. */
 export interface PrimaryPosition {
   readonly cluster: ClusterId
-  /** See `logName`. */
+  /** Identifies the primary's log, to which `index` refers. See `logName`. */
   readonly log: string
   readonly index: WalIndex
 }
@@ -38,7 +38,7 @@ export interface OtherCluster {
   readonly nodes: readonly NodeId[]
 }
 
-/** A node, as far as its replication goes. */
+/** The fields of a node that are needed to find its replication role. */
 interface Replicated {
   readonly others: readonly OtherCluster[]
   readonly store: Store

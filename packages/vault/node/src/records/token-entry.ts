@@ -1,6 +1,7 @@
 /**
- * What is stored for a token: its entry. Its lease is apart (`leases/lease.ts`).
- * Invariant: the token's id is not in it, only its salted form. Lengths of time are whole seconds, as in Vault.
+ * What is stored for a token. Its lease is stored separately (`lease.ts`).
+ *
+ * Invariant: the entry has only the salted form of the token's id. Durations are whole seconds, as in Vault.
  */
 
 import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
@@ -11,7 +12,7 @@ export type TokenType = 'service' | 'batch'
 
 export interface TokenEntry {
   readonly type: TokenType
-  /** Path of the namespace that it belongs to; empty for the root namespace. */
+  /** The path of the token's namespace, which is empty for the root namespace. */
   readonly namespace: string
   /** The salted id. Empty for a batch token, which is not stored. */
   readonly saltedId: string
@@ -20,21 +21,21 @@ export interface TokenEntry {
   /** Salted id of the parent; empty for an orphan. */
   readonly parent: string
   readonly policies: readonly string[]
-  /** The path that created it, with its namespace: `auth/token/create`, `team/auth/userpass/login/bob`. */
+  /** The path that created the token, including its namespace, such as `team/auth/userpass/login/bob`. */
   readonly path: string
   readonly meta: Readonly<Record<string, string>> | null
   readonly displayName: string
-  /** Uses left; 0 is unlimited, REVOCATION_PENDING none. */
+  /** The number of remaining uses. 0 means no limit, and REVOCATION_PENDING means that none is left. */
   readonly numUses: number
   readonly creationTime: Micros
-  /** Seconds; 0 never expires. */
+  /** The TTL in seconds. A token with a TTL of 0 never expires. */
   readonly ttl: number
   readonly explicitMaxTtl: number
   readonly period: number
   readonly entityId: string
   /** Where the token may be used from; empty for everywhere (docs/vault/auth.md#bound-cidrs). */
   readonly boundCidrs: readonly string[]
-  /** Name of the token role that it was created by; empty for none. */
+  /** The token role with which the token was created, or an empty string. */
   readonly role: string
 }
 
@@ -46,12 +47,17 @@ export interface AccessorEntry {
 /** Stored at `childPrefix(parent) + saltedId`: the parent index has keys only. */
 export const CHILD_ENTRY: object = {}
 
-/** Of a token that is being revoked, or has no use left: lookups do not find it (docs/vault/tokens.md#token-ttl). */
+/**
+ * The `numUses` of a token that is being revoked or has no use left. Lookups do not find such a token
+ * (docs/vault/tokens.md#token-ttl).
+ */
 export const REVOCATION_PENDING = -1
 
 export const isRoot = (entry: TokenEntry): boolean => entry.policies.includes('root')
 
-/** It needs no lease: the first root token has none, others have one without an end. */
+/**
+ * Such a token is valid without a lease. The first root token has none, and later ones have a lease that never expires.
+ */
 export const isNonExpiringRoot = (entry: TokenEntry): boolean =>
   entry.ttl === 0 && entry.policies.length === 1 && entry.policies[0] === 'root'
 
@@ -59,12 +65,15 @@ export const isNonExpiringRoot = (entry: TokenEntry): boolean =>
 export const isUsableFrom = ({ boundCidrs, ttl }: TokenEntry, address: string): boolean =>
   boundCidrs.length === 0 || ttl === 0 || isInBlocks(address, boundCidrs)
 
-/** When a token expires that was never renewed, as batch tokens never are. */
+/** Returns when a token expires if it is never renewed. Batch tokens cannot be renewed. */
 export const expireTimeOf = (entry: TokenEntry): Micros => micros(entry.creationTime + entry.ttl * MICROS_PER_SECOND)
 
 /** A token that a client sent, and what this node has of it. */
 export interface PresentedToken {
-  /** As the client sent it: responses echo this text and never the inner id. Empty if it was found by its accessor. */
+  /**
+   * The token as the client sent it, which responses show instead of the inner id. It is empty after a lookup by
+   * accessor.
+   */
   readonly presented: string
   readonly entry: TokenEntry
   /** Null for batch tokens and for the first root token. */
@@ -75,9 +84,9 @@ export interface PresentedToken {
 export interface NewToken extends Omit<TokenEntry, 'saltedId' | 'accessor' | 'creationTime'> {
   /** An id that the client chose; null for a random one. Batch tokens ignore it. */
   readonly customId: string | null
-  /** Seconds: the auth method's own maximum, for renewals; 0 for none. */
+  /** The auth method's maximum TTL for renewals in seconds, or 0 for none. */
   readonly maxTtl: number
   readonly renewable: boolean
-  /** False for the first root token and for batch tokens. */
+  /** Whether the token gets a lease. The first root token and batch tokens do not. */
   readonly leased: boolean
 }

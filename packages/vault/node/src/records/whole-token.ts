@@ -1,8 +1,8 @@
 /**
- * The accessor, parent index, entry and lease of a service token as one value, for a runtime that stores or loads many.
- * Tokens of one client differ only in their ids and their time, so the rest is a model that they share.
+ * Represents the accessor, parent index, entry and lease of a service token as one value, for a runtime that stores or
+ * loads many. Tokens of one client differ only in their ids and creation time, so they share the rest as a model.
  *
- * Invariant: a token is only recognized if `listTokenChanges` gives back exactly what it was recognized in.
+ * Invariant: stored data becomes a `WholeToken` only if `listTokenChanges` reproduces that data exactly.
  */
 
 import { type Change, type Micros, type StoredValue, type WalEntry } from '@fourtwelve/protocol'
@@ -11,7 +11,7 @@ import type { Store } from '../storage/store.ts'
 import type { Lease } from './lease.ts'
 import { CHILD_ENTRY, type TokenEntry } from './token-entry.ts'
 
-/** Of any token that is like this one. */
+/** The entry and lease of one token, as a template for tokens that differ only in their ids and creation time. */
 export type TokenModel = readonly [entry: TokenEntry, lease: Lease]
 
 export interface WholeToken {
@@ -29,13 +29,15 @@ export const toTokenEntry = ({ model, saltedId, accessor, creationTime }: WholeT
 })
 
 export function toTokenLease({ model: [, lease], saltedId, creationTime }: WholeToken): Lease {
-  // Not `micros`, which throws: a restored snapshot may have any value here.
+  // `micros` is not used here because it can throw, and a restored snapshot may contain any value.
   const expireTime =
     lease.expireTime === null ? null : ((lease.expireTime + (creationTime - lease.issueTime)) as Micros)
   return { ...lease, owner: saltedId, issueTime: creationTime, expireTime }
 }
 
-/** In the order in which `mintToken` writes them. An orphan has three. */
+/**
+ * Returns a token's four writes in the order of `mintToken`. An orphan has only three, because it has no parent index.
+ */
 export function listTokenChanges(token: WholeToken): readonly (Change & { readonly value: StoredValue })[] {
   const { saltedId, accessor } = token
   const [{ parent, path }] = token.model
@@ -55,7 +57,10 @@ const localChange = (key: string, value: StoredValue): Change & { readonly value
 
 export const countTokenKeys = ({ model: [entry] }: WholeToken): number => (entry.parent === '' ? 3 : 4)
 
-/** The token that the entries from `at` on create, with the model `like` if it fits. Null if they do something else. */
+/**
+ * Returns the token that the entries starting at `at` create, or null if they do something else. Reuses the model
+ * `like` if it fits.
+ */
 export function findCreatedToken(entries: readonly WalEntry[], at: number, like: TokenModel | null): WholeToken | null {
   const first = entries[at]
   if (first?.changes[0]?.key.startsWith(ACCESSOR_PREFIX) !== true) return null
@@ -80,7 +85,10 @@ export function findCreatedToken(entries: readonly WalEntry[], at: number, like:
   return isWhole ? token : null
 }
 
-/** Likewise for the token that a store has under `saltedId`. Null if one of its keys is missing. */
+/**
+ * Returns the stored token with this salted id, or null if one of its keys is missing. Reuses the model `like` if it
+ * fits.
+ */
 export function findStoredToken(
   store: Store,
   saltedId: string,
@@ -111,12 +119,12 @@ function toWholeToken(
   return (like && fit(like)) ?? fit([entry as TokenEntry, lease as Lease])
 }
 
-/** The last part of a key. */
+/** Returns whether the value can be the last segment of a storage key. */
 const isName = (value: unknown): value is string => typeof value === 'string' && !value.includes('/')
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Of plain data, with its keys in the same order. */
+/** Compares plain data deeply. The keys of objects must also be in the same order. */
 function isSame(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false

@@ -1,6 +1,7 @@
 /**
- * Continues in a secondary what its primary has answered, once there is a copy of what the primary wrote
+ * Resumes a secondary's request after the primary has answered and its writes have been replicated back
  * (docs/vault/replication.md#wait-warning).
+ *
  * Invariant: every call ends once: with its reply, with the loss of the connection, or at its deadline.
  */
 
@@ -19,7 +20,7 @@ import { respond, respondToStandby, respondWith } from '../response/respond.ts'
 import type { PrimaryCaller } from '../state/pending.ts'
 import { beginRequest, type Turn } from '../state/turn.ts'
 
-/** Returns false for the reply to another call. */
+/** Handles a reply from the primary. Returns false if `call` is not a pending call to the primary. */
 export function receiveFromPrimary(turn: Turn, call: number, reply: PeerReply): boolean {
   const { node, now } = turn
   const { primaryCalls, copies } = node.waiting
@@ -34,7 +35,7 @@ export function receiveFromPrimary(turn: Turn, call: number, reply: PeerReply): 
   return true
 }
 
-/** This cluster has copied more of its primary's log. */
+/** Resumes the requests whose writes on the primary have now been copied to this cluster. */
 export function continueCopied(turn: Turn): void {
   const { copies } = turn.node.waiting
   const index = primaryIndex(turn.node)
@@ -57,7 +58,7 @@ export function timeOutPrimaryCalls(turn: Turn): void {
   }
 }
 
-/** Returns false for another call. */
+/** Fails a pending call to the primary. Returns false if `call` is not such a call. */
 export function failPrimaryCall(turn: Turn, call: number): boolean {
   const pending = turn.node.waiting.primaryCalls.get(call)
   if (pending === undefined) return false
@@ -66,7 +67,10 @@ export function failPrimaryCall(turn: Turn, call: number): boolean {
   return true
 }
 
-/** This node is no longer active. What has no copy yet comes from the next active node. */
+/**
+ * Ends all waits for the primary's writes, because this node is no longer active. The next active node will copy those
+ * writes.
+ */
 export function abandonCopies(turn: Turn): void {
   const { copies } = turn.node.waiting
   for (let next = copies.take(); next !== undefined; next = copies.take())
@@ -80,9 +84,11 @@ export function failPrimaryCalls(turn: Turn): void {
   for (const { caller } of lost) fail(turn, caller, PRIMARY_UNREACHABLE)
 }
 
-/** `isLate`: there is no copy yet of what the primary wrote. */
+/**
+ * Continues a request with the primary's reply. `isLate` means that the primary's writes have not been copied here yet.
+ */
 function proceed(turn: Turn, caller: PrimaryCaller, reply: PeerReply, isLate: boolean): void {
-  // What was copied in this turn is not what the request writes.
+  // The entries that were copied earlier in this turn must not count as writes of the request.
   beginRequest(turn)
   const { result } = reply
   if (caller.kind === 'request') return answer(turn, caller.request, reply, isLate)
@@ -108,7 +114,10 @@ function answer(turn: Turn, request: ResolvedRequest, reply: PeerReply, isLate: 
   else throw new Error(`${servedBy} replied to ${request.http.path} with ${result.kind}`)
 }
 
-/** The primary completes a request itself if that takes several turns, but the index must name this cluster. */
+/**
+ * Replaces the primary's X-Vault-Index with one for this cluster. The primary builds the whole reply if a request takes
+ * it several turns.
+ */
 const withOwnIndex = (turn: Turn, request: ResolvedRequest, reply: VaultReply): VaultReply =>
   reply.index === null ? reply : withIndex(turn, request, { ...reply, index: null }, NO_INDEX)
 
@@ -116,7 +125,7 @@ function fail(turn: Turn, caller: PrimaryCaller, error: ErrorResult): void {
   beginRequest(turn)
   switch (caller.kind) {
     case 'request': {
-      // The primary may have executed it.
+      // The request is reported as forwarded, because the primary may have executed it.
       const { id: servedBy, localIndex: applied } = turn.node
       const primary = { servedBy, applied, epoch: epochOf(turn.node), lastWritten: NO_INDEX, isLate: false }
       return respondWith(turn, { ...caller.request, primary }, error)

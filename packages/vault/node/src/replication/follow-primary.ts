@@ -32,11 +32,14 @@ import { PRIMARY_POSITION_KEY } from '../storage/keys.ts'
 import { abandonCopies, continueCopied, failPrimaryCalls } from './after-primary.ts'
 
 const ASK_INTERVAL: Micros = seconds(1)
-/** Without an answer for so long, the primary has no active node. */
+/** After this long without an answer, a secondary assumes that the primary has no active node. */
 const SILENT_MAX: Micros = seconds(4)
-/** Entries of the primary's log, including those that this cluster does not get. */
+/**
+ * The maximum number of the primary's entries that wait to be copied, including those that are not replicated to this
+ * cluster.
+ */
 const ENTRIES_WAITING_MAX = 16_384
-/** Keys in one entry, so that it is small enough to be sent to the standbys. */
+/** The maximum number of copied keys in one log entry, so that the entry is small enough to send to the standbys. */
 export const KEYS_PER_ENTRY = 512
 
 /** The nodes of the primary that this node copies from; none if it copies nothing. */
@@ -46,7 +49,7 @@ function primaryNodes(node: NodeState): readonly NodeId[] {
   return node.others.find(({ name }) => name === role.primary)?.nodes ?? []
 }
 
-/** All clusters start together, and the first node of each is active. */
+/** Assumes that the primary's first node is active, as it is when all clusters start together. */
 export function expectPrimary(node: NodeState, now: Micros): void {
   node.primaryFeed = { ...createPrimaryFeed(), active: primaryNodes(node)[0] ?? null, heardAt: now }
 }
@@ -69,19 +72,19 @@ function ask({ node, monotonicNow, effects }: Turn, nodes: readonly NodeId[]): v
   const { primaryFeed: feed } = node
   feed.askAt = micros(monotonicNow + ASK_INTERVAL)
   const { log, index: received } = feed.received ?? primaryPosition(node) ?? { log: '', index: NO_INDEX }
-  // Not from the position, which may be in an earlier log.
+  // Count from the first waiting entry, because the stored position may refer to an earlier log.
   const [first] = feed.waiting
   const room = ENTRIES_WAITING_MAX - (first === undefined ? 0 : received - first.index + 1)
   for (const to of nodes) effects.push({ kind: 'send', to, message: { kind: 'wal-request', log, received, room } })
 }
 
-/** The primary has no active node, or the connection to it is broken. */
+/** Forgets the primary's active node, and fails the pending calls to it. */
 function losePrimary(turn: Turn): void {
   turn.node.primaryFeed.active = null
   failPrimaryCalls(turn)
 }
 
-/** It asks at once, so that writes do not fail any longer than the connection was lost. */
+/** Polls the primary at once after a reconnection, so that writes do not keep failing until the next poll. */
 export function connectedToPrimary({ node }: Turn, peer: NodeId): void {
   if (clusterOf(peer) !== clusterOf(node.id)) node.primaryFeed.askAt = micros(0)
 }
@@ -90,7 +93,7 @@ export function disconnectedFromPrimary(turn: Turn, peer: NodeId): void {
   if (turn.node.primaryFeed.active === peer) losePrimary(turn)
 }
 
-/** A node that has become active, or is no longer. */
+/** Resets the replication from the primary when this node becomes active or stops being active. */
 export function restartFeed(turn: Turn): void {
   if (turn.node.others.length === 0) return
   losePrimary(turn)
@@ -114,7 +117,7 @@ export function receiveWal(turn: Turn, from: NodeId, message: FromPrimary): void
   if (cluster === undefined) throw new Error(`${node.id} has copied nothing of ${message.log} yet`)
   const startsAt = feed.received === null || before === null ? (before?.index ?? NO_INDEX) : null
   if (before === null) {
-    // The primary continues from there only when it is asked.
+    // After a snapshot, the primary sends further entries only when it is asked.
     feed.askAt = micros(0)
     feed.waiting = []
     feed.released = NO_INDEX
@@ -125,7 +128,10 @@ export function receiveWal(turn: Turn, from: NodeId, message: FromPrimary): void
   effects.push({ kind: 'primary-log', from: clusterOf(from), startsAt, commits })
 }
 
-/** What has not arrived before. After a gap there is nothing: the next request asks for it again. */
+/**
+ * Returns the new entries or snapshot in a message. Entries after a gap are dropped, and the next poll requests them
+ * again.
+ */
 function newsIn(node: NodeState, message: FromPrimary): readonly Received[] {
   const { log } = message
   const before = node.primaryFeed.received ?? primaryPosition(node)
@@ -137,14 +143,17 @@ function newsIn(node: NodeState, message: FromPrimary): readonly Received[] {
   return message.entries.filter(({ index }) => index > before.index).map((entry) => ({ kind: 'entry', ...entry }))
 }
 
-/** The lag between the clusters has passed for everything up to `through`. */
+/** Copies the primary's entries up to `through`, because the lag between the clusters has passed for them. */
 export function releaseFromPrimary(turn: Turn, through: WalIndex): void {
   const { primaryFeed: feed } = turn.node
   feed.released = walIndex(Math.max(feed.released, through))
   copyReleased(turn)
 }
 
-/** Also when more can be written, after a time without a quorum. */
+/**
+ * Writes the primary's entries whose lag has passed to this cluster's log. Also call this when a commit makes room in
+ * the log.
+ */
 export function copyReleased(turn: Turn): void {
   const { node } = turn
   const { primaryFeed: feed } = node
@@ -172,7 +181,7 @@ function write(turn: Turn, due: readonly Received[]): void {
   writeCopy(turn, [...all, { key: PRIMARY_POSITION_KEY, value: position }])
 }
 
-/** What makes the replicated part of this node's state equal to a snapshot. */
+/** Returns the changes that make this node's replicated data equal to a snapshot. */
 function differences(node: NodeState, values: Values): readonly KeyChange[] {
   const wanted = new Map(values)
   const changes: KeyChange[] = []

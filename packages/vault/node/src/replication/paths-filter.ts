@@ -20,7 +20,10 @@ export interface PathsFilter {
 export const pathsFilterOf = ({ store }: NodeState, secondary: ClusterName): PathsFilter | null =>
   store.get<PathsFilter>(pathsFilterKey(secondary)) ?? null
 
-/** Whether a secondary gets a change. It is worked out once for many changes. */
+/**
+ * Returns a function that tests whether a secondary gets a change. The filter is resolved once, for use with many
+ * changes.
+ */
 export function changesFor(node: NodeState, secondary: ClusterName): (change: KeyChange) => boolean {
   const filter = pathsFilterOf(node, secondary)
   const isReplicated = (change: KeyChange): boolean => scopeOfChange(node, change) === 'replicated'
@@ -31,13 +34,13 @@ export function changesFor(node: NodeState, secondary: ClusterName): (change: Ke
   return (change) => {
     const { key, value } = change
     if (!isReplicated(change) || prefixes.some((prefix) => key.startsWith(prefix))) return false
-    // The secondary ignores that something is deleted that it never had.
+    // Deletions are always sent, because deleting a key that the secondary never had does no harm.
     if (key.startsWith(MOUNT_PREFIX)) return value === null || !isHidden(filter, value as Mount)
     return value === null || !key.startsWith(NAMESPACE_PREFIX) || !namespaces.includes((value as Namespace).path)
   }
 }
 
-/** What every namespace has is never hidden on its own. */
+/** Returns whether the mount is built into every namespace. Such a mount is hidden only together with its namespace. */
 const isSystem = (mount: Mount): boolean =>
   isTokenStore(mount) || /^(?:ns_)?(?:system|identity|cubbyhole)$/.test(mount.type)
 
@@ -47,7 +50,7 @@ function isHidden({ mode, paths }: PathsFilter, mount: Mount): boolean {
   return mode === 'deny' ? isListed : !isListed && !isSystem(mount)
 }
 
-/** A filter that allows mounts hides no namespace, because they may be in one. */
+/** An `allow` filter hides no namespace, because an allowed mount may be inside one. */
 const hiddenNamespaces = ({ store }: NodeState, { mode, paths }: PathsFilter): readonly string[] =>
   mode === 'allow'
     ? []

@@ -29,15 +29,15 @@ import type { Turn } from '../state/turn.ts'
 import { LOG_START_KEY } from '../storage/keys.ts'
 import { changesFor, pathsFilterOf } from './paths-filter.ts'
 
-/** A secondary that has not asked for so long gets nothing more: it asks once a second. */
+/** The primary stops sending to a secondary that has not polled for this long. Secondaries poll once a second. */
 const SILENT_MAX: Micros = seconds(5)
 
 export const isConnected = ({ askedAt }: Secondary, monotonicNow: Micros): boolean =>
   monotonicNow - askedAt <= SILENT_MAX
 
 /**
- * The name of what a secondary copies. Its indexes mean nothing in another log: after a DR promotion or a restore, and
- * when other paths are hidden, the secondary starts from a snapshot.
+ * Identifies the log that a secondary copies. The name changes after a DR promotion, a restore or a change of the paths
+ * filter. The secondary then starts from a snapshot, because its index means nothing in another log.
  */
 export function logName(node: NodeState, secondary: ClusterName): string {
   const filter = pathsFilterOf(node, secondary)
@@ -57,20 +57,23 @@ export function receiveWalRequest(turn: Turn, from: NodeId, { log, received, roo
   node.raft.copiedIndex = copiedIndex(node)
 }
 
-/** What all secondaries have. The log keeps the rest, as for standbys. */
+/** Returns the index that all secondaries have received. The log keeps later entries, as it does for standbys. */
 function copiedIndex({ others, secondaries }: NodeState): WalIndex {
   if (secondaries.size < others.length) return NO_INDEX
   return walIndex(Math.min(...Array.from(secondaries.values(), ({ receivedIndex }) => receivedIndex)))
 }
 
-/** More of the log is committed. */
+/** Sends newly committed entries to the connected secondaries. */
 export function shipLog(turn: Turn): void {
   const { node, monotonicNow } = turn
   for (const [to, secondary] of node.secondaries)
     if (isConnected(secondary, monotonicNow)) ship(turn, to, secondary, false)
 }
 
-/** `answers`: the secondary has asked, and learns at least that this node is here. */
+/**
+ * Sends committed entries to a secondary. `answers` means that the secondary has polled, and gets a reply even if
+ * nothing is new.
+ */
 function ship(turn: Turn, to: NodeId, secondary: Secondary, answers: boolean): void {
   const { node, monotonicNow, effects } = turn
   const { log: wal } = node.raft
@@ -89,15 +92,15 @@ function ship(turn: Turn, to: NodeId, secondary: Secondary, answers: boolean): v
       index,
       // The clock of a former active node may have been ahead, and the lag must not wait for it.
       at: micros(Math.min(time - node.clockSkew, monotonicNow)),
-      // A local mount that was deleted no longer says that it was local, but the entry does.
+      // Check the scope in the entry too, because the store no longer knows whether a deleted mount was local.
       changes: changes.filter((change) => change.scope === 'replicated' && isForIt(change)),
     }))
-    // The last one says how far the log is.
+    // The last entry is sent even without changes, so that the secondary's position advances.
     .filter(({ index, changes }) => changes.length > 0 || index === through)
   effects.push({ kind: 'send', to, message: { kind: 'wal', log, after: sentIndex, entries: shipped } })
 }
 
-/** Only when the secondary asks, so that one that cannot keep up does not get one after the other. */
+/** A snapshot is sent only in reply to a poll, so that a slow secondary does not get one after every commit. */
 function sendSnapshot(turn: Turn, to: NodeId, log: string): void {
   const { node, monotonicNow, effects } = turn
   const { index, values } = replicatedState(node, clusterOf(to))

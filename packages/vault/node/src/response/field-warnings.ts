@@ -3,7 +3,7 @@
 import { findFieldWarnings, warnOfNoEffect, type FieldWarning, type NoEffect } from '@fourtwelve/vault-sdk'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
 
-/** It lists the names of the fields, also of those whose warning is quiet. */
+/** This header lists the fields that have no effect, including those for which no warning is shown. */
 export const NO_EFFECT_HEADER = 'X-Fourtwelve-No-Effect'
 
 const WRAP_FORMAT = 'X-Vault-Wrap-Format'

@@ -27,7 +27,7 @@ import { isSecondary, primaryIndex } from '../records/replication-role.ts'
 import type { Turn } from '../state/turn.ts'
 import { listFieldWarnings, NO_EFFECT_HEADER } from './field-warnings.ts'
 
-/** `wrote`: the last index that was written for the request; 0 for none. */
+/** Builds the reply for a handler's content. `wrote` is the last index that was written for the request, or 0. */
 export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
   const reply = withOwnWarnings(turn, request, content, injectData(request, plainReplyOf(turn, request, content)))
   if (dialectOf(turn.node.config).indexOn === 'successes') return withLatestIndex(turn, request, reply)
@@ -39,7 +39,9 @@ export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, 
 const showsIndex = ({ node }: Turn, { route }: ResolvedRequest): boolean =>
   route?.spec?.revokes !== true || node.config.switches.index_on_revoke === 'on'
 
-/** OpenBao names what the node has applied, in every reply of a backend that is no error. A 404 with data is none. */
+/**
+ * Adds the node's applied index, as OpenBao does to every backend reply without errors. That includes a 404 with data.
+ */
 function withLatestIndex({ node, crypto }: Turn, { route }: ResolvedRequest, reply: VaultReply): VaultReply {
   if (route?.spec?.nodeLocal === true || reply.body?.['errors'] !== undefined) return reply
   const { localIndex, raft, config, cluster } = node
@@ -67,8 +69,8 @@ export function encodeWrittenIndex(turn: Turn, { primary }: ResolvedRequest, wro
 }
 
 /**
- * The last entry of a request that performance secondaries get, too; 0 for none, as for tokens. A standby calls the
- * active node for tokens and leases only.
+ * Returns the index of the request's last write that is replicated to secondaries, or 0 if there is none, as for
+ * tokens. On a standby it is always 0, because its calls to the active node are for tokens and leases.
  */
 function lastReplicated({ node, written }: Turn, wrote: WalIndex): WalIndex {
   if (node.role !== 'active') return NO_INDEX
@@ -86,10 +88,12 @@ function injectData({ route, http }: ResolvedRequest, reply: VaultReply): VaultR
   return isJsonObject(data) ? { ...reply, body: { ...sortKeys(data), ...reply.body } } : reply
 }
 
-/** The reply without X-Vault-Index and injected data: as it is wrapped. */
+/**
+ * Builds the reply without X-Vault-Index and without the top-level copy of `data`. Response wrapping stores this form.
+ */
 export function plainReplyOf(turn: Turn, request: ResolvedRequest, content: Content): VaultReply {
   switch (content.kind) {
-    // Written out, because V8 is slow at an object that is spread and then gets more properties.
+    // The fields are listed one by one, because V8 is slow to spread an object and then add properties.
     case 'data': {
       const { data, leaseDuration, status } = content
       // Vault writes out a response with its own status before it adds the type of the mount and its own warnings.
@@ -151,15 +155,15 @@ interface EnvelopeParts {
   readonly leaseId?: string
   readonly renewable?: boolean
   readonly auth?: JsonObject
-  /** The response itself is stored, and this one is without an id. */
+  /** An envelope with `wrapInfo` has an empty `request_id`, because the real response is stored for unwrapping. */
   readonly wrapInfo?: JsonObject
   readonly warnings?: readonly string[] | undefined
-  /** Seconds. */
+  /** The lease duration is in seconds. */
   readonly leaseDuration?: number | undefined
 }
 
 function enveloped(turn: Turn, { route, audit }: ResolvedRequest, status: number, parts: EnvelopeParts): VaultReply {
-  // Vault sets the type after it has written out a 202 or a 404, and not at all for paths that need no token.
+  // Vault sets `mount_type` only after it has serialized a 202 or a 404, and never for paths that need no token.
   const hasType = status === 200 && route?.spec?.unauthenticated !== true && route?.spec?.kvPreflight !== true
   return {
     status,
@@ -188,7 +192,7 @@ const vaultEnvelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: stri
 })
 
 /**
- * The content's own warnings, and those about fields that the path does not know or names itself
+ * Adds Vault's warnings about unknown fields, and about fields that the path's parameters override
  * (docs/vault/http.md#unknown-fields).
  */
 function warningsOf(
@@ -220,7 +224,10 @@ const WAIT_WARNING =
  */
 export const withWaitWarning = (turn: Turn, reply: VaultReply): VaultReply => withWarnings(turn, reply, [WAIT_WARNING])
 
-/** A response without a body has them in a header only, because Vault's status must not change for them. */
+/**
+ * Adds fourtwelve's own warnings. A response without a body gets them only in a header, so that it keeps Vault's
+ * status.
+ */
 function withOwnWarnings(turn: Turn, request: ResolvedRequest, content: Content, reply: VaultReply): VaultReply {
   const warnings = listFieldWarnings(request)
   const note = content.kind === 'done' ? content.note : undefined

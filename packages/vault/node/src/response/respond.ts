@@ -1,10 +1,10 @@
 /**
- * Responds to a request, at once or when what the response waits for has happened.
+ * Responds to a request, at once or after a commit or an apply.
  *
  * Invariants:
- * - A response that depends on what is stored leaves the active node only when a majority has persisted that.
- * - Each response leaves once. At most WAITING_MAX of each kind wait, and those that report a write, which the
- *   uncommitted log limits.
+ * - A response that depends on stored data leaves the active node only when a majority has persisted that data.
+ * - Each response is sent once. At most WAITING_MAX of each kind wait. Responses to writes may exceed that number while
+ * they wait for a commit, but the limit on uncommitted entries bounds them.
  */
 
 import {
@@ -29,12 +29,17 @@ import { errorReply, replyOf, withError, withWaitWarning } from './reply.ts'
 /** What a response waits for before it leaves the node. */
 export type WaitFor =
   | 'nothing'
-  /** On the active node: a majority has persisted the whole log as it is now. */
+  /** The active node waits until a majority has persisted its whole current log. */
   | 'commit'
-  /** On a standby: it has applied this index. With `warn`, a response that leaves without says so. */
+  /**
+   * A standby waits until it has applied this index. With `warn`, the response gets a warning if the wait times out.
+   */
   | { readonly applied: WalIndex; readonly warn: boolean }
 
-/** Of this node, or of the primary. `wrote`: the last index written here for the request. */
+/**
+ * Describes how this node, or the primary on its behalf, handled a request. `wrote` is the request's last index in this
+ * cluster.
+ */
 export const ownWork = (
   turn: Turn,
   request: ResolvedRequest,
@@ -74,7 +79,8 @@ export function respond(
     const peerReply = { result, servedBy, applied, epoch, lastWritten: work.lastWritten, keys, primaryApplied, head }
     return sendWhen(turn, { kind: 'peer', to: origin.node, call: origin.call, reply: peerReply }, waitFor)
   }
-  // With an error that Vault might not return, the client learns what is missing here.
+  // If a request fails and needs a feature that is not simulated, name that feature, because Vault might not have
+  // failed.
   const unsupported = reply.status < 400 ? null : request.unsupported
   const served: { -readonly [Key in keyof ServeInfo]: ServeInfo[Key] } = {
     node: turn.node.id,
@@ -128,9 +134,9 @@ export function respondToStandby(turn: Turn, to: NodeId, call: number, result: P
   sendWhen(turn, { kind: 'peer', to, call, reply: { result, ...work, keys: turn.changed, head: lastIndex } }, 'commit')
 }
 
-/** Responses that may wait at once, of each kind; beyond, a request gets a 503. */
+/** The maximum length of each queue of waiting requests or responses. */
 export const WAITING_MAX = 100_000
-/** Waits that ended and are still in the queue of deadlines, in addition to as many as continue. */
+/** The queue of deadlines is cleaned up when its ended waits outnumber the pending ones by more than this. */
 const ENDED_KEPT_MAX = 1_024
 /** Vault's text for a request in progress when its node stops being active. */
 export const LEADERSHIP_LOST = 'active context canceled after getting state lock'
@@ -153,7 +159,7 @@ function sendAfterCommit(turn: Turn, ready: PendingReply): void {
 const wroteNothing = (ready: PendingReply): boolean =>
   (ready.kind === 'client' ? ready.served.lastWritten : ready.reply.lastWritten) === NO_INDEX
 
-/** A majority has persisted the log up to `commit`. */
+/** Sends the responses that waited for the log to be committed up to `commit`. */
 export function releaseCommitWaits(turn: Turn, commit: WalIndex): void {
   const { commits } = turn.node.waiting
   for (let next = commits.peek(); next !== undefined && next.head <= commit; next = commits.peek()) {
@@ -162,7 +168,7 @@ export function releaseCommitWaits(turn: Turn, commit: WalIndex): void {
   }
 }
 
-/** The node is no longer active, and the writes may be lost. */
+/** Fails the responses that wait for a commit, because the node is no longer active and their writes may be lost. */
 export function failCommitWaits(turn: Turn): void {
   const { commits } = turn.node.waiting
   for (let next = commits.take(); next !== undefined; next = commits.take())
@@ -183,7 +189,7 @@ function sendAfterApply(turn: Turn, ready: PendingReply, index: WalIndex, warn: 
     waiting.deadlines.retain((one) => !one.ended)
 }
 
-/** The standby has applied `index`. */
+/** Sends the responses that waited for this standby to apply an index up to `index`. */
 export function releaseApplyWaits(turn: Turn, index: WalIndex): void {
   const { applies, deadlines } = turn.node.waiting
   let reached = 0
@@ -210,7 +216,7 @@ export function timeOutWaits(turn: Turn): void {
   }
 }
 
-/** The response that leaves without what it waited for. */
+/** Marks a response whose wait for an index has timed out, and adds Vault's warning if `warn` is set. */
 function timedOut(turn: Turn, ready: PendingReply, warn: boolean): PendingReply {
   if (ready.kind === 'peer') return ready
   const reply = warn ? withWaitWarning(turn, ready.reply) : ready.reply
@@ -225,7 +231,7 @@ function leave(turn: Turn, ready: PendingReply): void {
   )
 }
 
-/** An error in place of the response. The result of a call stays a result. */
+/** Replaces a pending response with an error, in the form that its receiver expects. */
 function failed(ready: PendingReply, status: number, text: string): PendingReply {
   const reply = errorReply(status, text)
   if (ready.kind === 'client') return { ...ready, reply }

@@ -1,4 +1,6 @@
-/** Tells a runtime about an RSA key before a plugin generates it, so that the search for primes can leave `step`. */
+/**
+ * Lets a runtime find out that a plugin will generate an RSA key, so that it can search for the primes outside `step`.
+ */
 
 import type { Micros, VaultRequest } from '@fourtwelve/protocol'
 import { viewMount } from '../backend/storage-view.ts'

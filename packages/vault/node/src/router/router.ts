@@ -1,4 +1,6 @@
-/** From the path of a request to its mount and its spec. Within a mount, a path without parameters comes first. */
+/**
+ * Finds the mount and the `PathSpec` for a request's path. Within a mount, a path without parameters takes precedence.
+ */
 
 import type { PathSpec } from '../backend/path-spec.ts'
 import { matchPath } from '../backend/path-table.ts'
@@ -30,9 +32,9 @@ export interface Route {
   readonly params: Readonly<Record<string, string>>
 }
 
-/** Paths whose routes are kept. Clients use the same few, and each request is routed several times. */
+/** The maximum number of cached routes. Clients use the same few paths, and each request is routed several times. */
 const ROUTES_KEPT = 1024
-/** By the mounts that they were found in. A node with other mounts has another list of them. */
+/** The route cache for each list of mounts. When a mount changes, the node has a new list, and thus an empty cache. */
 const routesOf = new WeakMap<readonly Mount[], Map<string, Route | null>>()
 
 /** Null when nothing is mounted there. */
@@ -50,7 +52,7 @@ export function route(node: NodeState, path: string, isList = false): Route | nu
   return found
 }
 
-/** A list is one of a directory, so its path gets a `/` at the end. */
+/** A LIST refers to a directory, so its path is matched with a trailing `/`. */
 function findRoute(node: NodeState, path: string, isList: boolean): Route | null {
   const local = path.startsWith(SYS.path) ? matchPath(NODE_LOCAL_PATHS, path.slice(SYS.path.length)) : null
   if (local !== null) return { mount: SYS, ...local }

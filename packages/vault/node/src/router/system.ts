@@ -33,7 +33,7 @@ import { SERVER_INFO_PATHS } from '../sys/server-info.ts'
 import { STORED_SETTINGS_PATHS } from '../sys/stored-settings.ts'
 import { WRAPPING_PATHS } from '../sys/wrapping.ts'
 
-/** Every namespace has them. */
+/** The `sys/` paths that every namespace has. */
 const IN_NAMESPACES = [
   ...POLICY_PATHS,
   ...MOUNT_PATHS,
@@ -71,7 +71,9 @@ const NAMESPACE_PATHS = compilePaths(IN_NAMESPACES)
 export const system: Backend = { type: 'system', paths: () => PATHS }
 export const namespaceSystem: Backend = { type: 'system', paths: () => NAMESPACE_PATHS }
 
-/** They work in every condition of the node (docs/vault/requests.md#node-local-paths). */
+/**
+ * These paths work in every condition of the node, even when it is sealed (docs/vault/requests.md#node-local-paths).
+ */
 export const NODE_LOCAL_PATHS: PathTable = compilePaths(
   [HEALTH, LEADER, RAFT_JOIN, ...SEAL_PATHS, ...RECOVERY_TOKEN_PATHS].map((spec) => ({ ...spec, nodeLocal: true })),
 )

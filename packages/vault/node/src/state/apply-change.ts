@@ -16,7 +16,7 @@ import { itemOf, type Item } from '../storage/store.ts'
 import { forgetFailures } from './forget-failures.ts'
 import type { NodeState } from './node-state.ts'
 
-/** Returns the value before; null for none. */
+/** Returns the key's previous value, or null if it had none. */
 export function applyChange(node: NodeState, { key, value }: KeyChange): StoredValue | null {
   const item = value === null ? itemOf(key, value) : compactItemOf(node, key, value)
   const before = node.store.put(item)
@@ -42,12 +42,12 @@ function updateDerived(node: NodeState, key: string, item: Item<StoredValue | nu
     node.expiries.set(item, (item.value as Lease | null)?.expireTime ?? null)
 }
 
-/** The active node was initialized, and this one joins it. */
+/** Changes an uninitialized node to sealed, because the active node has initialized the cluster. */
 function joinInitialized(node: NodeState): void {
   if (node.condition === 'uninitialized') node.condition = 'sealed'
 }
 
-/** For a node that has received a snapshot. */
+/** Replaces the contents of the store with a snapshot. */
 export function replaceStore(node: NodeState, values: Iterable<readonly [string, StoredValue]>): void {
   const wasInitialized = node.store.has(SEAL_KEY)
   node.store.clear()
@@ -56,7 +56,7 @@ export function replaceStore(node: NodeState, values: Iterable<readonly [string,
   if (!wasInitialized && node.store.has(SEAL_KEY)) joinInitialized(node)
 }
 
-/** Each is derived again when it is needed. */
+/** Clears the caches that are derived from the store. Each is rebuilt when it is next needed. */
 function dropDerived(node: NodeState): void {
   node.mounts = null
   node.namespaces = null
@@ -64,7 +64,7 @@ function dropDerived(node: NodeState): void {
   node.settings = null
 }
 
-/** For a node that becomes active, and for a new one. */
+/** Clears the derived caches, and rebuilds the queue of lease expiries if the node is active. */
 export function rebuildDerived(node: NodeState): void {
   dropDerived(node)
   node.expiries.clear()

@@ -7,16 +7,16 @@ import type { Micros, VaultRequest } from '@fourtwelve/protocol'
 import { Queue } from '@fourtwelve/raft'
 import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
 
-/** Beyond, a request gets a 503. */
+/** When this many requests are waiting, a further one gets a 503. */
 export const AWAITING_MAX = 10_000
 
 export interface AwaitingRequest {
   readonly id: RequestId
   readonly request: VaultRequest
   readonly index: number
-  /** Monotonic. */
+  /** The deadline is in monotonic time. */
   readonly deadline: Micros
-  /** Of its rate limit, which it has passed already. */
+  /** The response headers from the rate limit check, which the request has already passed. */
   readonly headers: ResolvedRequest['headers']
 }
 
@@ -29,7 +29,7 @@ export class Awaiting {
     return this.#queue.length
   }
 
-  /** Monotonic. Null if none waits. */
+  /** Returns the earliest deadline in monotonic time, or null if no request waits. */
   nextDeadline(): Micros | null {
     return this.#queue.peek()?.deadline ?? null
   }
@@ -39,7 +39,7 @@ export class Awaiting {
     this.#lowest = Math.min(this.#lowest, request.index)
   }
 
-  /** Removes and returns those whose time is over, or whose index is applied. */
+  /** Removes and returns the requests whose deadline has passed or whose index is applied. */
   takeEnded(applied: number, now: Micros): readonly AwaitingRequest[] {
     const ended: AwaitingRequest[] = []
     for (let next = this.#queue.peek(); next !== undefined && next.deadline <= now; next = this.#queue.peek()) {

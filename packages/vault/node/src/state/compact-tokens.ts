@@ -11,16 +11,16 @@ import type { TokenModel } from '../records/whole-token.ts'
 import { ACCESSOR_PREFIX, CHILD_PREFIX, LEASE_PREFIX, TOKEN_PREFIX } from '../storage/keys.ts'
 import type { Item, Store } from '../storage/store.ts'
 
-/** Different texts, and different lists, that are remembered. Beyond, it starts again. */
+/** The maximum size of each cache of shared strings or lists. A full cache is emptied. */
 const SHARED_MAX = 4_096
-/** Of a text that is remembered. Clients choose their metadata, and it is remembered after its token is gone. */
+/** Longer strings are not cached, because clients choose their metadata, and a cached string outlives its token. */
 const SHARED_LENGTH_MAX = 256
 
 export class TokenCompactor {
   readonly #store: Store
   readonly #texts = new Map<string, string>()
   readonly #lists = new Map<string, readonly string[]>()
-  /** Of the token that is being written. Its accessor is first, and its entry is not stored yet. */
+  /** The ids of the token that is being written. They are kept here because its accessor is stored before its entry. */
   #last: Pick<TokenEntry, 'saltedId' | 'accessor'> = { saltedId: '', accessor: '' }
 
   constructor(store: Store) {
@@ -44,7 +44,7 @@ export class TokenCompactor {
     return { prefix: this.#text(prefix), name: owner, value: { ...value, owner } }
   }
 
-  /** Without the ids of its own token, because each token of the model has others. */
+  /** Compacts a model without sharing its ids, because each token that uses the model has its own. */
   compactModel([entry, lease]: TokenModel): TokenModel {
     return [this.#entry(entry, { saltedId: '', accessor: '' }), lease]
   }
@@ -84,7 +84,7 @@ export class TokenCompactor {
   #list(list: readonly string[]): readonly string[] {
     const key = list.join()
     const known = this.#lists.get(key)
-    // A name may contain a comma.
+    // Compare the items too, because a name may contain a comma, so two different lists can have the same key.
     if (known?.length === list.length && known.every((text, at) => text === list[at])) return known
     return remember(this.#lists, copyOf(key), list.map(copyOf))
   }
@@ -96,8 +96,10 @@ function remember<Value>(shared: Map<string, Value>, key: string, value: Value):
   return value
 }
 
-/** `text`, in the memory of `kept` if they are equal. */
+/**
+ * Returns `kept` if it equals `text`, so that the string is in memory only once. Otherwise returns a copy of `text`.
+ */
 const reuseOrCopy = (kept: string, text: string): string => (kept === text ? kept : copyOf(text))
 
-/** In V8, a part of a text keeps all of it in memory: a whole request, or a whole row of the log. */
+/** Copies a string, because in V8 a substring keeps its source in memory, such as a whole request or log row. */
 export const copyOf = (text: string): string => [text.slice(0, 1), text.slice(1)].join('')

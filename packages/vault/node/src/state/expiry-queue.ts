@@ -6,12 +6,12 @@
 import type { Micros } from '@fourtwelve/protocol'
 import type { Item } from '../storage/store.ts'
 
-/** In two parts, which the store has in memory anyway. */
+/** A lease's key as prefix and name. This takes no extra memory, because the store already holds both strings. */
 type LeaseKey = Pick<Item, 'prefix' | 'name'>
 
 interface Expiry extends LeaseKey {
   at: Micros
-  /** Its place in the heap. */
+  /** The position of this item in the heap. */
   slot: number
 }
 
@@ -34,7 +34,7 @@ export class ExpiryQueue {
     return first === undefined || first.at > now ? null : first
   }
 
-  /** Null never expires. */
+  /** Sets when a lease expires. Null means never, and removes the lease from the queue. */
   set(lease: LeaseKey, at: Micros | null): void {
     if (at === null) return this.take(lease)
     const known = this.#byPrefix.get(lease.prefix)?.get(lease.name)
@@ -48,7 +48,7 @@ export class ExpiryQueue {
     }
   }
 
-  /** For a lease that is not in the queue. */
+  /** Adds a lease, which must not be in the queue yet. */
   add({ prefix, name }: LeaseKey, at: Micros): void {
     const byName = this.#byPrefix.get(prefix) ?? new Map<string, Expiry>()
     if (byName.size === 0) this.#byPrefix.set(prefix, byName)

@@ -5,40 +5,45 @@ import { Queue } from '@fourtwelve/raft'
 import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
 
 export interface FailoverState {
-  /** While there is one, the node leads and handles no request, as Vault does while it holds its state lock. */
+  /** During a transition, the node is the leader but handles no requests, like Vault while it holds its state lock. */
   transition: Teardown | Setup | null
-  /** Requests of clients that have arrived during a transition or behind such a request, or have awaited an index. */
+  /**
+   * Client requests that wait to be served. They arrived during a transition or behind a held request, or have awaited
+   * an index.
+   */
   readonly held: Queue<HeldRequest>
   /** The last node that has announced itself as active. It may be gone. */
   advertised: NodeId | null
-  /** The advertised node has refused a call, and this one sends it none before. Monotonic. */
+  /** After the advertised node has refused a call, this node sends it no more until this monotonic time. */
   reconnectsAt: Micros
 }
 
 interface HeldRequest {
   readonly id: RequestId
   readonly request: VaultRequest
-  /** It has waited for an index. `headers` are those of its rate limit, which it has passed. */
+  /**
+   * Set if the request has already waited for an index. `headers` come from the rate limit check, which it has passed.
+   */
   readonly resumed?: { readonly headers: ResolvedRequest['headers'] }
 }
 
 /** The node is about to hand over its leadership. */
 interface Teardown {
   readonly kind: 'teardown'
-  /** Monotonic. */
+  /** When the teardown ends, in monotonic time. */
   readonly endsAt: Micros
-  /** Calls of other nodes, which end with the connection. */
+  /** The calls from other nodes that will be refused when the teardown ends. */
   readonly calls: { readonly from: NodeId; readonly call: number }[]
 }
 
 /** The node has won an election. */
 interface Setup {
   readonly kind: 'setup'
-  /** Monotonic. Until its last write is committed, this is only a limit. */
+  /** When the setup ends, in monotonic time. Until the last setup entry is committed, this is only a timeout. */
   endsAt: Micros
-  /** How many of its entries are written. */
+  /** The number of setup entries that are written so far. */
   written: number
-  /** The index of the last one; null when all are committed. */
+  /** The index of the setup entry that must be committed next, or null when all are committed. */
   awaited: number | null
 }
 

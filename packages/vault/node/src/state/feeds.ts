@@ -4,14 +4,14 @@ import { micros, NO_INDEX, type Micros, type NodeId, type StoredValue, type WalI
 import type { ReplicatedEntry } from '../messages/peer-message.ts'
 import type { PrimaryPosition } from '../records/replication-role.ts'
 
-/** In a secondary: its primary, and what has not been copied yet. See `follow-primary.ts`. */
+/** What a secondary knows about its primary, and the entries that it has yet to copy. See `follow-primary.ts`. */
 export interface PrimaryFeed {
-  /** When it asks again, in monotonic time. */
+  /** When the secondary next polls the primary, in monotonic time. */
   askAt: Micros
   /** The active node of the primary; null if none answers. */
   active: NodeId | null
   heardAt: Micros
-  /** The log that it copies, and the last entry that has arrived. Null: as far as it is applied. */
+  /** The position of the last entry that has arrived. If it is null, the stored position applies. */
   received: PrimaryPosition | null
   /** The lag has passed for everything up to here. */
   released: WalIndex
@@ -32,15 +32,13 @@ export const createPrimaryFeed = (): PrimaryFeed => ({
   waiting: [],
 })
 
-/**
- * In a primary: a node that copies its log. At most one for each of the other clusters. See `ship-log.ts`.
- */
+/** What a primary knows about the node that copies its log, at most one for each other cluster. See `ship-log.ts`. */
 export interface Secondary {
   readonly log: string
-  /** When it asked. */
+  /** The last index that the secondary had received when it last polled. */
   readonly receivedIndex: WalIndex
   sentIndex: WalIndex
-  /** It has no room for later entries. */
+  /** The last index that the secondary has room for. */
   readonly limit: WalIndex
   readonly askedAt: Micros
 }

@@ -11,11 +11,11 @@ import type { Group } from '../../records/group.ts'
 export interface TokenSubject {
   readonly entity: Pick<Entity, 'id' | 'name' | 'metadata' | 'aliases'>
   readonly groups: readonly Pick<Group, 'id' | 'name'>[]
-  /** Seconds. */
+  /** The Unix time in seconds. */
   readonly now: number
 }
 
-/** To check a template before anybody uses it. */
+/** An empty subject, with which a template is validated before it is stored. */
 export const NOBODY: TokenSubject = { entity: { id: '', name: '', metadata: null, aliases: [] }, groups: [], now: 0 }
 
 export function claimsFrom(template: string, subject: TokenSubject): Result<JsonObject> {
@@ -35,7 +35,7 @@ export function claimsFrom(template: string, subject: TokenSubject): Result<Json
     const claims = JSON.parse(text) as JsonValue
     return isJsonObject(claims) ? { value: claims } : { error: 'error parsing template JSON: it is not an object' }
   } catch {
-    // The engine's own message would differ between Node.js and browsers.
+    // The message of `JSON.parse` is not used, because it differs between Node.js and browsers.
     const why = isUnclosed(text) ? 'unexpected end of JSON input' : `invalid JSON: ${goQuote(text)}`
     return { error: `error parsing template JSON: ${why}` }
   }
@@ -63,7 +63,9 @@ const NO_ALIAS: Named = { id: '', name: '', metadata: null }
 
 type Named = Pick<Alias, 'id' | 'name' | 'metadata'> & Partial<Pick<Alias, 'customMetadata'>>
 
-/** What the holder lacks is empty. */
+/**
+ * Returns a field of an entity or alias. Missing metadata gives an empty value, and an unknown field gives undefined.
+ */
 function fieldOf(field: string, holder: Named): JsonValue | undefined {
   if (field === 'id' || field === 'name') return holder[field]
   const [map = '', ...key] = field.split('.')

@@ -1,5 +1,5 @@
 /**
- * Who signs identity tokens: an address, which clients also find the public keys at
+ * The issuer of identity tokens, which is also the address at which clients find the public keys
  * (docs/vault/system.md#identity-tokens).
  */
 
@@ -38,7 +38,7 @@ const keyOf = (mount: Mount): string => `${mountPrefix(mount)}oidc/config`
 const configOf = ({ store }: NodeState, mount: Mount): IssuerConfig =>
   store.get<IssuerConfig>(keyOf(mount)) ?? { issuer: '' }
 
-/** `https://vault.example.com:8200/v1/identity/oidc`. `mount`: of the identities. */
+/** Returns the issuer URL of an identity mount, such as `https://vault.example.com:8200/v1/identity/oidc`. */
 export const issuerOf = (node: NodeState, mount: Mount): string =>
   `${configOf(node, mount).issuer || addressOf(node, node.id).api}/v1/${mount.path}oidc`
 

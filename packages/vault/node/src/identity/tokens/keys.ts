@@ -18,7 +18,7 @@ import type { Outcome } from '../../messages/outcome.ts'
 import { DEFAULT_KEY, NAMED_KEYS, NEW_KEY, replaceRing, rotated, type NamedKey } from './named-key.ts'
 import { rolesWith } from './token-role.ts'
 
-/** hvac and Terraform send the default of a day with every key. */
+/** A rotation period of one day causes no warning, because hvac and Terraform send that default with every key. */
 const NO_ROTATION: NoEffect = {
   instead: 'the key rotates only on request',
   isQuiet: (value) => value === '24h' || Number(value) === 86_400,
@@ -56,7 +56,10 @@ function show(key: NamedKey): JsonObject {
   }
 }
 
-/** An update keeps what it does not name. Another algorithm retires both keys. */
+/**
+ * Creates or updates a key. Omitted fields keep their values. A change of algorithm retires the current and the next
+ * key.
+ */
 function write(context: RequestContext, name: string): Outcome {
   const { node, crypto, now } = context.turn
   const before = NAMED_KEYS.named(context, name) ?? NEW_KEY
@@ -91,7 +94,7 @@ function remove(context: RequestContext, name: string): Outcome {
   return errorOutcome(400, `unable to delete key ${goQuote(name)} because ${why}`)
 }
 
-/** Only on request: a key does not rotate when its period is over. */
+/** Rotates a key on request. Keys do not rotate automatically when their rotation period ends. */
 function rotate(context: RequestContext, name: string): Outcome {
   const key = NAMED_KEYS.named(context, name)
   if (key === undefined) return errorOutcome(400, `no named key found at ${goQuote(name)}`)

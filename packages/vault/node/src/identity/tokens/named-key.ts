@@ -1,6 +1,7 @@
 /**
  * A named key, which signs identity tokens (docs/vault/system.md#identity-tokens).
- * Invariant: the next key is public before it signs, and the last one as long as its tokens may be valid.
+ *
+ * Invariant: a key is published before it signs, and stays published as long as its tokens may be valid.
  */
 
 import { micros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
@@ -8,21 +9,21 @@ import { newSigningKey, type SigningAlgorithm, type SigningKey } from '@fourtwel
 import { below, namedEntries, type NamedEntries } from '../../backend/named-entries.ts'
 
 export interface NamedKey {
-  /** Seconds. */
+  /** The rotation period is in seconds. */
   readonly rotationPeriod: number
-  /** How long its tokens can be checked after a rotation. */
+  /** For how many seconds after a rotation the old key's tokens can be verified. */
   readonly verificationTtl: number
   readonly algorithm: SigningAlgorithm
-  /** `*` for all. */
+  /** The entry `*` allows all client ids. */
   readonly allowedClientIds: readonly string[]
-  /** Null until a role needs it, because creating one takes a while. */
+  /** The key ring is null until it is needed, because generating keys is slow. */
   readonly ring: KeyRing | null
 }
 
 interface KeyRing {
   readonly current: SigningKey
   readonly next: SigningKey
-  /** The newest first. */
+  /** The former keys, newest first. */
   readonly retired: readonly { readonly key: SigningKey; readonly expiresAt: Micros }[]
 }
 
@@ -34,7 +35,7 @@ export const NEW_KEY: NamedKey = {
   allowedClientIds: [],
   ring: null,
 }
-/** Every namespace has it. */
+/** Every namespace has a key with this name. */
 export const DEFAULT_KEY = 'default'
 
 export const NAMED_KEYS: NamedEntries<NamedKey> = namedEntries<NamedKey>(
@@ -48,10 +49,10 @@ export const newRing = (crypto: CryptoPort, algorithm: SigningAlgorithm): KeyRin
   retired: [],
 })
 
-/** The retired keys that are kept, however often a key is rotated. */
+/** At most this many retired keys are kept, however often a key is rotated. */
 const RETIRED_MAX = 32
 
-/** `ttl`: how long the tokens of the old key can be checked. */
+/** Returns the key ring after a rotation. The old key's tokens can be verified for another `ttl` seconds. */
 export function rotated(crypto: CryptoPort, { ring, algorithm }: NamedKey, ttl: number, now: Micros): KeyRing {
   const { current, next, retired } = ring ?? newRing(crypto, algorithm)
   const last = { key: current, expiresAt: micros(now + ttl * MICROS_PER_SECOND) }
@@ -68,7 +69,7 @@ export function replaceRing(crypto: CryptoPort, key: NamedKey, algorithm: Signin
   return { ...newRing(crypto, algorithm), retired: retired.slice(0, RETIRED_MAX) }
 }
 
-/** Those whose tokens may be valid. */
+/** Returns the current key, the next key, and the retired keys that have not expired. */
 export function verifyingKeys({ ring }: NamedKey, now: Micros): readonly SigningKey[] {
   if (ring === null) return []
   const { current, next, retired } = ring

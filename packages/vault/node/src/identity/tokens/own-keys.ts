@@ -1,4 +1,4 @@
-/** Identity tokens of this cluster, where another part of it checks them: no network is needed for its own keys. */
+/** Lets an auth method verify this cluster's own identity tokens without fetching the keys over the network. */
 
 import type { Micros } from '@fourtwelve/protocol'
 import { publicKeyOf, type PublicKey } from '@fourtwelve/vault-sdk/formats'
@@ -9,7 +9,7 @@ import { publishedKeys } from './token-role.ts'
 
 const PUBLISHED = /^(?<issuer>(?<address>https?:\/\/[^/]+)\/v1\/(?<path>.*identity\/)oidc)(?:\/\.well-known\/keys)?\/?$/
 
-/** What the issuer, or its list of keys, at this URL publishes. Null if that is not this cluster. */
+/** Returns the public keys for an issuer URL or a JWKS URL, or null if the URL does not belong to this cluster. */
 export function keysPublishedAt(node: NodeState, url: string, now: Micros): readonly PublicKey[] | null {
   const { issuer = '', address = '', path = '' } = PUBLISHED.exec(url)?.groups ?? {}
   const mount = mountAt(node, path)

@@ -22,7 +22,7 @@ export const ROLE_PATHS: readonly PathSpec[] = TOKEN_ROLES.paths({
 const NEW_ROLE: TokenRole = { key: '', template: '', ttl: 24 * 3600, clientId: '' }
 const CLIENT_ID_LENGTH = 26
 
-/** An update keeps what it does not name. */
+/** Creates or updates a role. Omitted fields keep their values. */
 function write(context: RequestContext, name: string): Outcome {
   const { crypto } = context.turn
   const before = TOKEN_ROLES.named(context, name) ?? NEW_ROLE
@@ -44,13 +44,13 @@ function write(context: RequestContext, name: string): Outcome {
 
 const TTL_TOO_LONG = "a role's token ttl cannot be longer than the verification_ttl of the key it references"
 
-/** It may be in base64. */
+/** Decodes a template that was sent in base64, and returns any other unchanged. */
 function templateIn(text: string): string {
   const bytes = text === '' ? null : fromBase64(text)
   return (bytes === null ? null : fromUtf8(bytes)) ?? text
 }
 
-/** The claims that every token has. */
+/** A template must not set these claims. */
 const RESERVED = ['iat', 'aud', 'exp', 'iss', 'sub', 'namespace', 'nonce', 'auth_time', 'at_hash', 'c_hash']
 
 function templateError(template: string): string | null {

@@ -8,13 +8,13 @@ import type { Store } from '../../storage/store.ts'
 import { NAMED_KEYS, verifyingKeys } from './named-key.ts'
 
 export interface TokenRole {
-  /** Of a named key. */
+  /** The name of the key that signs the role's tokens. */
   readonly key: string
-  /** See `claimsFrom`. */
+  /** The template of additional claims. See `claimsFrom`. */
   readonly template: string
-  /** Seconds. */
+  /** The lifetime of a token in seconds. */
   readonly ttl: number
-  /** The audience. */
+  /** The value of the `aud` claim. */
   readonly clientId: string
 }
 
@@ -24,14 +24,14 @@ interface Stored {
   readonly store: Store
 }
 
-/** The names and roles that a key signs for. */
+/** Returns the roles that use a key, each with its name. */
 export const rolesWith = (node: Stored, mount: Mount, key: string): readonly (readonly [string, TokenRole])[] =>
   TOKEN_ROLES.names(node, mount).flatMap((name) => {
     const role = TOKEN_ROLES.find(node, mount, name)
     return role?.key === key ? [[name, role] as const] : []
   })
 
-/** What clients check identity tokens with: the keys that a role uses. */
+/** Returns the keys with which clients verify identity tokens. Only keys that some role uses are published. */
 export function publishedKeys(node: Stored, mount: Mount, now: Micros): readonly SigningKey[] {
   const roles = TOKEN_ROLES.names(node, mount).map((name) => TOKEN_ROLES.find(node, mount, name)?.key ?? '')
   return [...new Set(roles)].flatMap((name) => {
