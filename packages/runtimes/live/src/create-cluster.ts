@@ -1,6 +1,6 @@
 /**
- * Creates the clusters: their keys, their first entries, and the history records of these.
- * The keys are always new, so tokens of earlier clusters are rejected.
+ * Creates new clusters: their keys, their first log entries, and the history records of those entries. The keys are
+ * always new, so tokens of earlier clusters are rejected.
  */
 
 import {
@@ -40,9 +40,15 @@ export const FIRST_TERM: Term = term(1)
 
 export interface NewCluster {
   readonly identity: ClusterIdentity
-  /** Null for a cluster that waits for `sys/init`, or from a data directory, which has only a hash of it. */
+  /**
+   * The root token is null if the cluster waits for `sys/init`, or was loaded from a data directory, which stores only
+   * the token's hash.
+   */
   readonly rootToken: string | null
-  /** Likewise: it may have been replaced. */
+  /**
+   * The unseal key is null if the cluster waits for `sys/init`, or was loaded from a data directory, where the key may
+   * have been replaced.
+   */
   readonly unsealKey: string | null
   /** The entries that every node has at the start. */
   readonly row: Uint8Array
@@ -61,14 +67,15 @@ export interface Members extends OtherCluster {
   readonly others: readonly OtherCluster[]
 }
 
-/** The first cluster is the primary of the others. They share its keys, and the text of its root token. */
+/** Creates a primary cluster and its performance secondaries, which share its keys and accept the same root token. */
 export function createClusters(
   [first, ...secondaries]: readonly [Members, ...Members[]],
   { config, rootToken, given }: NewClusterOptions,
   clock: Clock,
 ): readonly NewCluster[] {
   const keys = generateKeys()
-  // The URL of keys in `given` is not checked, because its server may start later. The first login fetches them.
+  // A JWKS or discovery URL in the `given` requests is not checked, because its server may start later. The first login
+  // fetches the keys.
   const crypto = { ...createRealCrypto(keys), findFetchedKeys: () => undefined }
   const optionsOf = ({ others }: Members): BootstrapOptions => {
     const cluster = randomUuid(crypto) as ClusterId
@@ -108,14 +115,14 @@ export function createClusters(
 }
 type BootstrapOptions = Parameters<typeof bootstrapCluster>[0]
 
-/** What a data directory does not have. */
+/** The placeholders for the fields that cannot be recovered from a data directory. */
 export const NOT_STORED: Omit<NewCluster, 'identity' | 'row' | 'records'> = {
   rootToken: null,
   unsealKey: null,
   given: [],
 }
 
-/** The same cluster with a new log, which starts with a snapshot of its state in a later term. */
+/** Returns the same cluster with a new log, which starts from `snapshot` in the term `next`. */
 export function renumber(
   { nodes, others }: Members,
   { config }: NewClusterOptions,
@@ -132,7 +139,10 @@ export function renumber(
   return { ...previous, row: packRow(entries).bytes, records: bootstrapRecords(entries, nodes, now) }
 }
 
-/** Every node starts with these entries committed and applied. The first one is active. */
+/**
+ * Returns the history records that say that the first node wrote and committed these entries, and that every node
+ * applied them.
+ */
 function bootstrapRecords(entries: readonly WalEntry[], nodes: readonly NodeId[], t: Micros): readonly HistoryRecord[] {
   const [active] = nodes
   if (active === undefined) throw new Error('a cluster must have a node')
@@ -145,5 +155,4 @@ function bootstrapRecords(entries: readonly WalEntry[], nodes: readonly NodeId[]
   ]
 }
 
-/** The index epoch in a snapshot. */
 export const snapshotEpoch = (snapshot: Uint8Array): Epoch => epochIn(unpackPairs(snapshot))

@@ -1,11 +1,11 @@
 /**
- * Clusters of worker threads, from outside: starts and links them, and executes what concerns several nodes. There is
- * more than one with performance replication.
+ * Starts and links the worker threads of a live cluster, and performs the operations that involve several nodes. With
+ * performance replication, this covers several clusters.
  *
  * Invariants:
  * - A command resolves when every node that it concerns has executed it.
  * - `cluster.json` is written when every node has the cluster on its disk, and no node serves a cluster that is not in
- *   it.
+ *   that file.
  * - After `stop`, no thread is started.
  */
 
@@ -56,9 +56,11 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     clearClusterDir(folder, nodes)
     requireRoom(folder, nodes.length, created?.row.length)
   }
-  /** Whether clusters are being created: their nodes start together, when they are in `cluster.json`. */
+  /**
+   * Whether new clusters are being created. Their nodes wait until `cluster.json` is written, and then start together.
+   */
   let isCreating = stored === null
-  /** Whether the nodes have been linked. */
+  /** Whether the cluster's initial start is complete, so that any node that starts now is restarting. */
   let isLinked = false
 
   const setupOf = (id: NodeId, among = groups): NodeSetup => {
@@ -84,7 +86,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     discardStagedDisks(folder)
   }
 
-  /** Nodes clear their disks for a new log. After a crash meanwhile, the next start finds the data in these copies. */
+  /**
+   * Writes the group's new disks to a staging directory before the nodes clear their own. If the process crashes in
+   * between, the next start finds the data in these copies.
+   */
   const stageGroup = async (group: RaftGroup): Promise<void> => {
     if (folder === null || options.isTemporary === true) return
     const { initDisk } = await import('./setup/node-disk.ts')
@@ -134,7 +139,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     await threads.join([id])
   }
 
-  /** For a node that could not be reset. */
+  /** Kills a node that could not be reset, if it is still running. */
   const killNode = async (id: NodeId): Promise<void> => {
     if (threads.isRunning(id)) await threads.kill(id)
   }
@@ -143,7 +148,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const replaceGroups = async (fresh: readonly RaftGroup[]): Promise<void> => {
     const own = fresh.flatMap((group) => group.nodes)
     const notRunning = (): readonly NodeId[] => own.filter((id) => !threads.isRunning(id))
-    // Otherwise a standby could append entries of the old active node to the new log.
+    // Pause first, or a standby could append entries of the old active node to the new log.
     await threads.broadcast(own, { kind: 'pause' })
     try {
       if (folder !== null) markUnfinished(folder)
@@ -155,17 +160,18 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     groups = groups.map((group) => fresh.find(({ name }) => name === group.name) ?? group)
     isCreating = true
     try {
-      // With the new cluster on empty disks. A node that cannot start stays stopped.
+      // Start the stopped nodes with the new cluster on empty disks. A node that cannot start stays stopped.
       if (folder !== null) clearClusterDir(folder, notRunning())
       await Promise.allSettled(notRunning().map(start))
-      // Also those that have just started, so that all wait for `start`.
+      // Reset even the nodes that have just started, so that all nodes wait for `start`.
       await Promise.all(
         own.map((id) => threads.send(id, { kind: 'reset', setup: setupOf(id) }).catch(() => killNode(id))),
       )
       if (folder !== null) {
-        // Nodes that could not start or be reset have the new log after a restart.
+        // Write new disks for the nodes that could not start or be reset, so that they have the new log after a
+        // restart.
         clearClusterDir(folder, notRunning())
-        // Imported here, because a cluster rarely needs it.
+        // The module is imported on demand, because this case is rare.
         if (notRunning().length > 0) {
           const { initDisk } = await import('./setup/node-disk.ts')
           for (const id of notRunning()) await initDisk(setupOf(id), clock)
@@ -198,7 +204,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const failed = started.find((result) => result.status === 'rejected')
   try {
     if (failed !== undefined) throw failed.reason
-    // After a crash before this, the cluster is created again.
+    // If the process crashes before `cluster.json` is written, the next start creates the cluster again.
     if (isCreating) saveClusters()
     await threads.join(nodes)
     if (isCreating) await threads.broadcast(nodes, { kind: 'start', at: clock() })
@@ -207,7 +213,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     // The nodes of an existing cluster elect a leader.
     if (stored !== null) await leaders()
   } catch (error) {
-    // A thread that is left would keep the process alive.
+    // Stop all threads, because a remaining thread would keep the process alive.
     await stop()
     throw error
   }
@@ -243,20 +249,20 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       await Promise.all(connectedNodes(link, nodes).map(([from, to]) => threads.send(from, { kind: 'mute', to })))
     },
     async heal(link) {
-      // In two steps, so that no end sends a request while the other still drops it.
+      // Heal both ends before connecting them, so that neither sends a request while the other still drops messages.
       await sendToBoth(link, 'heal')
       await sendToBoth(link, 'connect')
     },
     kill: (id) =>
       runOperation(async () => {
-        // While it still serves requests, because sending many takes a while.
+        // Collect the node's history while it still serves requests, because sending many records takes a while.
         await threads.send(id, { kind: 'history' })
         await threads.kill(id)
       }),
     restart: (id, faults = []) => runOperation(() => restart(id, faults)),
     reset: () =>
       runOperation(async () => {
-        // The new cluster must start after the last record of the old one.
+        // Pause first, so that the new cluster's records are later than the last record of the old cluster.
         await threads.broadcast(nodes, { kind: 'pause' })
         let fresh: readonly RaftGroup[]
         try {
@@ -272,7 +278,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       runOperation(async () => {
         const group = primary()
         if (backup === null) await threads.untilCommitted(group.nodes)
-        // After this, the history of the old log is complete.
+        // Pausing the nodes ensures that the old log gets no more history records.
         await threads.broadcast(group.nodes, { kind: 'pause' })
         const { epoch: oldEpoch, term: lastTerm } = await threads.mostCommitted(group.nodes)
         const isIncremented = reason === 'promote' || options.config.switches.epoch_on_restore === 'incremented'

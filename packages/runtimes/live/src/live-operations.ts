@@ -1,51 +1,59 @@
-/** What a live cluster offers once it runs. */
+/** Defines the operations of a running live cluster. */
 
 import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
 export interface LiveCluster {
-  /** Of the first cluster. */
+  /** The id of the first cluster. */
   readonly id: ClusterId
-  /** The first is the primary when they are created. */
+  /** All clusters, starting with the one that was created as the primary. */
   readonly clusters: readonly ReplicatedCluster[]
-  /** Of all clusters, in their order. */
+  /** The nodes of all clusters, cluster by cluster. */
   readonly nodes: readonly NodeId[]
-  /** Null for a cluster that waits for `sys/init`, or from a data directory, which has only a hash of it. */
+  /**
+   * The root token is null if the cluster waits for `sys/init`, or was loaded from a data directory, which stores only
+   * the token's hash.
+   */
   readonly rootToken: string | null
-  /** Likewise: the key in a data directory may have been replaced. */
+  /**
+   * The unseal key is null if the cluster waits for `sys/init`, or was loaded from a data directory, where the key may
+   * have been replaced.
+   */
   readonly unsealKey: string | null
-  /** The history records of its creation. Empty for a cluster from a data directory. */
+  /**
+   * The history records of the cluster's creation. The list is empty if the cluster was loaded from a data directory.
+   */
   readonly bootstrapRecords: readonly HistoryRecord[]
   readonly clock: Clock
-  /** What the entry of the node's thread passed to `ready`. */
+  /** Returns the value that the node's thread passed to `NodeHost.ready`. */
   detailsOf(node: NodeId): unknown
-  /** Null for a node that does not run, or exits before it replies. */
+  /** Returns null if the node is not running, or exits before it replies. */
   status(node: NodeId): Promise<LiveStatus | null>
   command(node: NodeId, command: NodeCommand): Promise<LiveStatus>
-  /** Sets the function that is called when a hold has ended by its `rejections`. */
+  /** Sets the function that is called when a hold ends because it has reached its `rejections` limit. */
   watchReleases(listener: (link: LinkId) => void): void
-  /** The nodes send the history records that they kept until somebody asks. */
+  /** Makes the nodes send their buffered history records to `observe`. */
   collectRecords(): Promise<void>
-  /** The active node of each cluster. Waits for elections, and throws if one does not succeed. */
+  /** Returns the active node of each cluster. Waits for elections, and throws if one does not succeed. */
   leaders(): Promise<readonly NodeId[]>
-  /** Applies to running nodes. Pass the cut to `restart` for a node that does not run. */
+  /** Cuts a link on the nodes that are running. For a stopped node, pass the cut to `restart`. */
   cut(link: LinkId, oneWay: boolean): Promise<void>
   heal(link: LinkId): Promise<void>
   kill(node: NodeId): Promise<void>
   /** The node executes `faults` before it is linked to the others. */
   restart(node: NodeId, faults?: readonly NodeCommand[]): Promise<void>
   /**
-   * Replaces the cluster by a new one: the `given` data, and new keys, so no earlier token is accepted. Starts the
-   * nodes that do not run; `n0` is active. A node that cannot start or be reset does not run then, and has the new
-   * cluster after a restart.
+   * Replaces the cluster with a new one that has the `given` data and new keys, so no earlier token is accepted.
+   * Stopped nodes are started, and `n0` becomes active. A node that cannot start or be reset is left stopped, and joins
+   * the new cluster when it is restarted.
    */
   reset(): Promise<void>
-  /** The committed state, encoded. */
+  /** Returns the committed state of the first cluster as encoded key-value pairs. */
   snapshot(): Promise<Uint8Array>
   /**
-   * Starts a new log on all nodes, with this snapshot or the committed state. The keys stay, so earlier tokens may be
-   * accepted. Starts nodes as `reset` does.
+   * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys stay,
+   * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`.
    */
   renumber(backup: Uint8Array | null, reason: 'promote' | 'restore'): Promise<void>
   /** Waits for running operations, and rejects later ones. */

@@ -11,34 +11,37 @@ export interface LiveOptions {
   /** The address of each node, for responses that name one. Default: its name. */
   readonly addresses?: NodeSetup['addresses']
   readonly lag: NodeSetup['lag']
-  /** The same seed gives the same development of random lags. */
+  /** The same seed makes random lags vary in the same way. */
   readonly seed: number
   readonly storage: StorageMode
   /** The data directory; null keeps nothing. */
   readonly folder: string | null
-  /** If it is given, audit logs are written only below this directory. */
+  /** If this directory is set, audit logs are written only below it. */
   readonly auditDirectory?: string | undefined
   /** Whether a jwt mount may fetch keys from other addresses than loopback. */
   readonly allowsRemoteKeys?: boolean | undefined
-  /** Whether no later process opens the directory, so that it need not survive a crash. */
+  /** True if no later process will open the data directory, so that it need not survive a crash. */
   readonly isTemporary?: boolean
-  /** Entries between checkpoints. Default: see `checkpoints.ts`. */
+  /** The number of log entries between checkpoints. `checkpoints.ts` describes the default. */
   readonly checkpointEvery?: number
-  /** Null for a random root token. */
+  /** The root token to use, or null to generate a random one. */
   readonly rootToken: string | null
   /** Requests that a temporary node serves to create the initial state. */
   readonly given: readonly VaultRequest[]
-  /** Called with their replies before anything is written or started. Throw to cancel the start. */
+  /** Receives the replies to the `given` requests before anything is written or started. Throw to cancel the start. */
   readonly onGivenReplies?: (replies: readonly ServedReply[]) => void
-  /** The entry of the threads: a module that calls `hostNode`. */
+  /** The entry point of each node's thread, which is a module that calls `hostNode`. */
   readonly entry: URL
-  /** Passed to the entry of each node, in addition to its setup. */
+  /** Returns additional data that is sent to a node's thread together with its setup. */
   readonly extra: (node: NodeId) => unknown
   readonly recording: NodeSetup['recording']
-  /** Called with history records, mostly those of one node. `isCut`: its earlier ones are gone. */
+  /**
+   * Receives a batch of history records, usually from one node. `isCut` is true if that node has dropped earlier
+   * records.
+   */
   readonly observe: (records: readonly HistoryRecord[], isCut: boolean) => void
   /** Called with a line for the user before a data directory is migrated. */
   readonly onNotice?: (notice: string) => void
-  /** A thread has ended unexpectedly. */
+  /** Is called when a node's thread has ended unexpectedly. */
   readonly onNodeExit: (node: NodeId, reason: string) => void
 }

@@ -1,6 +1,6 @@
 /**
- * One cluster of a live cluster: a Raft group with its own nodes, log and terms. With performance replication there are
- * several, which share their keys.
+ * Describes one Raft group of a live cluster, with its own nodes, log and terms. With performance replication there are
+ * several groups, which share their keys.
  */
 
 import { nodesOfCluster, nodesOfTopology, type Topology } from '@fourtwelve/runtime-contract'
@@ -13,7 +13,7 @@ import type { Clock } from './machine/wall-clock.ts'
 
 export interface RaftGroup extends Members {
   readonly identity: ClusterIdentity
-  /** Null for a cluster from a data directory. */
+  /** The data from the cluster's creation, or null if it was loaded from a data directory. */
   readonly created: NewCluster | null
   /** The first term of the current log. */
   readonly firstTerm: Term
@@ -26,7 +26,7 @@ function membersOf(topology: Topology): readonly [Members, ...Members[]] {
   return [first, ...rest]
 }
 
-/** The clusters of a data directory. */
+/** Returns the groups for the clusters that were found in a data directory. */
 export const openGroups = ({ topology }: LiveOptions, identities: readonly ClusterIdentity[]): readonly RaftGroup[] =>
   membersOf(topology).flatMap((members, at) => {
     const identity = identities[at]
@@ -42,7 +42,7 @@ export function createGroups(options: LiveOptions, clock: Clock): readonly RaftG
   })
 }
 
-/** What a node gets from its group and the options. The rest changes while the cluster runs. */
+/** Returns the part of a node's setup that follows from its group and the options. */
 export function groupSetup(
   id: NodeId,
   { nodes, others, identity, created, firstTerm }: RaftGroup,

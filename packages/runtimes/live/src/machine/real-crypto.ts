@@ -1,4 +1,7 @@
-/** The crypto port with real cryptography. Random bytes come from node:crypto: libsodium needs four for each. */
+/**
+ * Implements `CryptoPort` with real cryptography. Random bytes come from node:crypto, because libsodium draws four
+ * random bytes for each byte that it returns.
+ */
 
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -11,9 +14,9 @@ import { useCiphers } from './token-ciphers.ts'
 export interface ClusterKeys {
   /** A UUID as text. Its 36 ASCII bytes are the HMAC key (docs/vault/formats.md#signing-key). */
   readonly indexKey: string
-  /** 32 bytes: encrypts batch tokens. */
+  /** The 32-byte key that encrypts batch tokens. */
   readonly sealKey: Uint8Array
-  /** 32 bytes: hashes ids in storage. */
+  /** The 32-byte key with which ids are hashed for storage. */
   readonly saltKey: Uint8Array
 }
 
@@ -31,7 +34,8 @@ export function createRealCrypto(keys: ClusterKeys, random: (length: number) => 
   checkKeys(keys)
   const sealKey = keys.sealKey.slice()
   const saltKey = keys.saltKey.slice()
-  // An HMAC of node:crypto is a native object that hashes the key again, and that the garbage collector must finalize.
+  // Use @noble instead of node:crypto, where each HMAC is a native object that hashes the key again and that the
+  // garbage collector must finalize.
   const keyed = hmac.create(sha256, utf8(keys.indexKey))
   const reused = keyed.clone()
   return {
@@ -73,7 +77,9 @@ function open(sealed: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Arra
   return useCiphers().decrypt(sealed, nonce, key)
 }
 
-/** Filling the pool takes as long as thirty ids, and serves hundreds. */
+/**
+ * Random bytes are fetched in bulk. Filling the pool takes as long as fetching thirty ids, and is enough for hundreds.
+ */
 const POOL_BYTES = 16 * 1024
 
 const pool = new Uint8Array(POOL_BYTES)
@@ -89,7 +95,7 @@ function pooledRandom(length: number): Uint8Array {
   }
   const end = used + bytes.length
   bytes.set(pool.subarray(used, end))
-  // Keys and ids must not stay in the memory of this process.
+  // Erase the used bytes, so that the pool keeps no copy of keys and ids.
   pool.fill(0, used, end)
   used = end
   return bytes

@@ -10,19 +10,19 @@ import type libsodium from 'libsodium-wrappers'
 import { hex } from '@fourtwelve/protocol'
 
 export interface TokenCiphers {
-  /** ChaCha20-Poly1305. */
+  /** Encrypts with ChaCha20-Poly1305. */
   encrypt(plain: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array
-  /** Null for an invalid tag. */
+  /** Returns null if the authentication tag is invalid. */
   decrypt(sealed: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array | null
-  /** BLAKE2b with a key, in hex. */
+  /** Returns the keyed BLAKE2b hash in hexadecimal. */
   hash(data: Uint8Array, key: Uint8Array): string
 }
 
 const HASH_BYTES = 32
-/** A start and a short test stay below it. */
+/** A thread loads libsodium after this many operations. Starting a cluster and running a short test take fewer. */
 const USES_WITHOUT_SODIUM_MAX = 500
 
-/** Any other error is a bug. */
+/** Returns null if `decrypt` throws an error that contains `message`. Any other error is a bug, and is rethrown. */
 function unlessInvalid(message: string, decrypt: () => Uint8Array): Uint8Array | null {
   try {
     return decrypt()
@@ -56,7 +56,7 @@ let ciphers = NOBLE
 let uses = 0
 
 export function useCiphers(): TokenCiphers {
-  // If libsodium cannot load, as without WebAssembly, the thread is only slower.
+  // If libsodium cannot load, for example without WebAssembly, the thread keeps using the slower @noble.
   if (++uses === USES_WITHOUT_SODIUM_MAX)
     loadSodium().then(
       (loaded) => (ciphers = loaded),

@@ -19,8 +19,8 @@ export const clockFrom =
   () =>
     micros(sinceBoot() + offset)
 
-/** The maximum of a timer. A longer wait needs several. */
+/** `setTimeout` cannot wait much longer than this, so a longer wait needs several timers. */
 const TIMER_MS_MAX = 2_000_000_000
 
-/** Rounded up, because a timer that fires early has no effect. */
+/** Converts a delay for `setTimeout`. It rounds up, because a timer that fires early would find nothing due. */
 export const timerMs = (delay: Micros): number => Math.min(TIMER_MS_MAX, Math.max(0, Math.ceil(delay / 1000)))

@@ -1,4 +1,7 @@
-/** Appends to the file of an audit device. A request chooses its path, so no other kind of file may be changed. */
+/**
+ * Appends to the file of an audit device. An API request chooses the path, so this code refuses to change any existing
+ * file that is neither empty nor an audit log.
+ */
 
 import {
   appendFileSync,
@@ -20,10 +23,16 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 /** The flag O_NONBLOCK keeps the node running even if a named pipe replaces the file after it was checked. */
 const FLAGS = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
 const START_BYTES = 4_096
-/** An entry may follow a prefix. It begins with its time, or with `auth` if a recent Vault has written it. */
+/**
+ * Matches the first line of an audit log. After an optional prefix, an entry begins with `time`, or with `auth` if a
+ * recent Vault has written it.
+ */
 const FIRST_ENTRY = /^[^\n]*\{"(?:time":"[^"\n]+","type":"(?:request|response)"|auth":\{[^\n]*"token_type":)/
 
-/** Throws if the file is not for an audit log. It is checked every time, because logs are rotated and replaced. */
+/**
+ * Appends text, or throws if the file is unsuitable for an audit log. The check runs every time, because logs are
+ * rotated and replaced.
+ */
 export function appendToAuditFile(file: string, mode: number, text: string): void {
   const found = statSync(file, { throwIfNoEntry: false })
   if (found === undefined) createDirectories(dirname(file))
@@ -77,7 +86,7 @@ function createDirectories(directory: string): void {
   try {
     mkdirSync(directory)
   } catch (error) {
-    // Another node may have created it.
+    // Another node may have just created the directory.
     if (!existsSync(directory)) throw error
   }
 }

@@ -8,7 +8,7 @@ import { resolve } from 'node:path'
 import { appendToAuditFile, resolveLogBelow } from './audit-file.ts'
 
 interface AuditLine {
-  /** Or `stdout`, or `discard`. */
+  /** A file path, `stdout` or `discard`. */
   readonly file: string
   /** Permissions of a new file. */
   readonly mode: number
@@ -21,7 +21,7 @@ export interface AuditWriter {
   append(line: AuditLine): void
 }
 
-/** Containers often name a device instead of Vault's words for it. */
+/** The paths that mean a stream, or null to discard. Containers often use `/dev/stdout` instead of Vault's `stdout`. */
 const STREAMS: ReadonlyMap<string, 'stdout' | 'stderr' | null> = new Map([
   ['discard', null],
   ['/dev/null', null],
@@ -32,7 +32,7 @@ const STREAMS: ReadonlyMap<string, 'stdout' | 'stderr' | null> = new Map([
 
 const OUTSIDE = 'a scenario logs only below the working directory, to a visible file such as audit.log'
 
-/** With a `directory`, only logs below it are written. */
+/** If `directory` is given, the writer refuses log files outside of it. */
 export function createAuditWriter(directory?: string): AuditWriter {
   const failed = new Set<string>()
 
@@ -55,7 +55,8 @@ export function createAuditWriter(directory?: string): AuditWriter {
   return {
     prepare(target) {
       const why = write({ ...target, line: '' })
-      // A simulation accepts the path of a real server and writes nothing, so a live run does the same.
+      // A path outside the directory is no error here. A simulation accepts a real server's path and writes nothing, so
+      // a live run does the same.
       return why === null || why === OUTSIDE ? null : describeFailure(target.file, why)
     },
     append(line) {

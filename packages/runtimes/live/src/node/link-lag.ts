@@ -8,20 +8,20 @@ import type { NodeSetup } from '../setup/node-setup.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
 
 export interface LinkLag {
-  /** Follows a log from this index on: that of a new active node, or of the primary cluster. */
+  /** Starts to follow the log of a new active node or of the primary cluster, after the index `applied`. */
   follow(from: NodeId | ClusterName, applied: WalIndex): void
-  /** Everything up to `through` is committed, since `commitTime`. */
+  /** Records that all entries up to `through` were committed at `commitTime`. */
   learn(through: WalIndex, commitTime: Micros): void
-  /** Entries have arrived. */
+  /** Notifies the gate that an append message has arrived. */
   appended(): void
-  /** Changes the gate, if it is that of this link now. */
+  /** Calls `change` on the gate if `link` is the link that is currently followed. */
   changeGate(link: LinkId, change: (gate: ApplyGate, now: Micros) => void): void
   follows(link: LinkId): boolean
-  /** Delays every apply. */
+  /** Adds a delay to the lag of every entry. */
   slow(by: Micros): void
-  /** Checks the gate again. */
+  /** Reports the entries that are due now, and sets the timer for the next. */
   poll(): void
-  /** Follows no log, until `follow`. */
+  /** Stops following the log until the next call of `follow`. */
   stop(): void
 }
 
@@ -30,7 +30,7 @@ export interface LinkLagOptions extends Pick<NodeSetup, 'lag' | 'seed' | 'starte
   readonly to: NodeId | ClusterName
   readonly faults: ActiveFaults
   readonly clock: Clock
-  /** Everything up to `through` may be applied. It may be called again for the same index. */
+  /** Is called when all entries up to `through` may be applied, possibly more than once with the same index. */
   readonly due: (through: WalIndex) => void
 }
 
@@ -39,7 +39,7 @@ export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...option
   const clock = (): Micros => micros(options.clock() - startedAt)
   let followed: { readonly link: LinkId; readonly gate: ApplyGate } | null = null
   let applyDelay = 0
-  /** It must not go back when the delay increases. */
+  /** The time last passed to the gate. It must not go back when `applyDelay` increases. */
   let gateTime = 0
   let timer: NodeJS.Timeout | null = null
 

@@ -49,14 +49,17 @@ export interface LiveNodeDeps extends Pick<
   readonly clock: Clock
   readonly record: Recorder['record']
   readonly recordEntries: Recorder['recordEntries']
-  /** A hold has ended by its `rejections`. */
+  /** Is called when a hold ends because it has reached its `rejections` limit. */
   readonly onRelease: (link: LinkId) => void
 }
 
-/** Events that may wait for a paused node. After that, requests are lost and links are down until it resumes. */
+/**
+ * The maximum number of events that wait for a paused node. Beyond that, requests are lost and links go down until the
+ * node resumes.
+ */
 const PAUSED_EVENTS_MAX = 100_000
 const SNAPSHOT_PATH = /^sys\/storage\/raft\/snapshot(?:-force)?$/
-/** Requests that may wait for keys that are generated or fetched. Further ones are lost. */
+/** The maximum number of requests that wait for keys to be generated or fetched. Further requests are lost. */
 const KEY_REQUESTS_MAX = 1_000
 
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
@@ -81,7 +84,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     },
   })
   lag.follow(state.active ?? state.id, state.raft.log.released)
-  /** Of the link from the primary cluster, on the active node of a secondary. */
+  /** The lag of the link from the primary cluster. Only the active node of a secondary uses it. */
   const primaryLag = createLinkLag({
     ...deps,
     to: clusterOf(state.id),
@@ -104,7 +107,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
 
   function handle(event: NodeEvent): void {
     if (stopReason !== null) return
-    // A forwarded request that still waits is lost with its link, like one that is on its way.
+    // When a link goes down, drop the forwarded requests from that peer that wait for keys, like those still in flight.
     if (event.kind === 'disconnected')
       keyRequests = keyRequests.filter((held) => held.kind !== 'message' || held.from !== event.peer)
     if (paused !== null) return enqueue(paused, event)
@@ -128,7 +131,9 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       perform({ kind: 'send', to: event.from, message: { kind: 'decline', call: event.message.call } })
   }
 
-  /** Limits requests and messages. There are few other events. */
+  /**
+   * Queues an event for a paused node. The limit applies only to requests and messages, because other events are few.
+   */
   function enqueue(waiting: NodeEvent[], event: NodeEvent): void {
     if (waiting.length >= PAUSED_EVENTS_MAX) {
       if (event.kind === 'message') return links.dropIncoming(event.from)
@@ -206,7 +211,10 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     }
   }
 
-  /** It catches up in this turn of the event loop, so the quickest retry finds the entries applied. */
+  /**
+   * Counts a 412 toward the holds with a `rejections` limit. If a hold ends, the node catches up in this iteration of
+   * the event loop, so that even an immediate retry finds the entries applied.
+   */
   function countRejection(): void {
     for (const link of faults.countRejection((held) => lag.follows(held) || primaryLag.follows(held))) {
       record?.(releaseRecord(clock(), link))

@@ -16,13 +16,22 @@ import { RSA_PRIME_BITS, type RsaPort, type VaultRequest } from '@fourtwelve/pro
 import type { NodeEvent } from '@fourtwelve/vault-node'
 
 export interface NativeRsa extends RsaPort {
-  /** Whether the event may need more primes than are in stock. If so, a search runs, and `onStocked` follows. */
+  /**
+   * Returns whether the event may need more primes than are in stock. If so, this starts a search, and `onStocked` is
+   * called when it has found them.
+   */
   mustWait(event: NodeEvent): boolean
 }
 
-/** One request creates at most three identity keys: it rotates a named key that has none yet. */
+/**
+ * A key needs two primes, and one request creates at most three identity keys, by rotating a named key that has none
+ * yet.
+ */
 const IDENTITY_PRIMES_MAX = 6
-/** Writes to these paths may create keys. On a path that is missing here, the node's own thread would search. */
+/**
+ * Writes to these paths may create identity keys. If a path were missing here, the search for primes would block the
+ * node's thread.
+ */
 const IDENTITY_KEY_PATHS = /(?:^|\/)identity\/oidc\/(?:key|role)\//
 
 const mayCreateIdentityKeys = ({ method, path }: VaultRequest): boolean =>
@@ -30,12 +39,12 @@ const mayCreateIdentityKeys = ({ method, path }: VaultRequest): boolean =>
 
 /** `findKeyBits` returns the size of the key that a plugin would generate for a request, or 0. */
 export function createNativeRsa(findKeyBits: (request: VaultRequest) => number, onStocked: () => void): NativeRsa {
-  /** By their bits. */
+  /** The unused primes, by their size in bits. */
   const stock = new Map<number, bigint[]>()
   /** How many primes of a size should be in stock, in the order of the requests. The first entry is being filled. */
   const wanted = new Map<number, number>()
   const countPrimes = (bits: number): number => stock.get(bits)?.length ?? 0
-  // One search at a time leaves the other threads of the pool to the disk.
+  // Generates the wanted primes one at a time, so that the pool's other threads remain free for disk I/O.
   function search(): void {
     const [bits] = wanted.keys()
     if (bits === undefined) return

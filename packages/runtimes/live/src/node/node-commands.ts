@@ -11,12 +11,12 @@ import type { NodeSetup } from '../setup/node-setup.ts'
 export type NodeCommand =
   | { readonly kind: 'join'; readonly to: NodeId; readonly port: MessagePort }
   | { readonly kind: 'leave'; readonly to: NodeId }
-  /** `mute` silently loses its outgoing messages. After `heal`, the link is disconnected until `connect`. */
+  /** `mute` silently drops the node's messages to `to`. After `heal`, the link stays disconnected until `connect`. */
   | { readonly kind: 'cut' | 'mute' | 'heal' | 'connect'; readonly to: NodeId }
   | { readonly kind: 'fault'; readonly fault: NodeFault }
   /** `die` exits immediately, after sending the last history records. */
   | { readonly kind: 'pause' | 'resume' | 'status' | 'stop' | 'die' }
-  /** All nodes of a new cluster run. Their election timeouts count from `at`, which is the same for all. */
+  /** Starts the node once all nodes of a new cluster are running. Their election timeouts all count from `at`. */
   | { readonly kind: 'start'; readonly at: Micros }
   /** Sends the history records that were kept until now. */
   | { readonly kind: 'history' }
@@ -27,9 +27,9 @@ export type NodeCommand =
 
 export interface LiveStatus extends NodeStatus {
   readonly epoch: Epoch
-  /** The part of its cluster in performance replication, or null. */
+  /** The role of the node's cluster in performance replication, or null. */
   readonly replication: ReplicationRole | null
-  /** For `copy`: all pairs, encoded. */
+  /** The committed state as encoded key-value pairs. Only the reply to the `copy` command has it. */
   readonly copy?: Uint8Array
 }
 
@@ -40,11 +40,11 @@ export interface NumberedCommand {
 
 /** A message of the thread to the cluster. */
 export type NodeReport =
-  /** The thread accepts commands. `details` comes from its entry. */
+  /** The thread now accepts commands. `details` is the value that was passed to `NodeHost.ready`. */
   | { readonly kind: 'ready'; readonly details: unknown }
   | { readonly kind: 'done'; readonly order: number; readonly status: LiveStatus }
   | { readonly kind: 'failed'; readonly order: number; readonly why: string }
-  /** A hold has ended by its `rejections`. */
+  /** A hold has ended because it has reached its `rejections` limit. */
   | { readonly kind: 'released'; readonly link: LinkId }
-  /** `isCut`: earlier records of this node are gone. */
+  /** `isCut` is true if the node has dropped earlier records to limit its memory. */
   | { readonly kind: 'records'; readonly records: readonly HistoryRecord[]; readonly isCut: boolean }

@@ -1,5 +1,6 @@
 /**
- * Faults that a node's thread injects into itself. Those of several nodes are in `cluster/live-control.ts` of server.
+ * Implements the faults that a node's thread injects into itself. The others are in `cluster/live-control.ts` of the
+ * package test-cluster.
  */
 
 import { handleFault, type Fault, type FaultHandlers, type FaultName } from '@fourtwelve/runtime-contract'

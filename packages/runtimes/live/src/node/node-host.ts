@@ -1,6 +1,6 @@
 /**
- * The thread of a node, from inside: opens the disk, loads or creates the node, and executes the commands of the
- * cluster, one after the other.
+ * Runs inside a node's thread. It opens the disk, loads or creates the node, and executes the cluster's commands in
+ * order.
  */
 
 import type { MessagePort } from 'node:worker_threads'
@@ -29,7 +29,7 @@ import { packPairs } from '../storage/rows.ts'
 import { clockFrom, type Clock } from '../machine/wall-clock.ts'
 
 export interface NodeHost {
-  /** Without an `id`, the node picks one. */
+  /** Handles a client's request. If `id` is omitted, the node assigns a request id. */
   serve(request: VaultRequest, onResult: (result: SendResult) => void, id?: number, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
@@ -45,7 +45,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     port.postMessage({ kind: 'records', records, isCut } satisfies NodeReport),
   )
   const report = (message: NodeReport): void => {
-    // The records of everything before a reply must arrive before it.
+    // Send the pending history records first, so that they arrive before the report that follows them.
     if (setup.recording === 'always') recorder.flush()
     port.postMessage(message)
   }
@@ -90,7 +90,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   const execute = async (command: NodeCommand): Promise<void> => {
     switch (command.kind) {
       case 'join':
-        // What was on its way over an earlier link is lost.
+        // If this link replaces an earlier one, the messages in flight on that link are lost.
         if (links.isJoined(command.to)) current().disconnected(command.to)
         links.join(command.to, command.port)
         return links.isCut(command.to) ? undefined : current().connected(command.to)
@@ -104,7 +104,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         return links.dropOutgoing(command.to)
       case 'heal':
         links.heal(command.to)
-        // Also after `mute`, because silently lost messages are a gap.
+        // Report a disconnect even after `mute`, because the node must recover from the silently dropped messages.
         return current().disconnected(command.to)
       case 'connect':
         if (links.isJoined(command.to) && !links.isCut(command.to)) current().connected(command.to)
@@ -123,7 +123,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         return recorder.send()
       case 'reset':
         current().stop('the cluster was reset')
-        // Messages on their way belong to the old cluster. New links follow.
+        // Close the links, because messages in flight belong to the old cluster. The cluster creates new links
+        // afterward.
         links.leaveAll()
         await storage.clear()
         node = await create(command.setup)

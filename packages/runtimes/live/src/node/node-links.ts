@@ -13,7 +13,10 @@ import type { PeerMessage, Snapshot } from '@fourtwelve/vault-node'
 import { unpackReceived, type RowCache } from '../storage/row-cache.ts'
 import { packPairs, unpackPairs } from '../storage/rows.ts'
 
-/** The sender drops incoming messages, or accepts them again: the connection is lost for both ends. */
+/**
+ * Notifies a peer that the sender has begun to drop its messages, or accepts them again. The peer treats this as a lost
+ * or a new connection.
+ */
 type Notice = { readonly kind: 'drops' | 'accepts' }
 
 /** A message on a port: log entries and snapshots are encoded. */
@@ -27,7 +30,7 @@ type WireMessage =
 
 export interface NodeLinks {
   send(to: NodeId, message: PeerMessage): void
-  /** Sends the messages of this turn. */
+  /** Sends the messages that were queued in this iteration of the event loop. */
   flush(rows: RowCache): void
   /** Adds a link to a node that has started. */
   join(to: NodeId, port: MessagePort): void
@@ -38,7 +41,7 @@ export interface NodeLinks {
   /** Silently loses outgoing messages. */
   dropOutgoing(to: NodeId): void
   heal(to: NodeId): void
-  /** Delays requests, or makes them fail. */
+  /** Delays forwarded requests and RPCs, or makes them fail. */
   setForwarding(delayMs: number, fails: boolean): void
   /** Drops incoming messages. Both ends notice that the connection is lost. */
   dropIncoming(to: NodeId): void
@@ -60,7 +63,9 @@ type PeerRequest = Extract<PeerMessage, { kind: 'forward' | 'call' | 'handle' }>
 interface Link {
   readonly port: MessagePort
   outbox: PeerMessage[]
-  /** Delayed requests, in order, at most as many as a node may have pending. `due` is in milliseconds. */
+  /**
+   * The delayed requests, in order. The node's limit on pending calls bounds their number. `due` is in milliseconds.
+   */
   delayed: { readonly message: PeerRequest; due: number }[]
   timer: NodeJS.Timeout | null
   dropsIncoming: boolean
@@ -167,7 +172,7 @@ export function createNodeLinks(events: () => LinkEvents): NodeLinks {
     setForwarding(delay, isFailing) {
       delayMs = delay
       fails = isFailing
-      // Waiting requests wait no longer than new ones, so the order is kept.
+      // Shorten the wait of queued requests to at most the new delay, so that the due times stay in order.
       const latest = performance.now() + delay
       for (const [to, link] of links) {
         for (const one of link.delayed) one.due = Math.min(one.due, latest)
@@ -208,7 +213,10 @@ function toWire(message: PeerMessage, cache: RowCache): WireMessage {
   }
 }
 
-/** An append with several rows becomes several messages, so that each row keeps its bytes. */
+/**
+ * Decodes a message. An append with several rows becomes one message per row, so that the receiver can store each row's
+ * bytes without encoding them again.
+ */
 function fromWire(message: Exclude<WireMessage, Notice>): readonly PeerMessage[] {
   switch (message.kind) {
     case 'append': {

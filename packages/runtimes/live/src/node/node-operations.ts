@@ -1,4 +1,4 @@
-/** What the thread of a live node can ask of it. */
+/** Defines the operations that a node's thread can call on its live node. */
 
 import type { ActiveFaults, ApplyGate, SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import type { LinkId, Micros, NodeId, VaultRequest, WalIndex } from '@fourtwelve/protocol'
@@ -6,7 +6,7 @@ import type { NodeEvent, NodeState, PeerMessage } from '@fourtwelve/vault-node'
 
 export interface LiveNode {
   readonly state: NodeState
-  /** Handles a request of a client. With the `id` 0, the node picks one. */
+  /** Handles a client's request. If `id` is 0, the node assigns a request id. */
   serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   receive(from: NodeId, message: PeerMessage): void
@@ -14,7 +14,7 @@ export interface LiveNode {
   loseCall(call: number): void
   connected(peer: NodeId): void
   disconnected(peer: NodeId): void
-  /** To be called by the storage. */
+  /** The storage calls this when the log is on disk up to `through`. */
   flushed(through: WalIndex): void
   /** The faults of this node and of its links. */
   readonly faults: ActiveFaults
@@ -22,14 +22,17 @@ export interface LiveNode {
   changeGate(link: LinkId, change: (gate: ApplyGate, now: Micros) => void): void
   /** Delays every flush. */
   slowDisk(by: Micros): void
-  /** Delays every apply. */
+  /** Adds a delay to the lag of every entry. */
   slowApply(by: Micros): void
-  /** Positive: its clock is ahead. */
+  /** Shifts the node's clock. A positive skew puts the clock ahead. */
   setSkew(by: Micros): void
   handle(event: NodeEvent): void
-  /** Call it once the node is linked. */
+  /** Gives the node its first event, so that it sets its timers. Call this once, when the node is set up. */
   begin(): void
-  /** Ends `awaitsStart`. The timeouts of all nodes count from the same time. */
+  /**
+   * Starts a node that was created with `awaitsStart`. The election timeouts of all nodes count from the same time
+   * `at`.
+   */
   start(at: Micros): void
   /** Events wait until `resume`. */
   pause(): void

@@ -21,33 +21,44 @@ import { packMeta, unpackMeta } from '../storage/rows.ts'
 
 type Draft = Exclude<HistoryRecord, { kind: 'reply' }> | ReplyDraft
 
-/** The entries that create a token: the next one of its part. Their records are made on request. */
+/**
+ * Stands for the log entries that create one token, whose data is the next item in the part's `creations`. The history
+ * records are built only when they are sent.
+ */
 type TokenDraft = readonly [t: Micros, node: NodeId, cluster: ClusterId, first: WalIndex]
 
 export interface Recorder {
-  /** Null if nothing is recorded, so that callers need not make a record: `record?.(...)`. */
+  /** This function is null if recording is off, so that `record?.(...)` skips building the record. */
   readonly record: ((record: Draft) => void) | null
-  /** Records each of them. */
   readonly recordEntries: (t: Micros, node: NodeId, entries: readonly WalEntry[]) => void
-  /** Sends everything so far, in parts: the node continues between them. */
+  /** Sends all buffered records in batches, and lets the node handle events in between. */
   send(): Promise<void>
-  /** Sends everything at once. */
+  /** Sends all buffered records synchronously. */
   flush(): void
-  /** For a node that stops. */
+  /** Drops the records that nobody has asked for, when the node stops. */
   discard(): void
 }
 
-/** Records in one message. */
+/** The number of records that are packed into one part, which is sent as one message. */
 const PART_LENGTH = 200
 const PARTS_MAX = 1_000
-/** Sent in one turn of the event loop. With fewer, a busy node would take seconds, and a `kill` waits for it. */
+/**
+ * The number of parts sent in one iteration of the event loop. With fewer, a busy node would take seconds to send its
+ * history, and `kill` waits for that.
+ */
 const PARTS_PER_TURN = 10
-/** Usual records take half of it, but clients choose how long their paths are. */
+/**
+ * The maximum size of the buffered records. PARTS_MAX parts of typical records take half as much, but clients can make
+ * records larger by using long paths.
+ */
 const BYTES_MAX = 64 * 2 ** 20
 
 interface PackedPart {
   readonly drafts: Uint8Array
-  /** Encoded as in rows, because clients choose the names in the metadata of a token. */
+  /**
+   * The created tokens use the encoding of log rows, which allows any key, because clients choose the keys of a token's
+   * metadata.
+   */
   readonly creations: Uint8Array
 }
 
@@ -58,16 +69,16 @@ interface Part {
   readonly isAfterCut: boolean
 }
 
-/** `isCut`: earlier records of this node are gone. */
+/** `isCut` is true if the node has dropped earlier records to limit its memory. */
 type PostRecords = (records: readonly HistoryRecord[], isCut: boolean) => void
 
 export function createRecorder(recording: Recording, post: PostRecords): Recorder {
-  // With `structures`, the names of fields are not in the bytes.
+  // With `structures`, msgpackr keeps the field names out of the encoded bytes.
   const packr = new Packr({ structures: [] })
   const parts: PackedPart[] = []
   let newest: (Draft | TokenDraft)[] = []
   let creations: PackedCreation[] = []
-  /** The records that `newest` stands for. */
+  /** The number of records in `newest`, where a `TokenDraft` counts as several. */
   let length = 0
   let tokens = new TokenPacker()
   let bytes = 0
@@ -89,13 +100,15 @@ export function createRecorder(recording: Recording, post: PostRecords): Recorde
     if (recording === 'always' && newest.length === 1) setImmediate(flush)
     if (length >= PART_LENGTH) packNewest()
     if (recording === 'always') return
-    // One part stays, to report the cut.
+    // Drop the oldest parts, but keep at least one, which will carry the `isCut` flag.
     while (parts.length > PARTS_MAX || (bytes > BYTES_MAX && parts.length > 1)) {
       for (const oldest of parts.splice(0, 1)) bytes -= sizeOf(oldest)
       isCut = true
     }
   }
-  /** All at once, because a busy node would drop some while they are sent. */
+  /**
+   * Takes all parts out of the buffer at once, because a busy node would otherwise drop some while they are being sent.
+   */
   const takeParts = (): readonly Part[] => {
     packNewest()
     const taken = parts.splice(0).map((packed, at) => ({ packed, isAfterCut: isCut && at === 0 }))

@@ -1,6 +1,6 @@
 /**
- * Pauses Raft's timeouts on all nodes while one works on a snapshot. Vault sends heartbeats meanwhile, but a node here
- * has one thread, so it would lose its leadership, and the restored entry with it.
+ * Pauses Raft's timeouts on all nodes while one node saves or restores a snapshot. Vault keeps sending heartbeats
+ * meanwhile, but our node has only one thread, so it would lose its leadership and the log entry of the restore.
  */
 
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
@@ -8,9 +8,12 @@ import type { Clock } from '../machine/wall-clock.ts'
 
 const START = 0
 const END = 1
-/** A pause ends even if its thread dies. */
+/** The limit ensures that a pause ends even if the thread that began it dies. */
 const PAUSE_MAX: Micros = seconds(90)
-/** Sending, storing and applying the entry block the threads too, for a time that grows with the same data. */
+/**
+ * A pause continues after the snapshot work for this multiple of the work's duration. Sending, storing and applying the
+ * restored data also block the threads, for a time that grows with the snapshot's size.
+ */
 const AFTERMATH_FACTOR = 4
 
 /** The threads share the start and the end of the latest pause. */

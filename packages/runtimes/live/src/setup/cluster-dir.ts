@@ -17,19 +17,22 @@ import { clusterOf, type ClusterId, type NodeId } from '@fourtwelve/protocol'
 import { flushDirectory, removeClosed, renameClosed } from '../storage/file-system.ts'
 import type { ClusterIdentity } from './node-setup.ts'
 
-/** Increase it with every change of the files, and migrate the previous one: see docs/data.md. */
+/**
+ * The format version of the data directory. Increase it with every change to the files, and migrate the previous format
+ * (docs/data.md).
+ */
 export const FORMAT = 4
-/** No release has written an earlier one. */
+/** The oldest format that can be opened. No release has written an earlier format. */
 const FORMAT_MIN = 2
 
 type ClusterNames = Omit<ClusterIdentity, 'keys'>
 
 interface ClusterFile extends ClusterNames {
   readonly format: number
-  /** Of all clusters, in their order. */
+  /** The nodes of all clusters, cluster by cluster. */
   readonly nodes: readonly NodeId[]
   readonly keys: { readonly indexKey: string; readonly sealKey: string; readonly saltKey: string }
-  /** The clusters after the first. They have the same keys. Absent: there is only one. */
+  /** The clusters after the first, which share its keys. The field is omitted if there is only one cluster. */
   readonly others?: readonly ClusterNames[]
 }
 
@@ -44,7 +47,10 @@ const fileOf = (folder: string): string => join(folder, 'cluster.json')
 export const nodeDir = (folder: string, node: NodeId): string => join(folder, node)
 export const databaseFile = (folder: string, node: NodeId): string => join(nodeDir(folder, node), DISK_FILE)
 
-/** Returns null without `cluster.json`. Throws DataDirError if that cannot be used, or has other nodes. */
+/**
+ * Reads `cluster.json`, or returns null if it is missing. Throws DataDirError if the file is unusable or lists other
+ * nodes.
+ */
 export function readClusterDir(folder: string, nodes: readonly NodeId[]): StoredClusters | null {
   if (!existsSync(fileOf(folder))) return null
   let read: unknown
@@ -84,19 +90,22 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): Stored
   }
 }
 
-/** It covers the values and not the text, so an editor may save the file in its own way. */
+/** The checksum covers the values instead of the text, so that an editor may reformat the file. */
 const computeChecksum = ({ format, cluster, clusterName, nodes, keys, others = [], dialect }: ClusterFile): number =>
   zlib.crc32(
     JSON.stringify([format, cluster, clusterName, nodes, keys, others, ...(dialect === undefined ? [] : [dialect])]),
   )
 
-/** Vault's is not written. */
+/** Returns the `dialect` field to store. The field is omitted for Vault. */
 export const dialectField = (dialect: unknown): Pick<ClusterIdentity, 'dialect'> =>
   dialect === 'openbao' ? { dialect } : {}
 
 const clustersOf = (nodes: readonly NodeId[]): number => new Set(nodes.map(clusterOf)).size
 
-/** With the flags that start them. `wanted`: the number of clusters that could not be started. */
+/**
+ * Describes the stored nodes for an error message, with the flags that start them. `wanted` is the number of clusters
+ * that the user asked for.
+ */
 function describeNodes(nodes: readonly NodeId[], wanted: number): string {
   const clusters = clustersOf(nodes)
   const standbys = nodes.length / clusters - 1
@@ -106,7 +115,10 @@ function describeNodes(nodes: readonly NodeId[], wanted: number): string {
     : `${clusters} clusters with ${standbys} standbys each: start them with ${flags}`
 }
 
-/** `clusters`: at least one. All have the keys of the first. */
+/**
+ * Writes `cluster.json` atomically. There must be at least one cluster, and the first cluster's keys are stored for
+ * all.
+ */
 export function writeClusterDir(
   folder: string,
   nodes: readonly NodeId[],
@@ -141,7 +153,10 @@ export function removeClusterFile(folder: string): void {
 
 const markerFile = (folder: string): string => join(folder, 'fourtwelve-unfinished')
 
-/** Gives up the clusters in the directory. After a crash from here on, the next start may clear it. */
+/**
+ * Marks the directory as unfinished, and removes `cluster.json`. If the process crashes before that file is written
+ * again, the next start may clear the disks.
+ */
 export function markUnfinished(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   writeFileSync(markerFile(folder), '', { mode: 0o600 })
@@ -149,16 +164,20 @@ export function markUnfinished(folder: string): void {
   removeClusterFile(folder)
 }
 
-/** Call it when `cluster.json` is written, before any node serves a request. */
+/** Removes the "unfinished" marker. Call this after writing `cluster.json`, and before any node serves a request. */
 export function markFinished(folder: string): void {
   removeClosed(markerFile(folder))
   flushDirectory(folder)
 }
 
-/** For a directory without `cluster.json`: throws DataDirError if it has a disk, unless it is marked as unfinished. */
+/**
+ * Checks a directory without `cluster.json`. Throws DataDirError if it contains a node's disk and is not marked as
+ * unfinished.
+ */
 export function requireNoData(folder: string): void {
   if (existsSync(markerFile(folder))) return
-  // The disks may be those of other nodes than are started now. Several clusters have a directory each.
+  // Look for the disk of any node, even one that is not being started. With several clusters, the disks are one level
+  // deeper.
   const disk = [folder, ...listNames(folder).map((name) => join(folder, name))]
     .filter((parent) => !existsSync(fileOf(parent)))
     .flatMap((parent) =>
@@ -171,7 +190,7 @@ export function requireNoData(folder: string): void {
     )
 }
 
-/** Returns none for a file, and for a directory of another user, such as `lost+found`. */
+/** Lists a directory. Returns an empty list for a file or an unreadable directory, such as `lost+found`. */
 function listNames(folder: string): readonly string[] {
   try {
     return readdirSync(folder)
@@ -186,13 +205,13 @@ export function clearClusterDir(folder: string, nodes: readonly NodeId[]): void 
   for (const node of nodes) for (const file of NODE_FILES) removeClosed(join(nodeDir(folder, node), file))
 }
 
-/** The files of `lmdb-storage.ts`. */
+/** The name of the database file that `lmdb-storage.ts` opens. */
 const DISK_FILE = 'data.mdb'
 const NODE_FILES = [DISK_FILE, `${DISK_FILE}-lock`]
 
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'))
 
-/** Null if a field is missing or invalid. */
+/** Validates the parsed content of `cluster.json`. Returns null if a field is missing or invalid. */
 function clusterIn(file: Readonly<Record<string, unknown>>, format: number): ClusterFile | null {
   const { nodes, keys, others = [] } = file
   const first = namesIn(file)
@@ -224,5 +243,5 @@ const isTexts = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'string')
 const isUuid = (value: unknown): value is string =>
   typeof value === 'string' && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value)
-/** 32 bytes in hexadecimal. */
+/** A key is 32 bytes in hexadecimal. */
 const isKey = (value: unknown): value is string => typeof value === 'string' && /^[0-9a-f]{64}$/.test(value)

@@ -21,7 +21,7 @@ const AT = {
 const META_BYTES = 160
 const MAGIC = 0xbeefc0de
 const VERSION = 2
-/** The root of an empty tree. */
+/** LMDB stores this page number as the root of an empty tree. */
 const NO_PAGE = 0xffff_ffff_ffff_ffffn
 const PAGE_SIZES = { min: 512, max: 65_536 } as const
 
@@ -33,7 +33,10 @@ export async function checkDisks(paths: readonly string[], format: number): Prom
   throw createDamageError(damage.path, short.includes(damage.path) ? DAMAGES.short : damage.reason)
 }
 
-/** A restart is part of timed scenarios, so it leaves the checksums to the node, which verifies what it loads. */
+/**
+ * Checks only the file's header, unless the file looks truncated. A restart in a timed scenario must be quick, and the
+ * node verifies the checksums of what it loads anyway.
+ */
 export async function checkDiskForRestart(path: string): Promise<void> {
   if (checkHeader(path) === 'short') await checkDisks([path], FORMAT)
 }
@@ -41,7 +44,10 @@ export async function checkDiskForRestart(path: string): Promise<void> {
 const createDamageError = (path: string, reason: string): DataDirError =>
   new DataDirError(`${path} is damaged (${reason}): restore a copy, or use another data directory`)
 
-/** A short file may lack only unused pages. Only reading everything tells whether they are unused. */
+/**
+ * Throws if the file is missing or its header shows damage. Returns `short` if the file ends before its last page,
+ * which is harmless if the missing pages are unused. Only a full read can show that.
+ */
 function checkHeader(path: string): 'short' | null {
   if (!existsSync(path))
     throw new DataDirError(
@@ -57,7 +63,7 @@ function checkHeader(path: string): 'short' | null {
   }
 }
 
-/** It asks for write access as LMDB does, so that a missing permission is not reported as damage. */
+/** Opens the file with write access, as LMDB does, so that a missing permission is not later reported as damage. */
 function openDisk(path: string): number {
   try {
     return openSync(path, 'r+')
@@ -107,7 +113,7 @@ function metaAt(file: number, position: number): Meta | null {
   }
 }
 
-/** The time for each disk, in milliseconds. */
+/** The time limit for reading one disk. */
 const READ_TIMEOUT_MS = 120_000
 
 interface Damage {
@@ -115,7 +121,9 @@ interface Damage {
   readonly reason: string
 }
 
-/** Reads everything in another process, because a damaged page crashes it. */
+/**
+ * Reads the disks in a child process, because a damaged page can crash the reader. Returns the first damage, or null.
+ */
 function readDisks(paths: readonly string[], format: number): Promise<Damage | null> {
   const reader = fileURLToPath(new URL('./read-disk.js', import.meta.url))
   const timeout = READ_TIMEOUT_MS * paths.length

@@ -43,8 +43,8 @@ async function copyWithChecksums(from: string, to: string): Promise<void> {
 }
 
 /**
- * All nodes get the state of the one that could win every election, because its log has every committed entry. The
- * index stays, because issued tokens contain it.
+ * Migrates disks of format 2. All nodes get the state of the node with the most up-to-date log, which has every
+ * committed entry. The log index is preserved, because issued tokens contain it.
  */
 async function convertDisks({ format, from, to, nodes, now }: Migration): Promise<void> {
   let newest: ReplayedDisk | null = null

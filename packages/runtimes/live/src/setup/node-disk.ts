@@ -14,11 +14,14 @@ import type { Clock } from '../machine/wall-clock.ts'
 
 export interface LoadedNode {
   readonly state: NodeState
-  /** Whether it came from the disk. */
+  /** Whether the state was loaded from the disk, instead of being newly created. */
   readonly isRecovered: boolean
 }
 
-/** The disk has the whole state when this resolves. Throws without a state on the disk and without a bootstrap row. */
+/**
+ * Loads the node from its disk. If the disk is empty, this creates the node from `bootstrapRow` and waits until its
+ * state is written, or throws if there is no such row.
+ */
 export async function loadNode(
   storage: NodeStorage,
   { id, nodes, others, active, term, config, addresses, identity, bootstrapRow, isClusterStart }: NodeSetup,
@@ -41,7 +44,7 @@ export async function loadNode(
   }
   const loaded = storage.load()
   if (loaded !== null) {
-    // The node keeps the last entries for its followers and for other clusters.
+    // Leave the newest entries in the in-memory log, because followers and other clusters may still need them.
     const isAlone = nodes.length === 1 && others.length === 0
     const through = loaded.committed - (isAlone ? 0 : config.replication.logshipper_buffer_length)
     const state = recoverNode(
@@ -72,7 +75,7 @@ export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {
 
 /** LMDB's message for every write error of the operating system. */
 const COMMIT_FAILED = 'Commit failed'
-/** LMDB allocates more than this at once. */
+/** A disk with less free space than this counts as full, because LMDB allocates more than this at once. */
 const FULL_BYTES = 65_536
 
 /** An explanation of a write error; null for another kind of error. */

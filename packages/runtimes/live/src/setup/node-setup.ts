@@ -8,12 +8,12 @@ import type { ClusterKeys } from '../machine/real-crypto.ts'
 
 export interface NodeSetup {
   readonly id: NodeId
-  /** Those of its own cluster. */
+  /** The nodes of this node's own cluster. */
   readonly nodes: readonly NodeId[]
   readonly others: readonly OtherCluster[]
   /** The active node of a new cluster. */
   readonly active: NodeId
-  /** The first id for requests without one. Every node has its own range. */
+  /** The first id that the node assigns to requests that have none. Every node has its own range. */
   readonly firstRequest: number
   readonly term: Term
   readonly config: ServerConfig
@@ -23,27 +23,30 @@ export interface NodeSetup {
   /** The directory of this node; null keeps nothing on disk. */
   readonly folder: string | null
   readonly storage: StorageMode
-  /** Whether all nodes start together, so that none relies on earlier messages of this one. */
+  /** Whether all nodes are starting together, so that no other node relies on this node's earlier messages. */
   readonly isClusterStart: boolean
-  /** Of each link between nodes, and between clusters. `default` is for the others. */
+  /** The lags of the links between nodes and between clusters. */
   readonly lag: LagPlan
-  /** Of the replication lag. */
+  /** The seed of the random replication lags. */
   readonly seed: number
   /** When the cluster was started. */
   readonly startedAt: Micros
-  /** If it is given, audit logs are written only below this directory. */
+  /** If this directory is set, audit logs are written only below it. */
   readonly auditDirectory?: string | undefined
   /** Whether a jwt mount may fetch keys from other addresses than loopback. */
   readonly allowsRemoteKeys?: boolean | undefined
-  /** Entries between checkpoints; null for the default. */
+  /** The number of log entries between checkpoints, or null for the default. */
   readonly checkpointEvery: number | null
   /** The first entries of a new cluster, for an empty disk; null if the disk must have a state. */
   readonly bootstrapRow: Uint8Array | null
   /** The node belongs to a new cluster, and waits for `start`. */
   readonly awaitsStart: boolean
-  /** See `epochOffset`. */
+  /** The result of `epochOffset`, which all threads share so that their clocks agree. */
   readonly clockOffset: number
-  /** The nodes of one cluster share it: see `snapshot-pause.ts`. */
+  /**
+   * Shared memory in which the nodes of one cluster keep the start and end of a pause for a snapshot
+   * (`snapshot-pause.ts`).
+   */
   readonly pauseTimes: BigInt64Array
   readonly recording: Recording
 }
@@ -54,9 +57,12 @@ export interface NodeSetup {
  */
 export type Recording = 'off' | 'asked' | 'always'
 
-/** The keys reject tokens and indexes of other clusters, except those that replicate with this one. */
+/**
+ * Identifies a cluster. Its keys are shared only with the clusters that it replicates with, so it rejects the tokens
+ * and index headers of any other cluster.
+ */
 export interface ClusterIdentity {
-  /** Absent for Vault. */
+  /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName
   readonly cluster: ClusterId
   readonly clusterName: string

@@ -15,7 +15,10 @@ import { adoptStagedDisks, stageDisks } from './staged-disks.ts'
 import { describeMissingRoom } from '../storage/disk-room.ts'
 import { checkDisks } from './disk-check.ts'
 
-/** Returns its clusters, or null if new ones may be created in it. Throws DataDirError if it cannot be used. */
+/**
+ * Returns the directory's clusters, or null if new clusters may be created in it. Throws DataDirError if it is
+ * unusable.
+ */
 export async function openClusterDir(
   folder: string,
   nodes: readonly NodeId[],
@@ -23,7 +26,8 @@ export async function openClusterDir(
   onNotice?: (notice: string) => void,
   dialect: Dialect = DIALECTS.vault,
 ): Promise<readonly ClusterIdentity[] | null> {
-  // While it has an earlier format, its release may have written to it since disks were staged.
+  // Ignore staged disks while the directory has an older format, because an older release may have written to it since
+  // they were staged.
   if ((readClusterDir(folder, nodes)?.format ?? FORMAT) === FORMAT) adoptStagedDisks(folder, nodes)
   const stored = readClusterDir(folder, nodes)
   if (stored === null) {
@@ -45,7 +49,7 @@ export async function openClusterDir(
   return stored.identities
 }
 
-/** Throws DataDirError unless the directory has room for so many nodes to start, each with a new state of this size. */
+/** Throws DataDirError unless the directory has room for `disks` nodes, each with an initial state of `stateBytes`. */
 export function requireRoom(folder: string, disks: number, stateBytes?: number): void {
   const missing = describeMissingRoom(folder, disks, stateBytes)
   if (missing !== null) throw new DataDirError(missing)

@@ -1,6 +1,7 @@
 /**
- * The entry of a process that reads whole disks, for `disk-check.ts`. Its arguments are their format and their files.
- * It prints an empty line for each sound one, and ends at the first other one: with the reason, or with a crash.
+ * The entry point of the child process in which `disk-check.ts` reads whole disks. Its arguments are the format number
+ * and the files. It prints an empty line for each intact file. At the first damaged file, it exits with an error,
+ * printing the reason if known, or crashes.
  */
 
 import { writeSync } from 'node:fs'
@@ -10,7 +11,10 @@ import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
 import { verifyState } from '../storage/load-state.ts'
 import { DISK_FORMAT, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
-/** A damaged page may look like the end of its table, and a damaged key like another one. */
+/**
+ * Returns a table's keys, and checks their number against LMDB's count. A damaged page may look like the end of the
+ * table, and a damaged key like another key.
+ */
 function collectKeys(tables: Tables, name: (typeof TABLE_NAMES)[number]): Set<string | number> {
   const { entryCount } = tables[name].getStats() as { entryCount: number }
   const keys = new Set(tables[name].getKeys({ limit: entryCount + 1 }))
@@ -34,7 +38,10 @@ function verifyValues(tables: Tables, format: DiskFormat): void {
     }
 }
 
-/** LMDB reads its list of free pages only for a write. An aborted one does not reach the file. */
+/**
+ * Checks LMDB's list of free pages, which LMDB reads only for a write. The write is aborted, so the file does not
+ * change.
+ */
 function verifyFreePages({ root, meta }: Tables): void {
   root.transactionSync(() => {
     meta.putSync('probe', Uint8Array.of(0))
@@ -56,7 +63,7 @@ async function readDisks([formatNumber, ...paths]: readonly string[]): Promise<v
 }
 
 readDisks(process.argv.slice(2)).catch((error: unknown) => {
-  // The errors of the decoder may quote secrets.
+  // Print only our own messages, because the decoder's errors may quote secrets.
   if (error instanceof DiskDamage) writeSync(1, error.message)
   process.exit(1)
 })

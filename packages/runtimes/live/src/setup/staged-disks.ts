@@ -1,6 +1,6 @@
 /**
- * Replaces the disks of several nodes so that a crash leaves all old ones or all new ones. The new ones are written
- * into a directory of their own, and count from the moment when that has a `cluster.json`.
+ * Replaces the disks of several nodes atomically, so that a crash leaves either all old disks or all new ones. The new
+ * disks are written to a staging directory, and become valid when that directory has a `cluster.json`.
  */
 
 import { existsSync, mkdirSync } from 'node:fs'
@@ -43,7 +43,8 @@ export function adoptStagedDisks(folder: string, nodes: readonly NodeId[]): void
   const staging = stagingDir(folder)
   const staged = readClusterDir(staging, nodes)
   if (staged !== null) {
-    // This comes first, so that an earlier release refuses the directory before it has a disk in a later format.
+    // Write `cluster.json` first, so that an older release refuses the directory before any disk in it has a newer
+    // format.
     writeClusterDir(folder, nodes, staged.identities)
     for (const node of listStaged(staging, nodes)) {
       mkdirSync(nodeDir(folder, node), { recursive: true, mode: 0o700 })
@@ -57,7 +58,8 @@ export function adoptStagedDisks(folder: string, nodes: readonly NodeId[]): void
 export function discardStagedDisks(folder: string): void {
   const staging = stagingDir(folder)
   if (!existsSync(staging)) return
-  // Otherwise a crash could leave some of the disks, which would count as complete.
+  // Remove `cluster.json` first. Otherwise, a crash could leave only some of the disks, which would count as a complete
+  // set.
   removeClusterFile(staging)
   removeClosed(staging, { recursive: true })
 }

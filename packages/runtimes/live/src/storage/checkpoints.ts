@@ -1,10 +1,10 @@
 /**
- * Writes checkpoints in the background: the state in slices, one for each turn of the event loop, and then cuts the
- * log.
+ * Writes checkpoints in the background, one slice of the state in each iteration of the event loop, and then removes
+ * the log entries that the checkpoint covers.
  *
- * Slices may have newer values than the index of the checkpoint. That is harmless, because the log after that index is
- * replayed over them, provided that the newer entries are committed and saved as such before the checkpoint is used.
- * Otherwise a restarted node could return values that were rolled back.
+ * A slice may have values that are newer than the checkpoint's index. That is harmless, because the log after that
+ * index is replayed over them. However, the newer entries must be committed, and the commit index saved, before the
+ * checkpoint is used. Otherwise, a restarted node could return values that were rolled back.
  */
 
 import type { WalIndex } from '@fourtwelve/protocol'
@@ -17,7 +17,7 @@ import type { Slice } from './rows.ts'
  * So the cost of an entry does not grow with the state, and a state that only grows is never copied.
  */
 const OBSOLETE_MIN = 50_000
-/** Keys that are read for one slice. */
+/** The number of keys that are read for one slice of a checkpoint. */
 const SLICE_KEYS = 512
 /** How often the commit index is saved while it changes. */
 const SAVE_COMMIT_EVERY_MS = 1000
@@ -25,7 +25,7 @@ const SAVE_COMMIT_EVERY_MS = 1000
 export interface Checkpoints {
   appended(): void
   committed(): void
-  /** Stops a running checkpoint, because entries were rolled back that it may have. */
+  /** Aborts the checkpoint in progress, because it may contain entries that were rolled back. */
   abort(): void
   /** Stops a running checkpoint, because a snapshot is replacing the state. `installed` follows. */
   installing(): void
@@ -43,7 +43,7 @@ export function createCheckpoints(
   every: number | null,
   writePending: () => void,
 ): Checkpoints {
-  /** Of the checkpoint that the log continues. */
+  /** The index and size of the latest complete checkpoint. */
   let base = storage.lastCheckpoint() ?? { index: state.raft.log.applied, pairs: state.store.size }
   const isDue = (): boolean => {
     const entries = state.raft.log.applied - base.index
@@ -53,11 +53,14 @@ export function createCheckpoints(
   let isWriting = false
   let isSaving = false
   let isStopped = false
-  /** Snapshots that are being written. */
+  /** The number of snapshots that are being written to the disk. */
   let installs = 0
   /** Finishes a checkpoint once everything in it is committed; null if there is none. */
   let finishIfCommitted: (() => void) | null = null
-  /** The number of the last checkpoint. A stopped one has another. */
+  /**
+   * A counter that increases when a checkpoint begins or is aborted. A checkpoint continues only while its number
+   * equals this.
+   */
   let last = 0
 
   const begin = (): void => {
@@ -104,7 +107,8 @@ export function createCheckpoints(
 
   return {
     appended() {
-      // Until a snapshot is visible, the state is older than the disk.
+      // Start no checkpoint while a snapshot is being installed, because the state in memory is then older than the
+      // disk.
       if (!isWriting && installs === 0 && state.raft.log.pendingSnapshot === null && isDue()) begin()
     },
     committed() {

@@ -2,12 +2,12 @@
 
 import zlib from 'node:zlib'
 
-/** Its message says what is wrong with a disk, as part of a sentence. */
+/** The message describes the damage as a clause for a longer error, such as "its checkpoint is missing". */
 export class DiskDamage extends Error {}
 
 const CHECKSUM_BYTES = 4
 
-/** It covers the place of the value too, so that a damaged key is noticed. */
+/** The checksum also covers the table and the key, so that a damaged key is detected. */
 const computeChecksum = (table: string, key: string | number, bytes: Uint8Array): number =>
   zlib.crc32(bytes, zlib.crc32(`${table}/${key}`))
 

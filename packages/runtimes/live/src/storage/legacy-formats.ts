@@ -12,7 +12,10 @@ import {
 } from './rows.ts'
 import { DISK_FORMAT, type DiskFormat } from './tables.ts'
 
-/** Creates the entries, because without a checksum nothing else shows that they can be read. */
+/**
+ * Returns a row's first and last index. It decodes all entries, because without a checksum nothing else shows that they
+ * are readable.
+ */
 const toSpan = (row: PackedRow): RowSpan => ({ first: row[2], last: walIndex(row[2] + toEntries(row).length - 1) })
 
 const FORMAT_3: DiskFormat = {
@@ -21,7 +24,9 @@ const FORMAT_3: DiskFormat = {
   readSpan: (bytes) => toSpan(decodeRow(bytes)),
 }
 
-/** Format 2 has no records, so it has numbers in the bytes that name a structure today. */
+/**
+ * Format 2 does not use msgpackr's records, so the bytes that now identify a record structure are plain numbers there.
+ */
 const unpackPlain = createUnpack(() => ({ useRecords: false, int64AsType: 'number' }))
 
 const decodePlainRow = (bytes: Uint8Array): PackedRow => requireFormat(unpackPlain(bytes), 2) as PackedRow

@@ -16,7 +16,7 @@ import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './
 import { packMeta, isToken, packSlice, type StoredPair } from './rows.ts'
 import { DISK_FORMAT, openTables, readMeta, TABLE_NAMES, type CheckpointRecord, type Slot } from './tables.ts'
 
-/** Pairs in one row of an installed snapshot. */
+/** The number of key-value pairs in each checkpoint slice when a snapshot is installed. */
 const INSTALL_SLICE_PAIRS = 1024
 
 export function openLmdbStorage(
@@ -35,7 +35,7 @@ export function openLmdbStorage(
   /** The number of the last checkpoint that was started. */
   let lastCheckpoint = 0
 
-  // A copy, because LMDB returns a record only after its commit.
+  // The current checkpoint's record is cached here, because LMDB returns a new value only after its commit.
   let current = readMeta<CheckpointRecord>(tables, DISK_FORMAT, 'checkpoint')
 
   /** Group commit: one flush at a time. The next one covers everything that was appended meanwhile. */
@@ -74,7 +74,7 @@ export function openLmdbStorage(
         current = record
         await root.flushed
         if (started !== generation) return
-        // A newer checkpoint is being written there.
+        // Clear the previous checkpoint's table, unless a newer checkpoint is already being written to it.
         if (number === lastCheckpoint && before !== null) void tables[before.place].clearAsync()
         // The row with `index` may have later entries, so it is kept.
         const keys = [...log.getKeys({ end: index + 1 })]

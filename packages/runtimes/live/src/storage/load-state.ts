@@ -55,7 +55,7 @@ export function verifyState(tables: Tables, format: DiskFormat): void {
       throw new DiskDamage('its checkpoint is invalid')
   let last: number = checkpoint.index
   for (const { key, end } of listRows(tables, checkpoint.index)) {
-    // Without a copy, because nothing of the row is kept.
+    // `getBinaryFast` avoids a copy, which is safe because the row's bytes are not kept.
     const row = format.readSpan(verifyRow(format, key, tables.log.getBinaryFast(key)))
     requireNoGap(last, key)
     if (row.first !== key) throw new DiskDamage(`entry ${key} of its log is missing`)
@@ -67,7 +67,10 @@ function requireNoGap(last: number, next: number): void {
   if (next > last + 1) throw new DiskDamage(`entry ${last + 1} of its log is missing`)
 }
 
-/** Only the native decoder returns parts of one long text, and the npm package does without it. */
+/**
+ * Copies a token's ids if msgpackr's native decoder is in use, because that decoder returns slices that keep one long
+ * string in memory. The npm package does not include it.
+ */
 const detachIds = (token: WholeToken): WholeToken =>
   isNativeAccelerationEnabled ? { ...token, saltedId: copyOf(token.saltedId), accessor: copyOf(token.accessor) } : token
 
@@ -109,9 +112,9 @@ function loadRow(loader: StateLoader, row: PackedRow, position: LogPosition, end
 }
 
 interface StoredRow {
-  /** The index under which it is stored. */
+  /** The row's key in LMDB, which is the index of its first entry. */
   readonly key: number
-  /** The last entry that counts: a row that starts inside an earlier one replaces the rest of that one. */
+  /** The highest index that is valid in this row. If the next row starts inside this one, it replaces the rest. */
   readonly end: number
 }
 

@@ -19,7 +19,7 @@ export interface LogWriter {
   /** Replaces the log by a snapshot. */
   install(snapshot: Snapshot): void
   endTurn(): void
-  /** To be called by the storage. */
+  /** The storage calls this when the log is on disk up to `through`. */
   flushed(through: WalIndex): void
   /** Delays every report of a flush. */
   slow(by: Micros): void
@@ -37,7 +37,7 @@ export function createLogWriter(
   /** The highest index that was written to the disk. */
   let highest = state.raft.log.lastIndex
   let delay = micros(0)
-  /** Delayed reports. */
+  /** The flush notifications that a `slow-disk` fault is delaying. */
   const reports = new Set<{ through: WalIndex }>()
 
   function writeRow(): void {
@@ -57,7 +57,7 @@ export function createLogWriter(
     rows,
     checkpoints,
     append(entries) {
-      // Entries from another node are already a row. The others wait for the end of the turn.
+      // Entries from another node are already encoded as a row. Other entries are collected until `endTurn`.
       const row = rows.rowOf(entries)
       if (row === null) return void pending.push(...entries)
       writeRow()
@@ -72,7 +72,7 @@ export function createLogWriter(
       highest = after
     },
     install({ index, term, chain, values }) {
-      // The snapshot has them.
+      // Drop the unwritten entries, because the snapshot replaces them.
       pending = []
       checkpoints.installing()
       rows.truncate(walIndex(0))

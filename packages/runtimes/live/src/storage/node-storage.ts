@@ -11,9 +11,9 @@ import type { Row, Slice, StoredPair } from './rows.ts'
 export type StorageMode = 'durable' | 'nosync' | 'memory'
 
 export interface NodeStorage {
-  /** Null for a new disk. */
+  /** Returns null if the disk is new. */
   load(): LoadedState | null
-  /** The checkpoint that the log continues; null for none. */
+  /** Returns the index and size of the latest complete checkpoint, or null if there is none. */
   lastCheckpoint(): { readonly index: WalIndex; readonly pairs: number } | null
   /** Appends a row. The storage reports when it is flushed. */
   append(row: Row): void
@@ -22,9 +22,9 @@ export interface NodeStorage {
    * replaces its end.
    */
   truncate(after: WalIndex, last: WalIndex): void
-  /** Flushed when it returns. */
+  /** Saves the term and the vote, and flushes them before it returns. */
   saveHardState(hardState: HardState): void
-  /** Not flushed: after a restart, the commit index may be lower. */
+  /** Saves the commit index without waiting for a flush, so the index may be lower after a restart. */
   saveCommitIndex(index: WalIndex): void
   /** Starts a checkpoint, whose pairs follow in slices. */
   beginCheckpoint(at: LogPosition): CheckpointWriter
@@ -37,9 +37,8 @@ export interface NodeStorage {
 /** The position of a state in the log. */
 export interface LogPosition {
   readonly index: WalIndex
-  /** Of the entry at `index`. */
   readonly term: Term
-  /** The chained digests up to `index`. */
+  /** The running hash of all entries up to `index`. */
   readonly chain: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * How a service token is written in a row, a checkpoint or the history: once instead of as four keys, and without what
- * it shares with the token before it. That is a sixth of the bytes.
+ * Encodes service tokens compactly for log rows, checkpoints and the history. A token is written as one value instead
+ * of four keys, and omits what it shares with the previous token. This takes a sixth of the bytes.
  */
 
 import {
@@ -20,7 +20,7 @@ import {
   type WholeToken,
 } from '@fourtwelve/vault-node'
 
-/** Without a model, it has that of the token before it. */
+/** `model` holds the fields that tokens can share, and is null if they are the same as in the previous token. */
 export type PackedToken = readonly [saltedId: string, accessor: string, creationTime: Micros, model: TokenModel | null]
 
 /** The entries that create a token, with a digest for each. */
@@ -43,7 +43,7 @@ export class TokenPacker {
     return { model, saltedId, accessor, creationTime }
   }
 
-  /** Null if the entries from `at` on do not create a token. */
+  /** Packs the entries from position `at` that create a token. Returns null if they do not create one. */
   packCreation(entries: readonly WalEntry[], at: number): PackedCreation | null {
     const first = entries[at]
     const token = findCreatedToken(entries, at, this.#model)

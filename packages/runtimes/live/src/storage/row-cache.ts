@@ -1,13 +1,10 @@
-/**
- * A cache of encoded rows, so that entries are encoded once for the disk and all links. It has the rows of the log in
- * memory.
- */
+/** Caches the encoded rows of the in-memory log, so that entries are encoded only once for the disk and all links. */
 
 import type { WalEntry, WalIndex } from '@fourtwelve/protocol'
 import { packRow, unpackRow, type Row } from './rows.ts'
 
 export interface RowCache {
-  /** Adds a row. `first`: the first entry of the log in memory; older rows are removed. */
+  /** Adds a row, and removes the rows that end before `first`, the first index of the in-memory log. */
   keep(row: Row, first: WalIndex): void
   /** Encoded rows with exactly these entries, from the cache where possible. */
   rowsFor(entries: readonly WalEntry[]): readonly Uint8Array[]
@@ -15,11 +12,11 @@ export interface RowCache {
   remember(entries: readonly WalEntry[]): void
   /** Removes rows with entries after `after`. */
   truncate(after: WalIndex): void
-  /** The row in which exactly these entries came; null if there is none. */
+  /** Returns the last received row if it holds exactly these entries, and otherwise null. */
   rowOf(entries: readonly WalEntry[]): Row | null
 }
 
-/** The rows in which entries came from other nodes. */
+/** Maps entries that were received from another node to the encoded row that they arrived in. */
 const received = new WeakMap<readonly WalEntry[], Row>()
 
 export function unpackReceived(bytes: Uint8Array): readonly WalEntry[] {
@@ -30,7 +27,7 @@ export function unpackReceived(bytes: Uint8Array): readonly WalEntry[] {
 }
 
 export function createRowCache(): RowCache {
-  /** Oldest first. */
+  /** The rows are in log order. */
   let rows: Row[] = []
   let lastReceived: Row | null = null
   return {

@@ -21,14 +21,17 @@ import { listTokenChanges, type StatePart, type WholeToken } from '@fourtwelve/v
 import { Packr, Unpackr, type Options } from 'msgpackr'
 import { TokenPacker, type PackedCreation, type PackedToken } from './packed-tokens.ts'
 
-/** The fields of a token's accessor, entry and lease. Other objects are written with their names. */
+/**
+ * msgpackr encodes a token's accessor, entry and lease by these field lists. Other objects are written with their field
+ * names.
+ */
 const STRUCTURES: readonly string[] = [
   'saltedId',
   'type namespace saltedId accessor parent policies path meta displayName numUses creationTime ttl explicitMaxTtl period entityId boundCidrs role',
   'owner issueTime expireTime lastRenewal renewable numUses grantedTtl maxTtl',
 ]
 
-/** No structure is added, so that equal entries have equal bytes in every thread. */
+/** msgpackr may not learn further structures, so that equal entries have equal bytes in every thread. */
 const options = (): Options => ({
   structures: STRUCTURES.map((names) => names.split(' ')),
   maxSharedStructures: STRUCTURES.length,
@@ -71,7 +74,9 @@ export interface Row {
   readonly bytes: Uint8Array
 }
 
-/** Increase it when earlier rows can no longer be read. Every change needs a new FORMAT in `cluster-dir.ts`. */
+/**
+ * Increase this version when earlier rows can no longer be read. Every change needs a new FORMAT in `cluster-dir.ts`.
+ */
 const ROW_FORMAT = 3
 
 export type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: readonly RowPart[]]
@@ -124,13 +129,12 @@ export const countEntries = (part: RowPart): number => (isCreation(part) ? part[
 /** Throws for a row in another format. */
 export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(decodeRow(bytes))
 
-/** Likewise, without creating its entries. */
+/** Decodes a row without building its `WalEntry` objects. Throws for a row in another format. */
 export function decodeRow(bytes: Uint8Array): PackedRow {
   const row = requireFormat(unpack(bytes), ROW_FORMAT)
   return row.length === 4 ? row : [row[0], row[1], row[2], unpack(row[3]) as RowPart[]]
 }
 
-/** The indexes of the first and the last entry. */
 export type RowSpan = Pick<Row, 'first' | 'last'>
 
 export function readSpan(bytes: Uint8Array): RowSpan {

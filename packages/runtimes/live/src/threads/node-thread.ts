@@ -1,4 +1,4 @@
-/** The thread of one node, from outside: starts it, sends commands, and receives replies and history records. */
+/** Controls one node's thread from its parent: starts it, sends commands, and receives replies and history records. */
 
 import type { TransferListItem } from 'node:worker_threads'
 import type { HistoryRecord, LinkId } from '@fourtwelve/protocol'
@@ -11,7 +11,7 @@ import { takeThread } from './spare-threads.ts'
 export class NodeExited extends Error {}
 
 export interface NodeThread {
-  /** What the entry passed to `ready`. */
+  /** The value that the thread passed to `NodeHost.ready`. */
   readonly details: unknown
   /** Resolves when the command is executed. Rejects if it fails, with NodeExited if the thread has exited. */
   send(command: NodeCommand, transfer?: readonly TransferListItem[]): Promise<LiveStatus>
@@ -23,11 +23,11 @@ export interface NodeThread {
 const START_SECONDS_MAX = 120
 const EXIT_TIMEOUT_MS = 1_000
 
-/** What a user can do when the nodes miss a limit on real time. */
+/** The advice in errors about nodes that did not start or elect a leader in time. */
 export const BUSY_MACHINE_HINT: string =
   'The machine may be too busy or short of memory: stop other programs, or start fewer nodes, and try again'
 
-/** The first message to the entry of a thread. */
+/** The first message that a node's thread receives. */
 export interface NodeThreadData {
   readonly setup: NodeSetup
   readonly extra: unknown
@@ -65,7 +65,8 @@ export async function startNodeThread(
       START_SECONDS_MAX * 1000,
     )
     let failure: Error | null = null
-    // The caller has no reference to terminate it, and may open its disk next. The exit that follows is no news.
+    // Terminate the thread before rejecting, because the caller has no handle to it and may open its disk next. Keep
+    // the first error, because the resulting exit calls this function again.
     const fail = (error: Error): void => {
       clearTimeout(timer)
       failure ??= error

@@ -14,20 +14,26 @@ export interface NodeThreads {
   of(id: NodeId): NodeThread
   /** Adds the thread that `launch` starts. It must call `onExit` when the thread exits by itself. */
   start(id: NodeId, launch: (onExit: (reason: string) => void) => Promise<NodeThread>): Promise<void>
-  /** Null if the node does not run, or exits before it replies. */
+  /** Returns null if the node is not running, or exits before it replies. */
   status(id: NodeId): Promise<LiveStatus | null>
-  /** The active one of these nodes. Waits for an election, and throws if none succeeds. */
+  /** Returns which of these nodes is active. Waits for an election, and throws if none succeeds. */
   leader(of: readonly NodeId[]): Promise<NodeId>
   /**
    * Waits until the active node has committed what it has on its disk now. Just after an election, that includes
    * acknowledged writes which no node knows to be committed. Without an active node or a majority, it gives up.
    */
   untilCommitted(of: readonly NodeId[]): Promise<void>
-  /** The status of the running one of these nodes with the highest commit index, with the highest term of all. */
+  /**
+   * Returns the status of the running node that has the highest commit index. Its `term` is replaced by the highest
+   * term among the running nodes.
+   */
   mostCommitted(of: readonly NodeId[]): Promise<LiveStatus>
   /** Does nothing if the node does not run. */
   send(id: NodeId, command: NodeCommand): Promise<void>
-  /** Sends to those that run. Rejects after all have replied, if one has failed and still runs. */
+  /**
+   * Sends a command to those of the nodes that are running. After all have replied, rejects if the command failed on a
+   * node that has not exited.
+   */
   broadcast(to: readonly NodeId[], command: NodeCommand): Promise<void>
   /** Links these nodes to each other and to all others that run. */
   join(ids: readonly NodeId[]): Promise<void>
@@ -36,7 +42,7 @@ export interface NodeThreads {
   end(): Promise<void>
 }
 
-/** `onExit`: a thread has exited by itself. */
+/** `onExit` is called when a thread exits without being killed or stopped. */
 export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId, reason: string) => void): NodeThreads {
   const threads = new Map<NodeId, NodeThread>()
 
@@ -50,7 +56,7 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
     )
   }
 
-  /** If one of them exits meanwhile, `leave` removes the link from the other. */
+  /** Connects two nodes with a message channel. If either exits meanwhile, `leave` removes the link from the other. */
   const link = async (a: NodeId, b: NodeId): Promise<void> => {
     const { port1, port2 } = new MessageChannel()
     await nullIfExited(
@@ -67,7 +73,7 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
   ): Promise<readonly PromiseSettledResult<LiveStatus | undefined>[]> =>
     Promise.allSettled(to.map(async (id) => threads.get(id)?.send(command)))
 
-  /** Removes the links of the others to a node. */
+  /** Makes all other nodes close their links to this node. */
   const leave = async (id: NodeId): Promise<void> => void (await settled(nodes, { kind: 'leave', to: id }))
 
   const status = (id: NodeId): Promise<LiveStatus | null> => nullIfExited(threads.get(id)?.send({ kind: 'status' }))

@@ -11,11 +11,14 @@ interface Spare {
   hasEnded: boolean
 }
 
-/** The maximum number of nodes in a cluster. */
+/** The limit on spare threads equals the maximum number of nodes in a cluster. */
 const SPARES_MAX = 16
 let spares: Spare[] = []
 
-/** Without the flags of the process: `--import tsx` would slow each thread down, and `--input-type` would stop it. */
+/**
+ * The thread does not inherit the process's flags, because `--import tsx` would slow it down and `--input-type` would
+ * stop it.
+ */
 const startThread = (entry: URL): Worker => new Worker(entry, { execArgv: [] })
 
 /** Starts threads for `takeThread`, until there are `count` of them. */
@@ -28,13 +31,13 @@ function addSpareThread(entry: URL, worker: Worker): void {
   const onEnd = (): void => {
     spare.hasEnded = true
   }
-  // `takeThread` starts another one, which reports the error.
+  // A spare thread's error is ignored here. `takeThread` then starts another thread, which reports the error.
   worker.on('error', onEnd).on('exit', onEnd)
   worker.unref()
   spares.push(spare)
 }
 
-/** A thread that runs `entry`, which waits for its first message. */
+/** Returns a spare or new thread that runs `entry` and waits for its first message. */
 export function takeThread(entry: URL): Worker {
   const spare = spares.find((one) => one.entry === entry.href)
   if (spare === undefined) return startThread(entry)
@@ -45,13 +48,16 @@ export function takeThread(entry: URL): Worker {
   return spare.worker
 }
 
-/** The first message to a thread that is not needed. Its entry must exit then. */
+/** A spare thread that receives this as its first message must exit. */
 export const NOT_NEEDED = null
 
 /** How long a thread may take to load and exit, in milliseconds. */
 const EXIT_TIMEOUT_MS = 30_000
 
-/** Waits until they have loaded: terminating a thread that loads a native module can abort the process. */
+/**
+ * Asks the unused threads to exit, and waits for them. Terminating a thread while it loads a native module can abort
+ * the process.
+ */
 export async function endSpareThreads(): Promise<void> {
   const unused = spares.filter(({ hasEnded }) => !hasEnded)
   spares = []
