@@ -35,7 +35,8 @@ export {
   type Verdict,
 } from './recommend.ts'
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
-export { compareMitigations, RUNS_MAX, type Comparison } from './compare.ts'
+export { compareMitigations, type Comparison } from './compare.ts'
+export { RUNS_MAX } from './simulate-candidates.ts'
 export { findReadOnlyFix } from './read-only-fix.ts'
 export { INDEX_FROM_EVENTS } from './writers-index.ts'
 export { shareRuns } from './share-runs.ts'

@@ -5,7 +5,9 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import type { ClientLoad, FinishedJob, FlowRequest, Scenario } from '@fourtwelve/scenario'
+import { CHANGES } from './changes.ts'
 import { applyMitigation, type Mitigation } from './mitigation.ts'
+import type { ComparedMitigation, Recommendation } from './recommend.ts'
 import { readsOnStandbys } from './standby-reads.ts'
 import type { Workload } from './workload.ts'
 
@@ -42,12 +44,29 @@ const LOOKUP: FlowRequest = {
   pause: micros(0),
 }
 
+/** How long reads stop when the active node crashes. */
+export interface Failover {
+  readonly today: ReadOutage
+  readonly recommended: ReadOutage
+  /** The outage with the recommendation's `keepsReads`. */
+  readonly alternative: ReadOutage | null
+}
+
+const NO_CHANGE: Mitigation = { name: 'none', changes: [CHANGES.none] }
+
+export function measureFailover({ best, keepsReads }: Recommendation, workload: Workload): Failover | null {
+  const today = measureReadOutage(NO_CHANGE, workload)
+  if (today === null) return null
+  const measure = ({ mitigation }: ComparedMitigation): ReadOutage => measureReadOutage(mitigation, workload) ?? today
+  return { today, recommended: measure(best), alternative: keepsReads === null ? null : measure(keepsReads) }
+}
+
 /**
  * Returns the average time for which reads fail under the mitigation after the active node crashes, or `lasting` if
  * they recover in none of the simulated crashes. Returns null if the workload has no clients, or if its first cluster
  * has no standbys and so cannot fail over.
  */
-export function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOutage | null {
+function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOutage | null {
   const changed = applyMitigation(mitigation, workload) ?? workload
   const { clients, topology } = changed
   const client = clients.find((one) => readsOnStandbys(one, changed)) ?? clients[0]

@@ -1,0 +1,47 @@
+/** Completes the row of each candidate with the lag up to which it is safe. */
+
+import type { Candidate } from './candidates.ts'
+import { isUnconfirmed, type Evidence } from './evidence.ts'
+import { findLagLimit, type IsEnough, type LagLimit } from './lag-limit.ts'
+import { rank } from './rank.ts'
+import type { ComparedMitigation } from './recommend.ts'
+import { rehearse } from './rehearsal.ts'
+import { countOutdated } from './results.ts'
+import type { RunWorkload } from './sample.ts'
+import { measureShortlist } from './shortlist.ts'
+import type { Samples } from './simulate-candidates.ts'
+import type { Workload } from './workload.ts'
+
+interface LimitInputs {
+  readonly samples: Samples
+  /** The shortlist needs the evidence, because an unconfirmed candidate cannot rule out the others. */
+  readonly evidence: Evidence
+  readonly simulate: RunWorkload
+  readonly onlyMain: boolean
+}
+
+/** Returns the rows, with the fewest failed jobs first. */
+export async function findLimits(
+  candidates: readonly Candidate[],
+  workload: Workload,
+  { samples, evidence, simulate, onlyMain }: LimitInputs,
+): Promise<readonly ComparedMitigation[]> {
+  const { time } = rehearse(workload)
+  const findLimit = ({ changed }: Candidate, allowsStale: boolean, isEnough?: IsEnough): Promise<LagLimit> =>
+    findLagLimit(
+      changed,
+      time,
+      ({ failed, missedWrites }) => failed === 0 && (allowsStale || missedWrites === 0),
+      simulate,
+      isEnough,
+    )
+  const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
+    const { mitigation } = candidate
+    const totals = await samples.getTotals(candidate)
+    const limit = totals.failed > 0 ? null : await findLimit(candidate, countOutdated(totals) > 0)
+    return { mitigation, totals, limit, isUnconfirmed: isUnconfirmed(mitigation, workload, evidence) }
+  }
+  if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
+  const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> => findLimit(candidate, false, isEnough)
+  return rank(await measureShortlist(candidates, workload, { measure, screen, preview: samples.preview }))
+}
