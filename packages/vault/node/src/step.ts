@@ -141,7 +141,7 @@ export const beginTurn = (
 export function endTurn(turn: Turn): readonly Effect[] {
   const { node, effects } = turn
   emitAppend(turn, 0)
-  // At the limit, the next commit continues revocations.
+  // Revocations pause while too many entries are uncommitted, and resume after the next commit.
   if (canReleaseHeld(node) || (node.revocations.length > 0 && !isAtUncommittedLimit(node.raft)))
     effects.push({ kind: 'continue' })
   const tickAt = earlier(

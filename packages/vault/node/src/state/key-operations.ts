@@ -3,26 +3,26 @@
  * new active node starts over.
  */
 
-/** Stored at SEAL_KEY once it differs from that of a new cluster. */
+/** The seal configuration. It is stored at SEAL_KEY only if it differs from that of a new cluster. */
 export interface SealConfig {
   readonly shares: number
-  /** How many of the shares unseal. */
+  /** The number of shares that are needed to unseal. */
   readonly threshold: number
-  /** Each set of shares has another. */
+  /** The shares are derived from this nonce, so each new set of shares has a new one. */
   readonly nonce: string
 }
 
 export interface KeyOperations {
   /** Shares for `sys/unseal`. */
   unseal: ShareCollection
-  /** Of a root or recovery token; null while none is in progress. */
+  /** The generation of a root or recovery token that is in progress, if any. */
   tokenGeneration: TokenGeneration | null
   rekey: Rekey | null
 }
 
 export interface ShareCollection {
   readonly nonce: string
-  /** In hexadecimal. At most as many as the threshold, which is below 256. */
+  /** The shares submitted so far, in hexadecimal. Their number is limited by the threshold, which is below 256. */
   readonly shares: readonly string[]
 }
 
@@ -33,9 +33,9 @@ interface TokenGeneration extends ShareCollection {
 export interface Rekey extends ShareCollection {
   readonly seal: SealConfig
   readonly requiresVerification: boolean
-  /** Shares of the new key that were given back, once there are any to verify. */
+  /** The new shares that were submitted for verification, or null before the verification begins. */
   readonly verification: ShareCollection | null
-  /** Restarting a verification that has not begun makes a nonce, which Vault only shows. */
+  /** If a client restarts a verification that has not begun, Vault creates a nonce that it shows but never uses. */
   readonly early?: ShareCollection
 }
 

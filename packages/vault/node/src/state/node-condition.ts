@@ -13,7 +13,6 @@ import type { PathTraits } from '../messages/resolved-request.ts'
 import { SEAL_KEY } from '../storage/keys.ts'
 import type { NodeCondition, NodeState, Role } from './node-state.ts'
 
-/** Of a node that starts. */
 export const firstCondition = ({ config, store }: NodeState): NodeCondition =>
   config.starts_uninitialized && store.get(SEAL_KEY) === undefined ? 'uninitialized' : 'normal'
 
@@ -31,7 +30,10 @@ export function effectiveRole({ role, condition }: NodeState): Role {
   }
 }
 
-/** The node that clients are redirected to; null for none. An active node that acts as a standby names no other. */
+/**
+ * Returns the node to which clients are redirected, or null. An active node that acts as a standby does not name
+ * itself.
+ */
 export function knownActive(node: NodeState): NodeId | null {
   const active = node.config.switches.failover === 'quick' ? node.active : node.failover.advertised
   return active === node.id && effectiveRole(node) !== 'active' ? null : active
@@ -40,7 +42,7 @@ export function knownActive(node: NodeState): NodeId | null {
 /** The role for a status. A leader does not count as active before its setup has ended, nor after a step-down began. */
 export const reportedRole = ({ role, failover }: NodeState): Role => (failover.transition === null ? role : 'standby')
 
-/** Whether the node revokes expired leases. */
+/** Returns whether the node does the active node's background work, such as revoking expired leases. */
 export const isActiveAndNormal = ({ role, condition }: NodeState): boolean =>
   role === 'active' && (condition === 'normal' || condition === 'overloaded')
 

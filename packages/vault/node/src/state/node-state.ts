@@ -49,41 +49,43 @@ export class NodeState {
   readonly clusterName: string
   readonly config: ServerConfig
   readonly catalog: Catalog
-  /** The clusters that it replicates with. */
+  /** The other clusters in this cluster's performance replication. */
   readonly others: readonly OtherCluster[]
-  /** See `addressOf`. */
   readonly addresses: Readonly<Record<NodeId, NodeAddress>>
   readonly raft: RaftState
   /** The state that the log was applied to. */
   readonly store: Store = new Store()
-  /** See `compactsTokens`. */
+  /** The compactor exists only with the option `compactsTokens`. */
   readonly compactor: TokenCompactor | null
   /** When this node became active; null while it is not. */
   activeSince: Micros | null = null
   /**
-   * What this node has of the WAL, as tokens and X-Vault-Index require it: the applied index, but over Consul, where
-   * reads are ahead of it.
+   * The index against which tokens and X-Vault-Index are checked. It is the applied index, except with Consul storage,
+   * where reads are ahead of it.
    */
   localIndex: WalIndex = NO_INDEX
-  /** Switch `index_after_election: unknown`: `localIndex` is 0 until a request of the new term is applied. */
+  /**
+   * With the switch `index_after_election: unknown`, `localIndex` stays 0 until a client's write of the new term is
+   * applied.
+   */
   isLocalIndexUnknown = false
   condition: NodeCondition = 'normal'
-  /** How far its clock is ahead. */
+  /** How far this node's clock is ahead of its monotonic time. */
   clockSkew: Micros = micros(0)
   readonly waiting: Waiting = createWaiting()
   readonly expiries: ExpiryQueue = new ExpiryQueue()
   readonly revocations: RevokeJob[] = []
-  /** By `lockedUserKey`; the one that failed longest ago first. */
+  /** The failed logins by `lockedUserKey`. The user whose last failure is oldest comes first. */
   readonly loginFailures: Map<string, LoginFailures> = new Map()
-  /** By the uuid of a new KV version 2 mount: when this node begins to serve it, in monotonic time. */
+  /** Maps the uuid of each new KV version 2 mount to the monotonic time at which this node begins to serve it. */
   readonly upgradingMounts: Map<string, Micros> = new Map()
-  /** Longest path first. Derived from `store`; null when it must be derived again. */
+  /** A cache of the mounts in `store`, longest path first. It is null when it must be rebuilt. */
   mounts: readonly Mount[] | null = null
-  /** Without the root namespace. Derived from `store`; null when it must be derived again. */
+  /** A cache of the namespaces in `store`, without the root namespace. It is null when it must be rebuilt. */
   namespaces: readonly Namespace[] | null = null
-  /** Derived from `store`; null when it must be derived again. */
+  /** A cache of the groups in `store`. It is null when it must be rebuilt. */
   groups: GroupIndex | null = null
-  /** Derived from `store`; null when they must be derived again. */
+  /** A cache of the settings in `store`. It is null when it must be rebuilt. */
   settings: Settings | null = null
   readonly rateLimits: RateLimits = new Map()
   readonly aclCache: AclCache
@@ -92,17 +94,16 @@ export class NodeState {
   readonly echo: EchoState = createEchoState()
   readonly events: EventState = createEventState()
   readonly writeBudget: WriteBudget = new WriteBudget()
-  /** Active node of a primary: the nodes that copy its log. */
+  /** On the active node of a primary, the nodes of other clusters that copy its log. */
   readonly secondaries: Map<NodeId, Secondary> = new Map()
-  /** Active node of a secondary. */
+  /** On the active node of a secondary, the state of the replication from the primary. */
   primaryFeed: PrimaryFeed = createPrimaryFeed()
   readonly failover: FailoverState
-  /** A request of this turn wants the node to step down after it. */
+  /** A handler sets this to make the node step down after the current event. */
   stepsDown = false
   /** The time of the one timer that is set; null for none. */
   wakeAt: Micros | null = null
 
-  /** A node with an empty log. */
   constructor({ id, cluster, clusterName, config, ...options }: NodeOptions) {
     this.id = id
     this.cluster = cluster
@@ -148,23 +149,24 @@ export class NodeState {
 /** How a node acts towards its clients, apart from its role. See `node-condition.ts`. */
 export type NodeCondition =
   | 'normal'
-  /** It has no keys, and rejects everything with a 503 (docs/vault/http.md#status-codes). */
+  /** The node rejects requests with a 503 (docs/vault/http.md#status-codes). */
   | 'sealed'
-  /** As sealed, and `sys/health` and `sys/init` say so. */
+  /** The node acts as if sealed, and `sys/health` and `sys/init` report that it is not initialized. */
   | 'uninitialized'
-  /** Its cluster is a DR secondary, which serves no clients (docs/vault/http.md#status-codes). */
+  /** The node belongs to a DR secondary, which serves no clients (docs/vault/http.md#status-codes). */
   | 'dr-secondary'
   /**
-   * It forwards everything. An active node acts as if it had stepped down (docs/vault/failover.md#failover-timeline).
+   * The node forwards everything. An active node acts as if it had stepped down
+   * (docs/vault/failover.md#failover-timeline).
    */
   | 'plain-standby'
-  /** As the active node, it rejects every write of a client with a 503 (docs/vault/http.md#overload). */
+  /** If the node is active, it rejects every write of a client with a 503 (docs/vault/http.md#overload). */
   | 'overloaded'
 
 export interface NodeAddress {
-  /** For clients (Vault's `api_addr`): `http://n0:8200`. */
+  /** The address for clients (Vault's `api_addr`), such as `http://n0:8200`. */
   readonly api: string
-  /** For other nodes (`cluster_addr`): `https://n0:8201`. */
+  /** The address for other nodes (Vault's `cluster_addr`), such as `https://n0:8201`. */
   readonly cluster: string
 }
 
@@ -188,11 +190,17 @@ export interface NodeOptions {
   readonly electionSeed?: number
   readonly config: ServerConfig
   readonly catalog: Catalog
-  /** The clusters that it replicates with. Default: none. */
+  /** The other clusters in this cluster's performance replication. By default, there are none. */
   readonly others?: readonly OtherCluster[]
-  /** Whether it stores smaller copies of tokens. Default: no, because simulated nodes share the originals. */
+  /**
+   * Whether the node stores compact copies of tokens. This is off by default, because simulated nodes share the
+   * originals.
+   */
   readonly compactsTokens?: boolean
-  /** Simulated nodes store the same objects, so they can share what they have parsed. Default: its own. */
+  /**
+   * A cache of parsed policies, which simulated nodes can share because they store the same objects. By default, a node
+   * has its own.
+   */
   readonly parsedPolicies?: AclCache['parsed']
   /** A node without an address here has a default one, see `addressOf`. */
   readonly addresses?: Readonly<Record<NodeId, NodeAddress>>

@@ -8,7 +8,7 @@ import type { PeerReply } from '../messages/peer-message.ts'
 import type { RequestId, ResolvedRequest } from '../messages/resolved-request.ts'
 import { Awaiting } from './awaiting.ts'
 
-/** A response that is ready. */
+/** A response that is built but not sent yet. */
 export type PendingReply =
   | { readonly kind: 'client'; readonly id: RequestId; readonly reply: VaultReply; readonly served: ServeInfo }
   | { readonly kind: 'peer'; readonly to: NodeId; readonly call: number; readonly reply: PeerReply }
@@ -29,17 +29,20 @@ export interface ApplyWait {
 
 export interface Waiting {
   readonly commits: Queue<CommitWait>
-  /** In order of index. */
+  /** The responses that wait for this standby to apply an index, sorted by that index. */
   readonly applies: ApplyWait[]
-  /** The same waits in order of deadline. */
+  /** The waits of `applies`, sorted by deadline. */
   readonly deadlines: Queue<ApplyWait>
-  /** To the active node, in order. */
+  /** The unanswered calls to the active node, oldest first. */
   readonly calls: Map<number, PendingCall>
-  /** Active node of a secondary: to its primary, in order. */
+  /** The unanswered calls from a secondary's active node to its primary, oldest first. */
   readonly primaryCalls: Map<number, PrimaryCall>
-  /** Those that the primary has answered, until this cluster has a copy of what it wrote. In order of deadline. */
+  /**
+   * The calls that the primary has answered, but whose writes are not replicated to this cluster yet, sorted by
+   * deadline.
+   */
   readonly copies: Queue<CopyWait>
-  /** OpenBao: requests that wait for an index. */
+  /** The requests that wait for an index, which only OpenBao allows. */
   readonly states: Awaiting
   nextCall: number
 }
@@ -78,7 +81,6 @@ export interface PendingCall {
   readonly next: AfterReply
 }
 
-/** What to do with the reply. */
 export type AfterReply =
   /** The whole request was forwarded. */
   { readonly kind: 'relay'; readonly cause: ForwardCause } | AfterCall
@@ -88,7 +90,7 @@ export type AfterCall =
   | { readonly kind: 'result' }
   /** Respond with this, whatever the result is. */
   | { readonly kind: 'content'; readonly content: Content }
-  /** The result is an entity: seal the batch token of a login. */
+  /** The call returns an entity, for which this node then creates the login's batch token. */
   | { readonly kind: 'seal-login'; readonly draft: LoginDraft }
 
 interface PrimaryCall {
@@ -102,18 +104,18 @@ interface CopyWait {
   readonly deadline: Micros
 }
 
-/** Who continues when the primary has answered. */
+/** The work that a secondary resumes when the primary has answered. */
 export type PrimaryCaller =
-  /** Its handler has tried to write what is replicated. */
+  /** A request whose handler tried to write replicated data. */
   | { readonly kind: 'request'; readonly request: ResolvedRequest }
-  /** A login or a new token whose entity is new, of a client of this node. */
+  /** A login or token creation on this node, for which the primary must first store the entity. */
   | {
       readonly kind: 'login'
       readonly request: ResolvedRequest
       readonly what: ActiveCall
       readonly next: AfterCall
     }
-  /** The same, of a standby. */
+  /** A call from a standby, for which the primary must first store the entity. */
   | {
       readonly kind: 'standby-call'
       readonly from: NodeId

@@ -12,27 +12,30 @@ import type { Lease } from '../records/lease.ts'
 import { LEASE_PREFIX, ownedLeasePrefix } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-/** Jobs at once; beyond, a request gets a 503, and the node's own work waits. */
+/**
+ * The maximum number of revocations in progress. At the limit, a request gets a 503, and the node postpones its own
+ * revocations.
+ */
 export const REVOCATIONS_MAX = 10_000
-/** Per job; beyond, the older half is dropped and found again from the root. */
+/** The maximum size of a job's stack. Above it, the older half is dropped, and later found again from the root. */
 export const REVOKE_FRAMES_MAX = 4_096
 
 export interface RevokeJob {
   /** Children become orphans instead of being revoked too. */
   readonly orphanChildren: boolean
-  /** Gets the response when all is done; null for the node's own work. */
+  /** The request to answer when the job is done, or null if no response waits for it. */
   readonly request: ResolvedRequest | null
-  /** Of keys that are still to be deleted, before tokens are revoked: what a mount or a namespace stored. */
+  /** The storage prefixes, such as those of a mount or namespace, whose keys are deleted before anything is revoked. */
   readonly prefixes: string[]
-  /** More to revoke. Null: none found yet, continue in the next slice. */
+  /** Yields further tokens and leases to revoke. It yields null to pause a long search until the next slice of work. */
   readonly roots: Iterator<RevokeFrame | null>
   /** The current lease, or the current token until its whole tree is revoked. */
   root: RevokeFrame | null
-  /** From the root to the next token. */
+  /** The stack of the depth-first walk from `root`. Its last element is handled next. */
   stack: RevokeFrame[]
-  /** The last index that was written for it; 0 for none. */
+  /** The last index that the job has written, or 0. */
   wrote: WalIndex
-  /** `Turn.changed` of all its turns. */
+  /** The digests of the keys that the job has changed so far, as in `Turn.changed`. */
   changed: number[]
 }
 
@@ -41,7 +44,7 @@ export type RevokeFrame = TokenFrame | LeaseFrame
 export interface TokenFrame {
   readonly kind: 'token'
   readonly saltedId: string
-  /** Its key in the parent index; empty for the root of the tree. */
+  /** The token's key in the parent index, which is empty for the root of the tree. */
   readonly indexKey: string
 }
 
@@ -49,11 +52,10 @@ export interface TokenFrame {
 interface LeaseFrame {
   readonly kind: 'lease'
   readonly key: string
-  /** Its key in the index of its owner; empty for none. */
+  /** The lease's key in its owner's index of leases, which is empty if it has no owner. */
   readonly indexKey: string
 }
 
-/** The revocation of one token. */
 export const createRevokeJob = (
   saltedId: string,
   orphanChildren: boolean,
@@ -71,7 +73,7 @@ export const createRevokeJob = (
 
 const rootFrame = (saltedId: string): TokenFrame => ({ kind: 'token', saltedId, indexKey: '' })
 
-/** Of a token's lease, the token. */
+/** Returns what to revoke for a lease: the token if it is a token's lease, and otherwise the lease itself. */
 export const frameOfLease = (key: string, { owner, secret }: Lease): RevokeFrame =>
   secret === undefined
     ? rootFrame(owner)
@@ -95,12 +97,12 @@ export const createCleanupJob = (
   changed: [],
 })
 
-/** Leases that one slice searches. */
+/** A search for leases pauses after this many, so that it does not block the node. */
 const KEYS_PER_SLICE = 4_096
 
 /**
- * All leases that were issued below a path and until now, as the roots of a job. Younger ones belong to a mount or a
- * namespace that was created there later.
+ * Yields the leases that were issued below a path up to `now`, as the roots of a job. Later leases belong to a new
+ * mount or namespace at the same path.
  */
 export function* leasesUnder(store: Store, path: string, now: Micros): Generator<RevokeFrame | null> {
   let searched = 0
@@ -120,7 +122,9 @@ export const canRevoke = ({ revocations }: Revocations): boolean => revocations.
 
 export const TOO_MANY_REVOCATIONS: Content = errorOutcome(503, `${REVOCATIONS_MAX} revocations are under way`)
 
-/** Revokes a token with its tree at the next `continue`. Without room it is skipped, and found again later. */
+/**
+ * Queues a token and its descendants for revocation. If the queue is full, the token is skipped, and found again later.
+ */
 export function queueRevocation(node: Revocations, saltedId: string): void {
   const waits = node.revocations.some((job) => job.root?.kind === 'token' && job.root.saltedId === saltedId)
   if (!waits && canRevoke(node)) node.revocations.push(createRevokeJob(saltedId, false, null))

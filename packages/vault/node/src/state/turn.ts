@@ -1,4 +1,4 @@
-/** The handling of one event by a node: its effects, and how it writes. */
+/** A turn is a node's handling of one event. This file defines its effects, and the functions that write to the log. */
 
 import {
   NO_INDEX,
@@ -29,8 +29,9 @@ export type Effect =
   /** Pass a notice on to the subscribers whose requests had these ids. It may come before the reply to a request. */
   | { readonly kind: 'notify'; readonly to: readonly RequestId[]; readonly notice: SubscriberNotice }
   /**
-   * Active node of a secondary: entries of its primary have arrived. Send `release-primary` when the lag between the
-   * clusters has passed. `startsAt`: a new log starts after this index, so earlier times mean nothing.
+   * Entries from the primary have arrived at a secondary's active node. Send `release-primary` when the lag between the
+   * clusters has passed. If `startsAt` is set, the stream restarts after that index, and earlier commit times no longer
+   * apply.
    */
   | {
       readonly kind: 'primary-log'
@@ -50,13 +51,13 @@ export type PrepareAuditFile = (target: { readonly file: string; readonly mode: 
 
 export interface Turn extends RaftTurn {
   readonly node: NodeState
-  /** The node's clock. It may be set, unlike `monotonicNow`. */
+  /** The time on the node's clock, which can jump, unlike `monotonicNow`. */
   readonly now: Micros
   readonly crypto: CryptoPort
-  /** A runtime that writes no audit logs has none. */
+  /** This is undefined in a runtime that writes no audit logs. */
   readonly prepareAuditFile: PrepareAuditFile | undefined
   readonly effects: Effect[]
-  /** Where in `written` the entries of the request begin that is handled now. */
+  /** The position in `written` at which the entries of the current request begin. */
   requestStart: number
   /** Digests of the keys and listings that this request has changed, and that its handler has consulted. */
   changed: number[]
@@ -79,7 +80,10 @@ export function writeBatch(turn: Turn, request: RequestId, writes: readonly KeyC
   return append(turn, request, changes)
 }
 
-/** It is a bug, unless the standby tries a request to see whether it writes, as OpenBao does. */
+/**
+ * Thrown when a standby writes. That is a bug, unless the standby tries a request to see whether it writes, as OpenBao
+ * does.
+ */
 export class WriteOnStandby extends Error {
   constructor({ id, role }: NodeState, what: string) {
     super(`${id} (${role}) tried to write ${what}: set \`on: 'active'\` in the path's operation`)
@@ -122,7 +126,7 @@ function append(turn: Turn, request: RequestId, changes: readonly Change[]): Wal
 export const lastWritten = ({ written, requestStart }: Turn): WalIndex =>
   written.length > requestStart ? (written.at(-1)?.index ?? NO_INDEX) : NO_INDEX
 
-/** The turn goes on with another request, to which nothing that was written so far belongs. */
+/** Starts another request within the same turn, so that the earlier writes are not attributed to it. */
 export function beginRequest(turn: Turn): void {
   turn.requestStart = turn.written.length
   turn.changed = []

@@ -23,7 +23,10 @@ export const WAITING_FOR_UPGRADE: ErrorResult = errorOutcome(
 
 const isVersioned = (mount: Mount | undefined): boolean => mount?.type === 'kv' && mount.options?.['version'] === '2'
 
-/** Call it before the change is applied, while the node still has the mount as it was. */
+/**
+ * Starts the wait if a change creates or upgrades a KV version 2 mount. Call this before the change is applied, because
+ * it compares the old mount.
+ */
 export function noteUpgrade({ node, monotonicNow }: Turn, { key, value }: KeyChange): void {
   if (value === null || !key.startsWith(MOUNT_PREFIX) || node.config.switches.new_kv2_mount === 'ready') return
   const mount = value as Mount

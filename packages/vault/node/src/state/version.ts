@@ -2,14 +2,14 @@
 
 import { dialectOf, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
 
-/** Of the version that is simulated by default. */
+/** The build date of the Vault version that is simulated by default. */
 export const BUILD_DATE = '2025-02-24T09:40:28Z'
 
 /** Whether the server has what only Vault Enterprise has, apart from standbys that serve reads. */
 export const isEnterprise = ({ dialect, switches }: ServerConfig): boolean =>
   dialect !== 'openbao' && switches.edition === 'enterprise'
 
-/** Without the edition: `1.18.5`. */
+/** Returns the version without its edition, such as `1.18.5`. */
 export const bareVersion = ({ version }: ServerConfig): string => version.replace(/\+.*/, '')
 
 export function isVersionAtLeast({ version }: ServerConfig, major: number, minor: number): boolean {
@@ -17,11 +17,14 @@ export function isVersionAtLeast({ version }: ServerConfig, major: number, minor
   return ownMajor > major || (ownMajor === major && ownMinor >= minor)
 }
 
-/** Of a plugin that is a part of Vault. */
+/** Returns the version that a built-in plugin reports. */
 export const builtinVersion = (config: ServerConfig): string =>
   `v${bareVersion(config)}+builtin.${dialectOf(config).program}`
 
-/** Vault 1.19 added it to the status of a node with integrated storage. No node is ever removed here. */
+/**
+ * Returns the status field `removed_from_cluster`, which Vault 1.19 added for integrated storage. No node is ever
+ * removed here.
+ */
 export function describeRemoval(config: ServerConfig): JsonObject {
   if (config.dialect === 'openbao') return {}
   return isVersionAtLeast(config, 1, 19) && config.switches.storage === 'raft' ? { removed_from_cluster: false } : {}

@@ -1,4 +1,4 @@
-/** How many writes clients may still send: as many as the limit allows in a second, at most. */
+/** A token bucket that limits the writes of clients. It holds at most one second's worth of writes. */
 
 import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 
@@ -6,7 +6,9 @@ export class WriteBudget {
   #writes = Number.POSITIVE_INFINITY
   #countedAt: Micros = micros(0)
 
-  /** Counts a write, if there is one left. `limit`: writes per second. `now`: monotonic time. */
+  /**
+   * Counts a write, or returns false if the budget is used up. `limit` is in writes per second, and `now` is monotonic.
+   */
   take(limit: number, now: Micros): boolean {
     const earned = ((now - this.#countedAt) / MICROS_PER_SECOND) * limit
     this.#writes = Math.min(limit, this.#writes + earned)

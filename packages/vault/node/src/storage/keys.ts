@@ -6,13 +6,13 @@
 
 import type { StorageScope } from '@fourtwelve/protocol'
 
-/** A path as one part of a key. No two paths are the same one. */
+/** Escapes a path so that it is a single segment of a key. Different paths always give different segments. */
 const flat = (path: string): string => path.replaceAll('%', '%25').replaceAll('|', '%7C').replaceAll('/', '|')
 
 export const MOUNT_PREFIX = 'core/mounts/'
 export const LOCKED_USER_PREFIX = 'core/login/locked-users/'
 
-/** Where a mount was moved, for those who ask for the progress. */
+/** The key that records a remount, for `sys/remount/status`. */
 export const migrationKey = (id: string): string => `core/mount-migrations/${id}`
 
 export const mountKey = (path: string): string => MOUNT_PREFIX + flat(path)
@@ -21,7 +21,7 @@ export const mountKey = (path: string): string => MOUNT_PREFIX + flat(path)
 export const UNSUPPORTED_MOUNT_PREFIX = 'core/unsupported-mounts/'
 export const unsupportedMountKey = (path: string): string => UNSUPPORTED_MOUNT_PREFIX + flat(path)
 
-/** What a namespace has of its own, apart from its mounts. Paths of namespaces are as in `Namespace.path`. */
+/** Returns the prefix of a namespace's policies and token roles. `namespace` is a path such as `team/app/`. */
 export const namespacePrefix = (namespace: string): string => (namespace === '' ? '' : `namespaces/${flat(namespace)}/`)
 export const policyPrefix = (namespace: string): string => `${namespacePrefix(namespace)}sys/policy/`
 export const policyKey = (namespace: string, name: string): string => policyPrefix(namespace) + name
@@ -36,17 +36,17 @@ export const tokenKey = (saltedId: string): string => `${TOKEN_PREFIX}${saltedId
 export const accessorKey = (accessor: string): string => `sys/token/accessor/${accessor}`
 export const ACCESSOR_PREFIX = 'sys/token/accessor/'
 export const CHILD_PREFIX = 'sys/token/parent/'
-/** Below it: the salted ids of a token's children. */
+/** The names below this prefix are the salted ids of a token's children. */
 export const childPrefix = (saltedParent: string): string => `${CHILD_PREFIX}${saltedParent}/`
 
 export const LEASE_PREFIX = 'sys/expire/id/'
-/** `path`: of the request that they were issued for, with its namespace. */
+/** `path` is the path of the request that created the leases, including its namespace. */
 export const leasePrefix = (path: string): string => `${LEASE_PREFIX}${path}/`
-/** `name`: a salted token id, or random. */
+/** `name` is the salted id for a token's lease, and random for a secret's lease. */
 export const leaseKey = (path: string, name: string): string => leasePrefix(path) + name
 export const tokenLeaseKey = ({ path, saltedId }: { readonly path: string; readonly saltedId: string }): string =>
   leaseKey(path, saltedId)
-/** Below it: the names of the leased secrets that a token owns. */
+/** The names below this prefix are those of the leased secrets that a token owns. */
 export const ownedLeasePrefix = (saltedOwner: string): string => `sys/expire/token/${saltedOwner}/`
 
 /** The first entry of each term names its leader. */
@@ -60,7 +60,7 @@ export const AUDITED_HEADERS_KEY = 'core/settings/audited-headers'
 export const QUOTA_CONFIG_KEY = 'core/settings/quota-config'
 export const QUOTA_PREFIX = 'core/settings/quotas/'
 
-/** `path`: of the API, below `sys/`. */
+/** `path` is the setting's API path below `sys/`. */
 export const storedSettingKey = (path: string, name: string): string => `core/stored-settings/${flat(path)}/${name}`
 
 /** How many key shares unseal the cluster. */
@@ -74,34 +74,39 @@ export const CANARY_KEY = 'core/replication/canary'
 /** The generation counter of consistent tokens (docs/vault/replication.md#epoch). */
 export const GENERATION_KEY = 'core/sscGenCounter'
 
-/** What a cluster knows of its own part in performance replication. See `replication/role.ts`. */
+/** The prefix of a cluster's own state in performance replication. See `records/replication-role.ts`. */
 const REPLICATION_PREFIX = 'core/performance-replication/'
 export const REPLICATION_ROLE_KEY: string = `${REPLICATION_PREFIX}role`
 /** The term in which the log of this cluster was renumbered; absent for its first log. */
 export const LOG_START_KEY: string = `${REPLICATION_PREFIX}log-start`
-/** How far a secondary has copied the log of its primary. Histories name it (`entryRecord`). */
+/**
+ * This key records how much of the primary's log a secondary has copied. `entryRecord` also reads it, for histories.
+ */
 export const PRIMARY_POSITION_KEY: string = `${REPLICATION_PREFIX}position`
 /** What the primary hides from a secondary. */
 export const pathsFilterKey = (secondary: string): string => `${REPLICATION_PREFIX}filters/${secondary}`
 
 export const cubbyholePrefix = (saltedId: string): string => `sys/cubbyhole/${saltedId}/`
-/** What a mount stores. That of a local one stays in its cluster. */
+/** Returns the prefix of a mount's data. The data of a local mount is not replicated to other clusters. */
 export const mountPrefix = ({ uuid, local }: { readonly uuid: string; readonly local: boolean }): string =>
   `logical/${local ? 'local-' : ''}${uuid}/`
 
 export const ENTITY_PREFIX = 'identity/entity/'
 export const entityKey = (entityId: string): string => `${ENTITY_PREFIX}${entityId}`
-/** The tokens of an entity that was merged still name it. */
+/** This key redirects the id of a merged entity, because its tokens still carry that id. */
 export const mergedEntityKey = (entityId: string): string => `identity/merged-entity/${entityId}`
 export const GROUP_PREFIX = 'identity/group/'
 export const groupKey = (groupId: string): string => `${GROUP_PREFIX}${groupId}`
-/** An alias names its entity: the same user of the same auth mount, in any case, is the same entity. */
+/** This key maps a user of an auth mount to an entity. The user's name is not case-sensitive. */
 export const aliasKey = (mountAccessor: string, name: string): string => aliasPrefix(mountAccessor) + name.toLowerCase()
 export const aliasPrefix = (mountAccessor: string): string => `identity/alias/${mountAccessor}/`
 export const lockedUserKey = (mountAccessor: string, name: string): string =>
   `${LOCKED_USER_PREFIX}${mountAccessor}/${name}`
 
-/** A node keeps what it derives from all keys below each of these, so a read of one consults them all. */
+/**
+ * A node caches what it derives from all keys below each of these prefixes, so a read of the cache depends on all those
+ * keys.
+ */
 export const DERIVED_PREFIXES: readonly string[] = [MOUNT_PREFIX, NAMESPACE_PREFIX, SETTINGS_PREFIX, GROUP_PREFIX]
 
 /**
@@ -120,7 +125,7 @@ const LOCAL_PREFIXES: readonly string[] = [
   GENERATION_KEY,
   REPLICATION_PREFIX,
 ]
-/** Of local mounts, and of AppRole roles with `local_secret_ids`. */
+/** Matches the data of local mounts, and the secret ids of AppRole roles with `local_secret_ids`. */
 const LOCAL_IN_MOUNTS = 'logical/(?:local-|[^/]+/(?:secret_id|accessor)_local/)'
 const LOCAL = new RegExp(`^(?:${[...LOCAL_PREFIXES, LOCAL_IN_MOUNTS].join('|')})`)
 

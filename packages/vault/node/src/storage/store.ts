@@ -13,7 +13,7 @@ import { TOKEN_PREFIX } from './keys.ts'
 
 /** A key in two parts, and its value. */
 export interface Item<Value = StoredValue> {
-  /** Up to and with the last `/`. */
+  /** The key up to and including its last `/`. */
   readonly prefix: string
   readonly name: string
   readonly value: Value
@@ -28,7 +28,7 @@ export function itemOf<Value>(key: string, value: Value): Item<Value> {
 type Names = Map<string, StoredValue | undefined>
 
 export class Store {
-  /** None of them is empty. */
+  /** A prefix is removed from this map when its last name is deleted. */
   readonly #byPrefix = new Map<string, Names>()
   #size = 0
   /** Gets each key that is read, and the prefix of each listing. */
@@ -45,7 +45,7 @@ export class Store {
     return this.getIn(prefix, name)
   }
 
-  /** The same for a name without a `/`. Faster, because the key is neither joined nor split. */
+  /** Like `get`, but faster, because the key is already split. `name` must not contain a `/`. */
   getIn<T extends StoredValue>(prefix: string, name: string): T | undefined {
     this.onRead?.(prefix + name)
     return this.#byPrefix.get(prefix)?.get(name) as T | undefined
@@ -56,8 +56,8 @@ export class Store {
   }
 
   /**
-   * Returns a test for names below a prefix, while the store does not change. It needs no lookup for those that come in
-   * the order in which they were written.
+   * Returns a function that tests whether a name exists below a prefix, valid until the store changes. The function
+   * needs no map lookup for names that are tested in the order in which they were written.
    */
   searchInOrder(prefix: string): (name: string) => boolean {
     this.onRead?.(prefix)
@@ -124,7 +124,7 @@ export class Store {
     for (const prefix of this.#byPrefix.keys()) if (prefix !== TOKEN_PREFIX) yield* this.#itemsIn(prefix)
   }
 
-  /** The same, with whole keys. */
+  /** Like `items`, but yields each key as one string. */
   *entries(): Generator<[string, StoredValue]> {
     for (const { prefix, name, value } of this.items()) yield [prefix + name, value]
   }
@@ -133,7 +133,7 @@ export class Store {
     this.put(itemOf(key, value))
   }
 
-  /** Null deletes. Returns the value before; null for none. */
+  /** Stores a value, or deletes the key if the value is null. Returns the previous value, or null. */
   put({ prefix, name, value }: Item<StoredValue | null>): StoredValue | null {
     const names = this.#byPrefix.get(prefix)
     const before = names?.get(name) ?? null
@@ -148,7 +148,7 @@ export class Store {
     return before
   }
 
-  /** The same for a caller that needs no value before, in one lookup instead of two. */
+  /** Like `put`, but saves a lookup because it does not return the previous value. */
   setIn(prefix: string, name: string, value: StoredValue): void {
     const names = this.#byPrefix.get(prefix) ?? this.#addPrefix(prefix)
     const { size } = names
@@ -164,7 +164,7 @@ export class Store {
     for (const [name, value] of this.#byPrefix.get(prefix) ?? []) if (value !== undefined) yield { prefix, name, value }
   }
 
-  /** Also adds those above it that are new. */
+  /** Adds a prefix and any of its parent prefixes that are missing. */
   #addPrefix(added: string): Names {
     const names: Names = new Map()
     this.#byPrefix.set(added, names)
@@ -181,7 +181,7 @@ export class Store {
     return names
   }
 
-  /** Also removes those above it that are empty then. */
+  /** Removes an empty prefix and any of its parent prefixes that become empty. */
   #removePrefix(removed: string): void {
     for (let path = removed; this.#byPrefix.get(path)?.size === 0;) {
       this.#byPrefix.delete(path)
@@ -192,7 +192,7 @@ export class Store {
   }
 }
 
-/** `a/b/` is the name `b/` below `a/`. */
+/** Splits `a/b/` into the prefix `a/` and the name `b/`. */
 function splitPrefix(path: string): Pick<Item, 'prefix' | 'name'> {
   const { prefix } = itemOf(path.slice(0, -1), null)
   return { prefix, name: path.slice(prefix.length) }

@@ -42,7 +42,7 @@ export const CAPABILITIES_PATHS: readonly PathSpec[] = [
   }),
   capabilitiesPath({ path: 'capabilities-self', fields: { ...TOKEN_FIELDS, ...SELF_FIELDS } }, (context) => {
     const token = tokenOf(context)
-    // This request was its last use, and Vault looks it up again.
+    // Vault looks the token up again, and does not find it if this request was its last use.
     const isPending = token.entry.numUses === REVOCATION_PENDING
     return capabilitiesOf(context, isPending ? { kind: 'absent' } : { kind: 'found', token })
   }),

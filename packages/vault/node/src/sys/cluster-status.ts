@@ -61,14 +61,14 @@ function readHaStatus({ turn }: RequestContext): Outcome {
   return { kind: 'data', data: { nodes } }
 }
 
-/** Standbys send them to the active node. */
+/** Returns the gauges that a standby last sent to the active node. */
 function gaugesFrom(node: NodeState, id: NodeId): JsonObject {
   const { echo_duration_ms, clock_skew_ms, replication_primary_canary_age_ms } =
     node.echo.standbys.get(id)?.gauges ?? NO_GAUGES
   return { echo_duration_ms, clock_skew_ms, replication_primary_canary_age_ms }
 }
 
-/** Over Consul, there is no raft cluster. */
+/** Makes a handler return 400 with Consul storage, which has no Raft cluster. */
 export function onRaft(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
   return (context) =>
     context.turn.node.config.switches.storage === 'raft'
@@ -123,7 +123,10 @@ function readAutopilot({ turn }: RequestContext): Outcome {
   return { kind: 'data', data }
 }
 
-/** The response leaves first. A cluster of one node keeps its leader (docs/vault/failover.md#election). */
+/**
+ * Makes the node step down after it has responded. A cluster of one node keeps its leader
+ * (docs/vault/failover.md#election).
+ */
 function stepDown({ turn }: RequestContext): Outcome {
   turn.node.stepsDown = true
   return { kind: 'done' }
@@ -131,12 +134,12 @@ function stepDown({ turn }: RequestContext): Outcome {
 
 interface KnownNode {
   readonly id: NodeId
-  /** The last entry that it has persisted, as far as is known. */
+  /** The last entry that the node is known to have persisted. */
   readonly lastIndex: WalIndex
   readonly lastContact: Micros
-  /** By autopilot's thresholds. */
+  /** Whether the node is within autopilot's thresholds for last contact and trailing logs. */
   readonly healthy: boolean
-  /** When its connection was last made or lost. */
+  /** When the connection to the node was last made or lost. */
   readonly stableSince: Micros
 }
 
@@ -144,7 +147,7 @@ interface KnownNode {
 const LAST_CONTACT_THRESHOLD = seconds(10)
 const MAX_TRAILING_LOGS = 1000
 
-/** Only on the active node. */
+/** Call this only on the active node, because no other node tracks the progress of its peers. */
 export function knownNodes(node: NodeState, now: Micros): readonly KnownNode[] {
   const began = node.activeSince ?? now
   return node.raft.voters.map((id): KnownNode => {

@@ -43,14 +43,14 @@ import { movedQuotas } from './quotas.ts'
 
 export const PROTECTED_PATHS: readonly string[] = ['audit/', 'auth/', 'sys/', 'cubbyhole/', 'identity/']
 
-/** Every Vault has one of each. */
+/** These types are always mounted, and cannot be mounted a second time. */
 const SINGLETONS: ReadonlySet<string> = new Set(['cubbyhole', 'system', 'token', 'identity'])
 
 interface Plugin {
   readonly type: string
   /** Empty if the option `version` is not allowed. */
   readonly versions: readonly string[]
-  /** The version that the name implies; null when it implies none. */
+  /** The version that an alias such as `kv-v2` implies, if any. */
   readonly version: string | null
 }
 
@@ -83,7 +83,7 @@ const FIELDS = {
 
 export const MOUNT_FIELDS: FieldTable = FIELDS
 
-/** `name` is the table's name for the mount, and ends in `/`. */
+/** `name` is the mount's path without its namespace and without `auth/`, and ends in `/`. */
 export function enableMount(context: RequestContext, table: MountTable, name: string): Outcome {
   const mount = readMount(context, table, name)
   if ('error' in mount) return errorOutcome(400, mount.error)
@@ -159,7 +159,7 @@ function conflictOf(context: RequestContext, table: MountTable, name: string, ty
   return table === 'auth' && type === 'token' ? 'token credential backend cannot be instantiated' : null
 }
 
-/** The mount or namespace that a new mount would be inside of, or the other way round. */
+/** Returns the path of a mount or namespace that would contain the new mount, or be contained in it. */
 export function pathInUse(node: NodeState, table: MountTable, namespace: string, name: string): string | undefined {
   const below = table === 'secret' ? namespacesBelow(node, namespace) : []
   return [...mountsIn(node, table, namespace).map((one) => nameIn(table, one)), ...below].find(
@@ -170,7 +170,10 @@ export function pathInUse(node: NodeState, table: MountTable, namespace: string,
 const noVersions = (table: MountTable, type: string): string =>
   `${table === 'auth' ? 'auth method' : 'secrets engine'} "${type}" does not allow setting a version`
 
-/** Succeeds, as in Vault. What could not be enabled there is forgotten. */
+/**
+ * Disabling a path without a mount succeeds, as in Vault. It also forgets a failed attempt to enable an unsupported
+ * type there.
+ */
 export function disableNothing(context: RequestContext, path: string): Outcome {
   const key = unsupportedMountKey(context.mount.namespace + path)
   if (context.turn.node.store.has(key)) put(context, key, null)

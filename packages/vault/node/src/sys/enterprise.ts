@@ -33,7 +33,7 @@ export const ENTERPRISE_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** The Community edition has no such path. */
+/** Makes a handler return 404 unless the server is Vault Enterprise. */
 export function onEnterprise(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
   return (context) =>
     isEnterprise(context.turn.node.config) ? handle(context) : wrappedErrorOutcome(404, 'unsupported path')

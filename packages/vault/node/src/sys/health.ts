@@ -21,7 +21,7 @@ export const HEALTH: PathSpec = {
   operations: { read: { on: 'any', handle: read } },
 }
 
-/** By the parameter that changes the status. */
+/** The default statuses, each under the name of the query parameter that overrides it. */
 const STATUSES = {
   activecode: 200,
   standbycode: 429,
@@ -90,7 +90,10 @@ const asVaultParameters = (given: JsonObject): JsonObject => ({
   performancestandbycode: given['standbycode'] ?? String(STATUSES.standbycode),
 })
 
-/** The parameter of the node's status. `standbyok` does not apply to a performance standby, nor the other way round. */
+/**
+ * Returns the parameter that selects this node's status. `standbyok` applies only to plain standbys, and
+ * `perfstandbyok` only to performance standbys.
+ */
 function parameterOf(node: NodeState, standbyOk: boolean, perfStandbyOk: boolean): StatusParameter {
   if (node.condition === 'uninitialized') return 'uninitcode'
   if (node.condition === 'sealed') return 'sealedcode'
@@ -117,7 +120,7 @@ function readStatuses(data: JsonObject): Readonly<Record<StatusParameter, number
   return statuses as Record<StatusParameter, number>
 }
 
-/** Null when it is not a boolean. A parameter without a value is false. */
+/** Reads a boolean query parameter, or returns null if it is invalid. A missing or empty parameter is false. */
 function flag(raw: JsonValue | undefined): boolean | null {
   const given = first(raw)
   if (given === undefined) return false

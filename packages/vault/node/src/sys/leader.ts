@@ -10,7 +10,7 @@ import { addressOf } from '../state/node-state.ts'
 
 export const LEADER: PathSpec = { path: 'leader', operations: { read: { on: 'any', handle: readLeader } } }
 
-/** Go's zero time, of a node that is not active. */
+/** A node that is not active reports Go's zero time as its `active_time`. */
 const NEVER = '0001-01-01T00:00:00Z'
 
 const ONLY_VAULT = new Set(['performance_standby', 'performance_standby_last_remote_wal', 'last_wal'])

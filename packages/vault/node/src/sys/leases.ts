@@ -50,7 +50,7 @@ const TYPE_FIELDS = {
   limit: withoutEffect(readString, NO_IRREVOCABLE),
 } as const
 
-/** The id is in the body, or at the end of the path. */
+/** Returns two forms of a path, because the lease id can be in the body or at the end of the path. */
 const withId = (spec: PathSpec): readonly PathSpec[] => [spec, { ...spec, path: `${spec.path}/:url_lease_id*` }]
 
 const RENEW_AND_REVOKE: readonly PathSpec[] = [
@@ -153,7 +153,7 @@ function renew(context: RequestContext): Outcome {
   return named.found === undefined ? errorOutcome(400, 'lease not found') : renewSecret(context, named.found, increment)
 }
 
-/** An unknown lease counts as revoked. That of a token revokes the token. */
+/** Revoking a token's lease revokes the token. Revoking an unknown lease succeeds. */
 function revoke(context: RequestContext): Outcome {
   const named = leaseOf(context)
   if (named === null) return NO_ID
@@ -190,7 +190,7 @@ function revokeAll(
   return { kind: 'plain', status: 202, body: null }
 }
 
-/** Leases that an engine failed to revoke. There are none. */
+/** Reports the leases that an engine failed to revoke. The list is always empty, because no revocation fails here. */
 function irrevocable({ data }: RequestContext, none: JsonObject): Outcome {
   const { type = '' } = fieldsOf(data, TYPE_FIELDS)
   return type.toLowerCase() === 'irrevocable' ? { kind: 'data', data: none } : { kind: 'missing' }

@@ -42,7 +42,7 @@ function findLocked({ turn: { node, now } }: RequestContext, accessor: string): 
   return { namespace: mount?.namespace ?? '', accessor, names: names.toSorted() }
 }
 
-/** Covers the namespaces below, unless the request names a mount. */
+/** Lists the locked users, including those of child namespaces unless the request names a mount. */
 function listLocked(context: RequestContext): Outcome {
   const { node } = context.turn
   const { namespace } = context.mount
@@ -75,7 +75,7 @@ const countLocked = (mounts: readonly LockedOnMount[]): number =>
   mounts.reduce((sum, { names }) => sum + names.length, 0)
 const byCounts = (a: { readonly counts: number }, b: { readonly counts: number }): number => b.counts - a.counts
 
-/** It writes even if there is no lock, so that every node forgets the failures that it has counted. */
+/** An unlock writes even if there is no lock, so that every node forgets the failures that it has counted. */
 function unlock(context: RequestContext): Outcome {
   const { mount_accessor: accessor = '', alias_identifier: name = '' } = fieldsOf(context.data, UNLOCK_FIELDS)
   const mount = mountWithAccessor(context.turn.node, accessor)
@@ -114,7 +114,7 @@ export function tuneLockout(given: JsonObject, mount: Mount): LockoutSettings | 
   }
 }
 
-/** Empty if it is not given, and null for another type than text or a number. */
+/** Converts a string or number to text. Returns an empty string for a missing value, and null for any other type. */
 const readText = (raw: JsonValue = null): string | null =>
   raw === null ? '' : typeof raw === 'string' || typeof raw === 'number' ? String(raw) : null
 

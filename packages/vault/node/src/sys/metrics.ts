@@ -27,7 +27,7 @@ export const METRICS: PathSpec = {
   operations: { read: { on: 'any', handle: read } },
 }
 
-/** Seconds. The JSON form has the start of the current interval. */
+/** The length of a metrics interval in seconds. The JSON format reports the start of the current interval. */
 const INTERVAL = 10
 
 function read({ turn, data, request }: RequestContext): Outcome {
@@ -86,7 +86,6 @@ const escaped = (value: string): string =>
     .replaceAll('\n', String.raw`\n`)
 
 interface Gauge {
-  /** `vault.core.active`. */
   readonly name: string
   readonly value: number
   readonly labels: Readonly<Record<string, string>>
@@ -115,7 +114,7 @@ function coreRows(node: NodeState): readonly GaugeRow[] {
   return [
     ['vault.core.active', flag(role === 'active')],
     ['vault.core.performance_standby', flag(role === 'performance-standby')],
-    // A sealed node rejects this request.
+    // The value is always 1, because a sealed node rejects this request.
     ['vault.core.unsealed', 1],
     // This request, and those that wait for the active node, a commit or an apply.
     ['vault.core.in_flight_requests', 1 + calls.size + commits.length + applies.length],
@@ -127,7 +126,7 @@ function coreRows(node: NodeState): readonly GaugeRow[] {
   ]
 }
 
-/** The lag of a standby is the difference between these two. */
+/** A standby's lag is the active node's `last_wal` minus the standby's `last_remote_wal`. */
 function replicationRows(node: NodeState): readonly GaugeRow[] {
   if (!isEnterprise(node.config)) return []
   switch (effectiveRole(node)) {
@@ -165,7 +164,7 @@ function autopilotRows(node: NodeState, now: Micros): readonly GaugeRow[] {
 
 type GaugeRow = readonly [name: string, value: number, labels?: Readonly<Record<string, string>>]
 
-/** What one namespace has. */
+/** The counts for one namespace. */
 interface Counts {
   tokens: number
   entities: number
@@ -180,7 +179,7 @@ function countByNamespace(node: NodeState): ReadonlyMap<string, Counts> {
     paths.map((path): [string, Counts] => [path, { tokens: 0, entities: 0, byPolicy: new Map(), byMethod: new Map() }]),
   )
   for (const { value } of node.store.itemsUnder<TokenEntry>(TOKEN_PREFIX)) {
-    // While the tokens of a deleted namespace or a disabled method are being revoked, that is not listed any more.
+    // A token's namespace or auth method may be gone already, while the token still waits to be revoked.
     const counts = all.get(value.namespace)
     if (counts === undefined) continue
     counts.tokens += 1

@@ -40,7 +40,10 @@ export const shownConfig = (mount: Mount, defaultTtl: number, maxTtl: number): J
   ...(isAuthMount(mount) ? { token_type: mount.tokenType } : {}),
 })
 
-/** What `tune` shows at its top level, and a mount's entry below `user_lockout_config`. Empty until it is tuned. */
+/**
+ * Returns the lockout fields for the top level of `tune`, or for a mount's `user_lockout_config`. There are none until
+ * the lockout is tuned.
+ */
 export const shownLockout = ({ lockout }: Mount): JsonObject =>
   lockout === undefined
     ? {}
@@ -96,9 +99,9 @@ export const tableInfo = (
       .map((mount) => [nameIn(table, mount), describe(node, mount)]),
   )
 
-/** Clients ask these which version of KV is mounted, before they send a request to it. */
+/** Clients use these paths to find out which version of KV is mounted, before they send a request to it. */
 export const UI_MOUNTS_PATHS: readonly PathSpec[] = [
-  // A token that is sent along widens the list.
+  // If the request has a token, the list also includes the mounts that the token may access.
   { path: 'internal/ui/mounts', unauthenticated: true, operations: { read: { on: 'any', handle: readVisible } } },
   {
     path: 'internal/ui/mounts/:path*',
@@ -125,7 +128,7 @@ function readVisible(context: RequestContext): Outcome {
   return { kind: 'data', data: { auth: infoOf('auth'), secret: infoOf('secret') } }
 }
 
-/** For a client without a token. */
+/** Returns the mounts that a client without a token may see. */
 const listed = (context: RequestContext, table: MountTable): JsonObject =>
   Object.fromEntries(
     mountsIn(context.turn.node, table, context.mount.namespace)

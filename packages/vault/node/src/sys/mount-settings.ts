@@ -14,7 +14,7 @@ import {
 import type { Mount } from '../mounts/mount.ts'
 
 export interface MountTtls {
-  /** Seconds; 0 is the system's. */
+  /** Both TTLs are in seconds, and 0 selects the server's setting. */
   readonly defaultLeaseTtl: number
   readonly maxLeaseTtl: number
 }
@@ -51,13 +51,16 @@ export function hasRightTypes(config: JsonObject): boolean {
   )
 }
 
-/** `system` gives 0, the system's TTL. Undefined is "not given". The error is only a part of a 400 text. */
+/**
+ * Reads a TTL in seconds. `system` gives 0, and a missing value gives undefined. An error is only a part of the text of
+ * a 400.
+ */
 export function readLeaseTtl(raw: JsonValue | undefined): Result<number | undefined> {
   if (raw === undefined || raw === null || raw === '') return { value: undefined }
   return raw === 'system' ? { value: 0 } : parseSeconds(raw)
 }
 
-/** With the error texts of `sys/mounts` (docs/vault/system.md#mounts). */
+/** Reads the TTLs of a new mount, with the error texts of `sys/mounts` (docs/vault/system.md#mounts). */
 export function readNewTtls(config: JsonObject, server: ServerConfig): Result<MountTtls> {
   const read = { default: readLeaseTtl(config['default_lease_ttl']), max: readLeaseTtl(config['max_lease_ttl']) }
   for (const which of ['default', 'max'] as const) {
@@ -84,7 +87,7 @@ const NO_IDENTITY_TOKENS: NoEffect = quietly('no plugin asks for an identity tok
 const NO_DELEGATION: NoEffect = quietly('no plugin delegates a login')
 const NO_TRIMMING: NoEffect = { instead: 'a write to a path that ends in a slash is refused' }
 
-/** A tune accepts them, and does not store them. */
+/** `tune` accepts these fields, but does not store them. */
 export const UNSTORED_FIELDS: FieldTable = {
   identity_token_key: withoutEffect(readString, NO_IDENTITY_TOKENS),
   delegated_auth_accessors: withoutEffect(readStringList, NO_DELEGATION),
@@ -105,7 +108,7 @@ export const CONFIG_WITHOUT_EFFECT: Readonly<Record<string, NoEffect>> = {
   user_lockout_config: { instead: 'only a tune sets it, as in Vault' },
 }
 
-/** Those of `readShownSettings`. */
+/** The fields that `readShownSettings` reads. */
 export const SHOWN_FIELDS: FieldTable = {
   ...Object.fromEntries(
     LISTS.map((name) => {
@@ -116,7 +119,7 @@ export const SHOWN_FIELDS: FieldTable = {
   listing_visibility: readString,
 }
 
-/** Undefined is "not given". */
+/** The value is undefined if the request has no `token_type`. */
 export function readTokenType(data: JsonObject): Result<Mount['tokenType'] | undefined> {
   const given = data['token_type']
   if (given === undefined || given === null) return { value: undefined }
@@ -124,7 +127,7 @@ export function readTokenType(data: JsonObject): Result<Mount['tokenType'] | und
   return type === undefined ? { error: "invalid value for 'token_type'" } : { value: type }
 }
 
-/** The settings that Vault only stores and shows. */
+/** Reads the list settings and `listing_visibility`, which are stored in the mount's `config`. */
 export function readShownSettings(data: JsonObject): Result<JsonObject> {
   const settings: Record<string, JsonValue> = {}
   for (const name of LISTS) {
@@ -140,7 +143,7 @@ export function readShownSettings(data: JsonObject): Result<JsonObject> {
   return { value: settings }
 }
 
-/** Vault does not show them. */
+/** Removes empty strings and lists, because Vault does not show them. */
 export const withoutEmpty = (settings: JsonObject): JsonObject =>
   Object.fromEntries(
     Object.entries(settings).filter(([, value]) => value !== '' && !(Array.isArray(value) && value.length === 0)),

@@ -48,7 +48,7 @@ export const TUNE_FIELDS: FieldTable = { ...FIELDS, ...SHOWN_FIELDS, ...UNSTORED
 
 const UNTUNABLE_PATHS: readonly string[] = ['cubbyhole/', 'sys/', 'audit/', 'identity/']
 
-/** With the system's TTLs where the mount has none. `path` ends in `/`. */
+/** Returns a mount's settings, with the server's TTLs where the mount has none. `path` ends in `/`. */
 export function readTune(context: RequestContext, path: string): Outcome {
   const { node } = context.turn
   const mount = mountOver(node, context.mount.namespace + path)
@@ -117,7 +117,7 @@ function upgrade({ turn, request }: RequestContext, before: Mount, tuned: Mount)
   return { kind: 'done', warnings: [`Upgrading mount ${versions}. ${pause}`] }
 }
 
-/** 0 for a mount that was enabled without one. */
+/** Returns 0 for a mount that was enabled without the option `version`. */
 const versionOf = ({ options }: Mount): number => Number(options?.['version'] ?? 0)
 
 function readLockoutChange(data: JsonObject, mount: Mount): ReturnType<TuneStep> {

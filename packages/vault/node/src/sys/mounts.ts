@@ -23,7 +23,7 @@ const tablePath = (path: string, table: MountTable): PathSpec => ({
   },
 })
 
-/** Names may have several segments. */
+/** The name of a mount may have several segments. */
 export const MOUNT_PATHS: readonly PathSpec[] = [
   tablePath('mounts', 'secret'),
   {
@@ -98,7 +98,7 @@ function deleteMount(context: RequestContext): Outcome {
   const mount = mountAt(context.turn.node, context.mount.namespace + path)
   if (mount === undefined) return disableNothing(context, path)
   if (PROTECTED_PATHS.some((start) => path.startsWith(start))) return errorOutcome(400, `cannot unmount "${path}"`)
-  // A namespace below has a table of its own.
+  // The mount belongs to a child namespace, which has its own mount table.
   if (mount.namespace !== context.mount.namespace) return errorOutcome(400, 'failed to taint entry in mounts table')
   return disableMount(context, mount)
 }

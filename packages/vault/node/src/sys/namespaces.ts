@@ -59,7 +59,7 @@ export const NAMESPACES_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Vault refuses them, because each namespace has paths of these names. */
+/** Vault rejects these names for a namespace, because it uses them itself. */
 const RESERVED_NAMES: ReadonlySet<string> = new Set(['root', 'sys', 'audit', 'auth', 'cubbyhole', 'identity'])
 
 /** Passes on the whole path of the namespace that the request names, after Vault's checks of the name. */
@@ -90,7 +90,7 @@ function read({ turn: { node } }: RequestContext, path: string): Outcome {
   return namespace === undefined ? { kind: 'missing' } : { kind: 'data', data: infoOf(namespace) }
 }
 
-/** Of an existing one, only the metadata changes. */
+/** Creates a namespace. If it already exists, only its metadata changes. */
 function create(context: RequestContext, path: string): Outcome {
   const { node, crypto } = context.turn
   const given = fieldsOf(context.data, FIELDS)
@@ -111,10 +111,9 @@ function create(context: RequestContext, path: string): Outcome {
   return { kind: 'data', data: infoOf(namespace) }
 }
 
-/** Characters of a namespace's id. */
 const ID_LENGTH = 5
 
-/** Ids are short, so that two may be equal. */
+/** Draws random ids until one is unused, because ids this short can collide. */
 function newId(context: RequestContext): string {
   const { node, crypto } = context.turn
   const taken = new Set(allNamespaces(node).map(({ id }) => id))

@@ -70,14 +70,14 @@ function listOlder(context: RequestContext): Outcome {
 
 const nameOf = (context: RequestContext): string => (context.params['name'] ?? '').toLowerCase()
 
-/** `root` is last, and only in the root namespace. */
+/** Lists the policies. `root` comes last, and is listed only in the root namespace. */
 function policyNames(context: RequestContext): readonly string[] {
   const names = context.turn.node.store.list(policyPrefix(context.mount.namespace))
   const own = names.filter((name) => name !== ROOT_POLICY_NAME && !NON_ASSIGNABLE_POLICIES.has(name))
   return context.mount.namespace === '' ? [...own, ROOT_POLICY_NAME] : own
 }
 
-/** `field` has the policy's text: `rules` for older clients. */
+/** `field` is the response field for the policy's text, which is `rules` for older clients. */
 function readPolicy(context: RequestContext, field: 'policy' | 'rules'): Outcome {
   const policy = context.turn.node.store.get<StoredPolicy>(policyKey(context.mount.namespace, nameOf(context)))
   if (policy === undefined) return { kind: 'missing' }

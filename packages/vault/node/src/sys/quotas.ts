@@ -64,7 +64,7 @@ export const QUOTA_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** What is not given is empty then. */
+/** Replaces the whole configuration, so omitted fields become empty or false. */
 function writeConfig(context: RequestContext): Outcome {
   const given = fieldsOf(context.data, CONFIG_FIELDS)
   const config: QuotaConfig = {
@@ -119,7 +119,7 @@ function writeQuota(context: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** See `RateLimitQuota.path`. Null if nothing is mounted there. */
+/** Converts a path to the form of `RateLimitQuota.path`. Returns null if it is neither a namespace nor in a mount. */
 function limitedPath(node: NodeState, given: string): string | null {
   if (given === '') return ''
   const path = sanitizePath(given)
@@ -133,7 +133,9 @@ function deleteQuota(context: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** The quotas of a mount or a namespace follow it to its new path. Without one, they end with it. */
+/**
+ * Returns the changes that move the quotas of a mount or namespace to a new path, or that delete them if `to` is null.
+ */
 export const movedQuotas = (node: NodeState, from: string, to: string | null): readonly Change[] =>
   settingsOf(node)
     .quotas.filter(({ path }) => path.startsWith(from))

@@ -70,7 +70,8 @@ function move(context: RequestContext, { path: oldPath }: Mount, moved: Mount): 
     status: 'success',
   }
   putAll(context, [
-    // In this order, a standby sees that the mount is not a new one.
+    // The new path is written before the old one is deleted, so that a standby does not mistake the mount for a new
+    // one.
     [mountKey(moved.path), moved],
     [mountKey(oldPath), null],
     [migrationKey(id), migration],

@@ -1,5 +1,5 @@
 /**
- * `sys/replication/`: the part of this cluster in replication, how far it is, and how that is changed
+ * `sys/replication/`: reports and changes this cluster's role in replication, and reports its progress
  * (docs/vault/system.md#replication-status).
  */
 
@@ -97,7 +97,7 @@ function performanceStatus({ turn }: RequestContext): JsonObject {
   const { node } = turn
   const role = replicationRole(node)
   if (role === null) return DISABLED
-  // All clusters of a replication have the id of their primary here.
+  // All clusters that replicate report the id of their primary in this field.
   const cluster_id = role.mode === 'primary' ? node.cluster : (primaryPosition(node)?.cluster ?? node.cluster)
   const common = { cluster_id, mode: role.mode, ssct_generation_counter: epochOf(node) }
   return role.mode === 'primary' ? { ...common, ...ofPrimary(turn) } : { ...common, ...ofSecondary(node, role.primary) }
@@ -149,19 +149,21 @@ function changeRole(context: RequestContext, from: ReplicationRole['mode'], to: 
   if (replicationRole(node)?.mode !== from) return errorOutcome(400, `this cluster is not a performance ${from}`)
   restartFeed(context.turn)
   node.secondaries.clear()
-  // What a primary copied before its promotion is no longer what it has: it starts from a snapshot.
+  // A demoted primary's data no longer matches its old position. Deleting the position makes it start from a snapshot.
   putAll(context, [[REPLICATION_ROLE_KEY, to], ...(from === 'primary' ? [[PRIMARY_POSITION_KEY, null] as const] : [])])
   return { kind: 'done', warnings: [] }
 }
 
-/** By the address of one of its nodes. An empty token forgets the primary. */
+/**
+ * Makes a secondary follow the cluster that has one of the given addresses. Without an address, it follows no cluster.
+ */
 function updatePrimary(context: RequestContext): Outcome {
   const { node } = context.turn
   const { token, primary_api_addr: api, update_primary_addrs: addresses = [] } = fieldsOf(context.data, PRIMARY_FIELDS)
   const given = api === undefined || api === '' ? addresses : [api, ...addresses]
   if (token !== undefined && token !== '')
     return errorOutcome(400, 'activation tokens are not simulated: give update_primary_addrs')
-  // A scenario has the default addresses, also when it runs on a live cluster.
+  // The default addresses are accepted too, because a scenario uses them even on a live cluster.
   const allOf = (id: NodeId): readonly string[] =>
     [addressOf(node, id), defaultAddressOf(id)].flatMap((own) => [own.api, own.cluster])
   const primary = node.others.find(({ nodes }) => nodes.flatMap(allOf).some((address) => given.includes(address)))

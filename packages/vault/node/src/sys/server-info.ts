@@ -34,7 +34,7 @@ export const SERVER_INFO_PATHS: readonly PathSpec[] = [
   readPath('internal/counters/requests', () => errorOutcome(404, 'The functionality has been removed on this path')),
 ]
 
-/** The first version of a cluster is its only one. */
+/** The version history always has one entry, which is the configured version. */
 function listVersions({ turn: { node } }: RequestContext): Outcome {
   const installed = micros(wholeSeconds(keyringOf(node).created) * MICROS_PER_SECOND)
   const info = { build_date: BUILD_DATE, previous_version: null, timestamp_installed: rfc3339Nano(installed) }
@@ -62,7 +62,7 @@ function catalogOf({ config, catalog }: NodeState): readonly CatalogEntry[] {
 const namesOf = (plugins: readonly CatalogEntry[], wanted: string): readonly string[] =>
   plugins.filter(({ type }) => type === wanted).map(({ name }) => name)
 
-/** Those of Vault. The database engine accepts each, because it runs none. */
+/** The database plugins that Vault lists. The database engine accepts all of them, because it never runs one. */
 const DATABASE_PLUGINS = `
   cassandra couchbase elasticsearch hana influxdb mongodb mongodbatlas mssql mysql-aurora mysql mysql-legacy mysql-rds
   postgresql redis redis-elasticache redshift snowflake

@@ -15,11 +15,11 @@ import { onEnterprise } from './enterprise.ts'
 
 interface StoredSetting {
   readonly path: string
-  /** Without one of these fields, a write is a 400. */
+  /** A write that lacks any of these fields gets a 400. */
   readonly required: readonly string[]
-  /** Of the other fields. */
+  /** The default values of the optional fields. */
   readonly defaults: JsonObject
-  /** The warning. */
+  /** The warning that each write returns. */
   readonly effect: string
   readonly sudo?: true
 }
@@ -101,7 +101,7 @@ function pathsOf(setting: StoredSetting): readonly PathSpec[] {
   ]
 }
 
-/** No snapshot was ever taken. */
+/** The status is always empty, because automated snapshots are never taken. */
 function readSnapshotStatus({ turn, params }: RequestContext): Outcome {
   const key = storedSettingKey('storage/raft/snapshot-auto/config', params['name'] ?? '')
   if (!turn.node.store.has(key)) return { kind: 'missing' }

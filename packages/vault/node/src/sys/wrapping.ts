@@ -41,17 +41,16 @@ export const WRAPPING_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** The response is the body, and is wrapped like any other. */
+/** Returns the request's body as its data, which is then wrapped like any other response. */
 function wrap(context: RequestContext): Outcome {
   return wrapSecondsOf(context.request.http) === 0
     ? errorOutcome(400, 'endpoint requires response wrapping to be used')
     : { kind: 'data', data: bodyOf(context) }
 }
 
-/** What a wrapping token opens. */
 interface Wrapped {
   readonly entry: TokenEntry
-  /** As JSON. */
+  /** The wrapped response as JSON text. */
   readonly response: string
   readonly info: WrapInfo
 }
@@ -60,7 +59,7 @@ interface Wrapped {
 function findWrapped({ data, request, turn }: RequestContext): Wrapped | undefined {
   const { node, crypto, now } = turn
   const named = data['token'] ?? request.http.token
-  // This request may be its only use.
+  // The token may be pending revocation already, because this request can be its only use.
   const found = typeof named === 'string' ? findToken(node, crypto, now, named, { tainted: true }) : null
   if (found?.kind !== 'found') return undefined
   const { entry } = found.token
@@ -76,7 +75,7 @@ function lookUp(context: RequestContext): Outcome {
   return found === undefined ? NOTHING_WRAPPED : { kind: 'data', data: { ...found.info } }
 }
 
-/** For a wrapping token that is the request's own and also in its body: Vault counts its use twice. */
+/** The error if a wrapping token is both the request's own and in its body. Vault then tries to use it twice. */
 const USED_TWICE = wrappedErrorOutcome(
   500,
   "error decrementing wrapping token's use-count: invalid token entry provided for use count decrementing",
@@ -95,7 +94,7 @@ function useToken(context: RequestContext, handle: (found: Wrapped, context: Req
   return handle(found, context)
 }
 
-/** The same response under a new token, with the same TTL, or the one in the header if that is shorter. */
+/** Wraps the same response in a new token. The TTL stays the same, unless the header asks for a shorter one. */
 function rewrap({ response, info }: Wrapped, { path, mount: { namespace }, request }: RequestContext): Outcome {
   const ttl = Math.min(wrapSecondsOf(request.http) || info.creation_ttl, info.creation_ttl)
   const wrapping = { ttl, namespace, path, creationPath: info.creation_path, response, accessor: '' }

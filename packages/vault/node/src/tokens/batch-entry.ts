@@ -13,7 +13,7 @@ import {
 } from '@fourtwelve/protocol'
 import type { TokenEntry } from '../records/token-entry.ts'
 
-/** Of batch tokens when consistent tokens are disabled. */
+/** Batch tokens have this prefix when consistent tokens are disabled. */
 export const LEGACY_BATCH_PREFIX = 'b.'
 
 interface SealOptions {
@@ -23,7 +23,7 @@ interface SealOptions {
   readonly namespaceId: string
   /** Whether consistent tokens are disabled. */
   readonly legacy: boolean
-  /** Of the barrier's present key. */
+  /** The term of the barrier's current key. */
   readonly keyTerm: number
 }
 
@@ -50,7 +50,10 @@ export function sealEntry(crypto: CryptoPort, entry: TokenEntry, options: SealOp
   return legacy ? LEGACY_BATCH_PREFIX + sealed.slice(BATCH_PREFIX.length) : sealed
 }
 
-/** `namespace`: the path of the one that the token belongs to. `parent`: its salted id; empty for an orphan. */
+/**
+ * Builds the entry of a decrypted batch token. `namespace` is a path, and `parent` is a salted id, which is empty for
+ * an orphan.
+ */
 export const entryOfSealed = (
   { policies, path, meta, displayName, creationTime, ttl, role, entityId, boundCidrs }: BatchEntry,
   namespace: string,

@@ -27,7 +27,7 @@ import { openLegacyBatchToken } from './legacy-batch-token.ts'
 export type TokenLookup =
   | { readonly kind: 'found'; readonly token: PresentedToken }
   | { readonly kind: 'absent' }
-  /** On a standby that has applied the token and not its lease. Vault returns 500. */
+  /** A standby has applied the token but not yet its lease. Vault returns 500. */
   | { readonly kind: 'lease-missing' }
 
 /** Vault's text for a token whose lease is missing. */
@@ -66,18 +66,25 @@ export function findBySaltedId(
   const entry = node.store.getIn<TokenEntry>(TOKEN_PREFIX, saltedId)
   if (entry === undefined || (entry.numUses === REVOCATION_PENDING && !tainted)) return ABSENT
   const lease = node.store.getIn<Lease>(leasePrefix(entry.path), entry.saltedId) ?? null
-  // Without its lease, the active node revokes it: see `resumeRevocations`.
+  // The active node revokes a token that has no lease (`resumeRevocations`), whereas a standby may still receive the
+  // lease.
   if (lease === null && !isNonExpiringRoot(entry)) return node.role === 'active' ? ABSENT : { kind: 'lease-missing' }
   if (lease !== null && lease.expireTime !== null && lease.expireTime <= now) return ABSENT
   if (awaitsRevocations(node, now) && hasExpiredAncestor(node.store, entry, now)) return ABSENT
   return { kind: 'found', token: { presented, entry, lease } }
 }
 
-/** Otherwise no stored token has an expired ancestor. After a restart, the revocations can take seconds. */
+/**
+ * Returns whether the active node has revocations in progress or overdue, which can take seconds after a restart. Only
+ * then can one of its tokens have an expired ancestor.
+ */
 const awaitsRevocations = (node: NodeState, now: Micros): boolean =>
   node.role === 'active' && (node.revocations.length > 0 || node.expiries.firstExpired(now) !== null)
 
-/** Ancestors of a token that are checked. A deeper token is valid until it is revoked, which is before the others. */
+/**
+ * At most this many ancestors are checked for expiry. A deeper token stays valid until it is revoked, but the deepest
+ * are revoked first.
+ */
 const ANCESTORS_MAX = 1_000
 
 function hasExpiredAncestor(store: Store, entry: TokenEntry, now: Micros): boolean {
@@ -103,7 +110,7 @@ export function findByAccessor(
   return found === undefined ? null : findBySaltedId(node, now, found.saltedId, options)
 }
 
-/** Of the id in a consistent token, or of the text itself. */
+/** Returns the salted inner id of a consistent token, or the salted text of any other token. */
 const saltedIdOf = (node: NodeState, crypto: CryptoPort, presented: string): string =>
   decodeToken(node.tokenCache, tokenCrypto(node, crypto), presented).saltedId
 

@@ -16,7 +16,7 @@ interface LegacyFields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
   readonly entity_id?: string
 }
 
-/** Returns null for any other token, and for one whose parent is gone. */
+/** Returns null if the token is not a batch token of format 2, or if its parent is gone. */
 export function openLegacyBatchToken(store: Store, crypto: CryptoPort, token: string): BatchEntry | null {
   const blob = readBatchBlob(token)
   if (crypto.openLegacy === undefined || blob?.keyTerm !== 1 || blob.version !== 2) return null

@@ -36,15 +36,18 @@ export interface MintedToken {
   readonly entry: TokenEntry
   /** Null for a batch token, and for the first root token. */
   readonly lease: Lease | null
-  /** Of the last write that created it; 0 for a batch token. */
+  /** The index of the last write that created the token, or 0 for a batch token. */
   readonly index: WalIndex
 }
 
-/** Base62 characters of an id without its prefix, and of an accessor. */
+/** The number of base62 characters in an accessor, and in a token id after its prefix. */
 const ID_LENGTH = 24
 const LEGACY_SERVICE_PREFIX = 's.'
 
-/** Only on the active node. `cubbyhole`: what is in the token's cubbyhole from the start, by path. */
+/**
+ * Creates and stores a service token, which only the active node can do. `cubbyhole` has its initial cubbyhole values
+ * by path.
+ */
 export function mintToken(
   turn: Turn,
   request: RequestId,
@@ -70,7 +73,7 @@ export function mintToken(
 
 const EMPTY: ReadonlyMap<string, StoredValue> = new Map()
 
-/** On any node: nothing is written. */
+/** Creates a batch token. Any node can do this, because nothing is written. */
 export function sealToken(turn: Turn, token: NewToken): MintedToken {
   const { node, crypto } = turn
   const entry = entryOf(turn, token, '', '')
@@ -121,7 +124,10 @@ const leaseOf = (entry: TokenEntry, token: NewToken): Lease => ({
   maxTtl: token.maxTtl,
 })
 
-/** Four entries, or three for an orphan, and the cubbyhole. A standby may have applied some of them. */
+/**
+ * Writes the accessor, parent index, entry, cubbyhole and lease, and returns the last index. By default each is its own
+ * log entry, so a standby may have applied only some.
+ */
 function store(
   turn: Turn,
   request: RequestId,
@@ -136,7 +142,7 @@ function store(
   const ofLease = lease === null ? [] : [{ key: tokenLeaseKey(entry), value: lease }]
   const isCombined = turn.node.config.switches.lease_entry === 'combined'
   let index = writeBatch(turn, request, [{ key: tokenKey(saltedId), value: entry }, ...(isCombined ? ofLease : [])])
-  // After the token, so that a failover leaves no cubbyhole without one.
+  // The cubbyhole is written after the token, so that a failover leaves no cubbyhole without a token.
   for (const [path, value] of cubbyhole) index = write(turn, request, cubbyholePrefix(saltedId) + path, value)
   return isCombined || lease === null ? index : writeBatch(turn, request, ofLease)
 }
@@ -148,7 +154,7 @@ export interface GrantedToken {
   readonly displayName: string
 }
 
-/** Creates a token, and the `auth` block that gives it to the client. A service token only on the active node. */
+/** Creates a token and the `auth` block of the response. Only the active node can do this for a service token. */
 export function grantToken(turn: Turn, request: RequestId, token: NewToken, warnings: readonly string[]): GrantedToken {
   const { presented, entry } = token.type === 'service' ? mintToken(turn, request, token) : sealToken(turn, token)
   const { ttl, renewable, numUses } = token
@@ -160,10 +166,10 @@ interface AuthGrant {
   /** The text for the client; empty when the response must not contain it. */
   readonly presented: string
   readonly entry: TokenEntry
-  /** Seconds. */
+  /** The lease duration is in seconds. */
   readonly leaseDuration: number
   readonly renewable: boolean
-  /** Those that the token was created with. */
+  /** The number of uses that the token was created with. */
   readonly numUses: number
 }
 
@@ -192,8 +198,8 @@ export function authBlock(
 }
 
 /**
- * Creates a root token and returns its text. Without `text` it is the one of Vault's initialization, which has
- * no lease; with `text` it is the one of `vault server -dev -dev-root-token-id`, which has a lease without an end.
+ * Creates and returns a root token. If `text` is null, the token is random and has no lease, as after `sys/init`.
+ * Otherwise it has a lease that never expires, as with `vault server -dev -dev-root-token-id`.
  */
 export function mintRootToken(turn: Turn, request: RequestId, text: string | null): string {
   const origin = text === null ? INITIALIZED : { ...DEVELOPMENT, customId: text }

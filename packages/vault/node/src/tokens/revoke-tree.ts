@@ -38,18 +38,21 @@ import {
 } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-/** Per slice; about twenty tokens. */
+/** A revocation pauses after this many writes, which is about twenty tokens. */
 const REVOKE_SLICE_WRITES = 128
-/** Children of one token that are listed together. */
+/** The children of a token are listed in batches of this size. */
 const CHILDREN_AT_ONCE = 128
-/** Tokens whose children are listed in one slice, because going down a deep tree writes nothing. */
+/**
+ * A revocation also pauses after listing the children of this many tokens, because descending a deep tree writes
+ * nothing.
+ */
 const DESCENTS_PER_SLICE = 4_096
 
 export interface Revocation {
   readonly saltedId: string
   /** Whether children become orphans, instead of being revoked too. */
   readonly orphanChildren: boolean
-  /** Gets a 204 when all is done; null for the node's own work. */
+  /** The request that gets a 204 when the revocation is done, or null for the node's own work. */
   readonly request: ResolvedRequest | null
 }
 
@@ -63,7 +66,7 @@ export function startRevocation(turn: Turn, { saltedId, orphanChildren, request 
   startJob(turn, createRevokeJob(saltedId, orphanChildren, request))
 }
 
-/** The same for several tokens. */
+/** Runs the first slice of a revocation job on the active node, and queues the job if work remains. */
 export function startJob(turn: Turn, job: RevokeJob): void {
   if (turn.node.role !== 'active') throw new WriteOnStandby(turn.node, 'a revocation')
   // Earlier writes of this turn belong to the same request.
@@ -72,7 +75,7 @@ export function startJob(turn: Turn, job: RevokeJob): void {
   continueJob(turn, job)
 }
 
-/** One slice of one revocation. They take turns, so that a large tree does not delay a small one. */
+/** Runs one slice of the next revocation. Revocations take turns, so that a large tree does not delay a small one. */
 export function continueRevocations(turn: Turn): void {
   const { node } = turn
   if (node.role !== 'active') return abandonRevocations(turn)
@@ -159,8 +162,8 @@ function writeUpTo(turn: Turn, job: RevokeJob, writes: Iterable<Write>, budget: 
 }
 
 /**
- * In this order, so that a revocation can continue after a failover. The parent index may name a token that was never
- * written.
+ * Yields the writes that revoke one token, in an order that lets the revocation resume after a failover. The entry can
+ * be missing, because the parent index may name a token that was never written.
  */
 function* writesToRevoke(store: Store, { saltedId, indexKey }: TokenFrame): Generator<Write> {
   const entry = store.getIn<TokenEntry>(TOKEN_PREFIX, saltedId)
@@ -174,7 +177,7 @@ function* writesToRevoke(store: Store, { saltedId, indexKey }: TokenFrame): Gene
   yield* deletionsOf(store, [lease, accessorKey(entry?.accessor ?? ''), parentKey, tokenKey(saltedId)])
 }
 
-/** Each secret that the token owns: its lease, then its key in the index. */
+/** Yields the deletions for each secret that a token owns: first its lease, and then its key in the owner's index. */
 function* ownedLeases(store: Store, prefix: string): Generator<Write> {
   for (;;) {
     const names = store.listSome(prefix, REVOKE_SLICE_WRITES)
@@ -184,7 +187,7 @@ function* ownedLeases(store: Store, prefix: string): Generator<Write> {
   }
 }
 
-/** Of those keys that exist. */
+/** Yields a deletion for each of the keys that exists. */
 function* deletionsOf(store: Store, keys: readonly string[]): Generator<Write> {
   for (const key of keys) if (store.has(key)) yield { key, value: null }
 }
@@ -197,7 +200,9 @@ function* deletionsUnder(store: Store, prefix: string): Generator<Write> {
   }
 }
 
-/** Children become orphans before the parent is started: a failover in between leaves all tokens valid. */
+/**
+ * Makes the children orphans. This precedes the parent's revocation, so a failover in between leaves all tokens valid.
+ */
 function* writesToOrphan(store: Store, prefix: string): Generator<Write> {
   for (const child of store.listSome(prefix, CHILDREN_AT_ONCE)) {
     const entry = store.get<TokenEntry>(tokenKey(child))
@@ -206,7 +211,10 @@ function* writesToOrphan(store: Store, prefix: string): Generator<Write> {
   }
 }
 
-/** The next active node finds the pending tokens and continues. */
+/**
+ * Drops all revocations, and fails their requests. The next active node resumes those of tokens that are marked as
+ * pending.
+ */
 export function abandonRevocations(turn: Turn): void {
   for (const { request, wrote } of turn.node.revocations.splice(0)) {
     if (request === null) continue
@@ -215,13 +223,13 @@ export function abandonRevocations(turn: Turn): void {
 }
 
 /**
- * Expired leases that one turn starts to revoke; the next timer event continues. Few, because responses wait for their
- * commit. One more for each response that waits, so that leases end as fast as clients can create them.
+ * How many expired leases one timer event starts to revoke. The number is small, because responses wait for the commit
+ * of these writes. It grows by one for each waiting response, so that leases end as fast as clients can create them.
  */
 const EXPIRED_PER_TURN = 16
 const EXPIRED_PER_TURN_MAX = 1_024
 
-/** While it may not, the node sets no timer for expired leases. */
+/** While this is false, the node sets no timer for expired leases. */
 export const canRevokeExpired = (node: NodeState): boolean =>
   isActiveAndNormal(node) && canRevoke(node) && !isAtUncommittedLimit(node.raft)
 

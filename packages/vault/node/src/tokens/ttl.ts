@@ -9,26 +9,29 @@ import { formatDuration, seconds, wholeSeconds, type Micros, type ServerConfig }
 import type { TtlLimits } from '@fourtwelve/vault-sdk'
 import type { Mount } from '../mounts/mount.ts'
 
-/** Seconds; 0 is "not given". */
+/** The TTLs, the increment and the period are in seconds, and 0 means that one is not set. */
 export interface TtlRequest {
-  /** Of the request. */
+  /** The TTL that the client asks for. */
   readonly increment?: number
-  /** Of the auth method, or of the last grant. */
+  /** The TTL that the backend sets, or that was last granted. */
   readonly backendTtl?: number
   readonly backendMaxTtl?: number
   readonly explicitMaxTtl?: number
   readonly period?: number
-  /** By default now. */
+  /** When the token or lease was issued. The default is `now`. */
   readonly issueTime?: Micros
   readonly now: Micros
 }
 
 export type TtlGrant =
   | { readonly kind: 'granted'; readonly ttl: number; readonly warnings: readonly string[] }
-  /** Vault: 500 `past the max TTL, cannot renew`. */
+  /** The maximum TTL has passed. Vault answers a token's renewal with a 500, `past the max TTL, cannot renew`. */
   | { readonly kind: 'past-max' }
 
-/** The error when something new is past its maximum, which only a mount with a negative one causes. */
+/**
+ * The error if a new token or lease is already past its maximum TTL, which happens only if the mount's maximum is
+ * negative.
+ */
 export const NEGATIVE_MAX_TTL = 'max TTL must be greater than zero'
 
 export function calculateTtl(limits: TtlLimits, wish: TtlRequest): TtlGrant {
@@ -44,7 +47,7 @@ export function calculateTtl(limits: TtlLimits, wish: TtlRequest): TtlGrant {
   return withinEnd(increment || backendTtl || limits.defaultTtl, max - age, [])
 }
 
-/** Null, for a mount that this node does not have, takes the system's. */
+/** Returns a mount's TTL limits. The server's limits apply where the mount sets none, or if `mount` is null. */
 export function limitsOf(config: ServerConfig, mount: Mount | null): TtlLimits {
   const own = (value: number | undefined, system: Micros): number =>
     value === undefined || value === 0 ? wholeSeconds(system) : value

@@ -19,13 +19,15 @@ import { cubbyholePrefix } from '../storage/keys.ts'
 import { mintToken } from '../tokens/mint-token.ts'
 import { wrapSecondsOf } from './wrap-ttl.ts'
 
-/** Below a wrapping token's cubbyhole. Older clients read the first one themselves. */
+/** The two paths in a wrapping token's cubbyhole. Older clients read `response` directly. */
 export const WRAPPED_RESPONSE = 'response'
 export const WRAP_INFO = 'wrapinfo'
 
 /** Stored at WRAPPED_RESPONSE. */
 interface WrappedResponse {
-  /** Encrypted, because it may contain a token or a secret id, which are never stored as they are. */
+  /**
+   * The response is encrypted, because it may contain a token or a secret id, and those are never stored in plain text.
+   */
   readonly sealed: string
 }
 
@@ -33,15 +35,18 @@ interface WrappedResponse {
 export interface WrapInfo {
   readonly creation_path: string
   readonly creation_time: string
-  /** Seconds. */
+  /** The TTL of the wrapping token in seconds. */
   readonly creation_ttl: number
 }
 
-/** What becomes of a response if its client wants it wrapped: the call that stores it, or the response itself. */
+/**
+ * Returns the call that wraps a response, if the client asks for that and the response can be wrapped. Otherwise
+ * returns `content`.
+ */
 export function wrapIfWanted(turn: Turn, request: ResolvedRequest, content: Content): Outcome {
   const ttl = wrapSecondsOf(request.http)
   if (ttl === 0 || request.route?.spec?.nodeLocal === true || !isWrappable(content)) return content
-  // Vault finds out only here that there is nothing to list.
+  // With wrapping, Vault reports an empty list as an unsupported path.
   if (content.kind === 'keys' && content.keys.length === 0) return errorOutcome(404, 'unsupported path')
   const { status, body } = plainReplyOf(turn, request, content)
   const path = requestedPath(request)
@@ -90,7 +95,7 @@ export function readWrapped({ node, crypto }: Turn, { saltedId }: TokenEntry): s
   return stored === undefined ? undefined : (openText(crypto, stored.sealed) ?? undefined)
 }
 
-/** The response that was stored as JSON. */
+/** Rebuilds a wrapped response from its stored JSON. */
 export function openResponse(response: string): Content {
   const body = JSON.parse(response) as JsonObject
   const { http_raw_body: raw, http_status_code: status } = isJsonObject(body['data']) ? body['data'] : NO_DATA
@@ -100,7 +105,7 @@ export function openResponse(response: string): Content {
 
 const NO_DATA: JsonObject = {}
 
-/** Of the token that the response grants, or of the secret id. */
+/** Returns the accessor of the token or secret id in a response, or an empty string. */
 function accessorIn(body: JsonObject | null): string {
   const textIn = (part: JsonValue | undefined, key: string): string => {
     const value = isJsonObject(part) ? part[key] : undefined

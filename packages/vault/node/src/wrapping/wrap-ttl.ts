@@ -12,7 +12,9 @@ export function readWrapTtl({ wrapTtl }: VaultRequest): Result<Micros | null> {
   return 'error' in ttl ? ttl : { value: micros(ttl.value) }
 }
 
-/** Of a request that was checked. A TTL of 0 wraps nothing, but a policy's `max_wrapping_ttl` is satisfied with it. */
+/**
+ * Returns the wrap TTL of a validated request. A TTL of 0 wraps nothing, but satisfies a policy's `max_wrapping_ttl`.
+ */
 export function wrapTtlOf(request: VaultRequest): Micros | null {
   const ttl = readWrapTtl(request)
   return 'error' in ttl ? null : ttl.value

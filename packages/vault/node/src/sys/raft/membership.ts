@@ -1,4 +1,4 @@
-/** Who is in the raft cluster: here, its nodes are fixed (docs/vault/system.md#raft-membership). */
+/** The paths for Raft membership. The nodes of a cluster are fixed here (docs/vault/system.md#raft-membership). */
 
 import { quietly, readBool, readString, withoutEffect } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../../backend/context.ts'
@@ -15,7 +15,7 @@ export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Every node answers it for itself. */
+/** Each node answers this path itself. */
 export const RAFT_JOIN: PathSpec = {
   path: 'storage/raft/join',
   fields: { leader_api_addr: withoutEffect(readString, FIXED), retry: withoutEffect(readBool, FIXED) },
@@ -34,7 +34,7 @@ const AUTOPILOT = {
   server_stabilization_time: '10s',
 }
 
-/** A node that plays uninitialized gets the cluster's data, and has to be unsealed. */
+/** Changes an uninitialized node to sealed. The node only acts uninitialized, so it already has the cluster's data. */
 function join({ turn: { node } }: RequestContext): Outcome {
   if (node.condition === 'uninitialized') node.condition = 'sealed'
   return { kind: 'plain', status: 200, body: { joined: true } }

@@ -49,18 +49,24 @@ export const SNAPSHOT_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Which keys unseal the data of a snapshot. */
+/** Identifies the set of unseal keys that a snapshot belongs to. */
 const sealIdOf = (node: NodeState): string => `${node.cluster} ${sealOf(node).nonce}`
 
-/** Notices a snapshot that was edited: nodes rely on the shape of what they have stored. */
+/** The digest detects an edited snapshot, because nodes do not validate the data that they have stored. */
 const computeDigest = (values: string): number => mixText(DIGEST_START, values)
 
-/** Increase it with every change of what is stored, and convert the previous one in `restore`: see docs/data.md. */
+/**
+ * Increase this number whenever stored data changes its form, and convert the previous format in `restore`
+ * (docs/data.md).
+ */
 const FORMAT = 2
-/** It has the same values, and does not name its format. */
+/** A snapshot of format 1 has the same values as one of format 2, but no field `format`. */
 const FIRST_FORMAT = 1
 
-/** A restore needs several copies on each node. It accepts more, because release 1.0.0 saved without a limit. */
+/**
+ * Limits new snapshots, because a restore needs several copies on each node. A restore accepts larger ones, because
+ * release 1.0.0 saved without a limit.
+ */
 const SAVED_MIB_MAX = 256
 
 function save({ turn: { node } }: RequestContext): Outcome {
@@ -74,7 +80,7 @@ function save({ turn: { node } }: RequestContext): Outcome {
 
 const SIZE_LIMIT = `a snapshot has at most ${SNAPSHOT_MIB_MAX} MiB`
 
-/** Returns null for one that would be too large to restore. */
+/** Returns null if the snapshot would exceed SAVED_MIB_MAX. */
 function encodeSnapshot(node: NodeState): string | null {
   try {
     const values = JSON.stringify(Object.fromEntries(node.store.entries()))
@@ -89,7 +95,7 @@ function encodeSnapshot(node: NodeState): string | null {
   }
 }
 
-/** It counts the bytes of UTF-8 without encoding the text. Each half of a surrogate pair takes two. */
+/** Counts the UTF-8 bytes without encoding the text. Each half of a surrogate pair counts as two bytes. */
 function fitsInBytes(text: string, limit: number): boolean {
   if (3 * text.length <= limit) return true
   let bytes = 0
@@ -100,7 +106,7 @@ function fitsInBytes(text: string, limit: number): boolean {
   return bytes <= limit
 }
 
-/** `force`: also one that other keys unseal. */
+/** With `force`, a snapshot is accepted even if it belongs to other unseal keys. */
 function restore({ turn, request, data }: RequestContext, force: boolean): Outcome {
   const { node } = turn
   const { body } = request.http
@@ -123,21 +129,21 @@ function restore({ turn, request, data }: RequestContext, force: boolean): Outco
   return { kind: 'done' }
 }
 
-/** A secondary restores only what is its own, and keeps following its primary for the rest. */
+/** A secondary restores only its local data, and keeps following its primary for the rest. */
 const mayRestore = (node: NodeState, change: KeyChange): boolean =>
   !isSecondary(node) ||
   (scopeOfChange(node, change) === 'local' &&
     change.key !== PRIMARY_POSITION_KEY &&
     change.key !== REPLICATION_ROLE_KEY)
 
-/** Whatever is restored is applied by every node, so what none can read is rejected. */
+/** Checks the basic shape of a snapshot's values, because every node must be able to apply what is restored. */
 const isState = (values: JsonObject): boolean =>
   Object.hasOwn(values, KEYRING_KEY) && Object.values(values).every(isJsonObject)
 
 const OTHER_KEYS =
   'could not verify hash file, possibly the snapshot is using a different set of unseal keys; use the snapshot-force API to bypass this check'
 
-/** The active node stays. */
+/** Returns the changes that make the store equal to a snapshot, except for the leader's record and the epoch. */
 function changesTo({ store }: NodeState, values: JsonObject): readonly KeyChange[] {
   const isKept = (key: string): boolean => key === LEADER_KEY || key === GENERATION_KEY
   const deleted = Array.from(store.entries(), ([key]) => key).filter((key) => !Object.hasOwn(values, key))
@@ -151,7 +157,10 @@ function changesTo({ store }: NodeState, values: JsonObject): readonly KeyChange
 const isEqual = (stored: object | undefined, value: JsonValue): boolean =>
   stored !== undefined && JSON.stringify(stored) === JSON.stringify(value)
 
-/** Tokens from before have an older one, so their index is no longer checked. */
+/**
+ * Returns the epoch after a restore. By default it is incremented, so that the indexes in earlier tokens are no longer
+ * checked.
+ */
 function newEpoch(node: NodeState, values: JsonObject): KeyChange {
   const stored = values[GENERATION_KEY] as GenerationCounter | undefined
   const latest = Math.max(epochOf(node), stored?.counter ?? 0)

@@ -55,7 +55,10 @@ export const GENERATE_ROOT_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Of a sealed node, which also plays Vault's recovery mode. The token is not stored, and opens nothing here. */
+/**
+ * A sealed node serves these paths, in place of Vault's recovery mode. The recovery token is not stored, and grants no
+ * access.
+ */
 export const RECOVERY_TOKEN_PATHS: readonly PathSpec[] = [
   {
     path: 'generate-recovery-token/attempt',

@@ -16,7 +16,7 @@ export const START_FIELDS: Readonly<Record<'otp' | 'pgp_key', FieldReader<string
   pgp_key: readString,
 }
 
-/** Of a root token: `hvs.` or `s.`, and 24 characters. */
+/** The one-time password is as long as a root token: `hvs.` or `s.`, and 24 characters. */
 const otpLength = ({ config }: NodeState): number => (config.switches.consistent_tokens === 'on' ? 28 : 26)
 
 const response = (given: JsonObject): Outcome => ({
@@ -37,7 +37,7 @@ const response = (given: JsonObject): Outcome => ({
   },
 })
 
-/** `otp` is shown only to the client that gets a new one. */
+/** `otp` is given only for the response to the request that generated it. */
 export function generationStatus(node: NodeState, otp = ''): Outcome {
   const { tokenGeneration: current } = node.keyOperations
   return response({
@@ -66,7 +66,7 @@ export function cancelGeneration({ turn }: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** With the last share, `create` makes the token. */
+/** Accepts a key share. Once the threshold is reached, calls `create` to make the token. */
 export function updateGeneration(context: RequestContext, create: (context: RequestContext) => string): Outcome {
   const { turn, data } = context
   const { node, crypto } = turn

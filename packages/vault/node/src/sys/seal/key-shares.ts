@@ -9,7 +9,7 @@ import type { SealConfig, ShareCollection } from '../../state/key-operations.ts'
 import { SEAL_KEY } from '../../storage/keys.ts'
 import type { Store } from '../../storage/store.ts'
 
-/** As in dev mode. */
+/** A new cluster has a single key share, as in dev mode. */
 const FIRST_SEAL: SealConfig = { shares: 1, threshold: 1, nonce: '' }
 
 export const sealOf = ({ store }: { readonly store: Store }): SealConfig =>
@@ -18,7 +18,10 @@ export const sealOf = ({ store }: { readonly store: Store }): SealConfig =>
 /** What `vault server -dev` prints as its unseal key. */
 export const firstUnsealKey = (crypto: CryptoPort): string => sharesOf(crypto, FIRST_SEAL).map(base64).join('')
 
-/** A single share has 32 bytes. Several have one more, the coordinate of Shamir's scheme in Vault. */
+/**
+ * Derives the key shares. A single share has 32 bytes. With several, each has one more byte, like the coordinate in
+ * Vault's Shamir shares.
+ */
 export const sharesOf = (crypto: CryptoPort, { shares, nonce }: SealConfig): readonly Uint8Array[] =>
   Array.from({ length: shares }, (_, at) => {
     const share = crypto.mac(utf8(`unseal key ${at + 1} of ${shares}, ${nonce}`))
@@ -42,7 +45,7 @@ export function sealError({ shares, threshold }: Pick<SealConfig, 'shares' | 'th
 
 const [KEY_BYTES_MIN, KEY_BYTES_MAX] = [16, 33] as const
 
-/** Of a path that takes a key share. */
+/** The fields of a path that takes a key share. */
 export const SHARE_FIELDS: Readonly<Record<'key' | 'nonce', FieldReader<string>>> = {
   key: readString,
   nonce: readString,
@@ -67,8 +70,8 @@ export function readShare(
 }
 
 /**
- * Adds a share. `complete`: there are as many as the threshold, and all are of this seal. Only then is a wrong one
- * noticed, and all have to be given again.
+ * Adds a key share. The shares are checked only when the threshold is reached. If one is wrong then, all must be
+ * submitted again.
  */
 export function addShare(
   crypto: CryptoPort,
@@ -82,7 +85,7 @@ export function addShare(
   return { state: given.every((one) => valid.has(one)) ? 'complete' : 'wrong', shares: [] }
 }
 
-/** A rekey tries the shares on a seal without a name. */
+/** Returns Vault's error for wrong shares. In a rekey, the seal's name is empty. */
 export const describeWrongShares = (seal: string): string =>
   `invalid key: failed to decrypt keys from storage: error decrypting seal wrapped value\nerror decrypting using seal ${seal}: cipher: message authentication failed`
 

@@ -29,7 +29,7 @@ export const KEYRING_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Every entry counts as one encryption. */
+/** Each log entry since the key was installed counts as one encryption. */
 function readStatus({ turn: { node } }: RequestContext): Outcome {
   const { term, installTime, after } = keyringOf(node)
   const encryptions = Math.max(0, node.localIndex - after)

@@ -109,7 +109,10 @@ function cancel({ turn }: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
-/** With the last share, the new ones are returned. They are valid at once, or after their verification. */
+/**
+ * Accepts an old key share, and returns the new shares at the threshold. They are valid at once, unless verification is
+ * required.
+ */
 function update(context: RequestContext): Outcome {
   const { turn, data } = context
   const { node, crypto } = turn

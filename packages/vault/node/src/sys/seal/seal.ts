@@ -1,6 +1,7 @@
 /**
- * Seals and unseals a node, and initializes one that plays uninitialized: `sys/init`, `sys/seal`, `sys/unseal`,
- * `sys/seal-status` (docs/vault/system.md#seal-status).
+ * Seals, unseals and initializes a node: `sys/init`, `sys/seal`, `sys/unseal` and `sys/seal-status`
+ * (docs/vault/system.md#seal-status).
+ *
  * Invariant: a sealed node takes part in Raft, but does not become the leader.
  */
 
@@ -54,7 +55,7 @@ const IDLE_INIT_FIELDS = {
 } as const
 const UNSEAL_FIELDS = { key: SHARE_FIELDS.key, reset: readBool, migrate: withoutEffect(readBool, SHAMIR_ONLY) } as const
 
-/** Every node answers them for itself. */
+/** Each node answers these paths itself. */
 export const SEAL_PATHS: readonly PathSpec[] = [
   {
     path: 'init',
@@ -102,7 +103,10 @@ function sealStatus(node: NodeState): Outcome {
 
 const DENIED = errorOutcome(403, errorList('permission denied'))
 
-/** Only the active node can check the token. The others elect a new one. */
+/**
+ * Seals the active node, after which the others elect a new one. A standby refuses, because only the active node can
+ * check the token.
+ */
 function seal({ turn, request, data }: RequestContext): Outcome {
   const { node, raft } = turn
   if (isSealed(node)) return { kind: 'done' }
@@ -146,7 +150,7 @@ function unseal({ turn, data }: RequestContext): Outcome {
   return sealStatus(node)
 }
 
-/** Creates new key shares and a root token. What the cluster stores stays. */
+/** Creates new key shares and a root token. The cluster's stored data is kept. */
 function initialize(context: RequestContext): Outcome {
   const { turn, data } = context
   const { node, crypto } = turn
