@@ -9,6 +9,7 @@ import {
   MITIGATIONS,
   RUNS_MAX,
   shareRuns,
+  thinSample,
   type Mitigation,
 } from '@fourtwelve/comparison'
 import {
@@ -98,7 +99,7 @@ function readRuns(text: string): number {
 async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
   const { live: isLive, only, jobs } = options
   const workload = loadWorkload(file, options, io.readText)
-  const { scenario } = workload
+  const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
   checkGiven(scenario)
   // Loading the page's code would add a tenth to the time of a comparison that needs none.
   const pages = options.report === undefined ? null : await import('../page/write-page.ts')

@@ -45,7 +45,7 @@ function unwrap(result: WorkloadResult): JobTotals {
 }
 
 /** Each thread loads and compiles the simulation again, which takes longer than a shortlist with so few jobs. */
-const JOBS_IN_THIS_THREAD_MAX = 200
+const JOBS_IN_THIS_THREAD_MAX = 500
 
 export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean =>
   Math.max(runs, countRunsInRound(scenario)) *

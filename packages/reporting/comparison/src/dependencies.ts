@@ -9,6 +9,7 @@ import {
   type ClientLoad,
   type Exchange,
   type FlowRequest,
+  type Measurements,
   type Scenario,
 } from '@fourtwelve/scenario'
 import { planRehearsal } from './rehearsal.ts'
@@ -45,6 +46,16 @@ export interface Dependencies {
   readonly handed: readonly HandedDependency[]
 }
 
+let lastRun: { readonly key: string; readonly flowSteps: Measurements['flowSteps'] } | null = null
+
+/** Runs each job once on a standby. The last run is kept, because most mitigations do not change it. */
+function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
+  const planned = sendToStandby(planRehearsal(scenario))
+  const key = JSON.stringify(planned)
+  if (lastRun?.key !== key) lastRun = { key, flowSteps: runWorkload(planned).measurements.flowSteps }
+  return lastRun.flowSteps
+}
+
 const KNOWN = new WeakMap<Scenario, readonly Dependencies[]>()
 
 /**
@@ -55,7 +66,7 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
   const known = KNOWN.get(scenario)
   if (known !== undefined) return known
   const { clients } = scenario
-  const { flowSteps } = runWorkload(sendToStandby(planRehearsal(scenario))).measurements
+  const flowSteps = recordSteps(scenario)
   const findExample = ({ name }: ClientLoad, at: number): Exchange | null => flowSteps.find(name, at).example
   const pair = (writer: ClientLoad, reader: ClientLoad): readonly Dependency[] =>
     reader.flow.flatMap((reading, read) =>

@@ -4,6 +4,7 @@
  */
 
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
+import { JOBS_MIN } from './fit-jobs.ts'
 import { findLagLimit } from './lag-limit.ts'
 import { applyMitigation, findObstacle, isContender, type Mitigation } from './mitigation.ts'
 import { rank } from './rank.ts'
@@ -11,6 +12,7 @@ import { addEffort, isFlawless, judge, recommend, type ComparedMitigation } from
 import { rehearse } from './rehearsal.ts'
 import { NO_JOBS } from './results.ts'
 import { playRun, type RunWorkload } from './sample.ts'
+import { thinSample } from './thin-sample.ts'
 import type { Workload } from './workload.ts'
 
 /**
@@ -54,13 +56,15 @@ export async function findReadOnlyFix(
   for (const mitigation of candidates) {
     const effort = measureEffort(mitigation)
     if (results.some((one) => isFlawless(one, workload) && measureEffort(one.mitigation) < effort)) break
+    const losesRevocation = mitigation.changes.some((change) => change.losesRevocation)
+    if (losesRevocation && results.some((one) => isFlawless(one, workload))) continue
     const changed = applyMitigation(mitigation, workload)
     if (changed === null) continue
     const isSafe = (limit: ComparedMitigation['limit']): boolean =>
       judge({ mitigation, totals: NO_JOBS, limit }, workload) === 'safe'
     const { time } = rehearse(workload)
     const limit = await findLagLimit(changed, time, (totals) => totals.failed + totals.missedWrites === 0, run, isSafe)
-    if (isSafe(limit)) results.push({ mitigation, limit, totals: await playRun(changed, 0, run) })
+    if (isSafe(limit)) results.push({ mitigation, limit, totals: await playRun(thinSample(changed, JOBS_MIN), 0, run) })
   }
   const recommendation = recommend(rank(results), workload)
   return recommendation?.verdict === 'safe' ? recommendation.best.mitigation : null

@@ -14,6 +14,8 @@ export interface Workload extends Scenario {
   }
   /** The role of a built-in workload is only an example, so the lines to paste have a placeholder. */
   readonly isBuiltIn?: true
+  /** Whether `thinSample` has lowered the simulated rate. */
+  readonly isThinned?: true
 }
 
 export const getSituation = ({ situation }: Scenario): Situation => situation ?? USUAL_SITUATION

@@ -80,3 +80,19 @@ it('replaces a worker that cannot load only when there is a task', () => {
   client.run(task('next'), () => undefined)
   expect(FakeWorker.started[1]?.tasks).toEqual([task('next')])
 })
+
+it('reuses the worker of a finished comparison, and terminates that of an abandoned one', () => {
+  const client = start()
+  const received: string[] = []
+  const advise = (name: string) => client.advise({ advise: task(name), needsFacts: false }, () => received.push(name))
+  const stopFirst = advise('first')
+  const [, adviser] = FakeWorker.started
+  adviser?.finish({ advice: {} })
+  const stopSecond = advise('second')
+  stopFirst()
+  adviser?.finish({ runs: 1 })
+  expect([received, adviser?.tasks.length, adviser?.isTerminated]).toEqual([['first', 'second'], 2, false])
+  stopSecond()
+  advise('third')
+  expect([adviser?.isTerminated, FakeWorker.started.length]).toEqual([true, 3])
+})

@@ -2,7 +2,7 @@
 
 import { withMedianLag } from '@fourtwelve/runtime-contract'
 import { micros, MICROS_PER_MS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { fitJobs, rateOf, type Workload } from '@fourtwelve/comparison'
+import { fitJobs, rateOf, thinSample, type Workload } from '@fourtwelve/comparison'
 
 /** `lag` is the median in milliseconds. Undefined: as in the scenario. */
 export function withLag(workload: Workload, lag: number | undefined): Workload {
@@ -18,5 +18,6 @@ export function withLag(workload: Workload, lag: number | undefined): Workload {
   }))
   const jobs = clients.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0)
   const duration = micros(Math.floor((jobs / stated.rate) * MICROS_PER_SECOND))
-  return fitJobs({ ...played, clients, duration, lag: withMedianLag(stated.lag, median) })
+  const fitted = fitJobs({ ...played, clients, duration, lag: withMedianLag(stated.lag, median) })
+  return workload.isThinned === true ? thinSample(fitted) : fitted
 }

@@ -87,7 +87,8 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
   const mitigations = listMitigations(scenario)
   const comparison = await compareMitigations(scenario, {
     mitigations,
-    runs: null,
+    // The page shows one run, and the advice beside it must quote the same figures.
+    runs: 1,
     run,
     onlyContenders: true,
     onlyMain: true,

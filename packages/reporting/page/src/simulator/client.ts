@@ -66,7 +66,7 @@ export function createSimulatorClient(): AdvisingClient | null {
   }
   let worker: Worker | null = startWorker()
   return {
-    advise: (task, onMessage) => askForAdvice(new Worker(address), task, onMessage),
+    advise: createAdviser(address),
     run(task, done) {
       next = { task, done }
       start()
@@ -80,20 +80,34 @@ export function createSimulatorClient(): AdvisingClient | null {
 
 const ADVICE_MS_MAX = 300_000
 
-function askForAdvice(worker: Worker, task: AdviceTask, onMessage: (message: AdviceMessage) => void): () => void {
-  const stop = (): void => {
-    clearTimeout(timer)
-    worker.terminate()
+/**
+ * Keeps a worker that has finished a comparison for the next one, because the browser has compiled its code by then. A
+ * worker that is still busy can only be terminated.
+ */
+function createAdviser(address: string): AdvisingClient['advise'] {
+  let idle: Worker | null = null
+  return (task, onMessage) => {
+    const worker = idle ?? new Worker(address)
+    idle = null
+    const listening = new AbortController()
+    const { signal } = listening
+    const release = (hasFinished: boolean): void => {
+      if (signal.aborted) return
+      listening.abort()
+      clearTimeout(timer)
+      if (hasFinished && idle === null) idle = worker
+      else worker.terminate()
+    }
+    const receive = (message: AdviceMessage): void => {
+      if ('advice' in message || 'problem' in message) release('advice' in message)
+      onMessage(message)
+    }
+    const giveUp = (): void =>
+      receive({ problem: 'The comparison is too large for a page: use `npx fourtwelve compare`.' })
+    const timer = setTimeout(giveUp, ADVICE_MS_MAX)
+    worker.addEventListener('message', ({ data }: MessageEvent<AdviceMessage>) => receive(data), { signal })
+    worker.addEventListener('error', giveUp, { signal })
+    worker.postMessage(task)
+    return () => release(false)
   }
-  const receive = (message: AdviceMessage): void => {
-    if ('advice' in message || 'problem' in message) stop()
-    onMessage(message)
-  }
-  const giveUp = (): void =>
-    receive({ problem: 'The comparison is too large for a page: use `npx fourtwelve compare`.' })
-  const timer = setTimeout(giveUp, ADVICE_MS_MAX)
-  worker.addEventListener('message', ({ data }: MessageEvent<AdviceMessage>) => receive(data))
-  worker.addEventListener('error', giveUp)
-  worker.postMessage(task)
-  return stop
 }
