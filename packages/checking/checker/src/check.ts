@@ -42,7 +42,9 @@ import { RunFacts } from './facts/run-facts.ts'
 import { Tally, type InvariantResult } from './checking/tally.ts'
 import type { SkippedCases } from './skips/reasons.ts'
 
-/** Leadership and the log come first: if they are violated, others may be violated as a consequence. */
+/**
+ * The invariants about leadership and the log come first, because their violation can cause violations of the others.
+ */
 export const INVARIANTS: readonly Invariant[] = [
   ONE_LEADER_PER_TERM,
   COMMITTED_LOG_IMMUTABLE,

@@ -1,4 +1,7 @@
-/** The names of `INVARIANTS`, in its order. With them, a page validates scenarios without the code of the checks. */
+/**
+ * Lists the names of `INVARIANTS` in the same order, so that a web page can validate scenarios without bundling the
+ * checks.
+ */
 
 export const INVARIANT_NAMES: readonly string[] = [
   'one-leader-per-term',

@@ -28,9 +28,12 @@ export interface RegisterOperation {
   /** The path of the secret's data. */
   readonly key: string
   readonly client: string
-  /** The client's operation. Each attempt to write is an operation of its own, with the same number. */
+  /**
+   * The number of the client's operation. Each attempt of a write is a separate register operation with the same
+   * number.
+   */
   readonly op: number
-  /** Null for a write whose version is unknown. */
+  /** The version that was read or written, or null for a write whose version is unknown. */
   readonly value: number | null
   /** The position of the call. */
   readonly call: number
@@ -42,18 +45,18 @@ export interface RegisterOperation {
 
 export interface RegisterSummary {
   readonly operations: number
-  /** Writes without an end. */
+  /** The number of writes that have no `return`. */
   readonly open: number
   readonly through: RegisterEnd
 }
 
 /**
- * Why the operations end: the history does, a backup is restored, a mount may have been removed, or another cluster may
- * have become the primary.
+ * Why the list of operations ends: the history has ended, a backup was restored, a mount may have been removed, or
+ * another cluster may have become the primary.
  */
 export type RegisterEnd = 'end' | 'restore' | 'mounts' | 'promotion'
 
-/** Writes without a reply. Beyond, the oldest becomes a write without an end. */
+/** The maximum number of writes whose outcome is pending. Beyond that, the oldest is emitted without a `return`. */
 const WRITES_MAX = 65_536
 const READS_MAX = 65_536
 
@@ -61,7 +64,10 @@ const SECRET = /^([^/]+)\/(data|metadata)\/(.+)$/
 
 type Action = 'read' | 'write' | 'delete'
 
-/** Others are no operations: `DELETE data` hides the current version, but keeps its number. */
+/**
+ * The requests that are register operations. `DELETE data` is not one, because it hides the current version but keeps
+ * its number.
+ */
 const ACTIONS: Readonly<Record<string, Action>> = {
   'GET data': 'read',
   'POST data': 'write',
@@ -83,9 +89,9 @@ interface OpenOperation {
 }
 
 interface OpenWrite extends OpenOperation {
-  /** The index of its entry. Null if there is none, Infinity if the log was renumbered since. */
+  /** The index of the write's log entry. It is null if there is none, and Infinity if the log was renumbered since. */
   index: number | null
-  /** The version that it wrote, when that is committed. */
+  /** The version that the write created, or null until its entry is committed. */
   version: number | null
 }
 
@@ -95,7 +101,7 @@ export class RegisterHistory {
   readonly #facts = new RunFacts()
   readonly #removed = new RemovedSecrets()
   readonly #reads = new LruMap<number, OpenOperation>(READS_MAX)
-  /** By the client's operation. */
+  /** When each read was first attempted, by the number of the client's operation. */
   readonly #firstAttempts = new LruMap<number, Moment>(READS_MAX)
   readonly #writes = new Map<number, OpenWrite>()
   #position = 0
@@ -175,12 +181,12 @@ export class RegisterHistory {
     const operation = this.#writes.get(reply.id) ?? this.#reads.get(reply.id)
     if (operation === undefined) return
     const outcome = outcomeOf(operation.call, reply, this.#facts)
-    // The log may say more later.
+    // Keep the write open, because the log may later show its outcome and version.
     if (outcome === 'unknown' || outcome === 'committed') return
     this.#writes.delete(reply.id)
     if (outcome === 'failed') return
     const version = operation.action === 'delete' ? 0 : (reply.version ?? null)
-    // A read of a certain version, or a write to KV version 1, which returns nothing.
+    // Skip a read of a specific version, and a write to KV version 1, because neither shows the current version.
     if (version === null && (operation.action === 'read' || reply.status === 204)) return
     this.#emitOperation(operation, version, { position: this.#position, t: reply.t })
   }

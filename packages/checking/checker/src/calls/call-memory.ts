@@ -1,9 +1,9 @@
 /**
- * The calls of a history, and what invariants remember of them, of their sessions, and of the secrets that they read or
- * write.
+ * Tracks the open calls of a history, and stores what each invariant remembers about a call, a session, or a secret
+ * within a session.
  *
- * Several invariants ask about the same call, one after the other. So its path, session and secret are looked up once,
- * and each invariant has a slot in what is remembered there.
+ * Several invariants examine the same call in turn. Its path, session and secret are therefore looked up once, and each
+ * invariant reads its own value through a `Slot`.
  */
 
 import type { CallRecord } from '@fourtwelve/protocol'
@@ -14,16 +14,16 @@ import { checksOf, checksOfPath, PREFLIGHT, type PathChecks } from './path-check
 
 const PATHS_MAX = 16_384
 const SESSIONS_MAX = 16_384
-/** Sessions times the secrets that each knows. Beyond, all are forgotten at once. */
+/** The maximum number of remembered pairs of a session and a secret. When it is reached, all pairs are forgotten. */
 const KNOWN_SECRETS_MAX = 65_536
 
-/** One value for each invariant. */
+/** The values that the invariants remember about one call, session or secret. Each `Slot` has its own position. */
 type Slots = unknown[]
 
 interface KnownPath {
   readonly path: string
   readonly checks: PathChecks
-  /** Whether it reads or writes the data of a secret. */
+  /** Whether this is the `data/` path of a KV version 2 secret. */
   readonly isSecret: boolean
   /** Whether the secret may have been deleted, so that its versions start again. */
   isRemoved: boolean
@@ -31,7 +31,7 @@ interface KnownPath {
 
 interface KnownSession {
   readonly slots: Slots
-  /** By their paths. */
+  /** What the invariants remember about each secret that this session has used. */
   readonly secrets: Map<KnownPath, Slots>
 }
 
@@ -52,29 +52,32 @@ export class CallMemory {
   readonly #ofSecret = new SlotTable()
   #current: KnownCall | null = null
 
-  /** A value that an invariant keeps for each open call. Create it before the first record, like those below. */
+  /** Creates a slot that holds one value for each open call. All slots must be created before the first record. */
   ofCall<Value>(): Slot<Value> {
     return this.#ofCall.add()
   }
 
-  /** A value for each session. */
+  /** Creates a slot that holds one value for each session. */
   ofSession<Value>(): Slot<Value> {
     return this.#ofSession.add()
   }
 
-  /** A value for each secret that a session reads or writes. Calls to other paths have none. */
+  /** Creates a slot that holds one value for each secret in each session. It stays empty for calls to other paths. */
   ofSecret<Value>(): Slot<Value> {
     return this.#ofSecret.add()
   }
 
-  /** A request is sent. */
+  /** Registers a request that was just sent, and makes it the current call. */
   open(call: CallRecord): void {
     const known = { call, path: this.#paths.observe(call), session: this.#sessions.find(call.session), slots: null }
     this.#open.add(known)
     this.#turnTo(known)
   }
 
-  /** A reply arrives. Returns its call, if that is known. */
+  /**
+   * Closes the call that a reply answers, makes it the current call, and returns it. Returns undefined if it is
+   * unknown.
+   */
   close(id: number): CallRecord | undefined {
     const known = this.#open.take(id)
     if (known === undefined) return undefined
@@ -82,12 +85,15 @@ export class CallMemory {
     return known.call
   }
 
-  /** A call that waits for its reply. */
+  /** Returns the call with this id if it is still waiting for its reply. */
   find(id: number): CallRecord | undefined {
     return this.#open.find(id)?.call
   }
 
-  /** The log is renumbered: replies to open calls may name indexes that no longer mean anything. */
+  /**
+   * Forgets the open calls and the sessions' secrets after the log was renumbered, because their indexes refer to the
+   * old log.
+   */
   forgetOpen(): void {
     this.#open.clear()
     this.#sessions.forgetSecrets()
@@ -103,12 +109,14 @@ export class CallMemory {
     return this.#current?.path.isRemoved !== false || this.#removed.mayHaveMoved || this.#removed.mayBeLost
   }
 
-  /** Whether any path may lead to another secret than before. */
+  /** Whether a path may now lead to a different secret, for example because a mount was moved or removed. */
   get mayHaveMoved(): boolean {
     return this.#removed.mayHaveMoved
   }
 
-  /** The primary's log is renumbered: a secondary may get older versions of any secret. */
+  /**
+   * Notes that any secret in this secondary may go back to an older version, because the primary's log was renumbered.
+   */
   loseSecrets(): void {
     this.#removed.loseAny()
   }
@@ -142,7 +150,10 @@ class SlotTable {
     return new Slot<Value>(this, this.#invariants++)
   }
 
-  /** `create` makes the slots when the first value is set. Null for both: nothing is remembered. */
+  /**
+   * Switches to the values of another call, session or secret. If it has none yet, the first `set` calls `create`. If
+   * both arguments are null, `set` has no effect.
+   */
   turnTo(current: Slots | null, create: (() => Slots) | null = null): void {
     this.#current = current
     this.#create = create
@@ -177,7 +188,7 @@ export class Slot<Value> {
   }
 }
 
-/** What a path means, decided once for each. */
+/** Classifies request paths, and caches the result for each path. */
 class KnownPaths {
   readonly #removed: RemovedSecrets
   readonly #paths = new LruMap<string, KnownPath>(PATHS_MAX)
@@ -211,7 +222,7 @@ class KnownPaths {
 
 class KnownSessions {
   readonly #sessions = new LruMap<string, KnownSession>(SESSIONS_MAX)
-  /** Sessions with secrets, even if the session itself is no longer kept. */
+  /** The sessions that remember secrets, including those that `#sessions` has already evicted. */
   #withSecrets = new Set<KnownSession>()
   #secrets = 0
 

@@ -19,36 +19,39 @@ import {
 import { LruMap } from '../memory/lru-map.ts'
 import type { Slot } from './call-memory.ts'
 
-/** The values of the last entries are in a ring by their local index, which is faster than a map. A power of two. */
+/**
+ * The size of the ring buffer that holds recent values by their local index, which is faster than a map. It must be a
+ * power of two.
+ */
 const RING = 16_384
-/** Other values that are kept: older ones, and those in an unknown format. */
+/** The capacity of the map for values that are not in the ring, because they are older or in an unknown format. */
 const OTHERS_MAX = 16_384
 
-/** The two indexes in a value. */
+/** The two indexes in an `X-Vault-Index` value. */
 interface NamedIndexes {
   readonly local: number
-  /** 0 if it is unreadable. */
+  /** The replicated index is 0 if it cannot be parsed. */
   readonly replicated: number
 }
 
 export interface IssuedIndex {
   readonly value: string
-  /** The local index that it names; null if it is not in the dialect's format, or names another cluster. */
+  /** The value's local index, or null if the value is not in the dialect's format or names another cluster. */
   readonly local: number | null
-  /** The replicated index that it names; 0 if unknown. */
+  /** The value's replicated index, or 0 if it is unknown. */
   readonly replicated: number
   readonly call: CallRecord
   readonly reply: ReplyRecord
-  /** The first reply with this value since the log was renumbered. Null if it never was. */
+  /** The first reply with this value since the log was renumbered, or null if the log was never renumbered. */
   readonly firstReply: ReplyRecord | null
-  /** How often the log had been renumbered by then. */
+  /** How many times the log had been renumbered when the value was issued. */
   readonly renumberings: number
 }
 
-/** The value that a session received or sent last: it usually sends that again. */
+/** Caches the value that a session last received or sent, because the session usually sends it again. */
 interface LastValue {
   readonly issued: IssuedIndex
-  /** `rounds` of the other values when it was found. */
+  /** The `rounds` of `#others` when the value was cached. The cache is valid only while that number is unchanged. */
   readonly rounds: number
 }
 
@@ -68,7 +71,7 @@ export class IssuedIndexes {
     this.#ofSession = ofSession
   }
 
-  /** Sets the cluster whose values these are. */
+  /** Sets the cluster and dialect whose `X-Vault-Index` values this object parses. */
   of(cluster: ClusterId, dialect: Dialect): void {
     this.#cluster = cluster
     this.#read =
@@ -80,12 +83,15 @@ export class IssuedIndexes {
           }
   }
 
-  /** What OpenBao makes of a value, which it does not sign: any that names this cluster counts, issued or not. */
+  /**
+   * Parses a value as OpenBao does. Its values are unsigned, so any value that names this cluster counts, even if no
+   * server issued it.
+   */
   readUnsigned(value: string): ReturnType<typeof readOpenBaoHeader> {
     return readOpenBaoHeader(value, this.#cluster)
   }
 
-  /** A reply has this value. */
+  /** Records that a server issued this value in a reply. */
   add(value: string, call: CallRecord, reply: ReplyRecord): void {
     const { local, replicated } = this.#read(value) ?? UNREADABLE
     const firstReply = this.#renumberings === 0 ? null : (this.#findFirstReply(value) ?? reply)
@@ -106,7 +112,7 @@ export class IssuedIndexes {
     return earlier !== undefined && this.isCurrent(earlier) ? earlier.firstReply : null
   }
 
-  /** The log is renumbered. */
+  /** Marks all values so far as outdated, because the log was renumbered. */
   renumber(): void {
     this.#renumberings++
   }
@@ -117,7 +123,7 @@ export class IssuedIndexes {
   }
 
   find(value: string): IssuedIndex | undefined {
-    // Several invariants ask for the same value, one after the other.
+    // Cache the last result, because several invariants look up the same value in turn.
     if (value !== this.#lastQuery) {
       this.#lastFound = this.#lookUp(value)
       this.#lastQuery = value
@@ -126,7 +132,8 @@ export class IssuedIndexes {
   }
 
   /**
-   * The local index that a value names, issued or not, with any signature; null if it is not a value of this cluster.
+   * Returns a value's local index, without checking its signature or that it was issued. Returns null if the value is
+   * not of this cluster.
    */
   localOf(value: string | null): number | null {
     if (value === null || value === '') return null
@@ -152,7 +159,10 @@ export class IssuedIndexes {
 
 const COLON = 0x3a
 const DIGIT_0 = 0x30
-/** Base64 letters that contain the end of the prefix, and two indexes of up to 20 digits with their colons. */
+/**
+ * The number of base64 characters to decode. They cover the end of the prefix, and two indexes of up to 20 digits with
+ * their colons.
+ */
 const INDEX_WINDOW = 60
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 const NO_LETTER = 64
@@ -171,7 +181,7 @@ function indexParser(cluster: ClusterId): (value: string) => NamedIndexes | null
   const prefixRest = prefix.subarray(3 * wholeGroups)
   return (value) => {
     const start = prefixLetters.length
-    // `startsWith` compares letter by letter, and takes longer than all the rest.
+    // Avoid `startsWith`, which compares character by character and takes longer than the rest of this function.
     if (value.slice(0, start) !== prefixLetters) return null
     const end = Math.min(value.length, start + INDEX_WINDOW)
     let local: number | null = null

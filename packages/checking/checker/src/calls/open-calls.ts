@@ -6,7 +6,7 @@
 import type { CallRecord } from '@fourtwelve/protocol'
 
 const OPEN_CALLS_MAX = 65_536
-/** The newest are in a ring, which is much faster than a map. A power of two. */
+/** The size of the ring buffer for the newest calls, which is much faster than a map. It must be a power of two. */
 const RING = 1024
 
 const emptyRing = <Open>(): (Open | undefined)[] => Array<Open | undefined>(RING).fill(undefined)

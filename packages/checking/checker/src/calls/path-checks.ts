@@ -17,14 +17,14 @@ export interface PathChecks {
 }
 
 const LOGICAL: PathChecks = { index: true, token: 'checked' }
-/** Handled before any check (docs/vault/requests.md#node-local-paths). */
+/** These paths are handled before either index is checked (docs/vault/requests.md#node-local-paths). */
 const NODE_LOCAL: PathChecks = { index: false, token: 'unchecked' }
 /**
- * Needs no token: servers skip the check, or the handler does it. A login is checked like any other request on a
- * standby that does not know the mount yet.
+ * These paths need no token, so servers either skip the token's check or leave it to the handler. A standby that does
+ * not know an auth mount yet checks a login like any other request.
  */
 const OPEN: PathChecks = { index: true, token: 'unsure' }
-/** If CORS is enabled, it handles OPTIONS before anything else. */
+/** If CORS is enabled, the server answers an OPTIONS request before any check. */
 export const PREFLIGHT: PathChecks = { index: false, token: 'unsure' }
 
 const SYS_PATHS: ReadonlyMap<string, PathChecks> = new Map([
@@ -61,15 +61,15 @@ const SYS_PREFIXES: readonly (readonly [prefix: string, checks: PathChecks])[] =
   ['sys/rekey/', OPEN],
 ]
 
-/** Perhaps a login. In `auth/userpass/users/login`, `login` is a user. */
+/** Matches paths that may be a login. It also matches `auth/userpass/users/login`, where `login` is a user's name. */
 const LOGIN_PATH = /\/login(?:\/|$)/
-/** Auth methods have other paths that need no token, such as `oidc/callback`. The token store has none. */
+/** Every path of the token store needs a token, unlike paths of other auth methods, such as `oidc/callback`. */
 const TOKEN_STORE = 'auth/token/'
 
 export const checksOf = ({ method, path }: Pick<CallRecord, 'method' | 'path'>): PathChecks =>
   method === 'OPTIONS' ? PREFLIGHT : checksOfPath(path)
 
-/** For every method except OPTIONS. */
+/** Returns the checks that a server makes for this path with any method except OPTIONS. */
 export function checksOfPath(path: string): PathChecks {
   if (path.startsWith('auth/')) {
     if (path.startsWith(TOKEN_STORE)) return LOGICAL
@@ -89,7 +89,10 @@ export function revokedToken({ path, token, bodyToken }: CallRecord): TokenRecor
 }
 
 export const LOOKUP = 'auth/token/lookup'
-/** If such a request succeeds, the token in its body was found. Revoking an unknown token succeeds, too. */
+/**
+ * A success on these paths proves that the token in the body was found. Revocation is not listed, because it also
+ * succeeds for an unknown token.
+ */
 const FINDS_BODY_TOKEN: ReadonlySet<string> = new Set([LOOKUP, 'auth/token/renew'])
 
 /** The token in the request's body, if the reply says that it was found. */

@@ -17,7 +17,7 @@
 import { isBehind, type ReplyRecord } from '@fourtwelve/protocol'
 import type { SkipReason, Unchecked } from '../skips/reasons.ts'
 
-/** Denied by a policy. A rejected token gets other texts. */
+/** The error text when a policy denies a request. A rejected token gets a different text. */
 const DENIED_BY_POLICY = '1 error occurred:\n\t* permission denied\n\n'
 const LEASE_MISSING = 'no lease entry found for token'
 
@@ -60,15 +60,15 @@ export const provesTokenRejected = ({ status, errors }: ReplyRecord): boolean =>
   status === 403 && errors.some((text) => text.includes(INVALID_TOKEN))
 
 /**
- * Whether a valid token may get this reply: from an address that it is not bound to, or for a disabled entity. Before
- * 1.16, an unknown token got the same.
+ * Returns whether this is a 403 that even a valid token can get, from an address that it is not bound to or with a
+ * disabled entity. Before Vault 1.16, an unknown token got the same error.
  */
 export const mayRejectValidToken = ({ status, errors }: ReplyRecord): boolean =>
   status === 403 && errors.includes('permission denied')
 
 /**
- * Whether the node must have accepted the token in the request's body too: it is checked after the lookup of the own
- * one.
+ * Returns whether the node must also have accepted the token in the body. A 500 does not prove that, because it comes
+ * from the lookup of the request's own token, which happens first.
  */
 export const provesBodyTokenAccepted = (reply: ReplyRecord): boolean =>
   reply.status !== 500 && provesTokenAccepted(reply)

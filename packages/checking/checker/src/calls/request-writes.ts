@@ -1,17 +1,18 @@
 /**
- * Which entries belong to which request. Uncommitted entries of a former leader are discarded.
+ * Groups log entries by the request that wrote them, ignoring the uncommitted entries of a former leader.
  *
- * Live nodes number requests by themselves. Then a request is found by an index that its reply names.
+ * Live nodes assign their own request ids, which differ from the ids of calls. Such a request is found through the
+ * index in its reply instead.
  */
 
 import type { EntryFact, EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
 import { LruMap } from '../memory/lru-map.ts'
 
 const REQUESTS_MAX = 16_384
-/** Entries that are kept. A power of two. */
+/** The number of recent entries that can be looked up by index. It must be a power of two. */
 const ENTRIES_KEPT = 16_384
 
-/** Entries without a request: those of the bootstrap, and what a node writes by itself. */
+/** The request id of entries that no client caused: those of the bootstrap, and those that a node writes by itself. */
 const NO_REQUEST = '0'
 
 export const isOfRequest = ({ request }: EntryRecord): boolean => request !== NO_REQUEST
@@ -22,13 +23,13 @@ export interface RequestWrite {
   last: EntryRecord
   /** The first entry that does more than count a use of the request's token. */
   effect: EntryRecord | null
-  /** The salted id of the last token that it created. */
+  /** The salted id of the last token that the request created. */
   token: string | null
-  /** The last entry of that token: its lease, or the token itself. */
+  /** The last entry that stored `token` or its lease. */
   tokenEntry: EntryRecord | null
-  /** How many tokens it created. */
+  /** The number of tokens that the request created. */
   tokens: number
-  /** The secret that it wrote last. */
+  /** The last secret that the request wrote. */
   secret: Extract<EntryFact, { readonly what: 'secret' }> | null
 }
 
@@ -47,12 +48,12 @@ export class RequestWrites {
     }
   }
 
-  /** By an index that the request wrote, if that is known (else 0), or by its number. */
+  /** Finds a request's writes by an index that it wrote, or else by its id. Pass 0 if no index is known. */
   find(index: number, request: number): RequestWrite | undefined {
     return (index > 0 ? this.at(index) : undefined) ?? this.#writes.get(request)
   }
 
-  /** By the index of an entry. */
+  /** Returns the writes of the request that wrote the entry at `index`. */
   at(index: number): RequestWrite | undefined {
     const write = this.#byIndex[index & (ENTRIES_KEPT - 1)]
     return write !== undefined && write.first.index <= index && write.last.index >= index ? write : undefined

@@ -9,13 +9,19 @@ import { micros, type CallRecord, type EntryFact, type EntryRecord, type Micros 
 export const isSecretPath = ({ path }: Pick<CallRecord, 'path'>): boolean =>
   path.startsWith('/data/', path.indexOf('/'))
 
-/** Deleted secrets that are kept. Beyond, every secret may be another one than before. */
+/**
+ * The maximum number of deleted secrets that are tracked individually. Beyond that, every secret counts as possibly
+ * replaced.
+ */
 const REMOVED_MAX = 65_536
 
 const METADATA = /^([^/]+)\/metadata\/(.+)$/
 /** Requests that move or remove whole mounts, or restore a backup. */
 const REPLACES_SECRETS = /^sys\/(?:mounts|remount|storage\/raft\/snapshot)/
-/** A promoted secondary lacks the last writes of its primary, and a filter hides secrets. */
+/**
+ * Matches requests after which secrets may be missing: a promoted secondary lacks its primary's last writes, and a
+ * paths filter hides secrets.
+ */
 const LOSES_SECRETS = /^sys\/replication\/performance\//
 const CREATES_MOUNT = /^(?:POST|PUT) sys\/mounts\//
 
@@ -44,12 +50,14 @@ export class RemovedSecrets {
     return this.#paths.has(path)
   }
 
-  /** Whether any path may lead to another secret than before. */
+  /** Whether a path may now lead to a different secret, for example because a mount was moved or removed. */
   get mayHaveMoved(): boolean {
     return this.#mayHaveMoved
   }
 
-  /** The log that this cluster copies starts again. */
+  /**
+   * Notes that any secret in this secondary may go back to an older version, because the primary's log was renumbered.
+   */
   loseAny(): void {
     this.#mayBeLost = true
   }
@@ -66,16 +74,19 @@ export class RemovedSecrets {
   }
 }
 
-/** Changes that are kept of each secret: more than a standby lags behind in one secret. */
+/** At least this many recent changes of each secret are kept, which is more than a standby usually lags behind. */
 const VERSIONS_KEPT = 256
 
 export type SecretFact = Extract<EntryFact, { readonly what: 'secret' | 'secret-deleted' }>
 
 export interface SecretState {
-  /** 0 if the secret does not exist. */
+  /** The version is 0 if the secret does not exist. */
   readonly version: number
   readonly entry: EntryRecord
-  /** When this version is deleted, by the clock of the node that wrote it. 0 if it already is, null for never. */
+  /**
+   * The time at which this version becomes deleted, by the writing node's clock. It is 0 if already deleted, and null
+   * for never.
+   */
   readonly deletedAt: Micros | null
   readonly isDestroyed: boolean
 }
@@ -94,7 +105,9 @@ export class SecretVersions {
     this.#states.push({ version, entry, deletedAt: isDestroyed ? micros(0) : deletedAt(fact, entry), isDestroyed })
   }
 
-  /** The secret after the entry `index`; `none` if it did not exist yet, null if that is no longer known. */
+  /**
+   * Returns the secret's state after entry `index`: `none` if it did not exist yet, or null if that is no longer known.
+   */
   at(index: number): SecretState | 'none' | null {
     let at = this.#states.length - 1
     while (at >= 0 && (this.#states[at]?.entry.index ?? 0) > index) at--

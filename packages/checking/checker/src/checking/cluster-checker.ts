@@ -19,11 +19,11 @@ export class ClusterChecker {
   readonly #outcomes: OutcomeTally
   readonly #recordRules = new Map<string, RecordRule[]>()
   readonly #replyRules: ReplyRule[] = []
-  /** The rules for replies of the same kinds. */
+  /** Caches the applicable reply rules for each bit mask that `replyKindsOf` returns. */
   readonly #rulesByKinds: (readonly ReplyRule[] | undefined)[] = []
   #unknownCalls = 0
 
-  /** There is one tally for each invariant. */
+  /** `tallies` has one tally for each invariant, in the same order. */
   constructor(facts: RunFacts, invariants: readonly Invariant[], tallies: readonly Tally[]) {
     this.facts = facts
     this.#outcomes = new OutcomeTally(facts)
@@ -48,7 +48,10 @@ export class ClusterChecker {
     }
   }
 
-  /** `countsOutcome`: whether a reply is of this cluster, not of another one that has carried out the request. */
+  /**
+   * Checks the next record. `countsOutcome` is false for a reply whose request another cluster carried out, so that it
+   * is counted only once.
+   */
   observe(record: HistoryRecord, countsOutcome = true): void {
     const call = this.facts.observe(record)
     if (record.kind === 'reply') {

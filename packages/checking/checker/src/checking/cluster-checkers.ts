@@ -32,7 +32,8 @@ export class ClusterCheckers {
     const all = clusters.map(({ name }) => new RunFacts(name))
     for (const facts of all) {
       const others = all.filter((other) => other !== facts)
-      // The first cluster is the primary at the start. One of two can only copy the other.
+      // The first cluster starts as the primary. With exactly two clusters, each can only ever replicate from the
+      // other.
       facts.replication.connect(others, others.length === 1 || facts !== all[0] ? (others[0] ?? null) : null)
     }
     this.#checkers = new Map(all.map((facts) => [facts.cluster, create(facts)]))
@@ -52,7 +53,7 @@ export class ClusterCheckers {
         for (const checker of this.#checkers.values()) checker.observe(record)
         return
       case 'renumber':
-        // Promotions of a DR secondary and restored backups are those of the first cluster.
+        // DR promotions and restores always apply to the first cluster.
         for (const checker of this.#checkers.values())
           if (checker === this.#first) checker.observe(record)
           else checker.facts.calls.loseSecrets()
@@ -97,7 +98,6 @@ export class ClusterCheckers {
     return [...this.#checkers.values()].reduce((sum, checker) => sum + checker.unknownCalls(), this.#unknownCalls)
   }
 
-  /** Of all clusters. */
   outcomes(): OutcomeCounts {
     const counts = { ok: 0, failed: 0, unknown: 0, committed: 0 }
     for (const checker of this.#checkers.values()) {

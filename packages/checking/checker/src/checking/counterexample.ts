@@ -25,18 +25,18 @@ export interface Counterexample {
   /** When the violation happened. */
   readonly t: Micros
   /**
-   * `+0.000600 s: n0 created token t1 with index 14 (call 1). +0.025600 s: n1 accepted it ... Expected 412 or
-   * forwarding.`
+   * The story of the violation, such as `+0.000600 s: n0 created token t1 with index 14 (call 1). +0.025600 s: n1
+   * accepted it ... Expected 412 or forwarding.`
    */
   readonly explanation: string
-  /** The records that prove it, in order of time: the last RECORDS_SHOWN_MAX. */
+  /** The records that prove the violation, in order of time. Only the last RECORDS_SHOWN_MAX are kept. */
   readonly records: readonly HistoryRecord[]
 }
 
 /** More records would not help a reader. */
 const RECORDS_SHOWN_MAX = 8
 
-/** Something that happened at the time of its first record. */
+/** One event in a counterexample. Its time is that of its first record. */
 export interface Step {
   readonly text: string
   readonly records: readonly [HistoryRecord, ...HistoryRecord[]]
@@ -58,12 +58,16 @@ export function counterexample(steps: readonly (Step | null)[], expected: string
   }
 }
 
-/** Simulated histories start at 0, live ones count from 1970. */
+/**
+ * Timestamps from this value on are wall-clock times. Simulated histories start at 0, and live ones count from 1970.
+ */
 const WALL_CLOCK_FROM = 1_000_000_000_000_000
 const MICROS_PER_DAY = 86_400_000_000
 const MICROS_PER_MINUTE = 60_000_000
 
-/** `+3.101 s` in a simulation, `05:01:02.305278 UTC` in a live run. Microseconds are shown only if they are not 0. */
+/**
+ * Formats a time as `+3.101 s` in a simulation, or `05:01:02.305278 UTC` in a live run. Microseconds are omitted if 0.
+ */
 export function formatTime(t: Micros): string {
   if (t < WALL_CLOCK_FROM) return `+${formatSeconds(t)} s`
   const minutes = Math.floor((t % MICROS_PER_DAY) / MICROS_PER_MINUTE)
@@ -74,12 +78,9 @@ export function formatTime(t: Micros): string {
 
 const formatSeconds = (t: number): string => (t / 1_000_000).toFixed(t % 1000 === 0 ? 3 : 6)
 
-/** Digests have eight digits. */
 export const formatDigest = (digest: number): string => digest.toString(16).padStart(8, '0')
 
-/**
- * `token t31`, `batch token b1`, `no token`. If `inLog` is given, with its id in the log: `token t31 (h1 in the log)`.
- */
+/** Names a token, such as `token t31` or `no token`. `inLog` adds its id in the log: `token t31 (h1 in the log)`. */
 export const nameToken = (token: TokenRecord, inLog?: TokenLifecycle): string =>
   `${nameOf(token)}${inLog === undefined ? '' : ` (${inLog.id} in the log)`}`
 
@@ -98,15 +99,15 @@ function nameOf(token: TokenRecord): string {
   }
 }
 
-/** The same with what the token requires: `token t31 with index 412`, and its epoch if that is not 0. */
+/** Names a token with its index, such as `token t31 with index 412`, and with its epoch if that is not 0. */
 export const describeToken = (token: TokenRecord): string =>
   token.type !== 'service'
     ? nameToken(token)
     : `${nameToken(token)} with index ${token.index}${Number(token.epoch) === 0 ? '' : ` of epoch ${token.epoch}`}`
 
 /**
- * `n2 returned 412 for GET secret/data/a (call 18)`. `did` and `details` surround the request. If it was forwarded, the
- * node that served it is named first.
+ * Creates a step such as `n2 returned 412 for GET secret/data/a (call 18)`. `did` comes before the request, and
+ * `details` after it. For a forwarded request, the subject is the node that served it.
  */
 export function served(call: CallRecord, reply: ReplyRecord, did = `returned ${reply.status} for`, details = ''): Step {
   const { node = call.node } = reply
@@ -115,7 +116,7 @@ export function served(call: CallRecord, reply: ReplyRecord, did = `returned ${r
   return step(`${server} ${did} ${call.method} ${call.path}${forwarding}${details} (call ${call.id})`, reply, call)
 }
 
-/** `n0 created token t31 with index 412 (call 4)`. */
+/** Creates a step such as `n0 created token t31 with index 412 (call 4)`. */
 export const tokenCreated = (origin: TokenOrigin | undefined): Step | null =>
   origin === undefined
     ? null
@@ -124,23 +125,23 @@ export const tokenCreated = (origin: TokenOrigin | undefined): Step | null =>
         origin.reply,
       )
 
-/** `n0 returned X-Vault-Index 412 (call 5)`. */
+/** Creates a step such as `n0 returned X-Vault-Index 412 (call 5)`. */
 export const indexReturned = ({ local, call, reply }: IssuedIndex): Step =>
   step(`${serverOf(call, reply)} returned X-Vault-Index ${local} (call ${call.id})`, reply)
 
 const serverOf = (call: CallRecord, { servedBy, node }: ReplyRecord): string => servedBy ?? node ?? call.node
 
-/** `n0 revoked token h1 (entry 9)`. */
+/** Creates a step such as `n0 revoked token h1 (entry 9)`. */
 export const entryWritten = (entry: EntryRecord, did: string): Step =>
   step(`${entry.node} ${did} (entry ${entry.index})`, entry)
 
-/** Null for a token that is not revoked. */
+/** Creates the step for a token's revocation, or returns null if the token is not revoked. */
 export const tokenRevoked = ({ id, revokedBy }: TokenLifecycle): Step | null =>
   revokedBy === null ? null : entryWritten(revokedBy, `revoked token ${id}`)
 
 export type LogRecord = EntryRecord | CommitRecord | ApplyRecord | LeadRecord | ResignRecord | RecoverRecord
 
-/** What a record says of a node's log: `n2 applied entries 7 to 10`. */
+/** Creates a step for a record about a node's log, such as `n2 applied entries 7 to 10`. */
 export const logStep = (record: LogRecord): Step => step(`${record.node} ${describeLogRecord(record)}`, record)
 
 function describeLogRecord(record: LogRecord): string {

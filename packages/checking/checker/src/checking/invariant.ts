@@ -22,13 +22,15 @@ import type { TokenLifecycle } from '../tokens/lifecycle.ts'
 import type { Unchecked } from '../skips/reasons.ts'
 
 export interface Invariant {
-  /** In kebab-case, as in reports and scenario files. */
+  /** The name that reports and scenario files use, in kebab-case. */
   readonly name: string
-  /** One sentence. */
   readonly statement: string
-  /** Only histories of this dialect have a result for it. */
+  /** If a dialect is set, the invariant is reported only for histories of that dialect. */
   readonly dialect?: DialectName
-  /** Whether the rules compare records with the cluster's log. They are not called while that is unknown. */
+  /**
+   * Whether the rules compare records with the cluster's log. If so, they are skipped while the log cannot be
+   * reconstructed.
+   */
   readonly needsLog?: true
   /** Returns the rules for one history. */
   readonly start: (facts: RunFacts) => Rules
@@ -37,8 +39,8 @@ export interface Invariant {
 export type CheckResult = 'ok' | Unchecked | Violation
 
 /**
- * A function, because only the first violation is explained. Rules get it from a function of its own: V8 would allocate
- * memory for each call of a rule that contains a closure.
+ * A violation builds its counterexample lazily, because only the first one is shown. Create it in a separate function,
+ * because V8 allocates memory on every call of a rule that contains a closure.
  */
 export type Violation = () => Counterexample
 
@@ -59,13 +61,15 @@ export function combine(a: CheckResult, b: CheckResult, c: CheckResult = 'not-ap
 
 /** What to do with each kind of record. */
 export type Rules = RecordRules & {
-  /** For a reply to a known call. */
+  /** Checks a reply whose call is known. */
   readonly reply?: (call: CallRecord, reply: ReplyRecord) => CheckResults
   /** `reply` is called only for replies of at least one of these kinds. */
   readonly replyKinds?: readonly ReplyKind[]
-  /** For each fact in an entry, when it is committed. `before` is the token that it is about, as it was before. */
+  /**
+   * Checks each fact of an entry when the entry is committed. `before` is the affected token's state before this fact.
+   */
   readonly fact?: (fact: EntryFact, entry: EntryRecord, before: TokenLifecycle | undefined) => CheckResults
-  /** What a reader should know, although it is correct. One sentence each. */
+  /** Returns sentences about events that are no violation, but that the user should know about. */
   readonly notes?: () => readonly string[]
 }
 
@@ -76,7 +80,7 @@ type RecordRules = {
   ) => CheckResults | void
 }
 
-/** Reports the violations of the log that an invariant explains; `ok` if there are none. */
+/** Returns those violations of the log for which `explain` gives a counterexample, or `ok` if there are none. */
 export function reportViolations(
   violations: readonly LogViolation[],
   explain: (violation: LogViolation) => Counterexample | null,
@@ -86,7 +90,7 @@ export function reportViolations(
   return explained.length === 0 ? 'ok' : explained.map((violation) => () => violation)
 }
 
-/** Kinds of replies, as bits. Each can be seen in the call and the reply, so that it costs next to nothing. */
+/** Bit flags that classify a reply. They depend only on the call and the reply, so they are cheap to compute. */
 const REPLY_KINDS = {
   behind: 1,
   forwarded: 2,
@@ -99,7 +103,7 @@ const REPLY_KINDS = {
 
 export type ReplyKind = keyof typeof REPLY_KINDS
 
-/** All kinds of a reply, as one number. */
+/** Returns the bit mask of all REPLY_KINDS that apply to a reply. */
 export const replyKindsOf = (call: CallRecord, reply: ReplyRecord): number =>
   (isBehind(reply) ? REPLY_KINDS.behind : 0) |
   (reply.forwarded == null ? 0 : REPLY_KINDS.forwarded) |

@@ -11,11 +11,11 @@ export interface InvariantResult {
   readonly verdict: 'held' | 'violated' | 'not-exercised'
   /** How many checks were made. */
   readonly checked: number
-  /** How many of them failed. */
+  /** How many checks failed. */
   readonly violations: number
   /** The first violation. */
   readonly counterexample?: Counterexample
-  /** What a reader should know, although it is correct: such as writes that a promotion has lost. */
+  /** Events that are no violation, but that the user should know about, such as writes that a promotion has lost. */
   readonly notes?: readonly string[]
 }
 
@@ -37,7 +37,7 @@ export class Tally {
     this.#notes.push(notes)
   }
 
-  /** `cluster`: where it was checked. */
+  /** Counts the results of one rule. `cluster` is named in the counterexample if the history has several clusters. */
   count(results: CheckResults | void, cluster: ClusterName): void {
     if (results === undefined || results === 'not-applicable') return
     if (results === 'ok') this.#checked++

@@ -2,14 +2,14 @@
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
 
-/** Writes that are kept: many more than a secondary usually lags behind. */
+/** At least this many recent writes are kept, which is many more than a secondary usually lags behind. */
 const WRITES_KEPT = 4096
 
 export interface AcknowledgedWrite {
-  /** Of the secret's metadata, in the log. */
+  /** The storage key of the secret's metadata. */
   readonly key: string
   readonly version: number
-  /** Of its entry. */
+  /** The log index of the write's last entry. */
   readonly index: number
   readonly call: CallRecord
   readonly reply: ReplyRecord
@@ -23,7 +23,6 @@ export class AcknowledgedWrites {
     this.#writes.push(write)
   }
 
-  /** The log is renumbered. */
   clear(): void {
     this.#writes = []
   }

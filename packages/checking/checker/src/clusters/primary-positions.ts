@@ -6,13 +6,13 @@
 
 import type { EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
 
-/** Positions that are kept: more than a standby lags behind. */
+/** At least this many recent positions are kept, which is more than a standby usually lags behind. */
 const POSITIONS_KEPT = 4096
 
 export interface PrimaryPosition {
-  /** In the secondary's own log. */
+  /** The entry in the secondary's own log. */
   readonly entry: EntryRecord
-  /** The last entry of the primary's log that is copied by then. */
+  /** The last index of the primary's log that the secondary had copied with `entry`. */
   readonly primaryIndex: number
 }
 
@@ -40,7 +40,7 @@ export class PrimaryPositions {
     this.#positions.push({ entry: record, primaryIndex: record.primaryIndex })
   }
 
-  /** Whether this cluster has copied anything: it is a secondary, or was one. */
+  /** Whether this cluster has copied nothing from a primary. It is false for a current or former secondary. */
   get isEmpty(): boolean {
     return this.#positions.length === 0 && this.#isComplete
   }
@@ -50,7 +50,7 @@ export class PrimaryPositions {
     return this.#positions.findLast(({ entry }) => entry.index <= index)
   }
 
-  /** Those after one index, up to another. */
+  /** Returns the positions whose index in the secondary's log is above `after` and at most `through`. */
   between(after: number, through: number): readonly PrimaryPosition[] {
     const from = this.#positions.findLastIndex(({ entry }) => entry.index <= after) + 1
     const to = this.#positions.findLastIndex(({ entry }) => entry.index <= through) + 1

@@ -1,7 +1,7 @@
 /**
- * What one cluster has to do with the others of its history: which one it copies, and how far.
+ * Tracks how one cluster relates to the others in a history: which cluster it replicates from, and how far it has got.
  *
- * Requests may change that: a promotion, a demotion, a filter for paths. They count when they are sent, because they
+ * A promotion, a demotion or a paths filter can change that. Such a request counts as soon as it is sent, because it
  * may be carried out even if the reply is lost.
  */
 
@@ -15,10 +15,10 @@ export const PROMOTE = 'sys/replication/performance/secondary/promote'
 export const DEMOTE = 'sys/replication/performance/primary/demote'
 export const CHANGES_ROLE: RegExp = /^sys\/replication\/performance\/(?:secondary\/|primary\/demote)/
 const FILTERS_PATHS = /^sys\/replication\/performance\/primary\/paths-filter\//
-/** Requests for another role that may be open at once. */
+/** The number of recent role-changing requests, such as promotions and demotions, that are remembered. */
 const ROLE_CALLS_MAX = 1024
 
-/** What is known of another cluster: its `RunFacts`. */
+/** The part of another cluster's `RunFacts` that this file needs. */
 interface OtherCluster {
   readonly indexes: IssuedIndexes
   readonly tokens: TokenOrigins
@@ -37,12 +37,12 @@ export class Replication<Facts extends OtherCluster> {
   #primary: Facts | null = null
   #mayHaveNewRole = false
   #mayBeFiltered = false
-  /** The paths of requests for another role, by their ids. */
+  /** The paths of requests that may change a cluster's replication role, by call id. */
   readonly #roleCalls = new LruMap<number, string>(ROLE_CALLS_MAX)
-  /** The last entry of this cluster that such a request wrote. */
+  /** The last entry that a role-changing request wrote to this cluster's log. */
   #roleEntry: { readonly index: number; readonly isPromotion: boolean } | null = null
 
-  /** `primary`: of two clusters, always the other one: this is what it copies if it copies anything. */
+  /** Sets the other clusters, and the one that this cluster replicates from whenever it is a secondary. */
   connect(others: readonly Facts[], primary: Facts | null): void {
     this.#others = others
     this.#primary = primary
@@ -63,7 +63,10 @@ export class Replication<Facts extends OtherCluster> {
     this.#roleCalls.set(call.id, call.path)
   }
 
-  /** Only the reply proves a promotion, because a refused request may write, too: it uses up its token. */
+  /**
+   * Tracks the entries of role changes. Only a successful reply proves a promotion, because a refused request may also
+   * write an entry, to count a use of its token.
+   */
   #observeRole(record: HistoryRecord): void {
     if (record.kind === 'renumber') this.#roleEntry = null
     if (record.kind === 'entry' && this.#roleCalls.get(Number(record.request)) !== undefined)

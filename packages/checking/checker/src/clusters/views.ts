@@ -1,4 +1,4 @@
-/** How one of several clusters sees a record. Counterexamples show the original. */
+/** Adapts history records to what one of several clusters sees of them. Counterexamples show the original records. */
 
 import {
   clusterOf,

@@ -1,10 +1,11 @@
 /**
- * Revocations that clients know of, for histories that have only calls and replies.
+ * Tracks the revocations that were acknowledged to clients, for histories that have only calls and replies.
  *
- * Which replies come from a state with the revocation?
- * - Those of the active node: to X-Vault-Forward, and to a write of a secret that was carried out.
- * - Those to an X-Vault-Index that was returned after the revocation.
- * - Not those of a standby that has rejected the token once: it may have forwarded that request.
+ * A reply must reflect a revocation in these cases:
+ * - The active node served it, because the request had `X-Vault-Forward` or wrote a secret.
+ * - The request had an `X-Vault-Index` that was returned after the revocation.
+ *
+ * A standby's earlier rejection of the token proves nothing, because the standby may have forwarded that request.
  */
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
@@ -17,29 +18,31 @@ import { idOf, isSameToken } from '../tokens/origins.ts'
 
 const REVOKED_MAX = 16_384
 
-/** Restored backups and replication: acknowledged revocations may be lost. */
+/** Matches snapshot restores and replication changes, after which acknowledged revocations may be lost. */
 const MAY_LOSE_STATE = /^sys\/(?:storage\/raft\/snapshot|replication)/
 
 export interface AcknowledgedRevocation {
   readonly token: TokenRecord
   readonly call: CallRecord
   readonly reply: ReplyRecord
-  /** The lowest known index that covers it. */
+  /** The lowest log index that is known to include the revocation, or null if none is known yet. */
   index: number | null
 }
 
 export class AcknowledgedRevocations {
   #revoked = new LruMap<string, AcknowledgedRevocation>(REVOKED_MAX)
-  /** Those without an index, in the order of their replies. */
+  /** The revocations whose `index` is still null, in the order of their replies. */
   #withoutIndex: AcknowledgedRevocation[] = []
   #mayBeLost = false
 
-  /** A request is sent. */
+  /** Notes whether a request that was just sent may undo revocations. */
   observe({ method, path }: CallRecord): void {
     if (method !== 'GET' && path.startsWith('sys/') && MAY_LOSE_STATE.test(path)) this.#mayBeLost = true
   }
 
-  /** A reply returns an index. It covers every revocation that was acknowledged before the request was sent. */
+  /**
+   * Assigns a reply's index to the revocations that have none yet and were acknowledged before its request was sent.
+   */
   addIndex(call: CallRecord, { index }: ReplyRecord, facts: RunFacts): void {
     const [first] = this.#withoutIndex
     if (first === undefined || first.reply.t >= call.t) return
@@ -67,7 +70,6 @@ export class AcknowledgedRevocations {
     return isSameToken(revocation.token, token) ? revocation : undefined
   }
 
-  /** The log is renumbered. */
   clear(): void {
     this.#revoked = new LruMap(REVOKED_MAX)
     this.#withoutIndex = []

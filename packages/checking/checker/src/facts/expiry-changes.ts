@@ -8,16 +8,18 @@ import { isRead } from './outcome.ts'
 import { LruMap } from '../memory/lru-map.ts'
 import { isSecretPath } from '../calls/secrets.ts'
 
-/** Renewed tokens that are kept. Beyond, every token counts as renewed. */
+/**
+ * The maximum number of renewals that are tracked individually. Beyond that, every token counts as possibly renewed.
+ */
 const RENEWED_MAX = 65_536
 
-/** Revocations, removed mounts, changed identities. */
+/** Matches requests that may end any token early, such as revocations, removals of mounts and changes to identities. */
 const MAY_END_OTHERS = /(?:^|\/)(?:revoke|tidy|identity\/|sys\/(?:auth|mounts|remount|leases))/
 /** Creating a mount or looking up a lease revokes nothing. */
 const REVOKES_NOTHING = /^(?:(?:POST|PUT) sys\/(?:auth|mounts)\/[^/]+|(?:POST|PUT) sys\/leases\/(?:lookup|count).*)$/
-/** Renewals of an unknown token. A renewal may also shorten a lease. */
+/** Matches renewals for which the history does not show the token. A renewal can also shorten a lease. */
 const MAY_RENEW_OTHERS = /(?:^|\/)(?:renew-accessor|sys\/(?:leases\/renew|renew))/
-/** Restored backups and replication: acknowledged writes may be lost. */
+/** Matches snapshot restores and replication changes, after which acknowledged writes may be lost. */
 const MAY_LOSE_STATE = /(?:^|\/)sys\/(?:replication|storage\/raft\/snapshot)/
 
 export class ExpiryChanges {
@@ -41,7 +43,7 @@ export class ExpiryChanges {
     return this.#mayEndAny || this.#mayBeRenewed(token)
   }
 
-  /** Whether a token may outlive that TTL, or be used more often. */
+  /** Returns whether a token may outlive the TTL that it was created with, or exceed its initial number of uses. */
   mayEndLate(token: TokenRecord): boolean {
     return this.#mayRenewAny || this.#mayBeRenewed(token)
   }

@@ -23,17 +23,18 @@ export function outcomeOf(call: CallRecord, reply: ReplyRecord, facts: RunFacts)
   const { status, forwarded } = reply
   if (isSuccess(reply) || (status === 404 && isRead(call))) return 'ok'
   if ((status >= 400 && status < 500) || isRead(call)) return 'failed'
-  // A standby that hears nothing more of a forwarded request redirects the client, as Vault does.
+  // A redirect is a certain failure only if nothing was forwarded. As in Vault, a standby also redirects the client
+  // when it gets no response to a forwarded request.
   if (status >= 300 && status < 400 && forwarded === null) return 'failed'
   const effect = facts.writeOf(call, reply)?.effect ?? null
-  // The entry may be lost, and another one have its index.
+  // Check that the index still belongs to this request, because the entry may have been lost and replaced by another.
   const isCommitted = effect !== null && facts.ledger.knows(effect.index) && facts.writeAt(effect) !== undefined
   return isCommitted ? 'committed' : 'unknown'
 }
 
 export const isSuccess = ({ status }: ReplyRecord): boolean => status >= 200 && status < 300
 
-/** Requests with an unknown outcome that may still turn out to be committed. */
+/** The maximum number of requests with an unknown outcome that are kept, to check later whether they were committed. */
 const UNKNOWN_MAX = 16_384
 
 /**

@@ -15,7 +15,10 @@ export class PrimaryView {
   readonly #open = new OpenCalls<{ readonly call: CallRecord }>()
   #first: ClusterName | null = null
 
-  /** The record as this cluster sees it; null if it does not. With one cluster, every record as it is. */
+  /**
+   * Returns the record as the first cluster sees it, or null if it does not concern that cluster. If there is only one
+   * cluster, the record is returned unchanged.
+   */
   of(record: HistoryRecord): HistoryRecord | null {
     if (record.kind === 'run') {
       const [first] = record.clusters ?? []
@@ -33,7 +36,7 @@ export class PrimaryView {
   #reply(reply: ReplyRecord): ReplyRecord {
     if (this.#open.take(reply.id) === undefined) return reply
     const isOurs = reply.servedBy === undefined || clusterOf(reply.servedBy) === this.#first
-    // Another cluster has carried it out, or rejected it.
+    // A request that another cluster carried out or rejected did not change this cluster, so it appears here as a 400.
     return isOurs ? replyToOutside(reply) : { ...replyToOutside(reply), status: 400 }
   }
 }

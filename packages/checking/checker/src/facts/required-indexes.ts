@@ -4,10 +4,13 @@ import type { CallRecord } from '@fourtwelve/protocol'
 import { copiedAt, requiredOfPrimary } from './required-of-primary.ts'
 import type { RunFacts } from './run-facts.ts'
 
-/** Values that a counterexample shows. Vault Agent sends at most three. */
+/** The maximum number of `X-Vault-Index` values that a counterexample shows. Vault Agent sends at most three. */
 export const INDEXES_SHOWN_MAX = 3
 
-/** What is known of one value. Servers may reject a bad value, or ignore it. */
+/**
+ * Whether a node had applied what one `X-Vault-Index` value requires. Servers may either reject or ignore an invalid
+ * value.
+ */
 type ValueState = 'met' | 'unmet' | 'ignored' | 'met-or-ignored' | 'unmet-or-ignored' | 'unknown'
 
 function stateOf(value: string, applied: number | undefined, facts: RunFacts): ValueState {
@@ -26,14 +29,17 @@ function stateOf(value: string, applied: number | undefined, facts: RunFacts): V
   return copied === undefined || facts.replication.mayHaveNewRole ? 'unknown' : 'unmet'
 }
 
-/** A wait for a value that is no number runs out, and without a wait it counts as met. */
+/**
+ * Judges one of OpenBao's values. An index that is not a number gives `unknown`, because OpenBao times out if it waits
+ * for such an index, but accepts it otherwise.
+ */
 function stateOfUnsigned(value: string, applied: number | undefined, { indexes }: RunFacts): ValueState {
   const local = indexes.readUnsigned(value)
   if (typeof local !== 'number') return local === 'unreadable' ? 'unknown' : 'ignored'
   return local <= (applied ?? 0) ? 'met' : applied === undefined ? 'unknown' : 'unmet'
 }
 
-/** By the local index of a value, which requires this cluster's own log. */
+/** Judges a value by its local index, which refers to this cluster's own log. */
 function stateInLog(value: string, applied: number | undefined, facts: RunFacts): ValueState {
   const issued = facts.indexes.find(value)
   if (issued === undefined && !facts.ignoresBadIndexes) return 'unmet'
@@ -46,8 +52,8 @@ function stateInLog(value: string, applied: number | undefined, facts: RunFacts)
 }
 
 /**
- * Whether a node that had applied `applied` (undefined if the history does not say) lacked what the values require.
- * Servers want all of several values, or one of them.
+ * Returns whether a node at index `applied` lacked what these values require. `applied` is undefined if the history
+ * does not show it. Depending on a switch, servers require all of several values or just one.
  */
 export function areIndexesMissing(
   values: readonly string[],
@@ -62,7 +68,7 @@ export function areIndexesMissing(
   return isUnsure ? 'unknown' : 'no'
 }
 
-/** Explains why none was missing: `412 >= 398 and 412 >= 400`. */
+/** Explains why the node had every required index, such as `412 >= 398 and 412 >= 400`. */
 export function explainIndexesMet(values: readonly string[], applied: number | undefined, facts: RunFacts): string {
   const reasons = values.slice(0, INDEXES_SHOWN_MAX).flatMap((value): string[] => {
     const state = stateOf(value, applied, facts)
@@ -78,8 +84,8 @@ export function explainIndexesMet(values: readonly string[], applied: number | u
 }
 
 /**
- * Whether only a node that has applied `index` may serve a request, because of its X-Vault-Index. `ofPrimary`: in a
- * secondary, it must have copied so much of the primary's log, too.
+ * Returns whether a request's `X-Vault-Index` forces the serving node to have applied `index`. If `ofPrimary` is given,
+ * the header must also require that index of the primary's log.
  */
 export function requiresIndex(call: CallRecord, index: number, facts: RunFacts, ofPrimary = 0): boolean {
   if (!facts.checksIndexes || (facts.anyIndexSuffices && call.index.length > 1)) return false

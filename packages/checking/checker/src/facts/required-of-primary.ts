@@ -12,7 +12,10 @@
 import { decodeIndexState, isIndexStateError } from '@fourtwelve/protocol'
 import type { RunFacts } from './run-facts.ts'
 
-/** `foreign`: the value is treated like a forged one. Null: it requires nothing of a primary, or that is unknown. */
+/**
+ * The index of the primary's log that a value requires. `foreign` means that the value is treated as forged, and null
+ * that it requires nothing of a primary, or that this is unknown.
+ */
 export type RequiredOfPrimary = number | 'foreign' | null
 
 export function requiredOfPrimary(value: string, facts: RunFacts): RequiredOfPrimary {
@@ -33,6 +36,9 @@ function replicatedIn(value: string): number | null {
   return isIndexStateError(state) ? null : Number(state.replicatedIndex)
 }
 
-/** How far a node had copied the primary's log. `applied`: what it had applied of its own; undefined if unknown. */
+/**
+ * Returns how far a node had copied the primary's log when it had applied its own log up to `applied`, if that is
+ * known.
+ */
 export const copiedAt = (applied: number | undefined, { replication }: RunFacts): number | undefined =>
   applied === undefined ? undefined : replication.positions.at(applied)?.primaryIndex

@@ -1,9 +1,7 @@
 /**
- * What the history says so far, as all invariants share it: the server's configuration, open calls, tokens, the log,
- * and who leads.
- *
- * What was not used for long is forgotten, and then counts as unknown. So do calls that were open when the log was
- * renumbered.
+ * Collects the facts that all invariants share about the history so far: the servers' configuration, open calls,
+ * tokens, the log, and the leaders. Facts that were not used for a long time are forgotten and then count as unknown,
+ * as do calls that were open when the log was renumbered.
  */
 
 import {
@@ -34,7 +32,7 @@ import { TokenOrigins } from '../tokens/origins.ts'
 import type { Unchecked } from '../skips/reasons.ts'
 
 export class RunFacts {
-  /** The cluster that all this is about. */
+  /** The cluster that these facts describe. */
   readonly cluster: ClusterName
   readonly replication: Replication<RunFacts> = new Replication()
   readonly calls: CallMemory = new CallMemory()
@@ -42,7 +40,7 @@ export class RunFacts {
   readonly ledger: TokenLedger = new TokenLedger()
   readonly tokens: TokenOrigins = new TokenOrigins(this.ledger, this.calls.ofSession())
   readonly indexes: IssuedIndexes = new IssuedIndexes(this.calls.ofSession())
-  /** Only with several clusters. */
+  /** Acknowledged writes are tracked only if the history has several clusters. */
   readonly acknowledged: AcknowledgedWrites = new AcknowledgedWrites()
   readonly #writes = new RequestWrites()
   readonly #killed = new Map<string, FaultRecord>()
@@ -136,7 +134,7 @@ export class RunFacts {
     return this.#dialect
   }
 
-  /** OpenBao's options; null if unknown. */
+  /** The consistency options of OpenBao's listener, or null if the history does not have them. */
   get listener(): ListenerStanza | null {
     return this.#listener
   }
@@ -184,7 +182,10 @@ export class RunFacts {
     return this.calls.find(Number(request))
   }
 
-  /** Whether every server checks the token of such a request. One that accepts a wrong MAC checks no index in it. */
+  /**
+   * Returns whether every server would check this request's token. A server that accepts a token with a wrong MAC does
+   * not check that token's index.
+   */
   checksToken(call: CallRecord): boolean {
     const acceptsAnyMac = this.#switches.invalid_token === 'accepted'
     if (acceptsAnyMac && (call.tampered === true || this.tokens.modifiedFrom(call.token) !== undefined)) return false
@@ -240,21 +241,25 @@ export class RunFacts {
     return this.#switches.old_epoch === 'checked'
   }
 
-  /** Whether the active node has every index of its epoch. Not after a restore that did not change the epoch. */
+  /**
+   * Whether the active node has every index that was issued in its epoch. This is false after a restore that kept the
+   * epoch.
+   */
   get activeHasItsEpoch(): boolean {
     return !this.#wasRestored || this.#switches.epoch_on_restore === 'incremented'
   }
 
   /**
-   * Whether a reply comes from the state that it names as `applied`. With Consul storage, reads are ahead of it. A
-   * standby that does not know its index after an election names 0 (`index_after_election`).
+   * Returns whether a reply's data is from exactly the index in its `applied` field. With Consul storage, reads can be
+   * newer. A standby that does not know its index after an election reports 0 (`index_after_election`).
    */
   appliedMatchesReads({ applied }: ReplyRecord): boolean {
     return this.#switches.storage === 'raft' && applied !== undefined && applied > 0
   }
 
   /**
-   * Whether the node that served a request was the active node all the time. A former one may not know that it is not.
+   * Returns whether the serving node was the active node during the whole request. A deposed node may still believe
+   * that it is active.
    */
   isServedByActive(call: CallRecord, reply: ReplyRecord): boolean {
     const { servedBy, node = call.node, forwarded } = reply

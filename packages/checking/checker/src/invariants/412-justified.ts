@@ -1,9 +1,9 @@
 /**
- * Checks each 412, or OpenBao's 429, against everything that may have caused it: the index of the token, of the token
- * in the request's body, or a value of X-Vault-Index. What counts is the state of the node when the request arrived, or
- * when its wait ended. Without it, only requests without any index are checked.
+ * Checks each 412, or OpenBao's 429, against everything that may have caused it: the index in the token, the index in a
+ * token in the body, or an `X-Vault-Index` value. What counts is the node's state when the request arrived, or when its
+ * wait ended. If that state is unknown, only requests without any index are checked.
  *
- * An election changes nothing: issued indexes are committed, so the active node has them. A former active node is
+ * An election changes nothing: issued indexes are committed, so the new active node has them. A former active node is
  * checked like a standby.
  */
 
@@ -34,7 +34,10 @@ interface Exchange {
   readonly applied: number | undefined
 }
 
-/** Whether something caused the 412, or why it did not. The reason is a function, because it is rarely needed. */
+/**
+ * The result for one possible cause of a 412: `cause` if it justifies the 412, a skip reason if that is unknown, or a
+ * function that explains why it does not. The explanation is lazy because it is rarely needed.
+ */
 type Finding = 'cause' | SkipReason | (() => string | null)
 
 function check412(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResult {
@@ -74,14 +77,15 @@ function checkToken(token: TokenRecord, { reply, facts, byActive, applied }: Exc
   if (epoch !== undefined && token.epoch < epoch && !facts.checksOldEpochs) {
     return () => `the token's epoch ${token.epoch} is older than the node's epoch ${epoch}`
   }
-  // The index of another cluster's token is compared all the same.
+  // A node also compares the index in another cluster's token with its own log, so such a token can cause a 412.
   const mayBeForeign = facts.replication.hasOthers && facts.tokens.byId(token.id) === undefined
   if (mayBeForeign && facts.switches.foreign_token === '403' && facts.replication.tokenOfOther(token) !== undefined)
     return () => `${nameToken(token)} is of another cluster`
   if (byActive && epoch === token.epoch && facts.activeHasItsEpoch && !mayBeForeign) {
     return () => `${servedBy} is the active node, which has all indexes of epoch ${epoch}`
   }
-  // A request is forwarded to an active node, even if that one has just become active.
+  // A forwarded request was served by an active node, even if `byActive` is false because that node had only just taken
+  // over.
   const byStandby = !byActive && reply.forwarded == null
   if (byStandby && !facts.standbysCheckTokens) return () => 'with this storage, standbys do not check tokens'
   if (token.index <= (applied ?? 0)) return () => `${applied ?? 0} >= ${token.index}`

@@ -14,7 +14,7 @@ import type { CheckResult, Invariant } from '../checking/invariant.ts'
 
 type VisibleRecord = ApplyRecord | CommitRecord | ResignRecord | RecoverRecord
 
-/** What readers may have seen, and since which record. */
+/** The highest index that a node's readers may have seen, and the record that made it visible. */
 interface Visible {
   readonly index: number
   readonly record: VisibleRecord
@@ -23,7 +23,10 @@ interface Visible {
 interface Progress {
   last: ApplyRecord | ResignRecord | RecoverRecord | null
   visible: Visible | null
-  /** The last apply of a follower. It was visible, unless the node became the leader with it. */
+  /**
+   * A follower's last `apply` record. Readers could see that state, unless the node applied it in order to become
+   * leader.
+   */
   undecided: ApplyRecord | null
   /** The last restart after which the node had less than was visible before. */
   setback: { readonly record: RecoverRecord; readonly before: Visible } | null
@@ -46,7 +49,9 @@ export const APPLIED_INDEX_MONOTONIC: Invariant = {
       }
       return progress
     }
-    /** The node has not become the leader with its last apply, so that was visible. */
+    /**
+     * Marks the node's undecided `apply` as visible, now that it is clear that the node did not become leader with it.
+     */
     const decide = (node: NodeId): Progress => {
       const progress = progressOf(node)
       if (progress.undecided !== null) show(progress, progress.undecided.index, progress.undecided)

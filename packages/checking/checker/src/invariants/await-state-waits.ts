@@ -1,7 +1,7 @@
 /**
- * Checks requests to which an OpenBao standby gave a fallback, because it lacked their index
- * (docs/openbao-reference.md#await-state). That it did lack it is for `412-justified` and `forwarding-allowed` to
- * check.
+ * Checks `await-state` requests that an OpenBao standby rejected or forwarded because it lacked their index
+ * (docs/openbao-reference.md#await-state). `412-justified` and `forwarding-allowed` check whether the index was really
+ * missing.
  */
 
 import { formatDuration, isBehind, micros, milliseconds, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
@@ -9,7 +9,7 @@ import { counterexample, served } from '../checking/counterexample.ts'
 import type { CheckResult, Invariant } from '../checking/invariant.ts'
 import type { RunFacts } from '../facts/run-facts.ts'
 
-/** The clock of a client is not that of the node. */
+/** A wait may appear this much too short, because it is measured with the client's clock instead of the node's. */
 const CLOCK_TOLERANCE = milliseconds(1)
 
 export const AWAIT_STATE_WAITS: Invariant = {

@@ -58,7 +58,7 @@ function checkRefusal(call: CallRecord, reply: ReplyRecord): CheckResult {
 
 function checkOrphan(origin: TokenOrigin, call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResult {
   const ttl = origin.reply.grant?.ttl ?? 0
-  // TTLs are whole seconds, from the whole second of the creation on.
+  // Allow one second less, because a TTL counts from the creation time rounded down to a whole second.
   const validUntil = origin.call.t + ttl - MICROS_PER_SECOND
   if (call.tampered === true) return 'not-applicable'
   if (ttl === 0 || reply.t >= validUntil) return 'token-may-have-changed'

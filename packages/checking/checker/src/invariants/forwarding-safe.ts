@@ -12,7 +12,7 @@ import { counterexample, entryWritten, nameToken, served, step, tokenRevoked } f
 import type { Invariant } from '../checking/invariant.ts'
 import { isOfRequest } from '../calls/request-writes.ts'
 
-/** Requests that are remembered. Beyond, all are forgotten at once. */
+/** The maximum number of requests that are remembered. When it is reached, all are forgotten. */
 const REQUESTS_MAX = 16_384
 
 interface Created {

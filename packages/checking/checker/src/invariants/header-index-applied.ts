@@ -32,7 +32,8 @@ function check(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResu
   for (const value of call.index) {
     const issued = facts.indexes.find(value)
     if (issued === undefined || issued.local === null || !facts.indexes.isCurrent(issued)) continue
-    // A client that had the value before the renumbered log issued it has it from the old log.
+    // Skip a value that the client sent before the renumbered log first issued it, because it must come from the old
+    // log.
     if (issued.firstReply !== null && (issued.firstReply === reply || issued.firstReply.t > call.t)) continue
     known++
     if (issued.local <= applied) met++

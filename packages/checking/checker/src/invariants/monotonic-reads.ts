@@ -18,7 +18,7 @@ interface Read {
 /** Where reads come from: a node, or the active node of the moment. */
 type Source = NodeId | 'active node'
 
-/** Sources of one secret in one session: more than a cluster has nodes. */
+/** The maximum number of sources that are remembered for one secret in one session. No cluster has this many nodes. */
 const SOURCES_MAX = 256
 
 interface NewestRead {
@@ -74,7 +74,10 @@ const explain =
 const requestedSource = (call: CallRecord, facts: RunFacts): Source =>
   facts.asksForActive(call) ? 'active node' : call.node
 
-/** Null if a standby forwarded the read for another reason, because then its source may change. */
+/**
+ * Returns where a read was served. Returns null if a standby may have forwarded it for any reason but
+ * `X-Vault-Forward`, because the source can then change from read to read.
+ */
 function sourceOf(call: CallRecord, { node, forwarded }: ReplyRecord, facts: RunFacts): Source | null {
   if (facts.asksForActive(call) && (node === undefined || forwarded === 'header')) return 'active node'
   // OpenBao forwards for reasons that a client cannot see, such as a token that the standby does not know.

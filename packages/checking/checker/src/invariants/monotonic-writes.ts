@@ -17,7 +17,7 @@ interface Seen {
   readonly wasWritten: boolean
   readonly call: CallRecord
   readonly reply: ReplyRecord
-  /** How often the log had been renumbered by then. */
+  /** How many times the log had been renumbered at the time of the reply. */
   readonly renumberings: number
 }
 
@@ -60,7 +60,8 @@ export const MONOTONIC_WRITES: Invariant = {
       reply(call, reply) {
         const before = seenBefore.get()
         if (outcomeOf(call, reply, facts) !== 'ok') return 'not-applicable'
-        // In a secondary, the write may be in the log of the primary. The header only says how far the own log was.
+        // Use the header only if there is one cluster. A secondary's write may be in the primary's log, and the
+        // header's local index then shows only how far the secondary's own log was.
         const ofHeader = facts.cluster === ONLY_CLUSTER ? indexes.localOf(reply.index) : undefined
         const written = reply.lastWritten ?? ofHeader ?? 0
         const index = written > 0 ? written : calls.checksOf(call).index ? (reply.applied ?? 0) : 0

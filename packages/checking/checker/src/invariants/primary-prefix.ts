@@ -79,7 +79,7 @@ function checkSecret(key: string, position: PrimaryPosition, primary: RunFacts, 
   return versionOf(here) === versionOf(there) ? 'ok' : explain(key, here, there, position, primary)
 }
 
-/** A secret at an index; null if that is not known. */
+/** Returns a secret's state at a log index, or null if that part of the log is unknown. */
 function stateOf(key: string, index: number, { ledger }: RunFacts): SecretState | 'none' | null {
   if (!ledger.knows(index)) return null
   return ledger.secret(key)?.at(index) ?? (ledger.hasAllSecrets ? 'none' : null)
@@ -107,7 +107,7 @@ const explain =
 const copyWritten = (entry: EntryRecord, primary: RunFacts) =>
   entryWritten(entry, `copied the log of ${primary.cluster} up to entry ${entry.primaryIndex}`)
 
-/** Changes that are kept, until the secondary has copied them. Beyond, the oldest are not checked. */
+/** At least this many changes are kept while the secondary has not copied them. Older changes may go unchecked. */
 const CHANGES_MAX = 16_384
 
 /** Secrets in the order in which they were changed. */
@@ -120,7 +120,7 @@ class ChangedSecrets {
     this.#changes.push({ key: fact.key, index })
   }
 
-  /** Removes and returns those up to an index. */
+  /** Removes the changes up to the index `through`, and returns their keys. */
   takeThrough(through: number): readonly string[] {
     const count = this.#changes.findLastIndex(({ index }) => index <= through) + 1
     return this.#changes.splice(0, count).map(({ key }) => key)

@@ -1,7 +1,7 @@
 /**
- * Checks the secrets of a secondary when it is promoted, and again at the end of the run: it must have each write that
- * its primary had acknowledged, if it had copied that. All others are lost, which is correct: replication does not wait
- * for a secondary. They are listed.
+ * Checks a secondary's secrets when it is promoted, and again at the end of the run. It must keep every acknowledged
+ * write that it had copied from its primary. Writes that it had not copied are lost, and are listed in a note. That is
+ * no violation, because replication does not wait for a secondary.
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
@@ -12,7 +12,7 @@ import { counterexample, formatTime, served } from '../checking/counterexample.t
 import type { CheckResult, Invariant } from '../checking/invariant.ts'
 import type { RunFacts } from '../facts/run-facts.ts'
 
-/** Lost writes that are listed. */
+/** The maximum number of lost writes that a note lists. */
 const LISTED_MAX = 10
 
 interface Promotion {
@@ -68,7 +68,7 @@ export const PROMOTION_KEEPS_WRITES: Invariant = {
   },
 }
 
-/** Without secrets that the primary had deleted by then. */
+/** Returns the last write of each secret, except for secrets that the primary had deleted by the index `copied`. */
 function lastOfEach(
   writes: readonly AcknowledgedWrite[],
   copied: number,
@@ -92,7 +92,7 @@ const checkWrite =
     const state = ledger.secret(key)?.at(ledger.committed) ?? (ledger.hasAllSecrets ? 'none' : null)
     if (state === null) return 'log-unknown'
     const found = state === 'none' ? 0 : state.version
-    // A client may have deleted it since.
+    // A missing secret is no violation if a client has deleted it since.
     if (found >= version || (state !== 'none' && found === 0 && facts.writeAt(state.entry) !== undefined)) return 'ok'
     return () =>
       counterexample(

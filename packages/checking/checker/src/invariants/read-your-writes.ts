@@ -16,7 +16,7 @@ interface Write {
   readonly version: number
   /** The index that the reply returned; null for none. */
   readonly index: number | null
-  /** If the primary of this cluster wrote it: the index in the primary's log. */
+  /** In a secondary, the index of the primary's log that the write's `X-Vault-Index` requires. Otherwise, it is 0. */
   readonly ofPrimary: number
   readonly call: CallRecord
   readonly reply: ReplyRecord
@@ -86,6 +86,9 @@ const explain =
     )
   }
 
-/** Whether the client asked for the active node, and got it. Foreign servers do not say who served a request. */
+/**
+ * Returns whether a read went to the active node because of its headers. Real servers do not report which node served a
+ * request, so for them, asking for the active node is enough.
+ */
 const isSentToActive = (call: CallRecord, { node, forwarded }: ReplyRecord, facts: RunFacts): boolean =>
   forwarded === 'missing-header' || (facts.asksForActive(call) && (node === undefined || forwarded === 'header'))

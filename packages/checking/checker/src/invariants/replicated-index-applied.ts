@@ -1,6 +1,6 @@
 /**
- * Checks replies that prove that the check of X-Vault-Index was passed, in a history of several clusters: the cluster
- * must have copied its primary's log as far as `clusters/required-of-primary.ts` says.
+ * Checks replies that passed the `X-Vault-Index` check in a history of several clusters. The cluster must have copied
+ * its primary's log as far as `facts/required-of-primary.ts` requires.
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
@@ -26,7 +26,7 @@ function check(call: CallRecord, reply: ReplyRecord, facts: RunFacts): CheckResu
   if (!facts.checksIndexes || (facts.anyIndexSuffices && call.index.length > 1)) return 'switched-off'
   if (applied === undefined) return 'state-unknown'
   if (facts.replication.mayHaveNewRole) return 'role-may-have-changed'
-  // The position in the primary's log is read from storage.
+  // A node reads its position in the primary's log from storage, so the position can be ahead whenever reads are.
   if (!facts.appliedMatchesReads(reply)) return 'reads-ahead'
   const copied = copiedAt(applied, facts)
   let checked = 0

@@ -96,7 +96,7 @@ const MOUNTS_MAX = 1_024
 
 const DATA = '/data/'
 const METADATA = '/metadata/'
-/** Names that a server may store in another form. */
+/** Matches paths that a server may normalize before storing them, so that their key cannot be derived. */
 const AMBIGUOUS = /\/\/|[%\\]|\/\.|\/$/
 
 /**
@@ -129,7 +129,7 @@ class SecretKeys {
     return key
   }
 
-  /** The log is renumbered, and may have other mounts. */
+  /** Forgets all keys, because a renumbered log may have other mounts. */
   clear(): void {
     this.#keys = new LruMap(PATHS_MAX)
     this.#prefixes = new LruMap(MOUNTS_MAX)

@@ -72,7 +72,7 @@ function checkRevocation(token: TokenLifecycle, entry: EntryRecord, facts: RunFa
     )
 }
 
-/** Generations that are searched for an ancestor. */
+/** The maximum number of a token's ancestors that are searched. */
 const GENERATIONS_MAX = 64
 
 function isDescendant({ parent }: TokenLifecycle, target: TokenLifecycle, { ledger }: RunFacts): boolean | 'unknown' {

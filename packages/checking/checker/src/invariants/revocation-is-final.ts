@@ -1,9 +1,9 @@
 /**
- * Checks requests with a revoked token, and that an acknowledged revocation is in the log.
+ * Checks that a revoked token is not accepted, and that an acknowledged revocation is in the log. A token counts as
+ * revoked from the first entry of its revocation, but `auth/token/lookup` finds it until the last entry (Vault's
+ * `lookupInternal`).
  *
- * A token is revoked from the first entry of its revocation on. Until the last one, `auth/token/lookup` finds it
- * (Vault: `lookupInternal`). If servers do not report their state, only replies are checked that surely come from a
- * state with the revocation.
+ * If servers do not report their state, only those replies are checked that must reflect the revocation.
  */
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'

@@ -1,22 +1,26 @@
 /**
- * Checks the first attempt of each request. A retry repeats the request of before, as the Go client does.
+ * Checks the `X-Vault-Index` of each request's first attempt. Retries are exempt, because they repeat the same request,
+ * as in the Go client.
  *
- * A secret raises both indexes of X-Vault-Index, a token only the local one, so that neither value may cover the other.
- * The Go client may forget one of several such values (docs/clients.md#merge-states). Until a value covers all others,
- * only the last one must be sent.
+ * Writing a secret raises both indexes in the header, and creating a token only the local one, so it can happen that
+ * neither of two values covers the other. The Go client may forget one of these (docs/clients.md#merge-states). Until
+ * one value covers all others, only the last value must be sent.
  */
 
 import type { ReplyRecord } from '@fourtwelve/protocol'
 import { counterexample, step } from '../checking/counterexample.ts'
 import type { Invariant } from '../checking/invariant.ts'
 
-/** What a session has received. */
+/** Summarizes the `X-Vault-Index` values that a session has received. */
 interface Received {
-  /** The value that it must cover: the highest one, or the last one if none covers all others. */
+  /**
+   * The local index that the session must at least send: that of the highest value, or of the last if none covers all
+   * others.
+   */
   readonly local: number
   readonly replicated: number
   readonly reply: ReplyRecord
-  /** Of all values. */
+  /** The highest local index in any received value. */
   readonly maxLocal: number
   readonly maxReplicated: number
 }

@@ -32,7 +32,7 @@ import { ExpiryChanges } from '../facts/expiry-changes.ts'
 import { TokenLifecycle } from '../tokens/lifecycle.ts'
 import type { TokenOrigin } from '../tokens/origins.ts'
 
-/** Limited-use tokens whose uses are counted at the same time. Beyond, counting starts again. */
+/** The maximum number of limited-use tokens whose uses are counted. When it is reached, all counts are reset. */
 const LIMITED_USE_MAX = 65_536
 
 export const TOKEN_LIFETIME: Invariant = {
@@ -130,7 +130,7 @@ const explainUses =
       `Expected at most ${limit} uses.`,
     )
 
-/** Checks a lease in the committed log. */
+/** Checks that a lease in the committed log does not exceed its token's explicit max TTL. */
 function checkMaxTtl(ttl: Micros | null, entry: EntryRecord, token: TokenLifecycle, facts: RunFacts): CheckResult {
   const { id, maxExpiry } = token
   if (maxExpiry === null) return 'not-applicable'

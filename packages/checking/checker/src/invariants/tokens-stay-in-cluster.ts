@@ -52,7 +52,9 @@ function check(
   )
 }
 
-/** Returns null if a batch token is valid, and everything that it needs is in this cluster. */
+/**
+ * Returns why the rejection of another cluster's batch token cannot be judged, or null if the token had to work here.
+ */
 function whyMayFail(
   { issuer, issued }: FromElsewhere<RunFacts, TokenOrigin>,
   call: CallRecord,
@@ -62,7 +64,7 @@ function whyMayFail(
   const { replication, clocksAgree } = facts
   const { grant, applied: appliedThere = 0, lastWritten = 0 } = issued.reply
   const ttl = grant?.ttl ?? 0
-  // TTLs are whole seconds, from the whole second of the creation on.
+  // Allow one second less, because a TTL counts from the creation time rounded down to a whole second.
   const hasExpired = ttl === 0 || t >= issued.call.t + ttl - MICROS_PER_SECOND
   if (call.tampered === true) return 'not-applicable'
   if (grant === undefined) return 'token-unknown'

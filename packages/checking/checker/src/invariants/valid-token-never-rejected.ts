@@ -78,10 +78,10 @@ function checkByState(origin: TokenOrigin, call: CallRecord, reply: ReplyRecord,
   return explain(origin, call, reply, `Expected 412 or forwarding, because ${reason}.`)
 }
 
-/** Ancestors that are searched for an expired one. No node searches more. */
+/** The maximum number of a token's ancestors that are checked for expiry. No node checks more. */
 const ANCESTORS_MAX = 1_000
 
-/** The revocation of such a token is due, and a node need not wait for it. */
+/** A token with an expired ancestor is about to be revoked, so a node may already reject it. */
 function hasExpiredAncestor(token: TokenLifecycle, applied: number, reply: ReplyRecord, { ledger }: RunFacts): boolean {
   let ancestor = ledger.token(token.parent)
   for (let depth = 0; ancestor !== undefined && depth < ANCESTORS_MAX; depth++) {
@@ -92,7 +92,7 @@ function hasExpiredAncestor(token: TokenLifecycle, applied: number, reply: Reply
   return false
 }
 
-/** Parents of a token that are looked up. */
+/** The maximum number of a token's ancestors that `checkByTtl` follows. */
 const PARENTS_MAX = 8
 
 function checkByTtl(
@@ -133,7 +133,7 @@ const explain =
     return counterexample([tokenCreated(origin), rejected], expected)
   }
 
-/** Leases end at whole seconds, so the last second does not count. */
+/** Returns whether a lease may have expired. Its last second counts as expired, because leases end at whole seconds. */
 const hasExpired = (ends: Micros | null, reply: ReplyRecord): boolean =>
   ends !== null && ends - MICROS_PER_SECOND <= reply.t
 

@@ -18,19 +18,22 @@ import {
 import type { ClusterLog, LogPlacement } from '../log/cluster-log.ts'
 import type { LogViolation } from '../log/violation.ts'
 
-/** Entries that a counterexample shows, so that other records have room. */
+/** The maximum number of log entries in a counterexample, which leaves room for its other records. */
 const ENTRIES_SHOWN_MAX = 4
 
-/** A node reports what it has applied. */
+/** A record that shows how far a node has applied the log. */
 type AppliedRecord = ApplyRecord | ResignRecord | RecoverRecord
 
 interface Progress {
   last: AppliedRecord | null
-  /** Whether it left the log. */
+  /** Whether the node's state has diverged from the log, which was already reported as a violation. */
   isOff: boolean
-  /** A state ahead of the commit, until it is known whether the node became the leader with it. */
+  /**
+   * A record in which the node applied uncommitted entries. It is kept until it is known whether the node did so to
+   * become leader.
+   */
   early: AppliedRecord | null
-  /** The later commit of another node that covers it. */
+  /** The later record in which another node committed the entries of `early`. */
   earlyCommit: CommitRecord | null
 }
 
@@ -49,7 +52,9 @@ export const WAL_PREFIX: Invariant = {
       return progress
     }
     const explain = (violation: LogViolation) => explainViolation(violation, log)
-    /** The node leads, so it may be ahead of the commit. Only violations of the log count as checks. */
+    /**
+     * Checks a leader's record. A leader may be ahead of the commit index, so only violations of the log are counted.
+     */
     const checkLeader = ({ node }: { readonly node: NodeId }): CheckResults => {
       progressOf(node).early = null
       const results = reportViolations(log.violations, explain)
@@ -82,7 +87,10 @@ export const WAL_PREFIX: Invariant = {
   },
 }
 
-/** The node continues and has not become the leader. So if it was ahead of the commit, that was too early. */
+/**
+ * Reports a node that applied entries before they were committed, once it is clear that it did not do so to become
+ * leader.
+ */
 function checkEarly(progress: Progress): CheckResult {
   const { early, earlyCommit } = progress
   if (early === null || earlyCommit === null) return 'not-applicable'

@@ -22,7 +22,7 @@ import { Branch, CommittedChain, RecentEntries } from './entries.ts'
 import { Leaderships, type Leadership } from './leaderships.ts'
 import { breaksLog, type LogViolation } from './violation.ts'
 
-/** Leaders whose uncommitted entries are kept. */
+/** The maximum number of leaders whose uncommitted entries are kept. */
 const BRANCHES_MAX = 32
 
 /**
@@ -44,9 +44,9 @@ export class ClusterLog {
   readonly leaderships: Leaderships = new Leaderships()
   readonly recent: RecentEntries = new RecentEntries()
   #committed = new CommittedChain()
-  /** In the order in which their leaders were elected. */
+  /** The branches are in the order in which their leaders were elected. */
   #branches: Branch[] = []
-  /** Committed by leaders whose branch is no longer kept, or who led before the history starts. */
+  /** The highest index committed by leaders whose branch is no longer kept, or who led before the history starts. */
   #committedEarlier = 0
   readonly #positions = new Map<NodeId, Position>()
   #violations = NONE
@@ -60,12 +60,15 @@ export class ClusterLog {
     if (this.#violations.length > 0 && this.#violations.some(breaksLog)) this.#isFollowed = false
   }
 
-  /** What is wrong with the last of these records. */
+  /** The violations that were found in the last observed record. */
   get violations(): readonly LogViolation[] {
     return this.#violations
   }
 
-  /** False after a violation, and if the first entries are missing, until the log is renumbered. */
+  /**
+   * Whether the log can still be reconstructed. It cannot if its first entries are missing or a violation has broken
+   * it, until it is renumbered.
+   */
   get isFollowed(): boolean {
     return this.#isFollowed
   }
@@ -93,7 +96,10 @@ export class ClusterLog {
     return this.#branches.some((branch) => index <= branch.head) ? 'elsewhere' : 'beyond'
   }
 
-  /** The log that a node should have, its own while it leads, else the newest leader's: its end, and a chain in it. */
+  /**
+   * Returns the last index, and the chain at `index`, of the log that a node should have. That is its own log while it
+   * leads, and otherwise the newest leader's.
+   */
   expectedOf(node: NodeId, index: number): { readonly head: number; readonly chain: number | null } {
     const branch = this.#leadingBranch(node) ?? this.#newestBranch()
     return branch === null
@@ -107,7 +113,10 @@ export class ClusterLog {
     return branch === null ? null : !this.#lacks(branch, index)
   }
 
-  /** `wrong`: the violations that are known already. */
+  /**
+   * Updates the log with a record, and returns the record's violations. `wrong` holds those that `Leaderships` has
+   * found.
+   */
   #follow(record: HistoryRecord, wrong: readonly LogViolation[]): readonly LogViolation[] {
     switch (record.kind) {
       case 'entry':
@@ -144,7 +153,10 @@ export class ClusterLog {
     this.#isFollowed = true
   }
 
-  /** Whether the history starts in the middle: its first record of the log is about entries after `index`. */
+  /**
+   * Stops following the log if the history's first log record starts after an `index` above 0, so that entries are
+   * missing. Returns true if the log is not being followed.
+   */
   #startsAfter(index: number): boolean {
     if (index > 0 && this.isEmpty && this.committed === 0 && this.#positions.size === 0) this.#isFollowed = false
     return !this.#isFollowed
@@ -156,7 +168,7 @@ export class ClusterLog {
     const { index } = record
     let branch = this.#branchOf(leadership)
     if (branch === null) {
-      // The branch is no longer kept.
+      // If this is not the leader's first record, its branch was dropped, so the entry cannot be checked.
       if (leadership.record !== record) return NONE
       if (this.#startsAfter(record.index - 1)) return NONE
       // A leader without a `lead` record: assume that it took over the newest log.
@@ -201,7 +213,10 @@ export class ClusterLog {
     return branch.leadership === this.leaderships.newest ? NONE : this.#lostLater(branch, record)
   }
 
-  /** Later leaders that were elected without an entry that is committed only now: acknowledgements may arrive late. */
+  /**
+   * Reports later leaders that lack an entry which a former leader commits only now, because acknowledgements arrived
+   * late.
+   */
   #lostLater({ leadership: { term } }: Branch, record: CommitRecord): readonly LogViolation[] {
     return this.#branches.flatMap((later): LogViolation[] => {
       const { leadership, isIncomplete } = later
@@ -213,7 +228,7 @@ export class ClusterLog {
 
   #recover(record: RecoverRecord): readonly LogViolation[] {
     this.#positions.set(record.node, record)
-    // The history starts with this record.
+    // If the history starts with a node loading its disk, take that node's state as the committed log.
     if (this.isEmpty && record.index > this.committed) {
       this.#committed.jumpTo(record.index, record.chain)
       this.#committedEarlier = record.index
@@ -225,11 +240,11 @@ export class ClusterLog {
   #branchAt(leadership: Leadership, { index, chain }: Position): Branch {
     if (this.#committed.chainAt(index) === chain) return this.#keep(new Branch(leadership, index, []))
     const origin = this.#branches.findLast((branch) => branch.chainAt(index) === chain)
-    // In no log: that was reported already, or is from before the history.
+    // If no branch has this state, it was already reported as a violation, or it predates the history.
     return this.#keep(new Branch(leadership, index, origin?.chainsThrough(index) ?? [chain]))
   }
 
-  /** Starts a leader's branch with another one's log, up to where its own first entry says. */
+  /** Starts a leader's branch with a copy of `origin`, up to the index before the leader's first entry. */
   #branchFrom(leadership: Leadership, origin: Branch | null): Branch {
     const head = Math.min(leadership.base, origin?.head ?? this.committed)
     return this.#keep(new Branch(leadership, head, origin?.chainsThrough(head) ?? []))

@@ -10,7 +10,10 @@
 import { DIGEST_START, mixNumber, type EntryRecord } from '@fourtwelve/protocol'
 import type { Leadership } from './leaderships.ts'
 
-/** Indexes whose chain is kept, 4 bytes each: far more than a standby may lag before it gets a snapshot. */
+/**
+ * The number of recent indexes whose chain is kept, at 4 bytes each. A standby gets a snapshot long before it lags this
+ * far.
+ */
 const CHAIN_WINDOW = 262_144
 const CHAIN_WINDOW_AT_START = 1024
 
@@ -46,14 +49,14 @@ export class CommittedChain {
     this.#head = index
   }
 
-  /** Null beyond the head, and for indexes that are no longer kept. */
+  /** Returns null for an index that is beyond the head or no longer kept. */
   chainAt(index: number): number | null {
     if (index > this.#head || index < this.#start || index <= this.#head - this.#chains.length) return null
     return this.#chains[index % this.#chains.length] ?? null
   }
 }
 
-/** Committed chains that a branch may hold before it frees their memory. */
+/** A branch keeps the chains of committed entries until it has at least this many, and then frees them together. */
 const COMMITTED_HELD_MAX = 1024
 
 /**
@@ -62,23 +65,22 @@ const COMMITTED_HELD_MAX = 1024
  */
 export class Branch {
   readonly leadership: Leadership
-  /** The last index that its node has announced as committed. */
+  /** The last index that this branch's leader has announced as committed. */
   committed = 0
-  /** Whether a violation was reported already: a committed entry is missing here. */
+  /** Whether it was already reported that this branch lacks a committed entry. */
   isIncomplete = false
   #head: number
   /** The chains up to the head. The first `#removed` of them are committed, and no longer used. */
   #chains: number[]
   #removed = 0
 
-  /** `head` is the last entry that its node had when it took over; the last of `chains` belongs to it. */
+  /** `head` is the leader's last index when it took over, and the last item of `chains` is the chain at that index. */
   constructor(leadership: Leadership, head: number, chains: number[]) {
     this.leadership = leadership
     this.#head = head
     this.#chains = chains
   }
 
-  /** The last index. */
   get head(): number {
     return this.#head
   }
@@ -94,13 +96,12 @@ export class Branch {
     this.#head++
   }
 
-  /** Null for an index that is not in this branch. */
+  /** Returns null for an index that is not in this branch. */
   chainAt(index: number): number | null {
     if (index > this.#head || index < this.first) return null
     return this.#chains[this.#removed + index - this.first] ?? null
   }
 
-  /** The chains from `first` to `index`. */
   chainsThrough(index: number): number[] {
     return this.#chains.slice(this.#removed, this.#removed + Math.max(0, index - this.first + 1))
   }
@@ -117,7 +118,7 @@ export class Branch {
   }
 }
 
-/** Entries that a counterexample can still show. */
+/** The number of recent entries that are kept for counterexamples. */
 const ENTRIES_KEPT = 64
 
 /** The entries that were written last, for counterexamples. */
@@ -133,7 +134,10 @@ export class RecentEntries {
     this.#seen = 0
   }
 
-  /** Those that are still kept. If an index was written more than once, the last entry. */
+  /**
+   * Returns the kept entries with indexes from `from` to `to`. If an index was written more than once, the last entry
+   * wins.
+   */
   between(from: number, to: number): readonly EntryRecord[] {
     const found = new Map<number, EntryRecord>()
     for (let at = Math.max(0, this.#seen - ENTRIES_KEPT); at < this.#seen; at++) {

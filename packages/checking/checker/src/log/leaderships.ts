@@ -20,24 +20,27 @@ import type {
   Term,
 } from '@fourtwelve/protocol'
 
-/** Leaderships that are kept: many more than exist at once. */
+/** The number of recent leaderships that are kept, which is many more than exist at once. */
 const LEADERSHIPS_MAX = 256
 
 export interface Leadership {
   readonly node: NodeId
   readonly term: Term
   readonly since: Micros
-  /** The last entry that it did not write itself. */
+  /** The index of the last entry that this leader inherited. */
   readonly base: number
-  /** Its `lead`, or its first entry. */
+  /** The record that began this leadership: the `lead` record, or the leader's first entry if there is none. */
   readonly record: LeadRecord | EntryRecord
-  /** The record that ended it: its node resigned, restarted, or was elected again. Null while it may write. */
+  /**
+   * The record in which the leader resigned, restarted or was elected again. It is null while the leader may still
+   * write.
+   */
   ended: ResignRecord | RecoverRecord | LeadRecord | EntryRecord | null
 }
 
-/** What is impossible if at most one node leads a term, and only that node writes. */
+/** A violation of the rule that at most one node leads a term, and that only this node writes in it. */
 export type LeaderViolation =
-  /** `first` was elected in this term. */
+  /** Another node, `first`, was already elected in this term. */
   | { readonly kind: 'two-leaders'; readonly record: LeadRecord; readonly first: Leadership }
   /** The node has led this term or a higher one before. */
   | { readonly kind: 'term-not-increased'; readonly record: LeadRecord; readonly before: Leadership }
@@ -48,7 +51,7 @@ export type LeaderViolation =
 
 export class Leaderships {
   readonly #all: Leadership[] = []
-  /** The last one of each node. */
+  /** The latest leadership of each node. */
   readonly #last = new Map<NodeId, Leadership>()
   #newest: Leadership | null = null
 
@@ -129,7 +132,7 @@ export class Leaderships {
     if (this.#newest === null || term > this.#newest.term) this.#newest = leadership
   }
 
-  /** Ends a node's leadership; `term` null ends it in any term. */
+  /** Ends a node's current leadership if it is in `term`, or in any term if `term` is null. */
   #end(node: NodeId, term: Term | null, record: NonNullable<Leadership['ended']>): null {
     const current = this.current(node)
     if (current !== null && (term === null || term === current.term)) current.ended = record

@@ -9,9 +9,9 @@ export type LogViolation =
   | { readonly kind: 'not-next'; readonly record: EntryRecord; readonly head: number }
   /** An earlier leader has committed this index. */
   | { readonly kind: 'overwrites-committed'; readonly record: EntryRecord; readonly committed: number }
-  /** The leader has no such entry. */
+  /** The leader has committed an index beyond the end of its log. */
   | { readonly kind: 'commit-beyond-end'; readonly record: CommitRecord; readonly head: number }
-  /** The node leads after an entry that is not the last one it has applied. */
+  /** A new leader's last index differs from the last index that it has applied. */
   | { readonly kind: 'not-applied'; readonly record: LeadRecord; readonly applied: number }
   /** Two leaders have committed different logs: they differ at `index`. */
   | {

@@ -27,12 +27,15 @@ export class LruMap<Key, Value> {
     return this.#rounds < 2
   }
 
-  /** Changes when keys are removed. A caller that caches a value must get it again then. */
+  /**
+   * A counter that increases whenever keys may have been evicted. A caller that caches a value must then look it up
+   * again.
+   */
   get rounds(): number {
     return this.#rounds
   }
 
-  /** Counts as a use of the key. */
+  /** Returns a key's value, and marks the key as recently used. */
   get(key: Key): Value | undefined {
     const fresh = this.#fresh.get(key)
     if (fresh !== undefined) return fresh

@@ -15,24 +15,29 @@ import { TokenLifecycle } from './lifecycle.ts'
 
 const TOKENS_MAX = 32_768
 const SECRETS_MAX = 16_384
-/** Uncommitted entries that are kept; beyond, the log is unknown. Nodes allow fewer (`UNCOMMITTED_MAX`). */
+/**
+ * The maximum number of uncommitted entries. Beyond that, the log counts as unknown. Nodes allow fewer
+ * (`UNCOMMITTED_MAX`).
+ */
 const PENDING_MAX = 1_048_576
 
 type TokenFact = Extract<EntryFact, { readonly what: 'token' }>
 
-/** Takes each fact when it is committed. `before` is the token that it is about, as it was before. */
+/** Receives each fact when its entry is committed. `before` is the affected token's state before this fact. */
 export type FactListener = (fact: EntryFact, entry: EntryRecord, before: TokenLifecycle | undefined) => void
 
 export class TokenLedger {
   #tokens = new LruMap<string, TokenLifecycle>(TOKENS_MAX)
   #secrets = new LruMap<string, SecretVersions>(SECRETS_MAX)
-  /** Uncommitted entries, after `#taken` committed ones. */
+  /**
+   * The entries that wait for their commit. The first `#taken` items are already committed, and are removed in bulk.
+   */
   #pending: EntryRecord[] = []
   #taken = 0
   #committed = 0
   #term = 0
   #isComplete = true
-  /** Until the first commit. The entries of the bootstrap belong to no request. */
+  /** True until the first commit. Listeners do not get the bootstrap's entries, which belong to no request. */
   #isBootstrap = true
   #roundsBefore = 0
   readonly #listeners: FactListener[] = []
@@ -51,27 +56,30 @@ export class TokenLedger {
     return this.#isComplete && index <= this.#committed
   }
 
-  /** By its salted id. */
+  /** Looks up a token by its salted id. */
   token(id: string): TokenLifecycle | undefined {
     return this.#tokens.get(id)
   }
 
-  /** Whether a token that is not found has never existed. */
+  /** Whether the ledger knows every token, so that a token that it cannot find has never existed. */
   get hasAllTokens(): boolean {
     return this.#isComplete && this.#tokens.isComplete
   }
 
-  /** By the key of its metadata. */
+  /** Looks up a secret by the storage key of its metadata. */
   secret(key: string): SecretVersions | undefined {
     return this.#secrets.get(key)
   }
 
-  /** Whether a secret that is not found has never existed. */
+  /** Whether the ledger knows every secret, so that a secret that it cannot find has never existed. */
   get hasAllSecrets(): boolean {
     return this.#isComplete && this.#secrets.isComplete
   }
 
-  /** Changes when tokens are removed. A caller that caches one must get it again then. */
+  /**
+   * A counter that increases whenever tokens may have been evicted. A caller that caches a token must then look it up
+   * again.
+   */
   get rounds(): number {
     return this.#roundsBefore + this.#tokens.rounds
   }
@@ -106,7 +114,7 @@ export class TokenLedger {
   }
 
   #append(record: EntryRecord): void {
-    // A former leader, which does not know yet that it is one.
+    // Ignore an entry from a leader that does not know yet that it was deposed.
     if (record.term < this.#term) return
     this.#term = record.term
     if (this.#pending.length - this.#taken >= PENDING_MAX) return this.#loseTrack()

@@ -2,36 +2,38 @@
 
 import { micros, type EntryFact, type EntryRecord, type Micros } from '@fourtwelve/protocol'
 
-/** Renewals that are kept: a reply comes from a state that lacks few of them. */
+/**
+ * The number of a token's most recent leases that are kept. A lagging node is rarely more than a few renewals behind.
+ */
 const LEASES_KEPT = 16
 
 export interface Lease {
   readonly entry: EntryRecord
-  /** When it ends, if the clocks agree; null for never. */
+  /** When the lease ends, assuming that no clock is skewed. It is null if the lease never ends. */
   readonly ends: Micros | null
 }
 
 export class TokenLifecycle {
-  /** Salted. */
+  /** The token's salted id. */
   readonly id: string
-  /** The entry that created it. */
+  /** The entry that created the token. */
   readonly entry: EntryRecord
   readonly createdAt: Micros
-  /** When its explicit max TTL ends; null if it has none. */
+  /** When the token's explicit max TTL ends, or null if it has none. */
   readonly maxExpiry: Micros | null
-  /** 0 is unlimited. */
+  /** The number of uses that the token was created with, or 0 for unlimited. */
   readonly initialUses: number
   uses: number
-  /** Salted; empty for an orphan. */
+  /** The parent's salted id, or an empty string for an orphan. */
   parent: string
-  /** Children that are not revoked. */
+  /** The number of children that are not revoked. */
   liveChildren = 0
   hasLease = false
-  /** Leases of secrets that it owns. */
+  /** The number of secret leases that the token owns. */
   secretLeases = 0
-  /** The first entry of its revocation. From then on it is not accepted. */
+  /** The first entry of the token's revocation. From then on, the token is not accepted. */
   revokedBy: EntryRecord | null = null
-  /** The last entry of its revocation. Until then, `auth/token/lookup` finds it. */
+  /** The last entry of the token's revocation. Until then, `auth/token/lookup` finds the token. */
   deletedBy: EntryRecord | null = null
   #leases: Lease[] = []
 
@@ -51,14 +53,14 @@ export class TokenLifecycle {
     this.#leases.push({ entry, ends: ttl === null ? null : micros(entry.t + ttl) })
   }
 
-  /** Its lease after the entry `index`; undefined if there was none, or if it is no longer known. */
+  /** Returns the token's lease as of entry `index`, or undefined if it had none or that lease is no longer kept. */
   leaseAt(index: number): Lease | undefined {
     let at = this.#leases.length - 1
     while (at >= 0 && (this.#leases[at]?.entry.index ?? 0) > index) at--
     return this.#leases[at]
   }
 
-  /** The index from which on the token and its first lease exist. */
+  /** The index from which both the token and its oldest kept lease exist. */
   get completeAt(): number {
     return this.#leases[0]?.entry.index ?? this.entry.index
   }

@@ -17,7 +17,7 @@ export interface TokenOrigin {
   readonly token: TokenRecord
   readonly call: CallRecord
   readonly reply: ReplyRecord
-  /** Its id in the log; null if unknown, and for a batch token, which is not in the log. */
+  /** The token's salted id in the log. It is null if unknown, and for a batch token, which is not in the log. */
   readonly salted: string | null
   /** The id of a batch token's parent in the log; null if unknown, and for an orphan. */
   readonly parent: string | null
@@ -26,14 +26,14 @@ export interface TokenOrigin {
 interface KnownOrigin extends TokenOrigin {
   readonly id: string
   lifecycle: TokenLifecycle | undefined
-  /** `rounds` of the ledger when it returned the lifecycle. */
+  /** The ledger's `rounds` when `lifecycle` was cached. The cache is valid only while that number is unchanged. */
   ledgerRounds: number
 }
 
-/** The token that a session used last: it usually uses that again. */
+/** Caches the token that a session used last, because the session usually uses it again. */
 interface LastUsed {
   readonly origin: KnownOrigin
-  /** `rounds` of the map that it was found in. */
+  /** The `rounds` of `#origins` when the token was cached. The cache is valid only while that number is unchanged. */
   readonly rounds: number
 }
 
@@ -49,7 +49,7 @@ export class TokenOrigins {
     this.#lastUsed = lastUsed
   }
 
-  /** A reply has a token. It created the token, unless an earlier reply had it already. */
+  /** Records this reply as the token's origin, unless an earlier reply has already returned the token. */
   add(token: TokenRecord, call: CallRecord, reply: ReplyRecord, salted: string | null, parent: string | null): void {
     const id = idOf(token)
     if (id === undefined || this.#origins.get(id) !== undefined) return
@@ -61,12 +61,12 @@ export class TokenOrigins {
     return this.#origins.get(id)
   }
 
-  /** Undefined if the token is modified, or unknown. */
+  /** Returns a token's origin, or undefined if the token is unknown or was tampered with. */
   of(token: TokenRecord): TokenOrigin | undefined {
     return this.#find(token)
   }
 
-  /** The token that a modified one was made from. */
+  /** If `token` is a tampered copy of a known token, returns the origin of that known token. */
   modifiedFrom(token: TokenRecord): TokenOrigin | undefined {
     if (token.type !== 'service' || this.#find(token) !== undefined) return undefined
     return this.byId(token.id)
@@ -85,7 +85,7 @@ export class TokenOrigins {
   }
 
   #find(token: TokenRecord): KnownOrigin | undefined {
-    // Several invariants ask for the token of the same reply, one after the other.
+    // Cache the last result, because several invariants look up the same token in turn.
     if (this.#lastQuery !== token) {
       const origin = this.#lookUp(idOf(token))
       this.#lastFound = origin !== undefined && isSameToken(token, origin.token) ? origin : undefined
