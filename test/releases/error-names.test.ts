@@ -20,6 +20,11 @@ describe.each(RELEASES.slice(RELEASES.indexOf('16d3840')))('release %s', (releas
   })
 })
 
+test.each(RELEASES.slice(RELEASES.indexOf('f4222ad')))('each error has the `page` that it had in %s', (release) => {
+  const today = KNOWN_ERRORS.map(({ name, page }) => `${name}=${page}`)
+  expect(readValues(release).errors.pages?.filter((page) => !today.includes(page))).toEqual([])
+})
+
 test.each([
   ['Code: 503. Errors:\n\n* upstream connect error or disconnect', 'no-response', 'unavailable'],
   ['Code: 502. Errors:\n\n* upstream connect error or disconnect', 'no-response', 'no-response'],

@@ -40,7 +40,8 @@ async function listErrorNames(dist) {
     return status === null ? [title] : paths.slice(0, 2).map((path) => `${respond(path, status)} Errors:\n\n* ${title}`)
   })
   const named = texts.map((text) => [text, explain(text).errors[0]?.name]).filter(([, name]) => name !== undefined)
-  return { all: [...new Set(KNOWN_ERRORS.map(({ name }) => name))], byText: Object.fromEntries(named) }
+  const pages = [...new Set(KNOWN_ERRORS.map(({ name, page }) => `${name}=${page}`))]
+  return { all: [...new Set(KNOWN_ERRORS.map(({ name }) => name))], byText: Object.fromEntries(named), pages }
 }
 
 const explainDist = 'node_modules/@fourtwelve/explain/dist'

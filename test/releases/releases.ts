@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { listFields, listSourceNames, listValues, runCommand, runForJson } from './surface.js'
 
-export const RELEASES = ['32c340d', 'd0990ee', '16d3840', 'de84f95']
+export const RELEASES = ['32c340d', 'd0990ee', '16d3840', 'de84f95', 'f4222ad']
 
 export const readReleased = (release: string, name: string) =>
   readFileSync(new URL(`${release}/${name}`, import.meta.url), 'utf8')
@@ -13,7 +13,12 @@ export const readReleased = (release: string, name: string) =>
 interface ReleasedValues {
   /** The names in the output of each line of `surface.json`, as `.path=name`. */
   readonly json: Readonly<Record<string, string[]>>
-  readonly errors: { readonly all: string[]; readonly byText: Readonly<Record<string, string>> }
+  readonly errors: {
+    readonly all: string[]
+    readonly byText: Readonly<Record<string, string>>
+    /** The `page` of each error, as `name=page`. It is recorded since 1.3.0. */
+    readonly pages?: string[]
+  }
 }
 
 export const readValues = (release: string): ReleasedValues => JSON.parse(readReleased(release, 'values.json'))

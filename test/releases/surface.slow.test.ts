@@ -31,20 +31,17 @@ test('fuzz --save continues a part of d0990ee', async () => {
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject(part)
 })
 
-test.each(['d0990ee', '16d3840', 'de84f95'])(
-  'sweep --save continues a part of %s, unless the file has changed',
-  async (release) => {
-    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    const [file, part] = [join(folder, 'part.json'), JSON.parse(readReleased(release, 'sweep-file.part'))]
-    writeFileSync(file, JSON.stringify({ ...part, finished: false, points: part.points.slice(0, 1) }))
-    const line = [...'sweep scenario.yaml --over lag=10ms,20ms --only none --jobs 1 --save'.split(' '), file]
-    const changed = readReleased(release, 'scenario.yaml').replace('switches: {', 'switches: { failover: quick,')
-    const refused = await runOnFiles(release, line, { 'scenario.yaml': Buffer.from(changed) })
-    expect(refused).toMatchObject({ code: 4, err: expect.stringContaining('has another result') })
-    expect(await runOnFiles(release, line)).toMatchObject({ code: 0 })
-    const { points, finished } = JSON.parse(readFileSync(file, 'utf8'))
-    expect([finished, points.length]).toEqual([true, 2])
-    expect(points[0]).toMatchObject(part.points[0])
-  },
-)
+test.each(RELEASES.slice(1))('sweep --save continues a part of %s, unless the file has changed', async (release) => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [file, part] = [join(folder, 'part.json'), JSON.parse(readReleased(release, 'sweep-file.part'))]
+  writeFileSync(file, JSON.stringify({ ...part, finished: false, points: part.points.slice(0, 1) }))
+  const line = [...'sweep scenario.yaml --over lag=10ms,20ms --only none --jobs 1 --save'.split(' '), file]
+  const changed = readReleased(release, 'scenario.yaml').replace('switches: {', 'switches: { failover: quick,')
+  const refused = await runOnFiles(release, line, { 'scenario.yaml': Buffer.from(changed) })
+  expect(refused).toMatchObject({ code: 4, err: expect.stringContaining('has another result') })
+  expect(await runOnFiles(release, line)).toMatchObject({ code: 0 })
+  const { points, finished } = JSON.parse(readFileSync(file, 'utf8'))
+  expect([finished, points.length]).toEqual([true, 2])
+  expect(points[0]).toMatchObject(part.points[0])
+})

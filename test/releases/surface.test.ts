@@ -91,7 +91,7 @@ describe.each(RELEASES)('release %s', (release) => {
 })
 
 test.each(
-  ['d0990ee', '16d3840', 'de84f95'].flatMap((release) => [
+  RELEASES.slice(1).flatMap((release) => [
     ['fuzz', release],
     ['sweep', release],
   ]),
