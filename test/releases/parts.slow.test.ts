@@ -46,3 +46,16 @@ test.each(
   const part = readReleased(release, name)
   expect(JSON.parse(await continuePart(release, line, part))).toMatchObject(JSON.parse(part))
 })
+
+test('a sweep continues in another release, and says so', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'part.json')
+  const line = [...'sweep scenario.yaml --over lag=10ms --only none --jobs 1 --json --save'.split(' '), file]
+  const part = { ...JSON.parse((await runOnFiles('f4222ad', line)).out), release: '1.3.99' }
+  writeFileSync(file, JSON.stringify(part))
+  const reworded = `# A new comment\n${readReleased('f4222ad', 'scenario.yaml').replace('every name', 'each name')}`
+  const { out, err } = await runOnFiles('f4222ad', line, { 'scenario.yaml': reworded })
+  expect(JSON.parse(out)).toEqual(part)
+  expect(err).toContain('an earlier release')
+})

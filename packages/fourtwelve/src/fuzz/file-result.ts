@@ -26,7 +26,8 @@ export interface FileFinding {
 
 export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
-  readonly version: 1
+  /** Format 2 leaves prose out of `digest`, and adds `earlier_digests`. */
+  readonly version: 1 | 2
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   /** The name of the scenario. */
   readonly name: string
@@ -72,7 +73,12 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  ...PART_FIELDS,
+  version: z.literal([1, 2]),
+  command: PART_FIELDS.command,
+  digest: PART_FIELDS.digest,
+  earlier_digests: texts.exactOptional(),
+  shard: PART_FIELDS.shard,
+  finished: PART_FIELDS.finished,
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
   // The name is restricted to safe characters, because it becomes part of a file name.
   name: z.string().regex(/^[\w-]+$/),

@@ -5,7 +5,8 @@ import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@
 import type { Shard } from '@fourtwelve/report'
 import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
-import { digestOf } from '../shards/part.ts'
+import { digestOf, digestScenario } from '../shards/digest.ts'
+import { listWordings } from '../shards/legacy-scenarios.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
@@ -48,14 +49,16 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const { bounds, mutant, seeds, shard } = options
   const { name, file } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
-  const start: FileResult = {
+  const head = {
     kind: 'fuzz-file',
-    version: 1,
+    version: 2,
     command: writeCommand(path, options),
-    // The digest must not depend on where files are. The parsed scenario suits that, because it has the values of lag
-    // traces instead of their paths. Its `given` is taken from the raw file, because the parsed form has source
-    // positions, which shift with the length of those paths.
-    digest: digestOf({ ...scenario, given: file['given'] }, SEEDS_SINCE),
+    digest: digestScenario(file, scenario, SEEDS_SINCE),
+    // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
+    earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
+  } as const
+  const start: FileResult = {
+    ...head,
     shard,
     finished: false,
     verdict: 'inconclusive',
@@ -75,6 +78,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario)]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
+  if (result.version === 1) result = { ...result, ...head }
   const task = { file, bounds, mutant }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)

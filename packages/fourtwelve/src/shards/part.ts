@@ -3,30 +3,24 @@
  * edited, or cut off.
  */
 
-import { DIGEST_START, mixText } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { readJson, UserError } from '@fourtwelve/text'
 import { z } from 'zod'
-import { VERSION } from '../terminal/version.ts'
 
 export interface Part {
   readonly kind: 'sweep' | 'fuzz' | 'fuzz-file'
   readonly version: number
   /** Repeats the work. The same for all parts. */
   readonly command: string
-  /** From `digestOf`. */
+  /** Identifies the scenario, which the command only names. */
   readonly digest: string
-  /** Only a part that was continued from an earlier release has the digests that it had before. */
+  /** The digests that earlier releases gave to the same scenario. */
   readonly earlier_digests?: readonly string[]
   /** Null: everything. */
   readonly shard: Shard | null
   /** False while it runs, and after it was stopped. */
   readonly finished: boolean
 }
-
-/** Of the first scenario and the version, so that parts of different files or versions are not joined. */
-export const digestOf = (scenario: object, version: string = VERSION): string =>
-  mixText(DIGEST_START, `${version} ${JSON.stringify(scenario)}`).toString(16)
 
 /** Reads the parts of one kind. */
 export interface PartFormat<P extends Part> {
@@ -91,9 +85,6 @@ function findEqualDigests(first: Part, parts: readonly Part[]): ReadonlySet<stri
     for (const own of parts.map(listDigests)) if (own.includes(digest)) for (const each of own) digests.add(each)
   return digests
 }
-
-/** Whether two parts are of the same work. */
-export const isSameWork = (a: Part, b: Part): boolean => a.command === b.command && a.digest === b.digest
 
 /** Throws UserError unless there is each part of one work, once, and finished. At least one file. */
 export function parseAllParts<P extends Part>(

@@ -4,7 +4,7 @@ import { createDir, readTextFile, replaceFile } from '@fourtwelve/files'
 import { systemError, UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { isSameWork, parsePart, type Part, type PartFormat } from './part.ts'
+import { listDigests, parsePart, type Part, type PartFormat } from './part.ts'
 
 export interface SavedPart<P extends Part> {
   /** From an earlier run, or null. */
@@ -57,7 +57,12 @@ function readEarlier<P extends Part>(
   const read = readTextFile(path)
   if ('error' in read) throw new UserError(`--save ${path} cannot be read: ${read.error}`)
   const earlier = parsePart({ path, text: read.text }, format)
-  if ((isSameWork(earlier, head) || isSameInOlderFormat(earlier)) && isSameShard(earlier, head)) return earlier
+  if (earlier.command === head.command && isSameShard(earlier, head)) {
+    if (listDigests(head).includes(earlier.digest) || isSameInOlderFormat(earlier)) return earlier
+    throw new UserError(
+      `--save ${path} has another result, because the scenario has changed since it was saved: restore the scenario to continue, or name another file to start again`,
+    )
+  }
   const { command, shard } = earlier
   const part = shard === null ? '' : ` --shard ${shard.place}/${shard.of}`
   throw new UserError(

@@ -39,10 +39,11 @@ import { saveOption, shardOption } from '../shards/options.ts'
 import { sweepData } from '../page/comparison-data.ts'
 import { unlessInterrupted } from '../terminal/signals.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
-import { digestOf } from '../shards/part.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { VERSION } from '../terminal/version.ts'
+import { digestWorkload } from './digest-workload.ts'
 import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
 import { SWEEP_FORMAT, type SweepPart } from './sweep-format.ts'
 import { sweepRuns } from '../curves/sweep-runs.ts'
@@ -151,15 +152,16 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   checkLength(mine.length * countPoints(axis), options, io)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 3,
+    version: 5,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',
       String(scenario.seed),
     ]),
-    digest: digestOf(scenario),
+    digest: digestWorkload(workload, written, { ...options, ...flagsOf(origin) }, io.readText),
     shard,
     finished: false,
+    release: VERSION,
     workload,
     seed: scenario.seed,
     mitigations: applicable.map(({ name }) => name),
@@ -168,10 +170,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     assumptions: listAssumptions(scenario),
     axis: axis.name,
   }
-  const work = { command: fresh.command, scenario, written }
+  const work = { name: workload, scenario, written }
   const saved = openSavedPart(save, fresh, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, work))
   const head = continueHead(fresh, saved.earlier)
-  if (head.earlier_digests !== undefined)
+  if (head.release !== VERSION)
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
     )

@@ -1,13 +1,20 @@
-/** Lets a sweep continue from a part of an earlier release, whose digest includes the version of that release. */
+/** Lets a sweep continue from a part of 1.3.0 or older, whose digest includes the version of that release. */
 
 import { isDeepStrictEqual } from 'node:util'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { SweepHead } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import { digestOf, listDigests, type Part } from '../shards/part.ts'
+import { digestOf } from '../shards/digest.ts'
+import { listWordings } from '../shards/legacy-scenarios.ts'
+import { listDigests, type Part } from '../shards/part.ts'
 
 /** The releases that have written each `version` of a part. */
-const RELEASES: Readonly<Record<number, readonly string[]>> = { 1: ['1.0.0'], 2: ['1.1.0'], 3: ['1.2.0'], 4: ['1.3.0'] }
+const RELEASES: Readonly<Record<number, readonly string[]>> = {
+  1: ['1.0.0'],
+  2: ['1.1.0'],
+  3: ['1.2.0', '1.3.0'],
+  4: ['1.3.0'],
+}
 const LATER_SETTINGS = ['dialect', 'listener']
 const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover']
 const SWITCH_DEFAULTS = { ...DEFAULT_SERVER_CONFIG.switches, failover: 'real' }
@@ -31,22 +38,27 @@ function asReleased(written: Scenario): object {
 }
 
 interface Work {
-  readonly command: string
+  readonly name: string
   /** As it is simulated. */
   readonly scenario: Scenario
   /** As the file has it. Null for a built-in workload, which the command alone determines. */
   readonly written: Scenario | null
 }
 
-export function isSameLegacyWork(earlier: Part, { command, scenario, written }: Work): boolean {
-  if (earlier.command !== command) return false
+export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Work): boolean {
   if (written === null) return true
-  const digested = earlier.version === 1 ? asReleased(written) : scenario
-  return RELEASES[earlier.version]?.some((release) => earlier.digest === digestOf(digested, release)) ?? false
+  const candidates = earlier.version === 1 ? [asReleased(written)] : listWordings(scenario, name)
+  const releases = RELEASES[earlier.version] ?? []
+  return releases.some((release) => candidates.some((one) => earlier.digest === digestOf(one, release)))
 }
 
-/** A continued part keeps its earlier digests, so that it still merges with the parts that were not continued. */
-export function continueHead(head: SweepHead, earlier: Part | null): SweepHead {
-  const digests = earlier === null ? [] : listDigests(earlier).filter((digest) => digest !== head.digest)
-  return digests.length === 0 ? head : { ...head, version: 4, earlier_digests: digests }
+/**
+ * A continued part keeps the release that began it. It also keeps its earlier digests, so that it still merges with the
+ * parts that were not continued.
+ */
+export function continueHead(fresh: SweepHead, earlier: SweepHead | null): SweepHead {
+  if (earlier === null) return fresh
+  if (earlier.release !== undefined) return { ...fresh, release: earlier.release }
+  const { release: _, ...head } = fresh
+  return { ...head, earlier_digests: listDigests(earlier).filter((digest) => digest !== head.digest) }
 }

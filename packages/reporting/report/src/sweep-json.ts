@@ -13,9 +13,11 @@ export interface SweepJson {
   readonly kind: 'sweep'
   /**
    * Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. Format 3 adds hand-overs.
-   * Format 4 adds `earlier_digests`, and only a result with that field has it.
+   * Format 4 adds `earlier_digests`. Format 5 adds `release`, and leaves the release and all prose out of `digest`.
    */
-  readonly version: 1 | 2 | 3 | 4
+  readonly version: 1 | 2 | 3 | 4 | 5
+  /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
+  readonly release?: string
   /** Repeats the sweep. The same for all shards. */
   readonly command: string
   /** Of the workload, so that results of different files are not joined. */

@@ -1,0 +1,42 @@
+/** Rebuilds a bundled scenario as an earlier release worded it, so that the digest of that release can be computed. */
+
+import type { Given, Scenario } from '@fourtwelve/scenario'
+import { basename } from 'node:path'
+import { LEGACY_WORDINGS, type LegacyWording } from './legacy-wordings.ts'
+
+/** Returns the scenario itself, and a copy for each earlier wording of the bundled file with this name. */
+export const listWordings = (scenario: Scenario, path: string): readonly Scenario[] => [
+  scenario,
+  ...LEGACY_WORDINGS.filter(({ file }) => file === basename(path)).map((wording) => reword(scenario, wording)),
+]
+
+function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: LegacyWording): Scenario {
+  const { expect } = scenario
+  return {
+    ...scenario,
+    question: question ?? scenario.question,
+    answer,
+    given: moveRows(scenario.given, givenLines),
+    expect: {
+      ...expect,
+      thresholds: expect.thresholds.filter(({ text }) => text !== addedCheck),
+      mustHappen: expect.mustHappen.filter(({ text }) => text !== addedCheck),
+    },
+  }
+}
+
+const LINE_OF_PLACE = /\d+(?=:\d+$)/
+
+function moveRows({ policies, users, secrets, requests }: Given, lines: readonly number[]): Given {
+  const unused = [...lines]
+  const move = <Row extends { readonly place: string }>(row: Row): Row => {
+    const line = unused.shift()
+    return line === undefined ? row : { ...row, place: row.place.replace(LINE_OF_PLACE, String(line)) }
+  }
+  return {
+    policies: policies.map(move),
+    users: users.map(move),
+    secrets: secrets.map(move),
+    requests: requests.map(move),
+  }
+}

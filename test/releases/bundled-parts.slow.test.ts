@@ -1,0 +1,33 @@
+/** `--save` continues the parts that releases have saved for their bundled scenarios, whose wording has changed since. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { expect, onTestFinished, test } from 'vitest'
+import { runOnFiles } from './releases.ts'
+
+test.each([
+  // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
+  ['de84f95', ['fuzz scenarios/47']],
+  ['f4222ad', []],
+])('the parts of %s continue, except for %j', async (release, changed) => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'part.json')
+  const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
+  const parts = Object.entries<{ digest: string }>(JSON.parse(recorded.toString()))
+  expect(parts.length).toBeGreaterThan(60)
+  const refused = []
+  for (const [line, part] of parts) {
+    writeFileSync(file, JSON.stringify({ ...part, finished: false }))
+    const { out, err } = await runOnFiles(release, [...line.split(' '), '--save', file])
+    if (err.includes('the scenario has changed')) refused.push(line.split('-')[0])
+    else
+      expect(JSON.parse(out), line).toMatchObject({
+        finished: true,
+        earlier_digests: expect.arrayContaining([part.digest]),
+      })
+  }
+  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.ts').toEqual(changed)
+})
