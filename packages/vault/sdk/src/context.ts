@@ -29,7 +29,7 @@ export interface PluginContext {
   readonly path: string
   /** What the pattern of the path captured. */
   readonly params: Readonly<Record<string, string>>
-  /** The query of a read or the body of a write, with `params` on top. */
+  /** The query of a read or the body of a write. Values in `params` override its fields. */
   readonly data: JsonObject
   readonly body: JsonObject
   readonly remoteAddress: string
@@ -56,7 +56,7 @@ export interface PluginEvent {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/** Of a mount, or the system's where the mount has none. Seconds. */
+/** A mount's TTL limits in seconds. The server's limits apply where the mount sets none. */
 export interface TtlLimits {
   readonly defaultTtl: number
   readonly maxTtl: number

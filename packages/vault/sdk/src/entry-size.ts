@@ -2,10 +2,10 @@
 
 import { utf8, type JsonObject } from '@fourtwelve/protocol'
 
-/** Keys are made of paths. */
+/** Storage keys contain request paths, so this also limits the length of a path. */
 const KEY_LENGTH_MAX = 32_768
 
-/** Why what a path names cannot be stored; null when it can. */
+/** Returns Vault's error if a path is too long for a storage key, and otherwise null. */
 export const pathSizeError = (path: string): string | null =>
   path.length <= KEY_LENGTH_MAX
     ? null

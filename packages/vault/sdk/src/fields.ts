@@ -52,7 +52,10 @@ export function fieldsOf<S extends FieldTable>(data: JsonObject, table: S): Fiel
   return values as FieldValues<S>
 }
 
-/** Reads a given field. Null is the type's zero value, as in Go, but for durations: there it is "not given". */
+/**
+ * Builds a field reader from a converter. Most converters read null as Go's zero value, but for a duration it means
+ * "not set".
+ */
 const fieldReader =
   <T>(convert: (raw: JsonValue) => Result<T | undefined>): FieldReader<T> =>
   (data, field) => {
@@ -96,7 +99,7 @@ const readSignedSecondsOf = (raw: JsonValue): Result<number | undefined> =>
 
 export const readSignedSeconds: FieldReader<number> = fieldReader(readSignedSecondsOf)
 
-/** A list of texts. One text is a list of one, whatever is in it. Each is trimmed. */
+/** Reads a list of strings, and trims each. A single string becomes a list of one, even if it contains commas. */
 export const readStrings: FieldReader<readonly string[]> = fieldReader((raw) => stringsOf(raw))
 
 /** A list of texts, or one text with commas. Each is trimmed. */

@@ -10,7 +10,7 @@ export type NamedHandler<Context = PluginContext, Result = Outcome> = (context: 
 
 type Captured = Pick<PluginContext, 'params'>
 
-/** Most auth methods take names in lower case only. */
+/** Whether names are converted to lower case, as most auth methods do. */
 type NameCase = 'lower' | 'any'
 
 const inCase = (name: string, nameCase: NameCase): string => (nameCase === 'lower' ? name.toLowerCase() : name)
@@ -28,7 +28,7 @@ export function forName<Context extends Captured, Result>(
 export interface Entries<T extends object, Context = PluginContext, Result = Outcome> {
   readonly key: (name: string) => StorageKey<T>
   readonly get: (storage: StorageReader, name: string) => T | undefined
-  /** In the mount of the request. */
+  /** Returns the entry with this name from the request's mount. */
   readonly named: (context: Context, name: string) => T | undefined
   /** Null deletes the entry. */
   readonly store: (context: Context, name: string, entry: T | null) => Content
@@ -36,7 +36,7 @@ export interface Entries<T extends object, Context = PluginContext, Result = Out
 }
 
 export interface EntryPaths<T, Context, Result> {
-  /** `role/:name`. The part before the name lists all. */
+  /** A pattern such as `role/:name`. A LIST of the part before the name returns all names. */
   readonly path: `${string}/:${string}`
   readonly fields: FieldTable
   /** The `data` of a read. */

@@ -6,7 +6,7 @@ import type { TokenParameters } from './token-parameters.ts'
 /** A plugin returns a response, or asks the node for work that a plugin cannot do itself. */
 export type Outcome =
   | Content
-  /** The node creates a token. This and the next two need an operation that is `shared`. */
+  /** The node creates a token. `login`, `failed-login` and `lease` need an operation with `on: 'shared'`. */
   | ({ readonly kind: 'login' } & Login)
   /** The node counts the failure toward the lockout of the user. */
   | { readonly kind: 'failed-login'; readonly alias: string; readonly response: Content }
@@ -17,7 +17,7 @@ export type Outcome =
   /** A standby has found that it must write, so the active node handles the whole request. */
   | { readonly kind: 'forward' }
 
-/** Of a response, before it has an envelope. */
+/** The content of a response, before the node adds Vault's envelope. */
 export type Content =
   /** 200 with an envelope. `leaseDuration` in seconds, for KV version 1. `status` replaces the 200. */
   | {
@@ -29,7 +29,10 @@ export type Content =
     }
   /** 200 with names, or 404 when there are none. */
   | { readonly kind: 'keys'; readonly keys: readonly string[] }
-  /** 204, or 200 with warnings. `status` replaces the 200. A `note` is no warning of Vault, and keeps the 204. */
+  /**
+   * A 204, or a 200 if there are warnings. `status` replaces the 200. A `note` is fourtwelve's own warning, and keeps
+   * the 204.
+   */
   | { readonly kind: 'done'; readonly warnings?: readonly string[]; readonly status?: 202; readonly note?: string }
   /** 404, with an envelope when there is data or a warning. */
   | { readonly kind: 'missing'; readonly data?: JsonObject; readonly warnings?: readonly string[] }
@@ -47,12 +50,14 @@ export type Content =
   | ErrorResult
   /** JSON without an envelope. */
   | { readonly kind: 'plain'; readonly status: number; readonly body: JsonObject | null }
-  /** Not JSON. */
+  /** A body that is not JSON, with `type` as its content type. */
   | { readonly kind: 'text'; readonly status: number; readonly type: string; readonly text: string }
 
 export const errorOutcome = (status: number, error: string): ErrorResult => ({ kind: 'error', status, error })
 
-/** An error that Vault's handler returns without a response. */
+/**
+ * An error in the form `1 error occurred: ...`, which Vault uses when a handler returns an error without a response.
+ */
 export const wrappedErrorOutcome = (status: number, error: string): ErrorResult => ({
   kind: 'error',
   status,
@@ -62,7 +67,7 @@ export const wrappedErrorOutcome = (status: number, error: string): ErrorResult 
 
 const IN_LOGS = "Any information from the operation will be printed to Vault's server logs."
 
-/** Vault tidies in the background. */
+/** The response to a tidy request. It is a 202, because Vault tidies in the background. */
 export const TIDY_STARTED: Content = {
   kind: 'done',
   status: 202,
@@ -70,7 +75,8 @@ export const TIDY_STARTED: Content = {
 }
 
 /**
- * `wrapped` prints the error as `1 error occurred:` does (docs/vault/http.md#errors). An empty one gives an empty list.
+ * With `wrapped`, the text gets the form `1 error occurred: ...` (docs/vault/http.md#errors). An empty `error` gives an
+ * empty list of errors.
  */
 export interface ErrorResult {
   readonly kind: 'error'
@@ -85,32 +91,34 @@ export interface SecretResult {
   readonly data: JsonObject | null
   readonly leaseId: string
   readonly renewable: boolean
-  /** Seconds. */
+  /** The lease duration is in seconds. */
   readonly leaseDuration: number
   readonly warnings: readonly string[]
 }
 
 /** A user or a program whose credentials are right. */
 export interface Login {
-  /** The same name on the same mount is the same entity. */
+  /** The user's name on this mount. Logins with the same alias get the same entity. */
   readonly alias: string
-  /** What the token's display name has after the mount's; empty for nothing. */
+  /** The part of the token's display name that follows the mount's name. It may be empty. */
   readonly displayName: string
   readonly meta: Readonly<Record<string, string>>
-  /** It replaces the metadata of the alias, which costs a write whenever it differs. Absent if there is none. */
+  /**
+   * The metadata for the entity's alias, if any. A login causes a write whenever this differs from the stored metadata.
+   */
   readonly aliasMetadata?: Readonly<Record<string, string>>
-  /** Of its user or role. */
+  /** The token parameters of the user or role. */
   readonly parameters: TokenParameters
-  /** Names of its external groups; absent when the auth method knows none. */
+  /** The names of the user's external groups, if the auth method reports groups. */
   readonly groups?: readonly string[]
 }
 
 export interface CreatedSecret {
-  /** For the client. */
+  /** The data that the client receives. */
   readonly data: JsonObject
   /** The engine gets this back at a renewal. Clients never see it. */
   readonly internal: JsonObject
-  /** Seconds; 0 takes the mount's. */
+  /** Both TTLs are in seconds, and 0 selects the mount's setting. */
   readonly ttl: number
   readonly maxTtl: number
 }

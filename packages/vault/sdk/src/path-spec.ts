@@ -21,8 +21,8 @@ export interface OperationSpec<Context, Result> {
 
 export interface PathSpec<Context = PluginContext, Result = Outcome> extends InputTraits {
   /**
-   * Relative to the mount. `:name` matches one segment, `:name*` all up to the text that follows, `:name?` one segment
-   * or none: `lookup`, `users/:username`, `data/:path*`.
+   * A pattern relative to the mount, such as `lookup`, `users/:username` or `data/:path*`. `:name` matches one segment,
+   * `:name*` one or more, and `:name?` one or none.
    */
   readonly path: string
   /** Paths that the pattern does not take, although they match it. */
@@ -32,7 +32,10 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
   readonly exists?: (context: Context) => boolean
   /** The size of the RSA key that a request will generate, or 0. A live node finds the primes beforehand. */
   readonly newRsaBits?: (request: RequestPreview) => number
-  /** Where a write needs keys from, unless those that were fetched will do. A live node fetches them beforehand. */
+  /**
+   * Returns where to fetch the public keys that a write needs, or null if no fetch is needed. A live node fetches them
+   * beforehand.
+   */
   readonly keySource?: (request: RequestPreview, crypto: CryptoPort) => KeySource | null
 }
 
@@ -45,22 +48,25 @@ export interface RequestPreview extends Pick<PluginContext, 'now' | 'params'> {
 
 /** What a path asks of its requests. */
 export interface InputTraits {
-  /** The fields that it knows, with their types. Others are named in a warning. Absent: any field is welcome. */
+  /** The path's fields and their types. Other fields cause a warning. Without this table, any field is accepted. */
   readonly fields?: FieldTable
   /** Needs no token. A write to such a path is a login. */
   readonly unauthenticated?: true
-  /** A standby refuses it for a second after its mount got version 2 (docs/vault/secrets.md#new-kv2-mount). */
+  /**
+   * A standby rejects requests to this path for a second after the mount becomes KV version 2
+   * (docs/vault/secrets.md#new-kv2-mount).
+   */
   readonly needsUpgrade?: true
-  /** The field of a login that names the user whom a lockout is about. */
+  /** The field of a login request that identifies the user for the lockout. */
   readonly aliasField?: string
 }
 
 /**
- * What a method asks for. A write is a create or an update: the path's `exists` decides, and with it the capability.
+ * The operation that an HTTP method maps to. The path's `exists` decides whether a write needs `create` or `update`.
  */
 export type PathOperation = 'read' | 'list' | 'write' | 'delete' | 'patch'
 
-/** What Vault takes for a name in a path. Where anything else is in its place, there is no path. */
+/** Returns whether Vault accepts the text as a name in a path. A path with an invalid name matches no route. */
 export const isName = (text: string): boolean => /^\w(?:[\w.-]*\w)?$/.test(text)
 
 /** A path as a key prefix: empty, or ending in `/`. Clients list `app` and `app/` alike. */

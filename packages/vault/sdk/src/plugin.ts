@@ -13,7 +13,7 @@ export interface Catalog {
 }
 
 export interface Plugin {
-  /** The `type` of its mounts, such as `kv`. */
+  /** The `type` of the plugin's mounts, such as `kv`. */
   readonly type: string
   /** Returns a constant list for the options of a mount, because the node compiles each list once. */
   readonly paths: (options: Readonly<Record<string, string>> | null) => readonly PathSpec[]
@@ -21,13 +21,13 @@ export interface Plugin {
 
 /** Enabled by `sys/mounts`. */
 export interface SecretsEngine extends Plugin {
-  /** Other names that enable it, each with the version that it implies, or null. */
+  /** Other type names that enable this engine, each with the version that it implies, or null. */
   readonly aliases?: ReadonlyMap<string, string | null>
-  /** Of its API: the option `version` chooses. Without them, there is no such option. */
+  /** The API versions that the mount option `version` can select. Without this list, the option is not allowed. */
   readonly versions?: readonly string[]
-  /** Of a plugin with its own releases; others have Vault's version. */
+  /** The version of a plugin that has its own releases. Other plugins report Vault's version. */
   readonly pluginVersion?: string
-  /** Vault has it in its core, not in its catalog, so its mounts show no `deprecation_status`. */
+  /** The engine is part of Vault's core instead of its plugin catalog, so its mounts show no `deprecation_status`. */
   readonly isCore?: true
   /** The types of the event notifications that the engine sends, such as `kv-v1/write`. */
   readonly eventTypes?: readonly string[]
@@ -49,11 +49,11 @@ export type LeaseTerms = Pick<RenewalTerms, 'ttl' | 'maxTtl'>
 
 /** Enabled by `sys/auth`. */
 export interface AuthMethod extends Plugin {
-  /** What limits the renewal of a token that it issued, or why it is not renewed. */
+  /** Returns the limits for renewing a token that this method issued, or the response if the token is not renewed. */
   readonly renewalTerms: (storage: StorageReader, token: IssuedToken) => RenewalTerms | Content
 }
 
-/** Seconds; 0 is "none". */
+/** All durations are in seconds, and 0 means that one is not set. */
 export interface RenewalTerms {
   readonly kind: 'terms'
   readonly ttl: number

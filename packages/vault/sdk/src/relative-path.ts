@@ -3,7 +3,9 @@
 import { wrappedErrorOutcome, type ErrorResult } from './outcome.ts'
 import type { PathOperation } from './path-spec.ts'
 
-/** Returns the error of an engine that stores a value under the path of its request, or null. */
+/**
+ * Returns Vault's error if the path contains `..`, or else null. Engines that use the path as a storage key call this.
+ */
 export function refuseRelativePath(operation: PathOperation, path: string): ErrorResult | null {
   if (!path.includes('..')) return null
   if (operation === 'write') return wrappedErrorOutcome(500, 'internal error')

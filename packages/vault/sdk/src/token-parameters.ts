@@ -8,7 +8,7 @@ import { boundAddresses } from './formats/go/addresses.ts'
 import type { Result } from './formats/go/decode.ts'
 import { fieldsOf, readBool, readInt, readSeconds, readString, readStringList, type FieldTable } from './fields.ts'
 
-/** Lengths in seconds, 0 for "not given". */
+/** All durations are in seconds, and 0 means that one is not set. */
 export interface TokenParameters {
   readonly boundCidrs: readonly string[]
   readonly explicitMaxTtl: number
@@ -53,7 +53,10 @@ const FIELDS = {
 
 export const TOKEN_PARAMETER_FIELDS: FieldTable = FIELDS
 
-/** Those of mounts are stored as the type that they amount to, with a warning. */
+/**
+ * The values of `token_type`. `default-service` and `default-batch` are meant for mounts, so they are converted with a
+ * warning.
+ */
 const TYPES: ReadonlyMap<string, GivenType> = new Map<string, GivenType>([
   ['', { type: 'default' }],
   ['default', { type: 'default' }],
@@ -74,8 +77,8 @@ interface ReadParameters {
 }
 
 /**
- * The parameters with what a request gives. The error is a 400 text. `takesMountTypes`: whether `token_type` may be
- * `default-service` or `default-batch`, as in AppRole alone.
+ * Applies a request's token parameters to `before`, or returns the error text for a 400. `takesMountTypes` allows the
+ * types `default-service` and `default-batch`, as only AppRole does.
  */
 export function readTokenParameters(
   data: JsonObject,
@@ -121,7 +124,6 @@ function contradictionIn(parameters: TokenParameters): string | null {
   return ttl > 0 && maxTtl > 0 && ttl > maxTtl ? "'token_ttl' cannot be greater than 'token_max_ttl'" : null
 }
 
-/** As reads return them. */
 export const shownTokenParameters = (parameters: TokenParameters): JsonObject => ({
   token_bound_cidrs: parameters.boundCidrs,
   token_explicit_max_ttl: parameters.explicitMaxTtl,

@@ -10,7 +10,10 @@ import type { PathSpec } from './path-spec.ts'
 const RANDOM_FIELDS = { source: readString, urlbytes: readString, bytes: readInt, format: readString } as const
 const HASH_FIELDS = { urlalgorithm: readString, algorithm: readString, input: readString, format: readString } as const
 
-/** `sys` has these paths below `tools/`, and only there a missing input is an empty one. */
+/**
+ * Defines the paths `random` and `hash`. Below `sys/tools/`, a missing input counts as empty, whereas transit rejects
+ * it.
+ */
 export const defineToolPaths = <Context extends { readonly data: JsonObject }>(
   directory: '' | 'tools/',
   cryptoOf: (context: Context) => CryptoPort,

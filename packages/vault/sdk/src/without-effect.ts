@@ -11,8 +11,8 @@ export interface NoEffect {
   /** What happens instead, as a clause in lower case. */
   readonly instead: string
   /**
-   * Whether a response only names the field for a value, and has no text for it. That is for what a client of Vault
-   * could not observe either, and for what clients send unasked.
+   * Returns true if this value causes no warning text, and the field is only listed in a header. Use it for effects
+   * that a client of Vault could not observe either, and for values that clients send by default.
    */
   readonly isQuiet?: (value: JsonValue) => boolean
   /** Finds a part in the value of a field. By default, a part is a key of a map. */
@@ -21,7 +21,7 @@ export interface NoEffect {
 
 export const quietly = (instead: string): NoEffect => ({ instead, isQuiet: () => true })
 
-/** By the name of a part; the whole field has the empty name. */
+/** Maps each part of a field, such as a key of a map, to its mark. The empty name stands for the whole field. */
 type Marks = Readonly<Record<string, NoEffect>>
 const MARKS = new WeakMap<FieldReader<unknown>, Marks>()
 const UNMARKED = new WeakMap<FieldReader<unknown>, FieldReader<unknown>>()
@@ -42,7 +42,7 @@ export const withoutEffect = <T>(read: FieldReader<T>, mark: NoEffect): FieldRea
 
 export interface MarkedField extends NoEffect {
   readonly field: string
-  /** Empty for the whole field. */
+  /** The part of the field that has no effect, or an empty string for the whole field. */
   readonly part: string
 }
 
@@ -52,7 +52,7 @@ export const listMarks = (table: FieldTable): readonly MarkedField[] =>
   )
 
 export interface FieldWarning {
-  /** The field or the part. */
+  /** The name of the field, or of its part that has no effect. */
   readonly name: string
   readonly text: string
   readonly isQuiet: boolean

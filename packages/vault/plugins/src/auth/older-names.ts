@@ -1,7 +1,7 @@
 /**
- * The token parameters of a role or a user, by their names and by older ones without `token_`
- * (docs/vault/auth.md#token-parameters).
- * One counts when the newer name is not given, and reads show it again until only the newer name is given.
+ * Reads the token parameters of a role or user, including their older names without `token_`
+ * (docs/vault/auth.md#token-parameters). An older name takes effect only if the request lacks the newer one. Reads then
+ * show the older name too, until a write uses only the newer one.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
@@ -45,7 +45,7 @@ const PARAMETERS: Readonly<Record<OlderName, Parameter>> = {
 
 export const ALL_OLDER_NAMES: readonly OlderName[] = Object.keys(PARAMETERS) as OlderName[]
 
-/** The fields of a path that takes all parameters, and these by their older names, too. */
+/** Returns the fields for all `token_*` parameters, and for the given older names. */
 export const parameterFields = (names: readonly OlderName[]): FieldTable => ({
   ...Object.fromEntries(names.map((name) => [name, PARAMETERS[name].read])),
   ...TOKEN_PARAMETER_FIELDS,
@@ -59,11 +59,10 @@ export const eitherNameFields = (name: OlderName): FieldTable => ({
 
 export interface NamedParameters {
   readonly token: TokenParameters
-  /** The older names to show. */
+  /** The deprecated names, such as `ttl` for `token_ttl`, that reads also show because a client has used them. */
   readonly older: readonly OlderName[]
 }
 
-/** Of a new role or user. */
 export const NO_PARAMETERS: NamedParameters = { token: NO_TOKEN_PARAMETERS, older: [] }
 
 interface ReadParameters {
@@ -72,8 +71,8 @@ interface ReadParameters {
 }
 
 /**
- * The parameters with what a request gives. The error is a 400 text. `names`: the older ones that the path takes.
- * `takesMountTypes`: see `readTokenParameters`.
+ * Applies a request's token parameters to `before`, or returns the error text for a 400. `names` are the older names
+ * that the path accepts. For `takesMountTypes`, see `readTokenParameters`.
  */
 export function readParameters(
   data: JsonObject,
@@ -88,7 +87,6 @@ export function readParameters(
   return { value: { named: names.reduce((named, name) => withOlderName(data, name, named), byNewerName), warnings } }
 }
 
-/** As reads return them. */
 export const shownParameters = (named: NamedParameters): JsonObject => ({
   ...shownTokenParameters(named.token),
   ...shownOlderNames(named),
@@ -117,7 +115,7 @@ const withValue = (named: NamedParameters, name: OlderName, value: unknown): Nam
   token: { ...named.token, [PARAMETERS[name].parameter]: value },
 })
 
-/** Without those that are zero. */
+/** Returns the parameters under the older names that a client has used, except for values that are zero or empty. */
 export function shownOlderNames({ token, older }: NamedParameters): JsonObject {
   const shown = older.map((name) => [name, token[PARAMETERS[name].parameter]] as const)
   return Object.fromEntries(shown.filter(([, value]) => value !== 0 && !(Array.isArray(value) && value.length === 0)))

@@ -11,7 +11,7 @@ import { SUBKEYS } from './kv2/read-version.ts'
 import { upgradeSecrets } from './kv2/upgrade.ts'
 import { VERSIONS_PATHS } from './kv2/versions.ts'
 
-/** The root can be listed. */
+/** The empty path is included, so that the root of the mount can be listed. */
 const VERSION_1 = [{ ...SECRET, path: '' }, SECRET]
 
 /** The order matters: the last one matches every path. */

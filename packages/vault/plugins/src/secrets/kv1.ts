@@ -30,7 +30,7 @@ const keyOf = (context: PluginContext): StorageKey<JsonObject> => context.path
 
 function read(context: PluginContext): Outcome {
   const data = context.storage.get(keyOf(context))
-  // Earlier releases stored such paths, so what exists stays within reach.
+  // A relative path is rejected only if nothing is stored there, because earlier releases accepted such paths.
   if (data === undefined) return refuseRelativePath('read', context.path) ?? { kind: 'missing' }
   return { kind: 'data', data, leaseDuration: leaseDuration(context, data) }
 }

@@ -59,10 +59,10 @@ function login(context: PluginContext): Outcome {
 function checkSecretId(context: PluginContext, name: string, role: Role, given: string): Outcome {
   const saltedId = saltSecretId(context, role, given)
   const secretId = findSecretId(context, role, saltedId)
-  // On a standby that lags, also when the active node has it: each try counts for the lock
+  // A lagging standby also gets here for a valid new secret id, and each attempt counts toward the lockout
   // (docs/vault/auth.md#new-secret-id).
   if (secretId === undefined) return { kind: 'failed-login', alias: role.roleId, response: INVALID_CREDENTIALS }
-  // It is being deleted.
+  // A secret id without an accessor is being deleted.
   if (findAccessor(context, role, secretId.accessor) === undefined) return INVALID_CREDENTIALS
   if (secretId.numUses > 0) {
     if (!context.isActive) return { kind: 'forward' }
@@ -74,7 +74,7 @@ function checkSecretId(context: PluginContext, name: string, role: Role, given: 
   if (secretId.cidrList.length === 0 || isInBlocks(remoteAddress, secretId.cidrList))
     return grant(context, name, role, secretId)
   const source = `source address ${goQuote(remoteAddress)} unauthorized`
-  // The second text ends in a mistake of Vault's own.
+  // The `%!w(<nil>)` in the second message is a formatting bug of Vault.
   return secretId.numUses === 0
     ? errorOutcome(400, `${source} through CIDR restrictions on the secret ID`)
     : errorOutcome(400, `${source} by CIDR restrictions on the secret ID: %!w(<nil>)`)

@@ -33,7 +33,7 @@ interface Setting {
   readonly fields: FieldTable
   readonly read: (role: Role) => JsonObject
   readonly warning?: string
-  /** The role with what a request gives. The error is a 400 text. */
+  /** Returns the role with the request's value applied, or the error text for a 400. */
   readonly write?: (role: Role, context: PluginContext) => Result<Role>
   readonly reset?: (role: Role) => Role
 }
@@ -43,7 +43,7 @@ const withToken = (role: Role, token: Partial<TokenParameters>): Role => ({
   token: { ...role.token, ...token },
 })
 
-/** A setting of one field. `set` also resets it, with `initial`. */
+/** Defines a setting with a single field. If `initial` is given, a DELETE resets the field to that value. */
 const single = <T>(
   path: string,
   reader: FieldReader<T>,
@@ -69,7 +69,7 @@ const single = <T>(
 }
 
 interface NamedSetting {
-  /** The error when a request gives neither name. */
+  /** The error if a request has the field under neither its current nor its deprecated name. */
   readonly missing: string
   readonly show: (token: TokenParameters) => JsonObject
   readonly check?: (context: PluginContext, after: NamedParameters) => string | null
@@ -186,7 +186,7 @@ const SETTINGS: readonly Setting[] = [
   },
   secretIdBoundCidrs('secret-id-bound-cidrs', (role) => role.secretIdBoundCidrs),
   {
-    // Vault shows the older field, which it empties when it reads a role.
+    // The value is always null, because Vault clears this deprecated field when it loads a role.
     ...secretIdBoundCidrs('bound-cidr-list', () => null),
     warning:
       'The "bound_cidr_list" field is deprecated and will be removed. Please use "secret_id_bound_cidrs" instead.',
@@ -216,7 +216,7 @@ function secretIdBoundCidrs(path: string, show: (role: Role) => readonly string[
 
 const isPastMax = ({ token: { ttl, maxTtl } }: Role): boolean => maxTtl > 0 && ttl > maxTtl
 
-/** Without a role, nothing is there to read or delete, and the path to write does not exist. */
+/** If the role does not exist, a read gets a 404, a write gets `unsupported path`, and a delete succeeds. */
 export const SETTING_PATHS: readonly PathSpec[] = SETTINGS.map(({ path, fields, read, warning, write, reset }) => {
   const readSetting: NamedHandler = (context, name) => {
     const role = ROLES.named(context, name)

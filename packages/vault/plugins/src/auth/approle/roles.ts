@@ -28,14 +28,17 @@ import { rolePaths, type RoleWrite } from '../roles.ts'
 export interface Role extends NamedParameters {
   /** What a client logs in with, in addition to a secret id. */
   readonly roleId: string
-  /** Random: the secret ids of a deleted role are not those of a new one with its name. */
+  /**
+   * A random value in the storage keys of the role's secret ids, so that a new role with the same name does not inherit
+   * them.
+   */
   readonly key: string
   readonly bindSecretId: boolean
   /** Null when it was never given. */
   readonly secretIdBoundCidrs: readonly string[] | null
-  /** Of new secret ids; 0 for no limit. */
+  /** The use limit of new secret ids, or 0 for none. */
   readonly secretIdNumUses: number
-  /** Seconds; 0 for no limit. */
+  /** The TTL of new secret ids in seconds, or 0 for no limit. */
   readonly secretIdTtl: number
   readonly localSecretIds: boolean
 }
@@ -110,12 +113,15 @@ function write(context: PluginContext, { name, before, named, warnings }: RoleWr
     secretIdTtl: given.secret_id_ttl ?? before?.secretIdTtl ?? 0,
     localSecretIds: before?.localSecretIds ?? given.local_secret_ids ?? false,
   })
-  // With a response for the warnings, Vault takes the error for the client's.
+  // If there are also warnings, Vault reports the error as a 400 instead of a 500.
   if (error?.kind === 'error' && warnings.length > 0) return { ...error, status: 400 }
   return error ?? { kind: 'done', warnings }
 }
 
-/** `shown`: the period in the text, which is not always the one that is too long. Both in seconds. */
+/**
+ * Returns an error if `period` exceeds the mount's maximum TTL. The message quotes `shown`, which can differ. Both are
+ * in seconds.
+ */
 export function periodError(context: PluginContext, period: number, shown: number): string | null {
   const { maxTtl } = context.limits
   if (period <= maxTtl) return null
@@ -136,7 +142,7 @@ export function storeRole(context: PluginContext, name: string, before: Role | u
   return null
 }
 
-/** Below it: the secret ids of a role, by their salted form. */
+/** The names below this prefix are the salted secret ids of a role. */
 export const secretIdPrefix = ({ key, localSecretIds }: Role): string =>
   `secret_id${localSecretIds ? '_local' : ''}/${key}/`
 

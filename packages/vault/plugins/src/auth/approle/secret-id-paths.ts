@@ -97,7 +97,7 @@ function createCustom(context: PluginContext, name: string): Outcome {
   return secretId === '' ? errorOutcome(400, 'missing secret_id') : create(context, name, secretId)
 }
 
-/** `custom`: null for a random one. The checks are in Vault's order. */
+/** Creates a secret id, which is random if `custom` is null. The checks are in Vault's order. */
 function create(context: PluginContext, name: string, custom: string | null): Outcome {
   const { data } = context
   const role = ROLES.named(context, name)
@@ -136,7 +136,10 @@ function blocksError(what: string, blocks: readonly string[], ofRole: readonly s
   return wrong === null ? outsideError(blocks, ofRole) : `failed to validate ${what}: ${wrong}`
 }
 
-/** Vault's text ends in a mistake of its own: there is no further error to print. */
+/**
+ * Returns an error if a block is outside the role's blocks. The `%!w(<nil>)` in the message is a formatting bug of
+ * Vault.
+ */
 export function outsideError(blocks: readonly string[], ofRole: readonly string[]): string | null {
   if (ofRole.length === 0 || areWithin(blocks, ofRole)) return null
   const quoted = (texts: readonly string[]): string => `[${texts.map((text) => goQuote(text)).join(' ')}]`
@@ -197,7 +200,7 @@ function lookUpAccessor(context: PluginContext, name: string): Outcome {
     const found = findAccessor(context, role, accessor)
     if (found === undefined) return { kind: 'missing', data: { error: noAccessor(accessor) } }
     const secretId = findSecretId(context, role, found.saltedId)
-    // It belongs to another role.
+    // If the secret id is not found, it has expired or belongs to another role.
     return secretId === undefined ? { kind: 'done' } : { kind: 'data', data: shownSecretId(secretId) }
   })
 }

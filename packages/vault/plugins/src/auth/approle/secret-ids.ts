@@ -15,22 +15,21 @@ export interface SecretId {
   readonly accessor: string
   /** Uses left; 0 for no limit. */
   readonly numUses: number
-  /** Seconds; 0 for no limit. */
+  /** The TTL in seconds, or 0 for no limit. */
   readonly ttl: number
   readonly creationTime: Micros
-  /** Null never expires. */
+  /** This is null if the secret id never expires. */
   readonly expirationTime: Micros | null
   readonly lastUpdatedTime: Micros
   readonly metadata: Readonly<Record<string, string>>
-  /** Where a client may log in from with it; empty for everywhere. */
+  /** The CIDR blocks from which a client may log in with this secret id. An empty list allows all addresses. */
   readonly cidrList: readonly string[]
-  /** Of its tokens, in place of the role's. */
+  /** If this list is not empty, tokens from this secret id are bound to it instead of to the role's blocks. */
   readonly tokenBoundCidrs: readonly string[]
 }
 
-/** Stored below the accessor's salted form. */
+/** Maps an accessor to its salted secret id. It is stored under the salted accessor. */
 export interface SecretIdAccessor {
-  /** The secret id, salted. */
   readonly saltedId: string
 }
 
@@ -49,7 +48,7 @@ const accessorPrefix = (isLocal: boolean): string => `accessor${isLocal ? '_loca
 const accessorKey = (context: PluginContext, role: Role, accessor: string): StorageKey<SecretIdAccessor> =>
   accessorPrefix(role.localSecretIds) + context.crypto.saltedId(accessor)
 
-/** Undefined if it is unknown here, or has expired by this node's clock. */
+/** Returns undefined if this node does not have the secret id, or if it has expired by this node's clock. */
 export function findSecretId(context: PluginContext, role: Role, saltedId: string): SecretId | undefined {
   const found = context.storage.get(secretIdKey(role, saltedId))
   return found === undefined || isExpired(found, context.now) ? undefined : found
@@ -67,7 +66,7 @@ export const accessorsOf = (context: PluginContext, role: Role): readonly string
     .flatMap((saltedId) => context.storage.get(secretIdKey(role, saltedId))?.accessor ?? [])
 }
 
-/** `maxTtl`: of the mount, in seconds. */
+/** `maxTtl` is the mount's maximum TTL in seconds. */
 export function createSecretId(
   context: PluginContext,
   role: Role,
@@ -103,10 +102,13 @@ export function useSecretId(context: PluginContext, role: Role, found: FoundSecr
   context.storage.put(secretIdKey(role, saltedId), used)
 }
 
-/** Secret ids that are looked at when a new one is created: enough to delete more than are created. */
+/** This many secret ids are checked for expiry whenever one is created, so that deletion can outpace creation. */
 const CHECKED_PER_CREATION = 4
 
-/** The oldest ones, as far as the order of the store tells. Vault deletes expired ones every minute. */
+/**
+ * Checks the first few secret ids in storage order, normally the oldest, and deletes expired ones. Vault instead cleans
+ * up every minute.
+ */
 function deleteExpired(context: PluginContext, role: Role): void {
   for (const saltedId of context.storage.list(secretIdPrefix(role), CHECKED_PER_CREATION)) {
     const secretId = context.storage.get(secretIdKey(role, saltedId))

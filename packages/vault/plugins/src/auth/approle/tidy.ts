@@ -12,7 +12,7 @@ export const TIDY_PATH: PathSpec = {
   operations: { write: { on: 'active', handle: tidy } },
 }
 
-/** Keys that one request deletes; the next one continues. */
+/** One request deletes at most this many keys, and leaves the rest to the next request. */
 const DELETED_MAX = 10_000
 
 function tidy(context: PluginContext): Outcome {

@@ -2,7 +2,7 @@
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 
-/** By its name, or by a path such as `/user/name`. Undefined if there is none. */
+/** Returns a claim by its name or by a JSON pointer such as `/user/name`, or undefined if it is missing. */
 export function claimAt(claims: JsonObject, name: string): JsonValue | undefined {
   if (!name.startsWith('/')) return fieldOf(claims, name)
   let value: JsonValue | undefined = claims
@@ -14,7 +14,7 @@ export function claimAt(claims: JsonObject, name: string): JsonValue | undefined
   return value ?? undefined
 }
 
-/** Not what every object inherits, such as `constructor`. */
+/** Ignores inherited properties such as `constructor`. */
 const fieldOf = (object: JsonObject, name: string): JsonValue | undefined =>
   Object.hasOwn(object, name) ? (object[name] ?? undefined) : undefined
 

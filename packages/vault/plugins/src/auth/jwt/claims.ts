@@ -25,7 +25,9 @@ const textsIn = (list: readonly JsonValue[]): readonly string[] => list.filter((
 const matchesSomeGlob = (globs: readonly JsonValue[], actual: readonly JsonValue[]): boolean =>
   textsIn(actual).some((text) => matchesGlob(textsIn(globs), text))
 
-/** Vault compares whole numbers, and none that are in a list. */
+/**
+ * Like Vault, truncates a numeric claim to an integer before comparing it, and never matches a number in a list claim.
+ */
 function isOneOf(expected: readonly JsonValue[], actual: readonly JsonValue[], claim: JsonValue): boolean {
   if (typeof claim === 'number') return expected.includes(Math.trunc(claim))
   return actual.some((item) => typeof item !== 'number' && expected.includes(item))

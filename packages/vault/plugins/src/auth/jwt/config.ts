@@ -22,19 +22,19 @@ import { checkKeySource, readKeySource } from './keys.ts'
 import { NO_BROWSER } from './no-browser.ts'
 
 export interface JwtConfig {
-  /** In PEM. */
+  /** The public keys in PEM format. */
   readonly keys: readonly string[]
-  /** Empty for all. */
+  /** An empty list allows all algorithms. */
   readonly algorithms: readonly string[]
   readonly boundIssuer: string
   readonly defaultRole: string
-  /** Where the keys are instead; the secret is not shown. */
+  /** The key URLs and the OIDC settings, under their API names. The client secret is not stored. */
   readonly remote: JsonObject
 }
 
 const NO_REQUESTS = quietly('only jwks_url and oidc_discovery_url are fetched')
 
-/** They are stored as they were given. */
+/** These fields are stored as the client sent them. */
 const REMOTE_FIELDS = {
   jwks_ca_pem: readString,
   oidc_discovery_ca_pem: readString,

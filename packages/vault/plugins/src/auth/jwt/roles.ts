@@ -30,10 +30,10 @@ import { NO_BROWSER } from './no-browser.ts'
 
 export interface JwtRole extends NamedParameters {
   readonly type: 'jwt' | 'oidc'
-  /** Null when never given, as are the next ones. */
+  /** This field and the next three are null until they are set. */
   readonly boundAudiences: readonly string[] | null
   readonly boundClaims: JsonObject | null
-  /** From a claim to a key of the token's metadata. */
+  /** Maps the name of a claim to a key in the token's metadata. */
   readonly claimMappings: Readonly<Record<string, string>> | null
   readonly redirectUris: readonly string[] | null
   readonly boundSubject: string
@@ -42,7 +42,7 @@ export interface JwtRole extends NamedParameters {
   /** Whether `userClaim` may be a path such as `/user/name`. */
   readonly isUserClaimPointer: boolean
   readonly groupsClaim: string
-  /** Seconds; 0 for the default, negative for none. */
+  /** The leeways are in seconds. 0 selects the default, and a negative value means no leeway. */
   readonly expirationLeeway: number
   readonly notBeforeLeeway: number
   readonly clockSkewLeeway: number
@@ -154,7 +154,7 @@ function write(context: PluginContext, { name, before = NEW_ROLE, named, warning
   if (error !== null) return errorOutcome(400, error)
   ROLES.store(context, name, role)
   if (role.browser['verbose_oidc_logging'] === true) return { kind: 'done', warnings: [...warnings, VERBOSE] }
-  // An empty list would allow for warnings about the request's fields.
+  // Omit an empty list of warnings, because the node would add its warnings about unknown fields to it.
   return warnings.length === 0 ? { kind: 'done' } : { kind: 'done', warnings }
 }
 
@@ -193,7 +193,7 @@ function boundClaimsError(given: JsonObject, type: JwtRole['boundClaimsType']): 
   return null
 }
 
-/** Of each login's metadata: the name of its role. */
+/** Every login stores the name of its role under this metadata key. */
 const RESERVED = 'role'
 
 function mappingError(targets: readonly string[]): string | null {

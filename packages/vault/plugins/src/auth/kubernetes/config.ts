@@ -22,7 +22,10 @@ import {
 export interface KubernetesConfig {
   readonly host: string
   readonly caCertificate: string
-  /** In PEM. Without any, signatures are not checked here but by the Kubernetes API. */
+  /**
+   * The public keys in PEM format. Without keys, signatures are not checked, because Vault leaves that to the
+   * Kubernetes API.
+   */
   readonly keys: readonly string[]
   readonly issuer: string
   readonly ignoresIssuer: boolean

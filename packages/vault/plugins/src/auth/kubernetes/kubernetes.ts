@@ -60,7 +60,7 @@ function login(context: PluginContext): Outcome {
   return grant(name, role, serviceAccountOf(token.claims))
 }
 
-/** Without keys, only the token review would check it. */
+/** Without keys, any signature is accepted, because only Kubernetes' token review would check it. */
 const hasValidSignature = ({ crypto }: PluginContext, token: SignedToken, { keys }: KubernetesConfig): boolean =>
   keys.length === 0 ||
   isSignedBy(

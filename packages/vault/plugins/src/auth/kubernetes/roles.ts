@@ -17,10 +17,10 @@ import { NO_PARAMETERS, type NamedParameters } from '../older-names.ts'
 import { rolePaths, type RoleWrite } from '../roles.ts'
 
 export interface KubernetesRole extends NamedParameters {
-  /** Perhaps with `*`. */
+  /** The allowed names of service accounts, which may contain the wildcard `*`. */
   readonly accounts: readonly string[]
   readonly namespaces: readonly string[]
-  /** Empty for any. */
+  /** If the audience is empty, any is accepted. */
   readonly audience: string
   /** What names the entity of a service account: its uid, or `<namespace>/<name>`. */
   readonly aliasSource: 'serviceaccount_uid' | 'serviceaccount_name'

@@ -6,11 +6,14 @@ export interface ServiceAccount {
   readonly uid: string
   readonly name: string
   readonly namespace: string
-  /** Of a token that is stored as a secret; empty for one that a pod got for itself. */
+  /** The name of the Kubernetes secret that holds the token. It is empty for a projected token. */
   readonly secretName: string
 }
 
-/** Tokens for pods have an object in `kubernetes.io`, older ones a claim for each value. */
+/**
+ * Reads either format: a projected token has an object in `kubernetes.io`, and a legacy token has a claim for each
+ * value.
+ */
 export function serviceAccountOf(claims: JsonObject): ServiceAccount {
   const older = (name: string): string => asText(claims[`kubernetes.io/serviceaccount/${name}`])
   const secretName = older('secret.name')

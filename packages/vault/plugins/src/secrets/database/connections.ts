@@ -33,7 +33,7 @@ export interface Connection {
   readonly allowedRoles: readonly string[]
   readonly rootRotationStatements: readonly string[]
   readonly passwordPolicy: string
-  /** Absent in older data, where it counts as true. */
+  /** The value of `verify_connection`. Older data lacks it, which counts as true. */
   readonly isVerified?: boolean
   /** Whatever else was sent: `connection_url`, `username`, `password`. */
   readonly details: JsonObject
@@ -51,7 +51,7 @@ const FIELDS = {
 
 const NO_ROTATION = { instead: 'the root password rotates only on request' }
 
-/** They are kept with the other details. */
+/** These fields are stored in `Connection.details`. */
 const DETAIL_FIELDS = {
   username_template: withoutEffect(readString, { instead: 'user names have the default form' }),
   rotation_period: withoutEffect(readSeconds, NO_ROTATION),
@@ -62,7 +62,7 @@ const DETAIL_FIELDS = {
 
 const CONNECTIONS: Entries<Connection> = entriesBelow('config/', 'any')
 
-/** The error is that of a 500. */
+/** Returns the connection, or Vault's error text if it does not exist. */
 export function findConnection(storage: StorageReader, name: string): Result<Connection> {
   const value = CONNECTIONS.get(storage, name)
   return value === undefined ? { error: `failed to find entry for connection with name: ${goQuote(name)}` } : { value }
@@ -115,12 +115,12 @@ function show(connection: Connection): JsonObject {
   }
 }
 
-/** A password in a URL, after its user name. Templates such as `{{password}}` make it no valid URL. */
+/** Matches the password in a URL. A template such as `{{password}}` does not match, because such a URL is not valid. */
 const URL_PASSWORD = /^([a-z][a-z0-9+.-]*:\/\/[^/?#:@{]*:)([^/?#@{]+)@/i
 
 const redacted = (url: string): string => url.replace(URL_PASSWORD, '$1xxxxx@')
 
-/** An update keeps what it does not name. */
+/** Creates or updates a connection. Omitted fields keep their values. */
 function write(context: PluginContext, name: string): Outcome {
   const before = CONNECTIONS.named(context, name) ?? NOTHING_SET
   const given = fieldsOf(context.data, FIELDS)
@@ -155,13 +155,13 @@ const NOTHING_SET: Connection = {
 const PASSWORD_IN_URL =
   'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.'
 
-/** Vault connects again. */
+/** Only checks that the connection exists. Vault would reconnect to the database. */
 function reset(context: PluginContext, name: string): Outcome {
   const found = findConnection(context.storage, name)
   return 'error' in found ? wrappedErrorOutcome(500, found.error) : { kind: 'done' }
 }
 
-/** From now on, only Vault knows the password. */
+/** Replaces the root password with a random one that no response reveals. */
 function rotate(context: PluginContext, name: string): Outcome {
   const found = findConnection(context.storage, name)
   if ('error' in found) return wrappedErrorOutcome(500, found.error)

@@ -6,7 +6,7 @@ const SHOWN_OF_A_NAME = 8
 const USERNAME_RANDOM = 20
 const USERNAME_MAX = 63
 
-/** `v-<token's display name>-<role>-<random>-<unix seconds>`, with names of 8 characters. */
+/** Returns `v-<token's display name>-<role>-<random>-<unix seconds>`, with both names cut to 8 characters. */
 export const newUsername = (crypto: CryptoPort, now: Micros, displayName: string, role: string): string =>
   [
     'v',

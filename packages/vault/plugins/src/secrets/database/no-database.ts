@@ -1,4 +1,4 @@
-/** The mark of the fields that only a real database would act on. */
+/** Marks the fields that only a real database would act on as having no effect. */
 
 import { quietly, type NoEffect } from '@fourtwelve/vault-sdk'
 

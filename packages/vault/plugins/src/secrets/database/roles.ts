@@ -24,7 +24,7 @@ export interface Role {
   readonly dbName: string
   readonly credentialType: string
   readonly credentialConfig: Readonly<Record<string, string>>
-  /** Seconds; 0 takes the mount's. */
+  /** Both TTLs are in seconds, and 0 selects the mount's setting. */
   readonly defaultTtl: number
   readonly maxTtl: number
   readonly statements: Readonly<Record<Statements, readonly string[]>>
@@ -58,7 +58,7 @@ export const ROLE_PATHS: readonly PathSpec[] = ROLES.paths({
 
 function show(role: Role): JsonObject {
   const { dbName, credentialType, defaultTtl, maxTtl, statements } = role
-  // Vault drops the settings that a password does not have.
+  // For the credential type `password`, Vault drops every setting except `password_policy`.
   const settings = Object.entries(role.credentialConfig)
   const credentialConfig = Object.fromEntries(
     settings.filter(([name]) => credentialType !== 'password' || name === 'password_policy'),
@@ -82,7 +82,7 @@ const NOTHING_SET: Role = {
   statements: { creation_statements: [], renew_statements: [], revocation_statements: [], rollback_statements: [] },
 }
 
-/** An update keeps what it does not name. The connection need not exist yet. */
+/** Creates or updates a role. Omitted fields keep their values, and the connection need not exist yet. */
 function write(context: PluginContext, name: string): Outcome {
   const before = ROLES.named(context, name) ?? NOTHING_SET
   const given = fieldsOf(context.data, FIELDS)

@@ -29,10 +29,10 @@ import { CREDENTIAL_TYPES, ROLES } from './roles.ts'
 interface StaticRole {
   readonly dbName: string
   readonly username: string
-  /** Seconds. */
+  /** The rotation period in seconds. */
   readonly period: number
   readonly statements: readonly string[]
-  /** The last rotation by request, or the creation. */
+  /** The time of the creation or of a past rotation. Later rotations follow at multiples of the period. */
   readonly rotatedAt: Micros
 }
 

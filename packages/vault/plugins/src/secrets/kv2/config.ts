@@ -16,10 +16,13 @@ import {
 import { sendKvEvent } from './kv-events.ts'
 
 export interface Kv2Config {
-  /** 0 takes DEFAULT_MAX_VERSIONS. */
+  /** 0 means that the mount sets no limit. If the secret sets none either, DEFAULT_MAX_VERSIONS applies. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** Seconds; 0 is never. DELETE_VERSION_AFTER_DISABLED overrules the secrets' own settings, too. */
+  /**
+   * A version is deleted after this many seconds, unless the value is 0. DELETE_VERSION_AFTER_DISABLED also overrides
+   * the settings of individual secrets.
+   */
   readonly deleteVersionAfter: number
 }
 
@@ -34,7 +37,7 @@ export const configOf = (context: PluginContext): Kv2Config => context.storage.g
 const CONFIG_FIELDS = {
   max_versions: readInt,
   cas_required: readBool,
-  /** A negative one disables the setting. */
+  /** A negative duration disables automatic deletion. */
   delete_version_after: readSignedSeconds,
 } as const
 

@@ -111,7 +111,7 @@ export function mergePatch(target: JsonObject, patch: JsonObject): JsonObject {
   return Object.fromEntries(merged)
 }
 
-/** When neither the secret nor the mount has a limit. */
+/** The number of versions that are kept if neither the secret nor the mount sets a limit. */
 const DEFAULT_MAX_VERSIONS = 10
 
 /** Check-and-set: `options.cas` must be the current version, 0 for a new secret. Null when the write may proceed. */
@@ -161,7 +161,9 @@ export function deletionTime(now: Micros, config: Kv2Config, metadata: SecretMet
   return given.length === 0 ? null : micros(now + Math.min(...given) * MICROS_PER_SECOND)
 }
 
-/** `pruneFrom`: the newest version that is not kept any more; 0 for none. */
+/**
+ * Adds a version to the metadata. `pruneFrom` is the newest version that is no longer kept, or 0 if none is dropped.
+ */
 function withVersion(
   before: SecretMetadata,
   number: number,

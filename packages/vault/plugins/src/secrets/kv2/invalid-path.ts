@@ -5,7 +5,7 @@
 
 import type { Outcome, PathSpec, PluginContext } from '@fourtwelve/vault-sdk'
 
-/** Of Vault's command line. */
+/** A subcommand of `vault kv`. */
 type KvCommand = 'get' | 'list' | 'put' | 'patch' | 'delete'
 
 /** Matches every path, so it must be the last one. */

@@ -152,7 +152,7 @@ function writeSettings(context: PluginContext, after: SecretMetadata, eventType:
 
 const CAS_MANDATED = '"cas_required" set to false, but is mandated by backend config. This value will be ignored.'
 
-/** The data of each version, then the metadata. */
+/** Deletes the data of every version, and then the metadata. */
 function remove(context: PluginContext): Outcome {
   const metadata = metadataOf(context)
   if (metadata === undefined) return { kind: 'done' }
@@ -166,9 +166,9 @@ function remove(context: PluginContext): Outcome {
 }
 
 const MAX_KEYS = 64
-/** Bytes. */
+/** The key's length is counted in bytes. */
 const MAX_KEY_LENGTH = 128
-/** Bytes. */
+/** The value's length is counted in bytes. */
 const MAX_VALUE_LENGTH = 512
 
 const FAILED = 'custom_metadata validation failed'

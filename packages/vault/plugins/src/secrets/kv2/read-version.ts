@@ -23,7 +23,7 @@ import {
   type VersionMetadata,
 } from './secret-metadata.ts'
 
-/** Writes return these; reads have them under `metadata`. */
+/** Returns the fields that describe a version. They are the response to a write, and the `metadata` of a read. */
 export const versionFields = (metadata: SecretMetadata, number: number, version: VersionMetadata): JsonObject => ({
   created_time: rfc3339Nano(version.createdTime),
   custom_metadata: metadata.customMetadata,
@@ -33,8 +33,8 @@ export const versionFields = (metadata: SecretMetadata, number: number, version:
 })
 
 /**
- * The version in `?version=`, or the current one. `field` has what `show` makes of the data. A deleted or destroyed
- * version is a 404 with metadata, and null in `field`.
+ * Reads the version in `?version=`, or the current one, and returns `show(data)` under the key `field`. A deleted or
+ * destroyed version gets a 404 with its metadata, and null in `field`.
  */
 export function readVersion(context: PluginContext, field: string, show: (data: JsonObject) => JsonObject): Outcome {
   const { version: wanted = 0 } = fieldsOf(context.data, { version: readInt })
@@ -51,7 +51,9 @@ export function readVersion(context: PluginContext, field: string, show: (data: 
     : { kind: 'data', data: { [field]: data === null ? null : show(data), metadata: known } }
 }
 
-/** On a standby that has applied a part of a secret's deletion, where the metadata is last. */
+/**
+ * A standby returns this error while it has applied the deletion of a secret's data, but not yet that of its metadata.
+ */
 export const DATA_MISSING: Outcome = wrappedErrorOutcome(500, 'could not find version data')
 
 export const versionData = (context: PluginContext, number: number): JsonObject | null | undefined =>

@@ -13,20 +13,22 @@ export interface SecretMetadata {
   readonly oldestVersion: number
   readonly createdTime: Micros
   readonly updatedTime: Micros
-  /** 0 takes the mount's. */
+  /** With 0, the mount's setting applies. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** Seconds; 0 takes the mount's. */
+  /** A version is deleted after this many seconds. With 0, the mount's setting applies. */
   readonly deleteVersionAfter: number
   /** Null for none, as in Vault's responses. */
   readonly customMetadata: Readonly<Record<string, string>> | null
-  /** By number. */
+  /** The keys are version numbers. */
   readonly versions: Readonly<Record<string, VersionMetadata>>
 }
 
 export interface VersionMetadata {
   readonly createdTime: Micros
-  /** May be in the future; null is never. */
+  /**
+   * The deletion time may be in the future. It is null if the version is neither deleted nor scheduled for deletion.
+   */
   readonly deletionTime: Micros | null
   readonly destroyed: boolean
 }
@@ -36,7 +38,6 @@ export interface SecretVersion {
   readonly data: JsonObject | null
 }
 
-/** Of a secret that does not exist yet. */
 export const emptyMetadata = (now: Micros): SecretMetadata => ({
   currentVersion: 0,
   oldestVersion: 0,

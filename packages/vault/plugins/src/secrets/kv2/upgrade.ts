@@ -8,7 +8,7 @@ import type { Result } from '@fourtwelve/vault-sdk/formats'
 import type { StorageChange, StorageKey, StorageReader } from '@fourtwelve/vault-sdk'
 import { emptyMetadata, metadataKey, versionKey, type SecretMetadata, type SecretVersion } from './secret-metadata.ts'
 
-/** All are converted in one entry, which must stay small enough to be sent to the standbys. */
+/** All secrets are converted in one log entry, which must stay small enough to be sent to the standbys. */
 const SECRETS_MAX = 10_000
 
 export function upgradeSecrets(storage: StorageReader, now: Micros): Result<readonly StorageChange[]> {
@@ -21,7 +21,7 @@ export function upgradeSecrets(storage: StorageReader, now: Micros): Result<read
       { key: metadataKey(path), value: metadataOfFirst(now) },
     ]
   })
-  // An old key can be a new one of another secret, so the old ones are deleted first.
+  // The old keys are deleted first, because one of them can equal the new key of another secret.
   return { value: [...keys.map((key) => ({ key, value: null })), ...added] }
 }
 

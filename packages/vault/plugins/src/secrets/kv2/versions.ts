@@ -59,11 +59,11 @@ export const VERSIONS_PATHS: readonly PathSpec[] = [
     changeVersions(context, versions, (one) => ({ ...one, deletionTime: time }))
   }),
   versionsPath('destroy', 'no version number provided', (context, versions) => {
-    // The metadata is first: a standby shows a destroyed version, never one without data.
+    // The metadata is written first, so that a standby reports the version as destroyed before its data is gone.
     if (!changeVersions(context, versions, (one) => ({ ...one, destroyed: true }))) return
     for (const version of versions) {
       const key = versionKey(secretPath(context), version)
-      // A request may name any number of versions.
+      // Only existing keys are deleted, because a request may name any number of versions.
       if (context.storage.has(key)) context.storage.put(key, null)
     }
   }),

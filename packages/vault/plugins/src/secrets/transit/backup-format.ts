@@ -29,7 +29,10 @@ const NANOS_PER_SECOND = 1e9
 const HKDF = 1
 const CONVERGENT_VERSION = 3
 
-/** No other text of a backup begins with this mark. */
+/**
+ * Marks a large number with `#`, so that `encodeBackup` can remove its quotes. No other string in a backup begins with
+ * `#`.
+ */
 const large = (value: bigint): string => `#${value}`
 
 export function encodeBackup(name: string, key: Key): string {
@@ -80,7 +83,7 @@ function readNumber(object: JsonObject, field: string, min: number, max: number 
   return Number.isInteger(value) && value >= min && value <= max ? value : failAt(field)
 }
 
-/** 4096 bits have 1234 digits. */
+/** Reads a positive integer of at most 1234 digits, which is enough for 4096 bits. */
 function readLarge(value: JsonValue | undefined, field: string): bigint {
   const text = typeof value === 'number' ? String(value) : value
   return typeof text === 'string' && /^[1-9]\d{0,1233}$/.test(text) ? BigInt(text) : failAt(field)

@@ -7,7 +7,7 @@ import { attempt, fail, Failure, reject } from './failure.ts'
 import { KEY_TYPES } from './key-types.ts'
 import type { Key } from './key.ts'
 
-/** Vault has no limits. Here a batch occupies the only thread of its node, which also has to send heartbeats. */
+/** Vault does not limit batches. Here a batch blocks the node's only thread, which also has to send heartbeats. */
 const BATCH_ITEMS_MAX = 5_000
 const PUBLIC_KEY_BATCH_ITEMS_MAX = 100
 
@@ -57,13 +57,16 @@ export function readMaps(
 const describeWrongType = (name: string, wanted: string, value: JsonValue): string =>
   `'${name}' expected type '${wanted}', got unconvertible type '${goTypeName(value)}', value: '${goText(value)}'`
 
-/** Go gets numbers as text, so a number counts as one. */
+/**
+ * Returns an error for a value that is not a string. A number is accepted, because Vault decodes JSON numbers as
+ * strings.
+ */
 const listTextErrors = (name: string, value: JsonValue = null): readonly string[] =>
   value !== null && (typeof value === 'object' || typeof value === 'boolean')
     ? [describeWrongType(name, 'string', value)]
     : []
 
-/** A list or a map becomes an empty text. */
+/** Converts each value of an item to a string. A list or a map becomes an empty string. */
 export const toTexts = (item: JsonObject): LooseItem =>
   Object.fromEntries(
     Object.entries(item).map(([field, value]) => {
@@ -170,7 +173,7 @@ export type ItemResult = JsonObject | Failure
 export const runItems = <T>(items: readonly T[], run: (item: T, at: number) => JsonObject): readonly ItemResult[] =>
   items.map((item, at) => attempt(() => run(item, at)))
 
-/** `failed` has the fields of an item that failed, beside its error. */
+/** Builds `batch_results`. A failed item gets the fields in `failed` in addition to its error. */
 export const showResults = (
   items: readonly { readonly reference?: string | undefined }[],
   results: readonly ItemResult[],

@@ -20,9 +20,9 @@ import { checkVersion, chooseVersion, deriveSecret, findVersion, splitVersion, w
 export interface CipherOptions {
   /** The context of a derived key. */
   readonly derivation: Uint8Array
-  /** In base64. */
+  /** The associated data in base64. */
   readonly associated?: string
-  /** RSA has OAEP by default. */
+  /** Whether RSA uses PKCS #1 v1.5 padding instead of OAEP. */
   readonly isPkcs1?: boolean
 }
 
@@ -34,7 +34,7 @@ const decodeAssociated = ({ associated = '' }: CipherOptions): Uint8Array =>
     fail(`unable to get associated_data/additional_data from factory[0]: ${error}`),
   )
 
-/** `requested` is a version, or 0 for the latest. */
+/** `requested` is the key version to use, or 0 for the latest. */
 export function encrypt(
   crypto: CryptoPort,
   key: Key,
@@ -68,7 +68,7 @@ export function decrypt(crypto: CryptoPort, key: Key, ciphertext: string, option
   const type = KEY_TYPES[key.type]
   if (!canEncrypt(type)) reject(`message decryption not supported for key type ${key.type}`)
   const [given, encoded] = splitVersion(ciphertext, 'ciphertext')
-  // Vault once counted from 0.
+  // Version 0 means version 1, because early releases of Vault counted from 0.
   const number = given === 0 ? 1 : given
   checkVersion(key, number, 'ciphertext')
   const sealed = decodeBase64(encoded, 'invalid ciphertext: could not decode base64')

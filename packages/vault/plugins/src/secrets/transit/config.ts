@@ -71,7 +71,7 @@ function configureKey(context: PluginContext, key: Key | undefined): Outcome {
     minDecryption,
     minEncryption,
     deletionAllowed: given.deletion_allowed ?? key.deletionAllowed,
-    // These two cannot be taken back, because a copy of the key may exist.
+    // These two settings cannot be turned off again, because a copy of the key may already exist.
     exportable: key.exportable || given.exportable === true,
     allowPlaintextBackup: key.allowPlaintextBackup || given.allow_plaintext_backup === true,
     autoRotatePeriod: given.auto_rotate_period ?? key.autoRotatePeriod,

@@ -1,4 +1,4 @@
-/** The mark of the fields for kinds of keys that are refused. */
+/** Marks the fields for Enterprise key types, which are not simulated, as having no effect. */
 
 import { quietly, type NoEffect } from '@fourtwelve/vault-sdk'
 

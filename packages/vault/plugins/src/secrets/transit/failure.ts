@@ -4,7 +4,7 @@ import { decodeGoBase64, type Result } from '@fourtwelve/vault-sdk/formats'
 import { errorOutcome, wrappedErrorOutcome, type Outcome, type PluginContext } from '@fourtwelve/vault-sdk'
 
 export class Failure extends Error {
-  /** Vault responds with 500 in place of 400. */
+  /** An internal failure gets a 500 instead of a 400. */
   readonly isInternal: boolean
 
   constructor(message: string, isInternal: boolean) {
@@ -42,6 +42,9 @@ export const respondingToFailure =
 export const valueOr = <T>(result: Result<T>, onError: (error: string) => never): T =>
   'error' in result ? onError(result.error) : result.value
 
-/** Go's error follows a `prefix` that ends in a space. Any other text replaces it. */
+/**
+ * Decodes base64, or throws a 400. If `prefix` is empty or ends in a space, Go's error is appended to it. Otherwise
+ * `prefix` is the whole message.
+ */
 export const decodeBase64 = (text: string | undefined, prefix = ''): Uint8Array =>
   valueOr(decodeGoBase64(text ?? ''), (error) => reject(/^$| $/.test(prefix) ? prefix + error : prefix))

@@ -1,4 +1,4 @@
-/** HMACs. Each version of every key has a second key for them. */
+/** Creates and verifies HMACs. Each version of every transit key includes an HMAC key. */
 
 import { base64, constantTimeEqual, type JsonValue } from '@fourtwelve/protocol'
 import { HASHES, type Hash } from '@fourtwelve/vault-sdk/formats'

@@ -23,7 +23,7 @@ interface SymmetricType {
   readonly kind: 'symmetric'
   readonly bytes: number
   readonly cipher: Cipher
-  /** Begins the errors of the cipher. */
+  /** The name of the Go package, with which the cipher's error messages begin. */
   readonly goPackage: string
 }
 
@@ -66,7 +66,7 @@ export const canEncrypt = ({ kind }: KeyType): boolean => kind === 'symmetric' |
 export const canSign = ({ kind }: KeyType): boolean => kind !== 'symmetric' && kind !== 'hmac'
 export const canDerive = ({ kind }: KeyType): boolean => kind === 'symmetric' || kind === 'ed25519'
 
-/** 0 for anything but the name of an RSA type. */
+/** Returns the size of an RSA key type in bits, or 0 for any other value. */
 export function rsaBitsOf(name: unknown): number {
   const type = isKeyType(name) ? KEY_TYPES[name] : null
   return type?.kind === 'rsa' ? type.bits : 0

@@ -12,9 +12,9 @@ export type KeyVersion = {
   readonly created: Micros
   /** In base64: a symmetric key, the scalar of ECDSA, or the seed and the public key of Ed25519. Empty for RSA. */
   readonly secret: string
-  /** In base64. */
+  /** The HMAC key in base64. */
   readonly hmacKey: string
-  /** As responses show it. Empty for a symmetric key. */
+  /** The public key as responses show it. It is empty for a symmetric key. */
   readonly publicKey: string
   readonly rsa?: RsaJwk
 }
@@ -24,22 +24,22 @@ export type Milestone = { readonly time: Micros; readonly version: number }
 
 export type Key = {
   readonly type: KeyTypeName
-  /** Bytes of a key of the type `hmac`; otherwise 0. */
+  /** The key size in bytes for the type `hmac`, and 0 for other types. */
   readonly size: number
   readonly derived: boolean
   readonly convergent: boolean
   readonly exportable: boolean
   readonly allowPlaintextBackup: boolean
   readonly deletionAllowed: boolean
-  /** Seconds; 0 is never. */
+  /** The period is in seconds, and 0 disables automatic rotation. */
   readonly autoRotatePeriod: number
   readonly latest: number
   readonly minDecryption: number
   /** 0 allows every version. */
   readonly minEncryption: number
-  /** Older versions are deleted. 0 until the key is trimmed. */
+  /** Versions below this one have been deleted. It is 0 until the key is trimmed. */
   readonly minAvailable: number
-  /** By number. Those below `minDecryption` are kept, but cannot be used. */
+  /** The versions by number. Those below `minDecryption` are kept, but cannot be used. */
   readonly versions: Readonly<Record<number, KeyVersion>>
   readonly backedUp?: Milestone
   readonly restored?: Milestone
@@ -100,7 +100,7 @@ export function splitVersion(text: string, what: 'ciphertext' | 'signature' | 'H
 
 export const parseInteger = (text: string): number | null => (/^[+-]?\d{1,18}$/.test(text) ? Number(text) : null)
 
-/** "Too new" is what a standby says until it has applied a rotation. */
+/** A standby that has not yet applied a rotation rejects the new version as "too new". */
 export function checkVersion(key: Key, number: number, what: 'ciphertext' | 'signature'): void {
   if (number > key.latest) reject(`invalid ${what}: version is too new`)
   if (number < key.minDecryption) reject('ciphertext or signature version is disallowed by policy (too old)')

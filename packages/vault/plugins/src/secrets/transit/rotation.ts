@@ -92,7 +92,10 @@ export function isRotationDue(request: KeyRequest): boolean {
   return request.now - (key.versions[key.latest]?.created ?? 0) >= key.autoRotatePeriod * MICROS_PER_SECOND
 }
 
-/** The `newRsaBits` of every path that has an operation of `usingKey`. */
+/**
+ * Returns the RSA key size if a rotation is due, or else 0. Every path that calls `usingKey` needs this in its
+ * `newRsaBits`.
+ */
 export const rsaBitsIfDue = (request: KeyRequest): number =>
   isRotationDue(request) ? rsaBitsOf(findKey(request)?.type) : 0
 

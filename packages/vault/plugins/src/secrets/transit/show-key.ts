@@ -32,7 +32,7 @@ export function showKey(context: PluginContext, key: Key, extras: Extras = {}): 
     supports_signing: canSign(type),
     ...(type.kind !== 'hmac' && { keys: Object.fromEntries(versions) }),
     ...(key.derived && { kdf: 'hkdf_sha256', convergent_encryption: key.convergent }),
-    // -1 means that each version has its own.
+    // -1 means that each key version records its own version of the convergent scheme.
     ...(key.convergent && { convergent_encryption_version: -1 }),
   }
   return { kind: 'data', data, ...(warnings.length > 0 && { warnings }) }

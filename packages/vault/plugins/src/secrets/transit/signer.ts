@@ -29,14 +29,14 @@ import {
 import { ED25519_SEED_BYTES } from './rotation.ts'
 
 export interface SignatureOptions {
-  /** Null for `none`. Ed25519 has its own hash. */
+  /** The hash is null for `hash_algorithm=none`. Ed25519 ignores it, and uses its own. */
   readonly hash: Hash | null
   readonly isPrehashed: boolean
-  /** The signature is in base64url, and that of ECDSA is two numbers without DER around them. */
+  /** With JWS marshaling, the signature is in base64url, and an ECDSA signature is two raw numbers instead of DER. */
   readonly isJws: boolean
-  /** For RSA: `pss` or `pkcs1v15`. */
+  /** The RSA signature scheme, `pss` or `pkcs1v15`. */
   readonly scheme: string
-  /** For PSS, in bytes. */
+  /** The length of the PSS salt in bytes. */
   readonly saltLength: number | 'auto' | 'hash'
 }
 
@@ -49,7 +49,7 @@ export interface Message {
 interface Signed {
   readonly signature: string
   readonly number: number
-  /** Only of a derived key. */
+  /** The public key is included only for a derived key. */
   readonly publicKey?: string
 }
 

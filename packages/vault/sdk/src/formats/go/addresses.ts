@@ -1,6 +1,7 @@
 /**
  * IP addresses and CIDR blocks, as Go and Vault's libraries parse and print them (docs/vault/auth.md#bound-cidrs).
- * Invariant: the errors are their own texts.
+ *
+ * Invariant: the error texts are the same as in those libraries.
  */
 
 import ipaddr from 'ipaddr.js'
@@ -14,8 +15,8 @@ interface Block {
 }
 
 /**
- * The text that Vault keeps of a bound address: `10.0.0.1/32` becomes `10.0.0.1`. What has a slash and is no address is
- * taken for a UNIX socket, which no client has.
+ * Normalizes a bound address as Vault does, so that `10.0.0.1/32` becomes `10.0.0.1`. An invalid address with a slash
+ * is taken for a UNIX socket, which matches no client.
  */
 export function boundAddress(text: string): Result<string> {
   const block = parseBlock(text)
@@ -26,7 +27,7 @@ export function boundAddress(text: string): Result<string> {
   return { error: `error parsing address ${goQuote(text)}: ${reason}` }
 }
 
-/** The error is that of the first one that has none. */
+/** Normalizes each address, or returns the error for the first invalid one. */
 export function boundAddresses(texts: readonly string[]): Result<readonly string[]> {
   const values: string[] = []
   for (const text of texts) {
@@ -37,13 +38,12 @@ export function boundAddresses(texts: readonly string[]): Result<readonly string
   return { value: values }
 }
 
-/** Why a list is not one of CIDR blocks, each with its length; null if it is. */
+/** Returns an error for the first text that is not a CIDR block with a prefix length, or null if all are valid. */
 export function cidrError(texts: readonly string[]): string | null {
   const wrong = texts.find((text) => !text.includes('/') || parseBlock(text) === null)
   return wrong === undefined ? null : `invalid CIDR address: ${wrong}`
 }
 
-/** Whether an address is in one of these blocks. */
 export function isInBlocks(address: string, blocks: readonly string[]): boolean {
   const inner = parseBlock(address)
   return inner !== null && blocks.some((text) => contains(parseBlock(text), inner))

@@ -9,7 +9,7 @@ import { goQuote, goText } from './text.ts'
 
 export type Result<T> = { readonly value: T } | { readonly error: string }
 
-/** `name` is that of the field in error texts. */
+/** `name` is the field's name for error messages. */
 export type WeakDecoder<T> = (name: string, raw: JsonValue) => Result<T>
 
 export const weakString: WeakDecoder<string> = (name, raw) => {
@@ -59,7 +59,7 @@ export function weakList<T>(name: string, raw: JsonValue, decode: WeakDecoder<T>
   return allDecoded(list.map((item, at) => decode(`${name}[${at}]`, item)))
 }
 
-/** The items of a list or map, or all their errors as one. Go counts and sorts them. */
+/** Returns all decoded items, or one error that counts and sorts their errors as Go does. */
 function allDecoded<T>(items: readonly Result<T>[]): Result<readonly T[]> {
   const values: T[] = []
   const errors: string[] = []
@@ -106,7 +106,7 @@ export function parseSeconds(raw: JsonValue): Result<number> {
   return 'error' in duration ? duration : { value: Math.trunc(duration.value / MICROS_PER_SECOND) }
 }
 
-/** The same in microseconds, which keeps the sign of half a second. */
+/** Like `parseSeconds`, but returns microseconds, so that a value such as `-0.5s` stays negative. */
 export function parseMicros(raw: JsonValue): Result<number> {
   if (raw === null || raw === '') return { value: 0 }
   if (typeof raw === 'boolean' || typeof raw === 'object') return { error: 'could not parse duration from input' }

@@ -3,7 +3,7 @@
 export const matchesGlob = (globs: readonly string[], text: string): boolean =>
   globs.some((glob) => matches(glob.split('*'), text))
 
-/** `parts`: the texts between the stars. The first and the last one are at the ends. */
+/** Matches a glob that is split at its `*`s. The first part must begin the text, and the last part must end it. */
 function matches([first = '', ...rest]: readonly string[], text: string): boolean {
   const last = rest.pop()
   if (last === undefined) return text === first

@@ -21,7 +21,7 @@ export function goText(value: JsonValue): string {
   return String(value)
 }
 
-/** `%q`: in double quotes; what is not printable becomes an escape. */
+/** Quotes a string like Go's `%q`, with escapes for unprintable characters. */
 export const goQuote = (text: string): string => `"${text.replace(TO_ESCAPE, escaped)}"`
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -45,7 +45,7 @@ function escaped(char: string): string {
   return code > 0xffff ? `\\U${code.toString(16).padStart(8, '0')}` : `\\u${code.toString(16).padStart(4, '0')}`
 }
 
-/** A duration in seconds: `0s`, `45s`, `1m0s`, `3h25m19s`, `-1s` (docs/vault/http.md#durations). */
+/** Formats seconds as a Go duration, such as `0s`, `1m0s`, `3h25m19s` or `-1s` (docs/vault/http.md#durations). */
 export function goDuration(seconds: number): string {
   if (seconds < 0) return `-${goDuration(-seconds)}`
   const hours = Math.floor(seconds / 3600)
@@ -72,10 +72,10 @@ export function rfc3339Nano(t: Micros): string {
   return `${calendarOf(second)}.${String(left).padStart(6, '0').replace(/0+$/, '')}Z`
 }
 
-/** In whole seconds: `2026-11-21 20:40:41 +0000 UTC`. */
+/** Formats a time in whole seconds as Go does, such as `2026-11-21 20:40:41 +0000 UTC`. */
 export const goTime = (t: Micros): string => `${calendarOf(wholeSeconds(t)).replace('T', ' ')} +0000 UTC`
 
-/** Seconds whose text is kept, because most responses contain a recent time. */
+/** The size of the cache of formatted seconds. The cache helps because most responses contain a recent time. */
 const CALENDARS_KEPT = 1024
 const calendars = new Map<number, string>()
 
@@ -92,7 +92,7 @@ function calendarOf(second: number): string {
 
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
 
-/** Keeps the milliseconds. Null for another format, and for a time before 1970. */
+/** Parses a time with millisecond precision. Returns null for another format, and for a time before 1970. */
 export function parseRfc3339(text: string): Micros | null {
   // oxlint-disable-next-line no-restricted-globals -- parses a given time; reads no clock
   const value = RFC_3339.test(text) ? Date.parse(text) * MICROS_PER_MS : Number.NaN

@@ -12,7 +12,7 @@ export class TextCursor {
   readonly #text: string
   #at = 0
   #line = 1
-  /** Of the last character. Reading at the end increases it, as in Vault's error positions. */
+  /** The column of the last character read. Reading past the end still increases it, as in Vault's error positions. */
   #column = 0
   #lastLineLength = 0
   #beforeNext = { at: 0, line: 1, column: 0 }
@@ -22,7 +22,7 @@ export class TextCursor {
     this.#text = text
   }
 
-  /** UTF-16 units read. */
+  /** The number of UTF-16 units read so far. */
   get at(): number {
     return this.#at
   }
@@ -31,19 +31,19 @@ export class TextCursor {
     return this.#at === this.#text.length
   }
 
-  /** Of the first null character. */
+  /** The position of the first null character that was read, if any. */
   get nullAt(): Position | null {
     return this.#nullAt
   }
 
-  /** Of the last character. A line break is at the end of its line. */
+  /** The position of the last character read. A line break belongs to the line that it ends. */
   get position(): Position {
     if (this.#column > 0) return { line: this.#line, column: this.#column }
     if (this.#lastLineLength > 0) return { line: this.#line - 1, column: this.#lastLineLength }
     return { line: 1, column: 1 }
   }
 
-  /** A null character returns END, though more may follow. */
+  /** Reads one character. Returns END for a null character too, although more text may follow. */
   next(): string {
     const char = this.peek()
     if (char === END) {
@@ -75,7 +75,10 @@ export class TextCursor {
     return code === undefined ? END : String.fromCodePoint(code)
   }
 
-  /** Reads `units`. Go's scanner then looks ahead `looks` times, which increases the column at the end of the text. */
+  /**
+   * Skips `units` UTF-16 units. At the end of the text, adds `looks` to the column, because Go's scanner looks ahead
+   * that often.
+   */
   skip(units: number, looks: number): void {
     for (const end = this.#at + units; this.#at < end;) this.next()
     if (this.isAtEnd) this.#column += looks

@@ -14,14 +14,14 @@ export class HclDecoder {
     return this.#error
   }
 
-  /** A string; null when absent. If there are several, the last one counts. */
+  /** Decodes a string, or returns null if the key is absent. If the key is repeated, the last value counts. */
   text(items: readonly HclItem[], key: string, name: string): string | null {
     let text: string | null = null
     for (const part of partsOf(items, key)) text = this.#string(part, name)
     return text
   }
 
-  /** A list of strings; null when absent. If there are several, they are joined. */
+  /** Decodes a list of strings, or returns null if the key is absent. If the key is repeated, the lists are joined. */
   texts(items: readonly HclItem[], key: string, name: string): readonly string[] | null {
     let texts: string[] | null = null
     for (const part of partsOf(items, key)) {
@@ -31,7 +31,7 @@ export class HclDecoder {
     return texts
   }
 
-  /** A map of lists, with keys in lower case; null when absent. If there are several, they are joined. */
+  /** Decodes a map of lists with lowercase keys, or returns null if `key` is absent. Repeated maps are merged. */
   parameters(items: readonly HclItem[], key: string, name: string): ReadonlyMap<string, readonly JsonValue[]> | null {
     let rules: Map<string, JsonValue[]> | null = null
     for (const part of partsOf(items, key)) {
@@ -46,7 +46,7 @@ export class HclDecoder {
     return rules
   }
 
-  /** Any value; undefined when absent. If there are several, the last one counts. */
+  /** Decodes any value, or returns undefined if the key is absent. If the key is repeated, the last value counts. */
   value(items: readonly HclItem[], key: string, name: string): JsonValue | undefined {
     let value: JsonValue | undefined
     for (const part of partsOf(items, key)) value = this.#value(part, name, false)
@@ -166,7 +166,9 @@ const GO_TYPES: Readonly<Record<Part['kind'], string>> = {
 
 export const goTypeOf = (part: Part): string => GO_TYPES[part.kind]
 
-/** The values of the items named `key`: first those with more keys, together, and then each of the others. */
+/**
+ * Returns the values of the items named `key`. Labeled blocks come first, as one part, followed by each plain value.
+ */
 function partsOf(items: readonly HclItem[], key: string): readonly Part[] {
   const named = withoutFirstKey(items, key)
   const blocks = named.filter((item) => item.keys.length > 0)
@@ -182,7 +184,7 @@ export const withoutFirstKey = (items: readonly HclItem[], key: string): readonl
     .filter((item) => item.keys[0]?.name.toLowerCase() === key.toLowerCase())
     .map((item) => ({ ...item, keys: item.keys.slice(1) }))
 
-/** By their first key, and without it. */
+/** Groups items by their first key in lower case, and removes that key from each item. */
 function groupedByFirstKey(items: readonly HclItem[]): ReadonlyMap<string, readonly HclItem[]> {
   const groups = new Map<string, HclItem[]>()
   for (const item of items) {

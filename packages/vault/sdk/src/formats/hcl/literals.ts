@@ -34,7 +34,7 @@ export function literalOf(token: Token, dialect: Dialect, position: Position): H
   }
 }
 
-/** Without quotes and escapes. HCL does not change what is inside `${ }`. */
+/** Removes the quotes and resolves the escapes. In HCL, text inside `${ }` stays unchanged. */
 export function unquote(quoted: string, dialect: Dialect): string {
   const body = quoted.slice(1, -1)
   if (dialect === 'json') return unescape(body)
@@ -48,7 +48,7 @@ export function unquote(quoted: string, dialect: Dialect): string {
   return text + unescape(body.slice(at))
 }
 
-/** After the brace that closes the one before `from`, or the end of the text. */
+/** Returns the position after the `}` that closes the `{` before `from`, or the end of the text if there is none. */
 function closingBrace(body: string, from: number): number {
   let open = 1
   for (let at = from; at < body.length; at++) {
@@ -132,7 +132,10 @@ function heredocText(token: string): string {
   return [...lines.slice(0, -1).map((line) => line.slice(indent.length)), ''].join('\n')
 }
 
-/** A regular expression would try every run of blanks in a long text. */
+/**
+ * Removes trailing spaces and tabs. A regular expression would be slow, because it tries every run of blanks in the
+ * text.
+ */
 function withoutEndBlanks(text: string): string {
   let end = text.length
   while (end > 0 && (text.charAt(end - 1) === ' ' || text.charAt(end - 1) === '\t')) end--

@@ -18,7 +18,7 @@ import {
   type Token,
 } from './syntax.ts'
 
-/** Errors: `At 1:15: object expected closing RBRACE got: EOF` (docs/vault/policies.md#policy-errors). */
+/** An error looks like `At 1:15: object expected closing RBRACE got: EOF` (docs/vault/policies.md#policy-errors). */
 export function parseHcl(text: string): HclDocument {
   const scanner = new HclScanner(text.replaceAll('\r\n', '\n'), 'hcl')
   const parsed = new HclParser(scanner).items(false, 0)
@@ -27,7 +27,7 @@ export function parseHcl(text: string): HclDocument {
   return parsed.halt === null ? { kind: 'items', items: parsed.items } : { kind: 'error', error: parsed.halt.error }
 }
 
-/** The end of the text after a key with `=` is not an error: that item is dropped. */
+/** Why parsing stopped. If the text ends after `key =`, that is not an error, and the item is dropped. */
 type Halt = { readonly kind: 'halt'; readonly error: string } | { readonly kind: 'end' }
 
 const TOO_DEEP = `nesting deeper than ${MAX_NESTING} levels`
@@ -51,7 +51,7 @@ class HclParser {
     this.#scanner = scanner
   }
 
-  /** Up to the end of the text, or to the closing brace of an object, which is not read. */
+  /** Parses items up to the end of the text, or up to the closing brace of an object, which it leaves unread. */
   items(insideObject: boolean, depth: number): ParsedItems {
     const items: HclItem[] = []
     for (;;) {
@@ -155,7 +155,8 @@ class HclParser {
   #element(token: Token, depth: number): HclNode | Halt {
     const inner = token.type === 'LBRACE' ? this.#object(depth) : token.type === 'LBRACK' ? this.#list(depth) : null
     if (inner === null) return literalOf(token, 'hcl', token.position) ?? END
-    // The limit is ours, so its error need not repeat itself for each level as Vault's do.
+    // Vault adds context to an error at each level. The nesting limit is fourtwelve's own, so its error is passed on
+    // unchanged.
     if (inner.kind !== 'halt' || inner.error.endsWith(TOO_DEEP)) return inner
     const what = token.type === 'LBRACE' ? 'object' : 'list'
     return failed(token.position, `error while trying to parse ${what} within list: ${inner.error}`)

@@ -17,7 +17,7 @@ import {
   type Token,
 } from './syntax.ts'
 
-/** Errors have no `At`: `expected: STRING got: NUMBER`, `1:9: literal not terminated`. */
+/** Unlike HCL errors, these do not begin with `At`. An example is `1:9: literal not terminated`. */
 export function parseHclJson(text: string): HclDocument {
   const scanner = new HclScanner(text, 'json')
   const parser = new JsonParser(scanner)

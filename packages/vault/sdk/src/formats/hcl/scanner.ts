@@ -45,7 +45,7 @@ const NUMBER: Readonly<Record<Dialect, RegExp>> = {
   json: /-?\d+(?:\.\d*)?(?:[eE](?:[+-]?(?:\d+|\D)|[+-])?)?|\.\d+/uy,
 }
 const SIMPLE_ESCAPES: ReadonlySet<string> = new Set('abfnrtv\\"')
-/** With the number of hexadecimal digits. */
+/** Maps each escape letter to the number of hexadecimal digits that follow it. */
 const HEX_ESCAPES: ReadonlyMap<string, number> = new Map([
   ['x', 2],
   ['u', 4],
@@ -80,7 +80,7 @@ export class HclScanner {
     return { type, text: this.#cursor.since(start), position }
   }
 
-  /** Of the token that begins with `char`. */
+  /** Reads the rest of the token that begins with `char`, and returns its type. */
   #rest(char: string, start: number): TokenType {
     if (LETTER.test(char)) return this.#word(start)
     const number = this.#cursor.match(NUMBER[this.#dialect], start)
@@ -196,7 +196,7 @@ export class HclScanner {
     this.#error = `${positionText(this.#cursor.position)}: ${problem}`
   }
 
-  /** At the position after the token. */
+  /** Reports an error at the position after the current token. */
   #reportNext(problem: string): void {
     const atEnd = this.#cursor.isAtEnd
     if (!atEnd) this.#cursor.next()

@@ -6,7 +6,7 @@
 /** Real policies need four levels. */
 export const MAX_NESTING = 100
 
-/** Both count from 1; a column is a code point. Line 0 is NOWHERE. */
+/** Lines and columns count from 1, and columns count code points. Line 0 means that the position is unknown. */
 export interface Position {
   readonly line: number
   readonly column: number
@@ -14,10 +14,10 @@ export interface Position {
 
 export const NOWHERE: Position = { line: 0, column: 0 }
 
-/** In Vault's form: `3:14`, or `-` for NOWHERE, where everything from JSON is. */
+/** Formats a position as Vault does: `3:14`, or `-` if it is unknown, as for all nodes parsed from JSON. */
 export const positionText = ({ line, column }: Position): string => (line > 0 ? `${line}:${column}` : '-')
 
-/** As in Vault's error texts. */
+/** The names of the types are those in Vault's error texts. */
 export type TokenType =
   | 'ILLEGAL'
   | 'EOF'
@@ -44,7 +44,7 @@ export type Dialect = 'hcl' | 'json'
 
 export interface Token {
   readonly type: TokenType
-  /** With quotes and escapes. */
+  /** The source text, including quotes and escapes. */
   readonly text: string
   readonly position: Position
 }
@@ -73,7 +73,7 @@ export type HclNode = HclLiteral | HclList | HclObject
 
 export interface HclKey {
   readonly name: string
-  /** As written: `path`, `"secret/*"`. */
+  /** The key as written, including any quotes, such as `path` or `"secret/*"`. */
   readonly raw: string
   readonly position: Position
 }
@@ -86,7 +86,6 @@ export interface HclItem {
   readonly value: HclNode
 }
 
-/** Of a whole text. */
 export type HclDocument =
   | { readonly kind: 'items'; readonly items: readonly HclItem[] }
   | { readonly kind: 'error'; readonly error: string }

@@ -11,7 +11,10 @@ export type PublicKey =
 
 const PEM = /-----BEGIN ([A-Z ]+)-----([A-Za-z\d+/=\s]+)-----END \1-----/
 
-/** Null for anything else, such as a private key or another curve. */
+/**
+ * Parses a PEM public key or certificate. Returns null for anything else, such as a private key or an unsupported
+ * curve.
+ */
 export function parsePublicKey(pem: string): PublicKey | null {
   const [, label = '', body = ''] = PEM.exec(pem) ?? []
   if (label === 'PUBLIC KEY') return readDer(body, readKeyInfo)
@@ -62,11 +65,11 @@ const CURVES: ReadonlyMap<string, Curve> = new Map([
   ['2b81040023', 'P-521'],
 ])
 
-/** Both coordinates, after a byte for this form. */
+/** The length of an uncompressed point, which is one format byte followed by both coordinates. */
 const POINT_BYTES: Readonly<Record<Curve, number>> = { 'P-256': 65, 'P-384': 97, 'P-521': 133 }
 const ED25519_POINT_BYTES = 32
 
-/** Algorithm and key (RFC 5280, SubjectPublicKeyInfo). */
+/** Reads a SubjectPublicKeyInfo (RFC 5280), which holds the algorithm and the key. */
 function readKeyInfo(info: Uint8Array): PublicKey | null {
   const { v: algorithm, l: key } = decode(TAG.sequence, decode(TAG.sequence, info).v)
   const { v: id, l: parameter } = decode(TAG.objectId, algorithm)

@@ -3,16 +3,16 @@
 import { MICROS_PER_SECOND, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 
 export interface ExpectedClaims {
-  /** Empty for any. */
+  /** An empty issuer or subject accepts any value. */
   readonly issuer: string
   readonly subject: string
-  /** One of them; empty for any. */
+  /** The token must have one of these audiences, unless the list is empty. */
   readonly audiences: readonly string[]
-  /** Seconds; 0 for the default, negative for none. */
+  /** The leeways are in seconds. 0 selects the default, and a negative value means no leeway. */
   readonly expirationLeeway: number
   readonly notBeforeLeeway: number
   readonly clockSkewLeeway: number
-  /** Accepts a token without any time. */
+  /** Accepts a token that has none of `iat`, `nbf` and `exp`. */
   readonly needsNoTime?: true
 }
 
@@ -49,7 +49,7 @@ function bindingError(claims: JsonObject, { issuer, subject, audiences }: Expect
   return 'invalid audience (aud) claim: audience claim does not match any expected audience'
 }
 
-/** Seconds. */
+/** Both defaults are in seconds. */
 const DEFAULT_LEEWAY = 150
 const DEFAULT_SKEW = 60
 

@@ -15,10 +15,10 @@ import { padPkcs1Signature } from '../rsa/padding.ts'
 
 const HASHES: Readonly<Record<'256' | '384' | '512', Hash>> = { '256': sha256, '384': sha384, '512': sha512 }
 
-/** `RS256`, `PS512`. */
+/** Returns the hash function for an algorithm name such as `RS256` or `PS512`. */
 export const hashOf = (algorithm: string): Hash => HASHES[algorithm.slice(2) as keyof typeof HASHES]
 
-/** In hexadecimal. */
+/** The modulus and the private exponent, in hexadecimal. */
 export interface RsaKey {
   readonly modulus: string
   readonly secret: string

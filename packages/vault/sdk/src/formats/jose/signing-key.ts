@@ -22,9 +22,9 @@ export type SigningAlgorithm = (typeof SIGNING_ALGORITHMS)[number]
 export interface SigningKey {
   readonly id: string
   readonly algorithm: SigningAlgorithm
-  /** In hexadecimal. */
+  /** The private key in hexadecimal. */
   readonly secret: string
-  /** Only of RSA. */
+  /** Only an RSA key has a modulus. */
   readonly modulus?: string
 }
 
@@ -52,7 +52,7 @@ export function newSigningKey(crypto: CryptoPort, algorithm: SigningAlgorithm): 
   }
 }
 
-/** The token in its compact form. */
+/** Signs the claims, and returns the JWT in its compact form. */
 export function signToken(key: SigningKey, claims: JsonObject, rsa?: RsaPort): string {
   const part = (value: JsonObject): string => base64Url(utf8(JSON.stringify(value)))
   const signed = `${part({ alg: key.algorithm, kid: key.id })}.${part(claims)}`

@@ -8,14 +8,14 @@ import { isAlgorithm, verifySignature, type Algorithm } from './verify-signature
 export interface SignedToken {
   readonly text: string
   readonly algorithm: Algorithm
-  /** `kid`; empty if the header has none. */
+  /** The header's `kid`, or an empty string if it has none. */
   readonly keyId: string
   readonly claims: JsonObject
   readonly signed: Uint8Array
   readonly signature: Uint8Array
 }
 
-/** Null if it is malformed, or has an algorithm that no public key verifies. */
+/** Returns null if the token is malformed, or if its algorithm is not a supported public-key algorithm. */
 export function parseToken(text: string): SignedToken | null {
   const [header = '', payload = '', signature = '', ...rest] = text.split('.')
   if (rest.length > 0) return null
@@ -36,7 +36,10 @@ export function describeMalformedToken(text: string): string {
   return illegal?.error ?? 'go-jose/go-jose: invalid header or claims'
 }
 
-/** The jobs of a workload all log in with one token, and verifying it takes far longer than the rest of a job. */
+/**
+ * Caches successful verifications. All jobs of a workload log in with one JWT, and verifying it takes far longer than
+ * the rest of a job.
+ */
 const VERIFIED = new Set<string>()
 const VERIFIED_MAX = 64
 const VERIFIED_LENGTH_MAX = 16_384

@@ -34,7 +34,7 @@ export function applyRsaPublic(key: RsaJwk, block: Uint8Array): Uint8Array | nul
   return fits(block, n) ? numberToBytesBE(pow(bytesToNumberBE(block), readRsaNumber(key, 'e'), n), block.length) : null
 }
 
-/** Decrypts or signs a block. Null as in `applyRsaPublic`. */
+/** Decrypts or signs a block. Returns null unless the block has the length of the modulus and is below it. */
 export function applyRsaPrivate(key: RsaJwk, block: Uint8Array, rsa?: RsaPort): Uint8Array | null {
   if (!fits(block, readRsaNumber(key, 'n'))) return null
   if (rsa !== undefined) return rsa.applyPrivate(key, block)
@@ -65,9 +65,9 @@ function randomPrime(crypto: CryptoPort, bits: number): bigint {
   throw new Error(`no prime within ${PRIME_DISTANCE_MAX} of a random number`)
 }
 
-/** They rule out most candidates at little cost. */
+/** Dividing by small primes rules out most candidates cheaply. */
 const listSmallPrimes = (): readonly number[] => (smallPrimes ??= primesBelow(6_000))
-/** Found at their first use, because every start would wait for them. */
+/** The list is computed on first use, so that it does not slow down every start. */
 let smallPrimes: readonly number[] | undefined
 
 function primesBelow(limit: number): readonly number[] {

@@ -9,7 +9,7 @@ import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js'
 import type { Hash } from '../hashes.ts'
 
 const PKCS1_FILLER_MIN = 8
-/** The library has no identifier for this one hash. */
+/** The encoded object identifier of SHA-1, which is the only one that the library lacks. */
 const SHA1_ID = '06052b0e03021a'
 
 /** For a signature: `00 01 ff..ff 00`, then the digest with the name of its hash. Without a hash, the digest alone. */
@@ -38,7 +38,7 @@ export function unpadPkcs1(block: Uint8Array): Uint8Array | null {
   return block[0] === 0 && block[1] === 2 && end >= 2 + PKCS1_FILLER_MIN ? block.subarray(end + 1) : null
 }
 
-/** With an empty label. */
+/** The OAEP label is always empty. */
 export function padOaep(message: Uint8Array, hash: Hash, length: number, crypto: CryptoPort): Uint8Array | null {
   const filler = length - message.length - 2 * hash.outputLen - 2
   if (filler < 0) return null
@@ -77,7 +77,7 @@ export function findPssSalt(block: Uint8Array, digest: Uint8Array, hash: Hash): 
 const hashWithSalt = (digest: Uint8Array, salt: Uint8Array, hash: Hash): Uint8Array =>
   hash(concatBytes(new Uint8Array(8), digest, salt))
 
-/** The first bit is above the modulus. */
+/** Clears the highest bit, so that the block is smaller than the modulus. */
 const clearFirstBit = (bytes: Uint8Array): Uint8Array => bytes.map((byte, at) => (at === 0 ? byte & 0x7f : byte))
 
 /** Returns what follows `00..00 01`. */
