@@ -4,23 +4,28 @@ import { micros, type Method, type Micros } from '@fourtwelve/protocol'
 
 export interface ClientPolicy {
   readonly retry: RetryPolicy
-  /** Requests that it never retries. `retryOf` applies them. */
+  /** Requests that the client never retries, whatever `retry` says. `policyFor` applies these exceptions. */
   readonly neverRetries?: {
-    /** hvac: urllib3 retries only methods that are idempotent. */
+    /** The methods that are never retried. For example, hvac's urllib3 retries only idempotent methods by default. */
     readonly methods?: readonly Method[]
-    /** The Vault Agent with `when_inconsistent = "fail"`: a 412 for an index that it sent itself. */
+    /**
+     * If set, a 412 is not retried when the request had an index, as in Vault Agent with `when_inconsistent = "fail"`.
+     */
     readonly unmetIndex?: true
   }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
-  /** The lines of X-Vault-Inconsistent. OpenBao's clients send them with every request, even without an index. */
+  /** The values of `X-Vault-Inconsistent`. OpenBao's clients send them with every request, even without an index. */
   readonly inconsistent?: readonly string[]
   /**
-   * Redirects that a call follows at most, with the same method and body. Only a standby that cannot reach its active
-   * node redirects. 0 returns the redirect to the caller.
+   * The maximum number of redirects that a call follows, with the same method and body. With 0, the caller gets the
+   * redirect. A standby redirects when it cannot reach its active node.
    */
   readonly followRedirects: number
-  /** For the whole call: all attempts and the waits between them (docs/clients.md#go-client-timeout). */
+  /**
+   * The time limit for the whole call, including all attempts and the waits between them
+   * (docs/clients.md#go-client-timeout).
+   */
   readonly timeout: Micros
 }
 
@@ -32,13 +37,13 @@ export type RetryPolicy =
   /** The n-th wait is n times a random time between the two limits: LinearJitterBackoff of go-retryablehttp. */
   | (RetriedErrors & {
       readonly kind: 'linear-jitter'
-      /** Retries, not attempts: 2 means three attempts. */
+      /** The maximum number of retries, so 2 means three attempts. */
       readonly max: number
       readonly minWait: Micros
-      /** If it is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
+      /** If `maxWait` is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
       readonly maxWait: Micros
     })
-  /** One wait for each retry. */
+  /** The client retries at most once for each item in `waits`, after that wait. */
   | (RetriedErrors & { readonly kind: 'listed'; readonly waits: readonly Wait[] })
 
 interface RetriedErrors {
@@ -46,7 +51,7 @@ interface RetriedErrors {
   readonly statuses: readonly (number | 'lost')[]
   /** Retry after 429, after 500 and above except 501, and without a response: the default of go-retryablehttp. */
   readonly retryServerErrors: boolean
-  /** Without it, the client ignores the header Retry-After. */
+  /** If this rule is omitted, the client ignores the header Retry-After. */
   readonly retryAfter?: RetryAfterRule
 }
 
@@ -56,7 +61,7 @@ interface RetriedErrors {
  */
 type RetryAfterRule = 'go' | 'urllib3'
 
-/** A random time between the two. */
+/** A wait for a random time between `min` and `max`. */
 export interface Wait {
   readonly min: Micros
   readonly max: Micros
@@ -65,7 +70,10 @@ export interface Wait {
 /** What a client does with the X-Vault-Index of a response. */
 export type IndexPolicy =
   | { readonly kind: 'forget' }
-  /** Read your writes: send every remembered state with every request (docs/clients.md#go-client-read-your-writes). */
+  /**
+   * The client sends every remembered index with every request, to read its own writes
+   * (docs/clients.md#go-client-read-your-writes).
+   */
   | {
       readonly kind: 'remember'
       readonly merge: MergeRule

@@ -44,7 +44,10 @@ export type VaultPreset =
   | 'proxy-retry'
   | 'proxy-forward'
 
-/** The Go client before api 1.21: 2 retries after 412 and server errors, with waits of n times 1.0 to 1.5 s. */
+/**
+ * The retry policy of the Go client before api 1.21: two retries after a 412 or a server error. The n-th wait is n
+ * times 1.0 to 1.5 s.
+ */
 const LINEAR_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
   kind: 'linear-jitter',
   statuses: [412],
@@ -57,19 +60,19 @@ const LINEAR_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
 /** DefaultConfig of the Go client follows Retry-After since api 1.21 (docs/clients.md#retry-after). */
 const GO_RETRY: typeof LINEAR_RETRY = { ...LINEAR_RETRY, retryAfter: 'go' }
 
-/** DefaultConfig of the Go client. */
+/** The timeout in the Go client's DefaultConfig. */
 const GO_TIMEOUT: Micros = seconds(60)
 
 /** RawRequestWithContext of the Go client follows 301, 302 and 307 once for each call, with any method. */
 const GO_REDIRECTS = 1
 
 /**
- * Most HTTP libraries repeat method, body and X-Vault-Token after a 307: requests 30 times, axios 21, .NET 50, reqwest
- * 10. This is the lowest.
+ * Most HTTP libraries repeat the method, body and `X-Vault-Token` after a 307. Python's requests follows 30 redirects,
+ * axios 21, .NET 50 and reqwest 10, so this is the lowest of their limits.
  */
 const LIBRARY_REDIRECTS = 10
 
-/** ReadYourWrites of the Go client, with the bugs of its merge. */
+/** Models the Go client's ReadYourWrites option, including the bugs in how it merges indexes. */
 const GO_READ_YOUR_WRITES: IndexPolicy = { kind: 'remember', merge: 'go', sharedBy: 'session' }
 
 const GO: ClientPolicy = {
@@ -83,16 +86,16 @@ const GO: ClientPolicy = {
 const LIBRARY: ClientPolicy = { ...GO, retry: { kind: 'none' }, followRedirects: LIBRARY_REDIRECTS }
 
 /**
- * Agent and Proxy with `enforce_consistency = "always"`: a Go client with 12 retries that sends the index of all
- * responses so far (docs/mitigations.md#agent-consistency). Their own clients do not retry. Those of Vault 1.19 ignore
- * Retry-After.
+ * Models Vault Agent and Proxy with `enforce_consistency = "always"`: a Go client with 12 retries that sends the index
+ * of all responses so far (docs/mitigations.md#agent-consistency). The application behind it does not retry. In Vault
+ * 1.19, Agent and Proxy ignore Retry-After.
  */
 const AGENT: ClientPolicy = { ...GO, retry: { ...LINEAR_RETRY, max: 12 }, index: GO_READ_YOUR_WRITES }
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
 
 /**
- * OpenBao's Go client with DefaultStrongConsistency (docs/openbao-reference.md#clients). Without it, that client is
- * `go`.
+ * Models OpenBao's Go client with DefaultStrongConsistency (docs/openbao-reference.md#clients). Without that option,
+ * the client behaves like the preset `go`.
  */
 const BAO_STRONG: ClientPolicy = {
   ...GO,
@@ -105,17 +108,17 @@ const BAO_LIBRARY: ClientPolicy = {
   index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session' },
 }
 
-/** The policies by name, with a line of help for each. */
 export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { readonly help: string }>> = {
-  // hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others (docs/clients.md#other-clients). Their timeouts
-  // differ widely. This one has that of the Go client, to differ from `go` in retries and redirects only.
+  // Models hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others (docs/clients.md#other-clients). Their
+  // timeouts vary widely, so this preset uses the Go client's, and differs from `go` only in retries and redirects.
   none: {
     help: 'No retries, like most client libraries: hvac, node-vault, Spring Vault.',
     ...LIBRARY,
   },
 
-  // DefaultConfig(): vault-client-go, Vault Secrets Operator, the CSI provider, Concourse, bank-vaults. It recovers
-  // from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s (docs/clients.md#other-clients).
+  // Models DefaultConfig(), as in vault-client-go, Vault Secrets Operator, the CSI provider, Concourse and bank-vaults.
+  // The client recovers from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s
+  // (docs/clients.md#other-clients).
   go: {
     help: 'The Go client with its defaults. It retries a 412 twice, within 4.5 s.',
     ...GO,
@@ -137,8 +140,8 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     index: GO_READ_YOUR_WRITES,
   },
 
-  // ForwardInconsistent (docs/mitigations.md#read-your-writes). The Go client would also send the header without
-  // an index, when it has no effect. The Agent sends it with an index only.
+  // Models the Go client's ForwardInconsistent (docs/mitigations.md#read-your-writes). Like Vault Agent, this preset
+  // sends the header only with an index. The Go client also sends it without one, where it forwards nothing.
   'conditional-forward': {
     help: 'Like read-your-writes, but asks a lagging standby to forward the request. Needs allow_forwarding_via_header.',
     ...GO,
@@ -146,7 +149,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     forward: 'conditional',
   },
 
-  // ForwardAlways (docs/mitigations.md#forward-always).
+  // Models the Go client's ForwardAlways (docs/mitigations.md#forward-always).
   'unconditional-forward': {
     help: 'The Go client, asking standbys to forward every request. Needs allow_forwarding_via_header.',
     ...GO,

@@ -6,11 +6,10 @@
 import { micros, seconds, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { NO_TIMEOUT, type ClientPolicy, type RetryPolicy } from './client-policy.ts'
 
-/** A finished attempt. */
 export interface Attempt {
-  /** From 1. Starts again after a redirect, as the retries of the Go client do. */
+  /** The attempt's number, from 1. As in the Go client, it starts again after a redirect. */
   readonly number: number
-  /** Since the call began, not the attempt. */
+  /** The time since the call's first attempt began. */
   readonly elapsed: Micros
   /** `lost`: no response, and the request may have been executed. */
   readonly status: number | 'lost'
@@ -23,7 +22,7 @@ export interface Attempt {
 export type Decision =
   /** Return the response to the caller, or a connection error if there is none. */
   | { readonly kind: 'done' }
-  /** Send the request to this node now, and retries too. */
+  /** Send the request to this node now, and send any retries there, too. */
   | { readonly kind: 'redirect'; readonly to: NodeId }
   | { readonly kind: 'retry'; readonly after: Micros }
   /**
@@ -65,7 +64,7 @@ export function timeLeft(policy: ClientPolicy, elapsed: Micros): Micros | null {
   return micros(Math.max(0, policy.timeout - elapsed))
 }
 
-/** The wait before the next attempt; null for no retry. */
+/** Returns the wait before the next attempt, or null if the client does not retry. */
 function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, unit: number): Micros | null {
   if (retry.kind === 'none') return null
   const asked = readRetryAfter(retryAfter)
@@ -99,7 +98,7 @@ function ownWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, 
   }
 }
 
-/** The policy for a request as it is sent: without the retries that the client does not make for it. */
+/** Returns the policy for one request, without the retries that `neverRetries` rules out for it. */
 export function policyFor(
   policy: ClientPolicy,
   { method, index }: Pick<VaultRequest, 'method' | 'index'>,
@@ -112,8 +111,8 @@ export function policyFor(
 }
 
 /**
- * baseRetryPolicy of go-retryablehttp. It applies to writes too, so a write without a response can be executed twice.
- * 472 and 473 of sys/health are not server errors.
+ * Returns whether go-retryablehttp's baseRetryPolicy retries this status. It also retries writes, so a write without a
+ * response can be executed twice. The statuses 472 and 473 of `sys/health` are not retried.
  */
 function isServerError(status: number | 'lost'): boolean {
   return status === 'lost' || status === 429 || (status >= 500 && status !== 501)

@@ -33,7 +33,9 @@ export function remember(policy: IndexPolicy, memory: IndexMemory, header: strin
   return MERGES[policy.merge](memory, header)
 }
 
-/** Values kept: at least four clusters, and about 1200 bytes of headers in each request. */
+/**
+ * The maximum number of remembered values. That is enough for four clusters, and adds about 1200 bytes to each request.
+ */
 export const MEMORY_STATES_MAX = 8
 
 interface ReceivedState {
@@ -65,7 +67,10 @@ export function mergeStates(memory: IndexMemory, header: string): IndexMemory {
   return [...newest(others, MEMORY_STATES_MAX - kept.length), ...kept].map((state) => state.header)
 }
 
-/** Python's requests sends one value for each header, so the lines for hvac keep one state. */
+/**
+ * Keeps only the value with the highest local index, as our hvac snippet does, because Python's requests can send only
+ * one value per header.
+ */
 function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
   const received = decode(header)
   if (received === null) return memory
@@ -78,7 +83,7 @@ function decode(header: string): ReceivedState | null {
   return state === null ? null : { header, state }
 }
 
-/** The one or two states of a cluster that together require what all of them do. */
+/** Returns the one or two states of a cluster that together require as much as all of `states`. */
 function highest(states: readonly ReceivedState[]): readonly ReceivedState[] {
   const byLocal = states.reduce((best, next) =>
     isHigher(next.state.localIndex, best.state.localIndex, next.state.replicatedIndex, best.state.replicatedIndex)
@@ -93,7 +98,10 @@ function highest(states: readonly ReceivedState[]): readonly ReceivedState[] {
   return byLocal === byReplicated ? [byLocal] : [byLocal, byReplicated]
 }
 
-/** By the first index, then by the second. Of equal states, the one received last wins, because its key is newer. */
+/**
+ * Compares by the first index, and then by the second. In a tie, the state received last wins, because its signing key
+ * may be newer.
+ */
 function isHigher(first: Uint64, bestFirst: Uint64, second: Uint64, bestSecond: Uint64): boolean {
   return first > bestFirst || (first === bestFirst && second >= bestSecond)
 }

@@ -11,10 +11,10 @@ import { decodeIndexState, isIndexStateError } from '@fourtwelve/protocol'
 const GO_MERGEABLE_STATES_MAX = 2
 
 /**
- * The memory after a response with this X-Vault-Index, which must not be empty: 1 to 3 values, sorted.
- * States are incomparable if one is of a token and the other of an earlier secret
- * (docs/vault/replication.md#index-on-responses).
- * Differs from Go in upper-case hexadecimal, which is unreadable here and which Vault never writes.
+ * Returns the memory, one to three sorted values, after a response with this nonempty `X-Vault-Index`. Two states can
+ * be incomparable if one is from creating a token and the other from an earlier write of a secret
+ * (docs/vault/replication.md#index-on-responses). Unlike Go, this cannot parse uppercase hexadecimal, which Vault never
+ * writes.
  */
 export function mergeReplicationStates(memory: readonly string[], header: string): readonly string[] {
   if (memory.length === 0 || memory.length > GO_MERGEABLE_STATES_MAX) return [header]

@@ -32,7 +32,7 @@ export function prepare(policy: ClientPolicy, memory: IndexMemory, request: Vaul
   }
 }
 
-/** The request's own states come first, as in the Go client. */
+/** Appends the remembered values after the request's own, as the Go client does. */
 function withRemembered(own: readonly string[], memory: IndexMemory): readonly string[] {
   if (memory.length === 0) return own
   return [...own, ...memory.filter((header) => !own.includes(header))]

@@ -3,13 +3,13 @@
 import type { Random } from '@fourtwelve/runtime-contract'
 
 export interface Dice {
-  /** True with this probability (0 to 1). */
+  /** Returns true with this probability, from 0 to 1. */
   happens(probability: number): boolean
-  /** A whole number from `least` to `most`. */
+  /** Returns a random integer from `least` to `most`, inclusive. */
   between(least: number, most: number): number
-  /** One of these. The list must not be empty. */
+  /** Returns a random item of the list, which must not be empty. */
   pick<T>(from: readonly T[]): T
-  /** One of these; each row has its weight. Throws if all weights are 0. */
+  /** Returns a random item from pairs of an item and its weight. Throws if all weights are 0. */
   weighted<T>(from: readonly (readonly [T, number])[]): T
 }
 

@@ -8,22 +8,28 @@ import { base64Url, decodeServiceToken, fromBase64Url, SERVICE_PREFIX, type Serv
 import type { ScenarioRun } from '@fourtwelve/scenario'
 import { stepsOf, type ScenarioFile } from './scenario-file.ts'
 
-/** Not the MAC alone: the history would show the same for both tokens. */
+/**
+ * The fields that a forgery can change. The MAC alone is not among them, because the history would show the same id,
+ * index and epoch for both tokens.
+ */
 export const FORGERY_CHANGES = ['index', 'epoch'] as const
 
 export interface Forgery {
-  /** Its name in `values`. */
+  /** The name of the forged token in the scenario's `values`. */
   readonly name: string
   /** The name under which a step saves the original token. */
   readonly of: string
-  /** The field that differs. */
+  /** The field in which the forged token differs from the original. */
   readonly change: (typeof FORGERY_CHANGES)[number]
 }
 
-/** Stands for a forgery before the first run. Every node rejects it. */
+/** This invalid token takes the place of a forgery until the first run has produced the original. */
 const PLACEHOLDER = 'hvs.bm90LW1hZGU'
 
-/** The file with a value for each forgery. `run` is a run of the same file; null before the first. */
+/**
+ * Returns the file with each forged token in its `values`. `run` is an earlier run of the file, or null for
+ * placeholders.
+ */
 export function withForgeries(
   file: ScenarioFile,
   forgeries: readonly Forgery[],
@@ -45,7 +51,7 @@ function tokenSavedAs(file: ScenarioFile, run: ScenarioRun, name: string): strin
   return typeof token === 'string' ? token : null
 }
 
-/** The token with one bit changed, so that only this field differs; null if no bit does that. */
+/** Flips one bit of a token so that only the field `change` differs. Returns null if no bit does that. */
 function changed(token: string, change: Forgery['change']): string | null {
   const bytes = token.startsWith(SERVICE_PREFIX) ? fromBase64Url(token.slice(SERVICE_PREFIX.length)) : null
   const honest = decodeServiceToken(token)

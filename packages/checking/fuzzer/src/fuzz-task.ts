@@ -12,17 +12,22 @@ export interface SeedPlan {
 }
 
 export interface FuzzTask extends SeedPlan {
-  /** The switch of every scenario. Default: `quick`, unless a wide seed draws another. */
+  /**
+   * The value of the `failover` switch in every scenario. The default is `quick`, unless a `--wide` scenario draws
+   * another.
+   */
   readonly failover?: Switches['failover'] | undefined
-  /** Whether the seeds are those of the second random stream. */
+  /** Whether to generate the scenarios of `fuzz --wide`, which use separate random streams and cover more features. */
   readonly wide?: true | undefined
   /** Whether a minority of the nodes stays down for good in every scenario. */
   readonly liveness?: true | undefined
-  /** Of every scenario. Default: `vault`. */
+  /** The dialect of every scenario. The default is `vault`. */
   readonly dialect?: DialectName
-  /** Null for the unmodified node. */
+  /** The name of the mutant to run, or null for the unmodified node. */
   readonly mutant: string | null
-  /** The first violation of this invariant ends the task. `any` of them, or `none`: every seed is run. */
+  /**
+   * When the task stops early: at the first violation of the named invariant, of `any` invariant, or never (`none`).
+   */
   readonly endsAt: { readonly invariant: string } | 'any' | 'none'
   readonly shrinks: boolean
 }
@@ -31,13 +36,13 @@ export interface FuzzTotals {
   readonly scenarios: number
   readonly events: number
   readonly operations: number
-  /** Runs that threw an error. They are checked up to then. */
+  /** The number of runs that threw an error. Their history is checked up to that point. */
   readonly unfinished: number
-  /** Each invariant once. */
+  /** The names of the violated invariants, without duplicates. */
   readonly violated: readonly string[]
 }
 
-/** One scenario was run. */
+/** Reports that the scenario of one seed has been run. */
 export interface SeedRun {
   readonly kind: 'ran'
   readonly seed: number
@@ -49,17 +54,17 @@ export interface FuzzFinding {
   readonly kind: 'found'
   readonly seed: number
   readonly invariant: string
-  /** By the original scenario of the seed. */
+  /** The invariants that the seed's original scenario violates. */
   readonly violated: readonly string[]
-  /** By the shrunk one. */
+  /** The invariants that the shrunk scenario still violates. */
   readonly stillViolated: readonly string[]
   readonly explanation: string
-  /** The text of its file. */
+  /** The text of the scenario's file. */
   readonly scenario: string
   readonly steps: number
-  /** 0 for a script. */
+  /** The number of clients, which is 0 for a scenario that has only steps. */
   readonly clients: number
-  /** Runs for shrinking. */
+  /** The number of candidates that were tried during shrinking. */
   readonly tries: number
 }
 

@@ -64,7 +64,10 @@ function generateNetwork(dice: Dice): JsonObject | null {
   }
 }
 
-/** Changed rarely, because whole invariants have nothing to check with one of these. */
+/**
+ * The probability of drawing a value for each of these switches. It is low, because their other values leave whole
+ * invariants with nothing to check.
+ */
 const RARELY: Readonly<Record<string, number>> = {
   edition: 0.02,
   storage: 0.05,
@@ -73,7 +76,10 @@ const RARELY: Readonly<Record<string, number>> = {
   old_epoch: 0.03,
 } satisfies { readonly [S in SwitchName]?: number }
 const OFTEN_ENOUGH = 0.1
-/** One more switch or value would change the scenario of every released seed, so only wide seeds draw these. */
+/**
+ * Only `fuzz --wide` draws these switches, because adding a switch or value would change the scenario of every existing
+ * seed.
+ */
 const NOT_DRAWN: ReadonlySet<string> = new Set(['failover', 'kv_preflight', 'new_kv2_mount', 'alias_metadata'])
 
 export const isDrawnByAll = (name: string, value: string): boolean => !NOT_DRAWN.has(name) && value !== 'accepted'

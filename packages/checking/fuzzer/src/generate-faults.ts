@@ -1,7 +1,7 @@
 /**
- * Generates faults: as steps of a script, and as rows next to a load. Simple ones come from the examples of the fault
- * catalog, so wide scenarios have a new fault without a change here. SEQUENCES adds situations that chance
- * alone seldom creates.
+ * Generates faults, either as steps of a script or as entries of `faults` in a scenario with clients. Simple faults
+ * come from the examples in the fault catalog, so `fuzz --wide` uses a new fault without a change here. SEQUENCES adds
+ * situations that chance alone seldom creates.
  */
 
 import { FAULT_NAMES, faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
@@ -34,7 +34,7 @@ const RELEASED: readonly FaultName[] = [
   'condition',
 ]
 
-/** Faults that only end another: `for` does that. */
+/** The faults that only end another, such as `heal`. They are never drawn, because the key `for` ends a fault. */
 const ENDINGS = new Set(
   FAULT_NAMES.filter((name) => faultSpec(name).endedBy !== name).map((name) => faultSpec(name).endedBy),
 )
@@ -43,8 +43,8 @@ const LATER = FAULT_NAMES.filter((name) => !RELEASED.includes(name) && !ENDINGS.
 const LATER_SHARE = 0.2
 
 /**
- * Chosen more or less often than others. Most bugs show when the leader changes. Few invariants can be checked after a
- * clock was skewed.
+ * Factors that make a fault more or less likely than others. Most bugs appear when the leader changes, and few
+ * invariants can be checked after a clock was skewed.
  */
 const SHARES: Readonly<Partial<Record<FaultName, number>>> = {
   'step-down': 3 / 2,
@@ -56,7 +56,7 @@ const SHARES: Readonly<Partial<Record<FaultName, number>>> = {
   'clock-skew': 1 / 3,
 }
 
-/** The faults of one seed (swarm testing): none in a third of the seeds. */
+/** Chooses the kinds of faults that one seed may use (swarm testing). A third of the seeds get none. */
 export function generateFaultChoices(dice: Dice): readonly FaultName[] {
   if (dice.happens(0.34)) return []
   const share = dice.pick([0.15, 0.3, 0.5])
@@ -77,7 +77,7 @@ const parametersOf = (dice: Dice, name: FaultName): JsonObject =>
 const SHORT_TIMES = ['50ms', '300ms', '1s', '3s'] as const
 const anyStandby = (dice: Dice, standbys: number): string => `n${dice.between(1, standbys)}`
 
-/** A fault as steps of a script. */
+/** Returns the script steps that inject one kind of fault. */
 export function generateFaultSteps(dice: Dice, name: FaultName, standbys: number): readonly FileRow[] {
   const sequences = SEQUENCES[name]
   if (sequences !== undefined && dice.happens(0.6)) return dice.pick(sequences)(dice, standbys)
@@ -90,7 +90,7 @@ export function generateFaultSteps(dice: Dice, name: FaultName, standbys: number
   return isLink && dice.happens(0.7) ? [step] : [step, { wait_until: 'active' }]
 }
 
-/** A fault as a row next to a load, repeated if it can be. */
+/** Returns an entry for a scenario's `faults` list. The fault repeats, unless it targets the whole cluster. */
 export function generateFaultRow(dice: Dice, name: FaultName): FileRow {
   const { target, endedBy } = faultSpec(name)
   const fault = { do: name, ...parametersOf(dice, name) }

@@ -28,10 +28,13 @@ export interface Draft {
 export const DRAFT_KINDS = ['script', 'load'] as const
 export type DraftKind = (typeof DRAFT_KINDS)[number]
 
-/** A script that shows a bug is easier to read than a load. */
+/**
+ * The share of scenarios that are scripts of steps. They are favored because they show a bug more clearly than
+ * concurrent clients.
+ */
 const SCRIPT_SHARE = 0.67
 const TWO_CLUSTERS_SHARE = 1 / 7
-/** Longer than every TTL and the lag after it, so that no revocation is pending at the end. */
+/** The cooldown exceeds every short TTL plus the lag, so that no revocation is pending at the end. */
 const COOLDOWN = '20s'
 /**
  * After a promotion or a restored backup, a client may send an index of the old log. Each request of its flow then
@@ -39,7 +42,10 @@ const COOLDOWN = '20s'
  */
 const COOLDOWN_AFTER_RENUMBERING = '6m'
 
-/** Without a chosen or drawn timing, a seed that a release has printed plays as it did, with `quick`. */
+/**
+ * Sets the scenario's `failover` switch. Unless a value was chosen or drawn, it is `quick`, so that seeds from earlier
+ * releases run as they did.
+ */
 export function withFailover({ file, forgeries }: Draft, chosen?: Switches['failover']): Draft {
   const drawn = file.server?.['switches']
   const others = isJsonObject(drawn) ? drawn : {}
@@ -47,7 +53,10 @@ export function withFailover({ file, forgeries }: Draft, chosen?: Switches['fail
   return { file: { ...file, server: { ...file.server, switches } }, forgeries }
 }
 
-/** One more preset would change the scenario of every seed of Vault that a release has printed. */
+/**
+ * Only `fuzz --wide` draws these presets, because adding a preset would change the scenario of every existing Vault
+ * seed.
+ */
 const NOT_DRAWN: readonly string[] = ['hvac-read-your-writes', 'vault-ruby-retry-20', 'java-retry']
 
 function isDrawn(preset: string, dialect: DialectName, isWide: boolean): boolean {
@@ -56,8 +65,8 @@ function isDrawn(preset: string, dialect: DialectName, isWide: boolean): boolean
 }
 
 /**
- * `kind` null: a script or a load. A wide scenario has streams of its own, and can have all that was added to the node
- * after the first seeds were released.
+ * Generates the scenario of a seed. If `kind` is null, the seed chooses between a script and a load. With `isWide`, the
+ * scenario uses separate random streams, and can include features that were added after the first seeds were released.
  */
 export function generateScenario(
   streamsOfSeed: Streams,

@@ -19,7 +19,7 @@ export interface GeneratedScript {
 
 const STEPS_MIN = 6
 const STEPS_MAX = 40
-/** The probability that a seed lacks a kind of part (swarm testing). */
+/** The probability that a seed never uses a given `ScriptPart` (swarm testing). */
 const LEFT_OUT = 0.3
 const CLIENTS: readonly string[] = ['a', 'b']
 
@@ -56,7 +56,7 @@ export function generateScript(
   const canDraw = parts.some(([, weight]) => weight > 0)
   const drawPart = (): void =>
     (canDraw ? dice.weighted(parts) : (SCRIPT_PARTS[0]?.draw ?? dice.weighted(parts)))(script)
-  // A part adds at least one step, so this ends.
+  // The loop ends, because every part adds at least one step.
   while (steps.length < length) {
     if (faults.length > 0 && dice.happens(0.3)) steps.push(...generateFaultSteps(dice, dice.pick(faults), standbys))
     else drawPart()

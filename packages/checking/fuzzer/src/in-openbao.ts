@@ -21,7 +21,10 @@ export function inOpenBao(dice: Dice, file: ScenarioFile): ScenarioFile {
   }
 }
 
-/** OpenBao has no DR secondary. A step has the condition in a mapping of the same name. */
+/**
+ * Replaces the condition `dr-secondary`, which OpenBao lacks, with `sealed`. In a step, it is nested in
+ * `condition.condition`.
+ */
 function withoutDr(row: FileRow): FileRow {
   const { condition } = row
   if (isJsonObject(condition)) return { ...row, condition: withoutDr(condition) }

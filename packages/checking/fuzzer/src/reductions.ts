@@ -38,7 +38,7 @@ function* reducedFiles(file: ScenarioFile): Generator<ScenarioFile> {
   yield* simplerRows(steps, (rows) => withSteps(file, rows))
 }
 
-/** The list without one block: large blocks first, then single items. */
+/** Yields copies of the list with one block removed, from large blocks down to single items. */
 export function* smallerLists<T>(list: readonly T[]): Generator<readonly T[]> {
   for (let size = list.length; size >= 1; size = Math.floor(size / 2)) {
     for (let end = list.length; end > 0; end -= size) {
@@ -69,7 +69,10 @@ export function dropUnawaited<Client extends { readonly flow: readonly FileRow[]
   }))
 }
 
-/** One cluster, or fewer standbys. What names a removed one now names the last that is left. */
+/**
+ * Yields the scenario with only one cluster, or with fewer standbys. References to a removed standby move to the last
+ * remaining one.
+ */
 function* smallerClusters(file: ScenarioFile): Generator<ScenarioFile> {
   const [{ standbys }, ...others] = clustersOf(file)
   if (others.length > 0) yield inOneCluster(file)
@@ -114,7 +117,7 @@ function* smallerLoads(file: ScenarioFile): Generator<ScenarioFile> {
   }
 }
 
-/** Without a section or one of its keys, or with a simple lag. */
+/** Yields the scenario without one section, without one key of a section, or with a simpler lag. */
 function* plainerKeys(file: ScenarioFile): Generator<ScenarioFile> {
   const { network: _n, ...noNetwork } = file
   const { disk: _d, ...noDisk } = file
@@ -133,7 +136,7 @@ function* plainerKeys(file: ScenarioFile): Generator<ScenarioFile> {
   for (const lag of plainerLags(file.lag)) yield { ...file, lag }
 }
 
-/** Simplest first. */
+/** The constant lags that shrinking tries, simplest first. */
 const PLAIN_LAGS: readonly JsonValue[] = ['0s', '50ms', '400ms', '3s']
 
 function* plainerLags(lag: JsonValue): Generator<JsonValue> {
@@ -144,7 +147,7 @@ function* plainerLags(lag: JsonValue): Generator<JsonValue> {
   if (lag['default'] !== '0s') yield { ...lag, default: '0s' }
 }
 
-/** Without one key, here or in a mapping below, or without some `requests`. */
+/** Yields copies of a section that each lack one key, at up to `depth` levels, or some items of `requests`. */
 export function* withoutKeys(section: JsonObject, depth: number = Infinity): Generator<JsonObject> {
   for (const [key, value] of Object.entries(section)) {
     const { [key]: _, ...rest } = section
@@ -192,7 +195,10 @@ const OPTIONAL_KEYS: readonly string[] = [
   ),
 ]
 
-/** The steps with one key of one step changed or removed. */
+/**
+ * Yields scenarios with simpler steps: first without any `client` or `mitigation`, then with one key of one step
+ * changed or removed.
+ */
 function* simplerRows(
   rows: readonly FileRow[],
   withRows: (rows: readonly FileRow[]) => ScenarioFile,
@@ -239,7 +245,7 @@ function namesNeededBy(row: FileRow): readonly string[] {
 
 const namesSavedBy = (row: FileRow): readonly string[] => Object.keys((row['save'] ?? {}) as object)
 
-/** The rows whose names are all saved by an earlier row, or are among `values`. */
+/** Removes the rows that use a name which is neither in `values` nor saved by an earlier row. */
 function withoutUnsaved(rows: readonly FileRow[], values: readonly string[]): readonly FileRow[] {
   const saved = new Set(values)
   return rows.filter((row) => {

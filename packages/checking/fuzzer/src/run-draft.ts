@@ -11,9 +11,9 @@ import { readScenarioFile, tryScenarioFile, type ScenarioFile } from './scenario
 
 export interface RunOutcome {
   readonly verdicts: readonly InvariantResult[]
-  /** Null if it threw. */
+  /** The finished run, or null if it threw an error. */
   readonly run: ScenarioRun | null
-  /** The error message; null if it threw nothing. */
+  /** The message of the error that the run threw, or null. */
   readonly threw: string | null
   readonly events: number
   readonly operations: number
@@ -23,7 +23,7 @@ export type RunScenario = (scenario: Scenario) => RunOutcome
 
 export interface DraftRun {
   readonly draft: Draft
-  /** With its forgeries. */
+  /** The draft's file, with its forged tokens filled in. */
   readonly file: ScenarioFile
   readonly outcome: RunOutcome
 }
@@ -35,7 +35,7 @@ export const RUN_COMPLETES = 'runs-to-its-end'
 export const runDraft = (draft: Draft, run: RunScenario): DraftRun =>
   checkScenario(draft, readScenarioFile(draft.file), run)
 
-/** Null if the draft is invalid. */
+/** Runs the draft, or returns null if it is invalid. */
 export function tryDraft(draft: Draft, run: RunScenario): DraftRun | null {
   const scenario = tryScenarioFile(draft.file)
   return typeof scenario === 'string' ? null : checkScenario(draft, scenario, run)

@@ -24,7 +24,7 @@ export interface FileClient {
   readonly flow: readonly FileRow[]
 }
 
-/** In the order in which the keys are written. */
+/** The fields are listed in the order in which a file has them. */
 export interface ScenarioFile {
   readonly question: string
   readonly answer?: string
@@ -52,14 +52,14 @@ export function readScenarioFile(file: ScenarioFile): Scenario {
   throw new Error(`generated an invalid scenario: ${read}: ${JSON.stringify(file)}`)
 }
 
-/** Parses a shrunk file, which may lack something that is needed. Returns what is wrong. */
+/** Parses a shrunk file, which may have become invalid. In that case, returns a description of its problems. */
 export function tryScenarioFile(file: ScenarioFile): Scenario | string {
-  // JSON is YAML.
+  // The YAML parser can read this, because JSON is valid YAML.
   const read = parseScenario(JSON.stringify(file), { file: 'drawn.yaml' })
   return 'problems' in read ? read.problems.map(formatProblem).join('\n') : read.scenario
 }
 
-/** The first is the primary. The only one has an empty name. */
+/** Returns the file's clusters, with the primary first. If there is only one cluster, its name is empty. */
 export function clustersOf({ topology }: ScenarioFile): readonly [NamedCluster, ...NamedCluster[]] {
   if ('standbys' in topology) return [{ name: '', ...topology }]
   const [first, ...others] = Object.entries(topology.clusters).map(([name, { standbys }]) => ({ name, standbys }))
@@ -76,9 +76,9 @@ export const clientsOf = ({ clients = [] }: ScenarioFile): readonly FileClient[]
 export const faultsOf = ({ faults = [] }: ScenarioFile): readonly FileRow[] => faults
 
 const LINE_WIDTH = 132
-/** Lists with one row on each line. */
+/** The keys of the lists that are written with one item per line. */
 const ROWS: ReadonlySet<string> = new Set(['steps', 'faults', 'flow', 'requests'])
-/** Sections on one line. */
+/** The keys of the sections that are written inline, in YAML's flow style. */
 const SHORT: ReadonlySet<string> = new Set([
   'topology',
   'lag',

@@ -51,7 +51,7 @@ function writeAndRead(script: Script): void {
   const index = script.name('i')
   const token = dice.happens(0.5) ? someToken(script) : null
   const secret = dice.pick(['secret/data/app', 'secret/data/b', 'secret/data/c'])
-  // Few values, so that writes repeat each other.
+  // Use only a few values, so that some writes repeat an earlier one.
   const body = { data: { v: dice.between(1, 3) } }
   script.ask({
     put: secret,
@@ -92,7 +92,7 @@ function revoke(script: Script): void {
   const { dice } = script
   const token = dice.happens(0.3) ? create(script, lifetimeOf(script), null) : someToken(script)
   if (token === null) return use(script, null)
-  // A node that has seen the token may remember it.
+  // Sometimes use the token on the same node before and after the revocation, to catch a node that caches it.
   const at = dice.happens(0.5) ? script.node() : null
   if (dice.happens(0.6)) use(script, token, at ?? script.node())
   script.ask(
@@ -176,7 +176,7 @@ function catchUp({ dice, add }: Script): void {
   add({ wait_until: 'applied', node: dice.happens(0.5) ? 'standby' : 'n1' })
 }
 
-/** Entries of a new token: its accessor, itself and its lease, or some of them in one. */
+/** Creating a token takes up to this many log entries, for its accessor, the token itself and its lease. */
 const TOKEN_ENTRIES = 3
 
 /** A standby applies the entries of new tokens one by one, and the tokens are used in between. */

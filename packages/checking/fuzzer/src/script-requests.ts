@@ -7,19 +7,19 @@ import type { FileRow } from './scenario-file.ts'
 
 export interface Script {
   readonly dice: Dice
-  /** Names of tokens that were saved. */
+  /** The names under which earlier steps have saved tokens. */
   readonly tokens: string[]
-  /** Names of X-Vault-Index values that were saved. */
+  /** The names under which earlier steps have saved `X-Vault-Index` values. */
   readonly indexes: string[]
-  /** A node, or a role. */
+  /** Returns a random node or role. */
   node(): string
-  /** A new name. */
+  /** Returns an unused name for a saved value. */
   name(prefix: string): string
-  /** One of the script's clients. */
+  /** Returns the name of a random client of the script. */
   client(): string
-  /** Adds a request of a client, by default any. */
+  /** Adds a request step for `client`, or by default for a random client. */
   ask(row: FileRow, client?: string): void
-  /** Adds any other step. */
+  /** Adds a step that is not a request, such as a wait or a fault. */
   add(row: FileRow): void
   forge(forgery: Forgery): void
 }
@@ -29,7 +29,7 @@ export interface ScriptPart {
   readonly draw: (script: Script) => void
 }
 
-/** Mostly the newest token, which a standby may not have applied yet. */
+/** Picks a saved token. It prefers the newest, which a standby may not have applied yet. */
 export function someToken({ dice, tokens }: Script): string | null {
   if (tokens.length === 0) return null
   return dice.happens(0.6) ? (tokens.at(-1) ?? null) : dice.pick(tokens)
@@ -37,7 +37,7 @@ export function someToken({ dice, tokens }: Script): string | null {
 
 export const asToken = (token: string | null): FileRow => (token === null ? {} : { token })
 
-/** X-Vault-Index and forwarding headers, or mostly none. */
+/** Returns random `X-Vault-Index` and forwarding headers for a request. Most requests get none. */
 export function headers({ dice, indexes }: Script): FileRow {
   const index =
     indexes.length > 0 && dice.happens(0.35) ? { index: dice.pick([...indexes.slice(-2), dice.pick(indexes)]) } : {}
@@ -49,7 +49,7 @@ export function headers({ dice, indexes }: Script): FileRow {
   return { ...index, ...by }
 }
 
-/** A request with the token. */
+/** Adds a random request that uses the token. */
 export function use(script: Script, token: string | null, node: string = script.node()): void {
   const { dice } = script
   const request = dice.weighted<FileRow>([

@@ -10,7 +10,7 @@ import { stepsOf } from './scenario-file.ts'
 
 export interface Shrunk {
   readonly draftRun: DraftRun
-  /** Number of runs. */
+  /** The number of smaller drafts that were tried. */
   readonly tries: number
 }
 
@@ -22,7 +22,7 @@ export interface ShrinkOptions {
   readonly shouldContinue?: () => boolean
 }
 
-/** `first` violates the invariant. */
+/** Shrinks the draft of `first`, which must violate the invariant. */
 export function shrink(
   first: DraftRun,
   { invariant, run, triesMax, shouldContinue = () => true }: ShrinkOptions,
@@ -39,14 +39,14 @@ export function shrink(
     if (result === null || !shows(result.outcome, invariant)) return false
     if (failures(result.outcome) > failures(best.outcome)) return false
     if (result.outcome.run === null && first.outcome.run !== null) return false
-    // Without requests, the file would never pass.
+    // Reject a draft without requests, because its must-happen condition could never pass.
     if (result.outcome.operations === 0 && first.outcome.operations > 0) return false
     best = result
     return true
   }
   attempt(withoutFailures(first))
-  // Continues after the last reduction that worked, because earlier ones most likely still fail. Ends when all have
-  // failed.
+  // Resume at the position of the last successful reduction, because earlier ones would most likely be rejected again.
+  // Stop when all are rejected.
   let from = 0
   for (let isSmaller = true; isSmaller;) {
     isSmaller = false
@@ -65,7 +65,7 @@ export function shrink(
 
 const shows = (outcome: RunOutcome, invariant: string): boolean => violationsIn(outcome).includes(invariant)
 
-/** Failed steps, which fail the scenario regardless of invariants. */
+/** Counts the failed steps, which make a scenario fail even if no invariant is violated. */
 const failures = ({ run }: RunOutcome): number => run?.steps.filter(({ verdict }) => verdict === 'fail').length ?? 0
 
 function withoutFailures({ draft, outcome }: DraftRun): Draft {

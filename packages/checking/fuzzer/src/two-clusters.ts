@@ -15,7 +15,7 @@ const NAMES = ['east', 'west'] as const
 const LINK = 'east->west'
 const REPLICATION = 'sys/replication/performance/'
 
-/** Larger clusters would only be slower. */
+/** The maximum number of standbys in each of the two clusters. More would only slow the runs down. */
 export const STANDBYS_IN_EACH_MAX = 2
 
 export function inTwoClusters(dice: Dice, file: ScenarioFile): ScenarioFile {
@@ -41,7 +41,8 @@ export function inTwoClusters(dice: Dice, file: ScenarioFile): ScenarioFile {
       ? {}
       : {
           clients: clients.map((client) => {
-            // A client that retries would do so for minutes with a token of the other cluster.
+            // Only a client without retries switches clusters. Another would retry for minutes with a token of the
+            // wrong cluster.
             const crosses = client.mitigation === 'none'
             const flow = client.flow.map((row) =>
               crosses && dice.happens(0.4) ? { ...row, cluster: dice.pick(NAMES) } : row,
@@ -60,12 +61,12 @@ export function inTwoClusters(dice: Dice, file: ScenarioFile): ScenarioFile {
 }
 
 /**
- * After these, clients of the secondary may send an index of the primary's old log for minutes, which no node has. A
- * script waits for them.
+ * The faults that renumber the log. Afterward, a secondary's clients may retry for minutes with an index of the
+ * primary's old log. Only a script waits for them, so loads on two clusters omit these faults.
  */
 export const RENUMBERS: ReadonlySet<unknown> = new Set(['promote', 'restore'])
 
-/** Those that the link between two clusters can have. */
+/** The faults that can affect the link between two clusters. */
 const LINK_FAULTS: readonly FaultName[] = ['lag', 'spike', 'hold', 'cut']
 
 function linkFault(dice: Dice): { readonly name: FaultName; readonly parameters: JsonObject } {
@@ -78,21 +79,24 @@ function linkFaultRow(dice: Dice): FileRow {
   return { at: dice.pick(['200ms', '700ms']), for: dice.pick(['300ms', '1s']), do: name, target: LINK, ...parameters }
 }
 
-/** Late, because less can be checked afterwards. */
+/**
+ * Sometimes inserts a promotion or a switchover. It goes into the script's second half, because less can be checked
+ * afterward.
+ */
 function withNewRoles(dice: Dice, steps: readonly FileRow[]): readonly FileRow[] {
   if (dice.happens(0.6)) return steps
   const at = dice.between(Math.floor(steps.length / 2), steps.length)
   return [...steps.slice(0, at), ...dice.pick([promotion, switchover])(), ...steps.slice(at)]
 }
 
-/** Steps about both clusters. */
+/** Returns a step that injects a fault into the link between the clusters, or occasionally changes a paths filter. */
 function betweenClusters(dice: Dice): readonly FileRow[] {
   if (dice.happens(0.05)) return filter(dice)
   const { name, parameters } = linkFault(dice)
   return [{ ...faultStepRow(name, LINK, parameters), for: dice.pick(['300ms', '1s', '3s']) }]
 }
 
-/** A token that is used where it was not created, once everything else has arrived there. */
+/** Returns steps that create a token in `east`, give replication some time, and use the token in `west`. */
 const tokenOfOtherCluster = (dice: Dice, token: string): readonly FileRow[] => [
   {
     post: 'auth/token/create',
@@ -132,7 +136,10 @@ function withoutCluster<T extends FileRow | FileClient>(row: T): Omit<T, 'cluste
   return rest
 }
 
-/** The same scenario in one cluster, without what only several have. Names of nodes in both become the same. */
+/**
+ * Reduces a scenario to one cluster, dropping the rows that need two. For example, `east/n1` and `west/n1` both become
+ * `n1`.
+ */
 export function inOneCluster(file: ScenarioFile): ScenarioFile {
   const [{ standbys }] = clustersOf(file)
   const { steps, clients, faults } = file
@@ -154,7 +161,7 @@ export function inOneCluster(file: ScenarioFile): ScenarioFile {
 
 /** A node, a role, or either end of a link. */
 const TARGET = /^(?:(?:east|west)\/)?(?:n\d+|active|standby|random|random-standby)$/
-/** Their values may look like a role, but are none. */
+/** The values of these keys are never renamed, even if they look like a role, as in `wait_until: active`. */
 const NO_TARGETS: ReadonlySet<string> = new Set(['wait_until', 'body', 'save', 'token', 'index', 'do'])
 
 /** The row with other names for its targets. */
@@ -174,7 +181,7 @@ const hasLinks = (lag: JsonValue): lag is JsonObject => isJsonObject(lag) && isJ
 
 const lagByLink = (lag: JsonValue): JsonObject => (hasLinks(lag) ? lag : { default: lag })
 
-/** The lag of the links inside the first cluster, whose nodes get this prefix. */
+/** Returns the lags of the links inside the first cluster, with `prefix` in front of their nodes' names. */
 function linksIn(lag: JsonValue, prefix: string): JsonObject {
   const links = hasLinks(lag) && isJsonObject(lag['links']) ? lag['links'] : {}
   return Object.fromEntries(

@@ -6,7 +6,7 @@
 import type { JsonValue } from '@fourtwelve/protocol'
 import { clientsOf, clustersOf, type FileClient, type FileRow, type ScenarioFile } from './scenario-file.ts'
 
-/** How often each flow is repeated, in the order of attempts. */
+/** The numbers of repetitions of each flow that shrinking tries, in order. */
 const TIMES = [1, 3] as const
 
 export function* unrolled(file: ScenarioFile): Generator<ScenarioFile> {
@@ -37,10 +37,15 @@ export function* unrolled(file: ScenarioFile): Generator<ScenarioFile> {
   }
 }
 
-/** A writer and its reader use the same names. */
+/**
+ * Returns whether a client takes part in a hand-over. A writer and its reader must share the names of their saved
+ * values.
+ */
 const hasHandOver = ({ flow }: FileClient): boolean => flow.some((row) => 'hand_over' in row || 'after' in row)
 
-/** Each repetition of a flow saves its values under other names. */
+/**
+ * Converts a flow's request to a step. Saved values get the suffix `own`, so that each repetition has its own names.
+ */
 function renamed(row: FileRow, own: string): FileRow {
   const named = (name: JsonValue | undefined): JsonValue | undefined =>
     typeof name === 'string' && name !== 'root' && name !== 'none' ? `${name}-${own}` : name

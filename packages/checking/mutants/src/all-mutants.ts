@@ -85,7 +85,7 @@ export const ALL_MUTANTS: readonly Mutant[] = [
 
 export const mutantNamed = (name: string): Mutant | undefined => ALL_MUTANTS.find((mutant) => mutant.name === name)
 
-/** Called by the mutated file (`mutant-text.ts`). */
+/** Returns a mutant's replacement function. The code that `mutant-text.ts` inserts into the mutated file calls this. */
 export function replacementOf(name: string, original: unknown, scope: unknown): (...given: unknown[]) => unknown {
   const mutant = mutantNamed(name)
   if (mutant === undefined) throw new Error(`unknown mutant "${name}": add it to ALL_MUTANTS`)

@@ -3,7 +3,7 @@
 import type { Mutant } from './definition/mutant.ts'
 
 export interface MutantTarget extends Pick<Mutant, 'replaces' | 'needs'> {
-  /** URL of its file. */
+  /** The URL of the compiled file that contains the function. */
   readonly url: string
 }
 

@@ -5,7 +5,9 @@ import { downgradeMutantName, findMutantNumber } from './legacy-names.ts'
 import type { Mutant } from './definition/mutant.ts'
 import type { MutantRun, MutationTestResult } from './mutation-testing.ts'
 
-/** Says why a mutant is not quite the bug that its number stands for. */
+/**
+ * For a mutant that only approximates the bug that its legacy number (such as M25) denotes, explains the difference.
+ */
 const STANDS_IN: Readonly<Record<string, string>> = {
   'duplicate-write-dropped':
     'two in-flight writes of one session cannot change places here, because every answer waits for its own commit; so a write that follows an acknowledged one is put in its place instead.',

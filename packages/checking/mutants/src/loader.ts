@@ -32,7 +32,7 @@ export function loadMutant(name: string): void {
   applyMutant(mutant)
 }
 
-/** Call it once everything is loaded. Throws if this thread has loaded another mutant than this, or none. */
+/** Throws unless the named mutant is active in this thread. Call this after all modules are loaded. */
 export function requireMutant(name: string): void {
   const loaded = loadedMutant()
   if (loaded === name) return

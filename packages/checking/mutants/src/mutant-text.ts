@@ -7,11 +7,14 @@ const MUTANT_MARK = 'fourtwelve.mutant'
 
 const MARKED = `globalThis[Symbol.for('${MUTANT_MARK}')]`
 
-/** `table`: URL of the module with `replacementOf`. A text that is mutated already stays the same. */
+/**
+ * Applies a mutant to the source of an ES module, unless it is already mutated. `table` is the URL of the module that
+ * exports `replacementOf`.
+ */
 export const mutatedText = (text: string, mutant: Mutant, table: string): string =>
   replaceFunction(text, mutant, `import { replacementOf as __replacementOf } from ${JSON.stringify(table)};`)
 
-/** The same for any kind of module. `prelude` defines `__replacementOf`. */
+/** Applies a mutant to the source of any kind of module. `prelude` is code that defines `__replacementOf`. */
 export function replaceFunction(text: string, { name, file, replaces, needs }: Mutant, prelude: string): string {
   if (text.includes(MARKED)) return text
   const form = FORMS.find(({ start }) => text.includes(`\n${start(replaces)}`))
@@ -33,7 +36,7 @@ export function replaceFunction(text: string, { name, file, replaces, needs }: M
 }
 
 interface Form {
-  /** Start of the declaration, at the start of a line. */
+  /** Returns the text with which the function's declaration begins a line. */
   readonly start: (name: string) => string
   readonly renamed: (name: string) => string
   readonly isExported: boolean
@@ -46,7 +49,6 @@ const FORMS: readonly Form[] = [
   { start: (name) => `const ${name} = `, renamed: (name) => `const ${name} = `, isExported: false },
 ]
 
-/** The mutant of this thread, or null. */
 export function loadedMutant(): string | null {
   const mark = (globalThis as Readonly<Record<symbol, unknown>>)[Symbol.for(MUTANT_MARK)]
   return typeof mark === 'string' ? mark : null

@@ -14,30 +14,32 @@ import {
 import type { Mutant } from './definition/mutant.ts'
 
 export interface MutantRun {
-  /** Null for the baseline: the unmodified node. */
+  /** The mutant is null for the baseline, which runs the unmodified node. */
   readonly mutant: Mutant | null
-  /** A violation of the mutant's invariant. For the baseline, of any invariant. */
+  /** A violation of the mutant's invariant, or of any invariant for the baseline. It is null if none was found. */
   readonly finding: FuzzFinding | null
   readonly totals: FuzzTotals
 }
 
 export interface MutationTestOptions {
   readonly seed: number
-  /** For each mutant, at most. */
+  /** The maximum number of seeds to try for each mutant. */
   readonly seeds: number
   readonly baselineSeeds: number
-  /** Threads at the same time. */
+  /** The number of threads that run at the same time. */
   readonly jobs: number
   readonly shrinks: boolean
   readonly onProgress: (progress: MutationTestProgress) => void
-  /** Runs a task in a thread that loads the task's mutant before the node. Null: nothing found. */
+  /**
+   * Runs a task in a thread that loads the task's mutant before the node. Resolves with null if it finds no violation.
+   */
   readonly runTask: RunTask
 }
 
 type RunTask = (task: FuzzTask, onRun: (run: SeedRun) => void) => Promise<FuzzFinding | null>
 
 export interface MutationTestProgress {
-  /** Mutants that are done, of how many. */
+  /** The number of mutants that are finished. `of` is their total. */
   readonly mutants: number
   readonly of: number
   readonly baselineSeeds: number
@@ -48,7 +50,7 @@ export interface MutationTestResult {
   readonly mutants: readonly MutantRun[]
 }
 
-/** About five seconds of work. A thread takes half a second to start. */
+/** This many seeds take about five seconds, which outweighs the half second that a thread needs to start. */
 const BASELINE_SEEDS_PER_THREAD = 125
 
 /** Results are in the order of `mutants`. Rejects when a thread fails. */
@@ -105,7 +107,10 @@ export async function testMutants(
 
 type TaskResult = Pick<MutantRun, 'finding' | 'totals'>
 
-/** The finding with the lowest seed, so that the result does not depend on the threads. */
+/**
+ * Sums the totals, and keeps the finding with the lowest seed, so that the result does not depend on the threads'
+ * timing.
+ */
 const merge = (results: readonly TaskResult[]): TaskResult => ({
   finding: results.flatMap(({ finding }) => finding ?? []).toSorted((a, b) => a.seed - b.seed)[0] ?? null,
   totals: results.reduce((sum, { totals }) => addTotals(sum, totals), NO_TOTALS),

@@ -9,7 +9,6 @@ import { describeLegacyMutant, describeLegacyResult } from './legacy-json.ts'
 
 const left = (title: string): Column => ({ title, align: 'left' })
 
-/** With its last newline. */
 export function mutantsListText(mutants: readonly Mutant[], style: TextStyle): string {
   const rows = mutants.map(({ name, caughtBy, bug }) => ({
     cells: [{ text: name }, { text: caughtBy }],

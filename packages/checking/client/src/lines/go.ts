@@ -1,4 +1,4 @@
-/** Lines for the Go client, and for programs that are built on it. */
+/** The snippets for the Go client, and for programs that are built on it. */
 
 import type { Snippet } from './snippet.ts'
 
@@ -24,7 +24,7 @@ const exportRetries = (retries: number): Snippet => ({
 
 const READ_YOUR_WRITES = 'cfg.ReadYourWrites = true'
 
-/** The default CheckRetry would also send a write 41 times to a server that is overloaded. */
+/** The snippet sets CheckRetry, because the default would also send a write 41 times to an overloaded server. */
 const FAST_RETRY = `// import "context", "net/http", "time" and
 // "github.com/hashicorp/go-retryablehttp"
 cfg.MaxRetries, cfg.Backoff = 40, retryablehttp.DefaultBackoff

@@ -1,4 +1,4 @@
-/** Lines for the clients of OpenBao. */
+/** The snippets for OpenBao's clients. */
 
 import type { Snippet } from './snippet.ts'
 
@@ -27,7 +27,10 @@ client.session.hooks["response"].append(keep_index)`,
   tested: `with hvac 2.4, ${REAL}`,
 })
 
-/** The index is in a file, because a variable would not outlast `$(curl_bao ...)`. An error has none, and keeps it. */
+/**
+ * The snippet keeps the index in a file, because a variable would not outlast `$(curl_bao ...)`. An error response has
+ * no index, and leaves the file unchanged.
+ */
 const sendWithCurl = (behavior: string): Snippet => ({
   where: 'your script; call it in place of curl, with no -D',
   text: `bao_index=$(mktemp)

@@ -1,8 +1,11 @@
-/** Lines for jobs in Python, Ruby and the shell. */
+/** The snippets for Python, Ruby and shell scripts. */
 
 import type { Snippet } from './snippet.ts'
 
-/** These lines change the session that hvac made. With a session of ours, hvac would ignore the user's private CA. */
+/**
+ * These snippets modify the session that hvac has created. Given a new session, hvac would ignore the user's private
+ * CA.
+ */
 const changeHvac = (text: string): Snippet => ({
   where: 'Python, after client = hvac.Client(...)',
   text,
@@ -31,7 +34,10 @@ client.session.headers["X-Vault-Index"] = None
 client.session.hooks["response"].append(keep_index)
 ${retryOn412('total=40, backoff_factor=0.05, backoff_max=1, allowed_methods=None')}`
 
-/** A block around the whole job would repeat the writes that have succeeded. */
+/**
+ * The snippet retries each request separately, because a block around the whole job would repeat writes that have
+ * succeeded.
+ */
 const retryInRuby = (options: string): Snippet => ({
   where: 'Ruby, after client = Vault::Client.new',
   text: `def client.request(*)
@@ -57,7 +63,8 @@ for adapter in client.session.adapters.values():
   rubyRetry: retryInRuby(''),
   rubyRetry20: retryInRuby(', attempts: 20'),
 
-  // The flag --retry-all-errors would repeat a wrong password until Vault locks the user or the role.
+  // The snippet avoids `--retry-all-errors`, which would repeat a wrong password until Vault locks the user or the
+  // role.
   curlRetry: {
     where: 'your script; call it in place of curl, with no -w and no body from stdin',
     text: `curl412() (

@@ -1,8 +1,11 @@
-/** Lines that a user pastes. They have at most 76 columns and 15 lines, so that the output of `compare` fits. */
+/**
+ * Defines a snippet that users paste. It has at most 76 columns and 15 lines, so that it fits into the output of
+ * `compare`.
+ */
 export interface Snippet {
-  /** The file or the language that the lines belong in, and the place there. */
+  /** Where to paste the snippet: the file or language, and the place in it. */
   readonly where: string
   readonly text: string
-  /** What test/lines runs the lines with. The phrase follows the word "tested". */
+  /** What test/lines runs the snippet with, as a phrase that follows the word "tested". */
   readonly tested: string
 }

@@ -5,25 +5,24 @@ import type { DialectName } from '@fourtwelve/protocol'
 /** A package with functions that mutants replace. */
 type MutatedPackage = 'raft' | 'vault-node' | 'vault-plugins' | 'client' | 'protocol'
 
-/** Its file imports only types, because it is loaded before the code that it replaces. */
+/** A file that defines a mutant may import only types from the mutated packages, because it is loaded before them. */
 export interface Mutant {
   readonly name: string
-  /** What is wrong, in a sentence. */
   readonly bug: string
-  /** Name of the invariant that must catch it. */
+  /** The name of the invariant that must catch this mutant. */
   readonly caughtBy: string
-  /** The dialect of the scenarios that can show it. Default: `vault`. */
+  /** The dialect of the scenarios that can reveal this mutant. The default is `vault`. */
   readonly dialect?: DialectName
   /** Whether only scenarios in which a minority of the nodes stays down for good can reveal this mutant. */
   readonly liveness?: true
   readonly package: MutatedPackage
-  /** Path in the package, without its extension: `request/index-checks`. */
+  /** The mutated file's path in its package, without the extension, such as `auth/index-checks`. */
   readonly file: string
   /** The function that is replaced. */
   readonly replaces: string
-  /** Names of the same file that the replacement uses. */
+  /** The identifiers in the mutated file that the replacement uses. */
   readonly needs: readonly string[]
-  /** Returns the replacement. `scope` has the names of `needs`. */
+  /** Returns the replacement function. `scope` holds the values of the identifiers in `needs`. */
   readonly by: (original: never, scope: never) => unknown
 }
 

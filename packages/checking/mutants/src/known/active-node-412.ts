@@ -14,7 +14,7 @@ type Names = {
   readonly decodeToken: (kept: unknown, crypto: CryptoPort, token: string) => { readonly decoded: unknown }
 }
 
-/** Entries that it takes for not yet there. */
+/** The mutant treats this many of the newest log entries as missing. */
 const RECENT = 4
 
 export const ACTIVE_NODE_412: Mutant = defineMutant<Check, Names>({

@@ -9,7 +9,7 @@ type Apply = (
   change: { readonly key: string; readonly value: StoredValue | null },
 ) => StoredValue | null
 
-/** What each standby saw of tokens and leases while they lived. */
+/** The last value of each token and lease that a standby saw before its revocation. */
 const KEPT = new WeakMap<NodeState, Map<string, StoredValue>>()
 
 export const CHILD_REVOCATION_SKIPPED: Mutant = defineMutant<Apply>({

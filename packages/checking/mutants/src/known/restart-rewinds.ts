@@ -5,7 +5,9 @@ import { defineMutant, type Mutant } from '../definition/mutant.ts'
 
 type Recover = (options: { readonly id: string }, recovered: PersistedState, now: number, crypto: object) => NodeState
 
-/** What each node of a cluster first came back from; all nodes of a cluster share one port of cryptography. */
+/**
+ * The disk state of each node at its first restart. The key is the `CryptoPort`, which all nodes of a simulation share.
+ */
 const DISKS = new WeakMap<object, Map<string, PersistedState>>()
 
 export const RESTART_REWINDS: Mutant = defineMutant<Recover>({

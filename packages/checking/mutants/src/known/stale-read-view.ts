@@ -18,7 +18,7 @@ interface Views {
   old: View
 }
 
-/** Reads before the old view is renewed. */
+/** The number of reads after which the old view is refreshed. */
 const RENEWED_AFTER = 8
 
 const VIEWS = new WeakMap<NodeState, Views>()

@@ -12,7 +12,7 @@ interface Lease {
   readonly lastRenewal: number | null
 }
 
-/** How late each standby first saw each lease. */
+/** For each standby and lease, the time from when the lease was granted until the standby first looked it up. */
 const SEEN = new WeakMap<NodeState, Map<string, number>>()
 
 export const TTL_FROM_APPLY_TIME: Mutant = defineMutant<Find>({
