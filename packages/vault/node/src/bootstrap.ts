@@ -123,13 +123,12 @@ export function bootstrapCluster(
 
 const PRIMARY: ReplicationRole = { mode: 'primary' }
 
-/** What a secondary starts with. */
+/** The primary from which a new secondary copies its first state. */
 export interface PrimarySource {
   readonly primary: ClusterName
   readonly cluster: ClusterId
   /** The first entries of the primary. */
   readonly entries: readonly WalEntry[]
-  /** The name of the secondary itself. */
   readonly secondary: ClusterName
 }
 

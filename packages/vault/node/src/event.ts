@@ -6,7 +6,6 @@ import type { RequestId } from './messages/resolved-request.ts'
 import type { NodeCondition } from './state/node-state.ts'
 
 export type NodeEvent =
-  /** A client's request. */
   | { readonly kind: 'request'; readonly id: RequestId; readonly request: VaultRequest }
   /** The connection of a request that asked for a WebSocket has closed. The request has had its reply. */
   | { readonly kind: 'unsubscribe'; readonly id: RequestId }

@@ -27,7 +27,6 @@ export interface VaultRequest {
   readonly forward: string
   /** Whether there is an `X-Vault-No-Request-Forwarding`, with any value. */
   readonly noForwarding: boolean
-  /** The client's IP address. */
   readonly remoteAddress: string
   /** The port and the user agent are only for the audit log. A simulated client has neither. */
   readonly remotePort?: number

@@ -25,7 +25,6 @@ import { goQuote, goText } from './formats/go/text.ts'
 /** An absent field is undefined, so an update can tell "not given" from zero. */
 export type FieldReader<T> = (data: JsonObject, field: string) => Result<T | undefined>
 
-/** The fields that a path knows. */
 export type FieldTable = Readonly<Record<string, FieldReader<unknown>>>
 
 /** What the readers of a table return, by field. */
@@ -76,13 +75,13 @@ export const readString: FieldReader<string> = weakly(weakString)
 /** A boolean, or text or a number that stands for one: `"true"`, `"0"`, 1. */
 export const readBool: FieldReader<boolean> = weakly(weakBool)
 
-/** A whole number, also as text. */
+/** Reads an integer, which may be sent as a string. */
 export const readInt: FieldReader<number> = weakly(weakInt)
 
-/** A number, also as text. */
+/** Reads a number, which may be sent as a string. */
 export const readFloat: FieldReader<number> = weakly(weakFloat)
 
-/** As Go converts a number to `uint32`: -1 becomes 4294967295. */
+/** Converts a number to `uint32` as Go does, so -1 becomes 4294967295. */
 export const uint32 = (value: number): number => value >>> 0
 
 export const readMap: FieldReader<JsonObject> = weakly(weakMap)

@@ -39,7 +39,7 @@ export interface EntryPaths<T, Context, Result> {
   /** A pattern such as `role/:name`. A LIST of the part before the name returns all names. */
   readonly path: `${string}/:${string}`
   readonly fields: FieldTable
-  /** The `data` of a read. */
+  /** Returns the `data` of the response to a read. */
   readonly show: (entry: T, context: Context, name: string) => JsonObject
   readonly write: NamedHandler<Context, Result | Content>
   /** By default, deletes the entry and nothing else. */

@@ -18,7 +18,7 @@ const FIELDS = {
   alias_mount_accessor: readString,
 } as const
 
-/** What a request asks for: exactly one of these. */
+/** A lookup uses exactly one of these criteria. */
 type Query =
   | { readonly by: 'id' | 'name' | 'alias_id'; readonly value: string }
   | { readonly by: 'alias'; readonly mountAccessor: string; readonly name: string }

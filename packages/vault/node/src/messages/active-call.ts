@@ -72,7 +72,6 @@ export interface NewSecret {
   readonly maxTtl: number
 }
 
-/** A response that is to be wrapped. */
 export interface Wrapping {
   /** The lifetime of the wrapping token in seconds. */
   readonly ttl: number

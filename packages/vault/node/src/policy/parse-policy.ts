@@ -77,7 +77,7 @@ const OLD_POLICIES: ReadonlyMap<string, readonly string[]> = new Map([
   ['sudo', ['create', 'read', 'update', 'delete', 'list', 'sudo']],
 ])
 
-/** The rules, or an error text. */
+/** Returns the rules, or an error text. */
 function parseRules(text: string): readonly PathRule[] | string {
   if (text.length > MAX_POLICY_LENGTH) return `longer than ${MAX_POLICY_LENGTH} characters`
   const document = parseDocument(text)

@@ -34,7 +34,7 @@ export function pathPattern(written: string): PathPattern {
   }
 }
 
-/** Sorts so that the first pattern that matches a path is the one that Vault uses. */
+/** Orders patterns by Vault's priority, so that the first one that matches a path decides. */
 export function byPriority(a: WildcardPattern, b: WildcardPattern): number {
   if (a.firstWildcard !== b.firstWildcard) return b.firstWildcard - a.firstWildcard
   if (a.isPrefix !== b.isPrefix) return a.isPrefix ? 1 : -1

@@ -25,7 +25,7 @@ export type ParameterRules = ReadonlyMap<string, readonly JsonValue[]>
 
 export interface Permissions {
   readonly capabilities: ReadonlySet<Capability>
-  /** Null for no restriction. */
+  /** Null means that the parameters are not restricted. */
   readonly allowedParameters: ParameterRules | null
   readonly deniedParameters: ParameterRules | null
   readonly requiredParameters: readonly string[]

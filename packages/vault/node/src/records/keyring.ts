@@ -8,7 +8,6 @@ import { Store } from '../storage/store.ts'
 export interface Keyring {
   readonly term: number
   readonly installTime: Micros
-  /** When the cluster was created. */
   readonly created: Micros
   /** The last log index before the key was installed. */
   readonly after: WalIndex

@@ -25,7 +25,7 @@ export interface Lease {
   readonly grantedTtl: number
   /** The maximum TTL in seconds that the auth method or secrets engine has set, or 0 for none. */
   readonly maxTtl: number
-  /** Absent for the lease of a token. */
+  /** The lease of a token has no `secret`. */
   readonly secret?: LeasedSecret
 }
 

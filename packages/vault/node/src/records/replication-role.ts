@@ -1,5 +1,5 @@
 /**
- * The part of a cluster in performance replication: none, primary, or secondary
+ * A cluster's role in performance replication: none, primary, or secondary
  * (docs/vault/replication.md#performance-replication).
  *
  * Invariants:
@@ -54,7 +54,9 @@ export const isSecondary = (node: Replicated): boolean => replicationRole(node)?
 export const primaryPosition = ({ others, store }: Replicated): PrimaryPosition | null =>
   others.length === 0 ? null : (store.get<PrimaryPosition>(PRIMARY_POSITION_KEY) ?? null)
 
-/** In a secondary: its primary, and how far this node has applied its log. */
+/**
+ * In a secondary, returns its primary and how much of the primary's log this node has applied. Otherwise returns null.
+ */
 export function followedPrimary(
   node: Replicated,
 ): { readonly cluster: ClusterName; readonly applied: WalIndex } | null {

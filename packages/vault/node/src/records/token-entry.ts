@@ -80,7 +80,6 @@ export interface PresentedToken {
   readonly lease: Lease | null
 }
 
-/** A token that is to be created. */
 export interface NewToken extends Omit<TokenEntry, 'saltedId' | 'accessor' | 'creationTime'> {
   /** An id that the client chose; null for a random one. Batch tokens ignore it. */
   readonly customId: string | null

@@ -24,8 +24,8 @@ import {
 } from './older-names.ts'
 
 /**
- * What limits the renewal of a login's token: its role as it is now (docs/vault/tokens.md#token-renewal).
- * The error shows `name` as it is given.
+ * Returns the limits for a token's renewal from the current state of its role (docs/vault/tokens.md#token-renewal). If
+ * the role is gone, the error includes `name` unchanged.
  */
 export function renewalTermsOf(
   role: { readonly token: TokenParameters } | undefined,

@@ -38,7 +38,7 @@ const LOGIN_FIELDS = { role: readString, jwt: readString } as const
 const PATHS = [{ ...loginPath(LOGIN_FIELDS, login), keySource: findMissingKeys }, CONFIG_PATH, ...ROLE_PATHS]
 
 export const jwt: AuthMethod = { type: 'jwt', paths: () => PATHS, renewalTerms }
-/** The same plugin by another name. Logins in a browser are not simulated. */
+/** The jwt plugin under the type `oidc`. Logins in a browser are not simulated. */
 export const oidc: AuthMethod = { ...jwt, type: 'oidc' }
 
 /** The checks are in Vault's order. */

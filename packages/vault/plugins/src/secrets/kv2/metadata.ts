@@ -205,5 +205,5 @@ function errorsOf(key: string, value: string): readonly string[] {
   return errors
 }
 
-/** By Go's rules: no control or format characters, and only the plain space. */
+/** Follows Go's rules, which reject control characters, format characters, and all spaces except the ASCII space. */
 const isPrintable = (text: string): boolean => !/[\p{C}\p{Zl}\p{Zp}]|(?! )\p{Zs}/u.test(text)

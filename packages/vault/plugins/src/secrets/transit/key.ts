@@ -89,7 +89,7 @@ const PREFIX = 'vault:v'
 
 export const withVersion = (number: number, encoded: string): string => `${PREFIX}${number}:${encoded}`
 
-/** Reads `vault:v2:...`. */
+/** Splits a text such as `vault:v2:...` into the key version and the rest. */
 export function splitVersion(text: string, what: 'ciphertext' | 'signature' | 'HMAC'): readonly [number, string] {
   if (!text.startsWith(PREFIX)) reject(`invalid ${what}${what === 'HMAC' ? ' to verify' : ''}: no prefix`)
   const end = text.indexOf(':', PREFIX.length)
