@@ -13,7 +13,7 @@ def vault():
     container = (
         DockerContainer("fourtwelve")
         .with_env("FOURTWELVE_OPTIONS", "--root-token root --lag 1s --balancer worst-case")
-        .waiting_for(HttpWaitStrategy(8200, "/n0/v1/sys/health"))
+        .waiting_for(HttpWaitStrategy(8200, "/v1/sys/health"))
     )
     # Any free port, but only for this machine. with_exposed_ports(8200) would open it to your network.
     container.ports["8200"] = ("127.0.0.1", None)

@@ -1,6 +1,6 @@
 /** The controls that depend on a client's requests, and not on time. */
 
-import { startCluster, type TestCluster } from 'fourtwelve'
+import { simulate, startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { call, createToken, tokenStatus } from './vault-calls.ts'
 
@@ -24,6 +24,17 @@ test('worst-case writes on the active node, and reads on the standby that is fur
   expect(await nodeOf('GET', 'secret/data/a')).toBe('n1')
   await cluster.condition('n1', 'sealed')
   expect(await nodeOf('GET', 'secret/data/a')).toBe('n0')
+})
+
+test('worst-case sends health checks to the active node, live and simulated', async () => {
+  const listStatuses = async ({ url }: { readonly url: string }): Promise<number[]> => [
+    (await fetch(`${url}/v1/sys/health`)).status,
+    (await fetch(`${url}/v1/sys/health`, { method: 'HEAD' })).status,
+    (await fetch(`${url}/v1/sys/health?standbyok=true`)).status,
+  ]
+  expect(await listStatuses(cluster)).toEqual([200, 200, 200])
+  expect(await simulate({}, listStatuses)).toEqual([200, 200, 200])
+  expect(await nodeOf('GET', 'secret/data/v1/sys/health')).not.toBe('n0')
 })
 
 test('a hold of the control API ends after its rejections, also for the status and a restart', async () => {

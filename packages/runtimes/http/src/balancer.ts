@@ -60,8 +60,8 @@ export function createBalancer(options: BalancerOptions): Balancer {
 
 /** Asks the nodes for their state before each request, because a health check does not say how far one is behind. */
 export const createWorstCaseBalancer = (control: Pick<ClusterControl, 'state'>, options: FrontOptions): Balancer =>
-  createFront(options, async ({ method }, forward) => {
-    const backend = chooseWorstNode(await new Promise<ClusterState>((done) => control.state(done)), method)
+  createFront(options, async (request, forward) => {
+    const backend = chooseWorstNode(await new Promise<ClusterState>((done) => control.state(done)), request)
     return backend === null ? errorResponse(503, 'no healthy node: none is running') : forward(backend)
   })
 

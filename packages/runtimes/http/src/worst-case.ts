@@ -2,16 +2,24 @@
 
 import { activeNode, type ClusterState, type NodeControlState } from '@fourtwelve/runtime-contract'
 import { clusterOf, linkEnds } from '@fourtwelve/protocol'
+import type { HttpRequest } from './server/request-reader.ts'
 
 const READ_METHODS: ReadonlySet<string> = new Set(['GET', 'LIST', 'HEAD'])
 
 export const isRead = (method: string): boolean => READ_METHODS.has(method)
 
+/** Scripts wait until this path returns 200, which by default it does only on the active node. */
+const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
+
 /**
- * A node of the first cluster, because a token works in one cluster only. If the wanted kind of node is missing, any
- * other one answers as it can. Null: none runs.
+ * Returns the active node for a write or a health check, and the standby that is furthest behind for any other request.
+ * Falls back to any running node, and then to null. Only the first cluster is used, because a service token works only
+ * in its own cluster.
  */
-export function chooseWorstNode(state: ClusterState, method: string): NodeControlState | null {
+export function chooseWorstNode(
+  state: ClusterState,
+  { method, target }: Pick<HttpRequest, 'method' | 'target'>,
+): NodeControlState | null {
   const [first] = state.nodes
   const running = state.nodes.filter(
     ({ node, running: isRunning }) => isRunning && first !== undefined && clusterOf(node) === clusterOf(first.node),
@@ -24,5 +32,6 @@ export function chooseWorstNode(state: ClusterState, method: string): NodeContro
   const [standby] = running
     .filter((each) => each.role === 'performance-standby' && !each.paused && each.condition === 'normal')
     .toSorted((a, b) => (a.applied ?? 0) - (b.applied ?? 0) || isHeld(b) - isHeld(a))
-  return (isRead(method) ? (standby ?? active) : (active ?? standby)) ?? running[0] ?? null
+  const prefersStandby = isRead(method) && !HEALTH_CHECK.test(target)
+  return (prefersStandby ? (standby ?? active) : (active ?? standby)) ?? running[0] ?? null
 }

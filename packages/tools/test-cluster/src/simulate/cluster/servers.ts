@@ -163,7 +163,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
    * running. A crashed node is still chosen until the health check has noticed the crash, and after that the request is
    * routed as with `worst-case`.
    */
-  const chooseNode = (method: string): NodeId | null => {
+  const chooseNode = (request: HttpRequest): NodeId | null => {
     const wanted = route[routed++ % route.length]
     const crashed = simulation.nodes.find(
       (node) =>
@@ -174,11 +174,11 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     const statuses = simulation.state()
     const name = wanted === 'active' ? activeNode(statuses) : wanted
     const named = statuses.find(({ node, running }) => running && node === name)
-    return (named ?? chooseWorstNode(cluster.state(), method))?.node ?? null
+    return (named ?? chooseWorstNode(cluster.state(), request))?.node ?? null
   }
 
   const balance = (request: HttpRequest, logged: LoggedRequest, respond: Respond): void => {
-    const node = chooseNode(request.method)
+    const node = chooseNode(request)
     const fail = (status: number, error: string): HttpResponse => {
       logged.note ||= error
       return errorResponse(status, error)
