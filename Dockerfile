@@ -27,7 +27,8 @@ USER 1000:1000
 # The only place that is written. As a volume, it stays writable with --read-only.
 VOLUME /tmp
 WORKDIR /tmp
-ENV FOURTWELVE_OPTIONS="--root-token root --lag 300ms --balancer perfstandbyok" \
+# The entry point recognizes its defaults by this exact text.
+ENV FOURTWELVE_OPTIONS="--root-token=root --lag 300ms --balancer perfstandbyok" \
     FOURTWELVE_READY_FILE=/tmp/fourtwelve-ready.json
 EXPOSE 8200
 # It needs the ready file, and passes while a test has killed nodes.

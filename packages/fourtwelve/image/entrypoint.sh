@@ -1,17 +1,85 @@
-# The first process of the container. Without a command, it serves a cluster with $FOURTWELVE_OPTIONS.
+# The first process of the container. Without a command, or with Vault's command `server -dev`, it serves a cluster with
+# $FOURTWELVE_OPTIONS.
 
-# Options such as lag=* are no patterns for files.
+# Options such as lag=* must not be expanded to file names.
 set -f
-[ $# = 0 ] && set -- serve $FOURTWELVE_OPTIONS
+
+fail() {
+  printf '%s\n' "fourtwelve: $1" "hint: $2" >&2
+  exit 4
+}
+
+# Sets $token and $address from the flags of `server -dev`. As in Vault, a flag has one or two dashes, and its value
+# follows an equals sign or a space.
+read_dev_flags() {
+  is_dev=
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --*) flag=${1#-} ;;
+      *) flag=$1 ;;
+    esac
+    shift
+    case $flag in
+      -dev-root-token-id | -dev-listen-address | -log-level)
+        [ $# -gt 0 ] || fail "server: $flag has no value" "write $flag=VALUE"
+        flag=$flag=$1
+        shift
+        ;;
+    esac
+    case $flag in
+      -dev | -dev=true) is_dev=yes ;;
+      -dev-root-token-id=*) token=${flag#*=} ;;
+      -dev-listen-address=*) address=${flag#*=} ;;
+      # These flags change nothing that a client can see.
+      -dev-no-store-token | -dev-no-store-token=* | -log-level=*) ;;
+      *) fail "server: \"$flag\" is not supported" 'remove it, and put options of `fourtwelve serve` into FOURTWELVE_OPTIONS' ;;
+    esac
+  done
+  [ -n "$is_dev" ] || fail 'server: the image can replace only a dev server' 'add -dev, or use the command `serve --uninitialized`'
+}
+
+# Sets $listen_options from an address such as 0.0.0.0:8200, :8200 or [::]:8200.
+read_address() {
+  host=${1%:*}
+  case $host/${1##*:} in
+    "$1"/* | */ | */*[!0-9]*)
+      fail "the dev listen address \"$1\" is not HOST:PORT" 'use an address such as 0.0.0.0:8200' ;;
+  esac
+  host=${host#\[}
+  host=${host%\]}
+  listen_options="--host ${host:-0.0.0.0} --port ${1##*:}"
+}
+
+options=$FOURTWELVE_OPTIONS
+# A dev server's variable overrides the token of the Dockerfile, but not a --root-token that the user has chosen.
+if [ "$options" = '--root-token=root --lag 300ms --balancer perfstandbyok' ]; then
+  [ -z "$VAULT_DEV_ROOT_TOKEN_ID$BAO_DEV_ROOT_TOKEN_ID" ] || options=${options#* }
+fi
+
+token= address= listen_options=
+case "$1 $2" in
+  'vault server' | 'bao server') shift ;;
+esac
+[ $# = 0 ] && set -- serve $options
 case $1 in
   -h | --help | -V | --version) ;;
   -*) set -- serve "$@" ;;
+  server)
+    shift
+    read_dev_flags "$@"
+    set -- serve $options ${token:+"--root-token=$token"}
+    ;;
 esac
 if [ "$1" = serve ]; then
   shift
-  # A container that was killed has left it, and would be healthy too early.
+  case " $*" in
+    *' --host'* | *' --port'*) ;;
+    *) address=${address:-${VAULT_DEV_LISTEN_ADDRESS:-$BAO_DEV_LISTEN_ADDRESS}} ;;
+  esac
+  [ -z "$address" ] || read_address "$address"
+  # With the ready file of a killed container, the health check would pass too early.
   rm -f "$FOURTWELVE_READY_FILE"
-  set -- serve --host 0.0.0.0 --one-port --ready-file "$FOURTWELVE_READY_FILE" "$@"
+  set -- serve --host 0.0.0.0 --one-port --ready-file "$FOURTWELVE_READY_FILE" "$@" $listen_options
 fi
 
 # No exec: Linux gives the first process only the signals that it listens for, and a command that computes does not.

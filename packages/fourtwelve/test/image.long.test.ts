@@ -12,6 +12,7 @@ import { lacks, shouldSkip } from '../../../test/skip.ts'
 import { COMMAND_MS_MAX, copyExample, folder, must, ROOT, run } from './packed-package.ts'
 import { buildImage, IMAGE, PODMAN } from './podman.ts'
 import { kubernetesMachines, runOneMachine } from './several-machines.ts'
+import { tokenStatus } from './vault-calls.ts'
 
 const POLL = { timeout: COMMAND_MS_MAX, interval: 500 }
 /** Docker mounts no /tmp of its own, as podman would. */
@@ -79,6 +80,27 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
     expect(redirect.headers.get('Location')).toBe(`${url}/n0/v1/${path}`)
     await must(`VAULT_ADDR=${url}/n1 VAULT_TOKEN=other vault read -format=raw ${path} > saved.snap`)
     expect(readFileSync(join(folder, 'saved.snap')).toString('hex', 0, 2)).toBe(GZIP_START)
+  })
+
+  test('`server -dev` takes its token and address from flags, and keeps the lag', async () => {
+    const command = 'server -dev -dev-root-token-id=ci -dev-listen-address 0.0.0.0:1234'
+    const id = await runDetached('--publish 127.0.0.1::1234', command)
+    await waitUntilHealthy(id)
+    const url = `http://${await podman(`port ${id} 1234`)}`
+    expect([await tokenStatus(url, 'ci'), await tokenStatus(url, 'root')]).toEqual([200, 403])
+    expect(await podman(`logs ${id}`)).toMatch(/lag 300ms[^]*perfstandbyok/)
+  })
+
+  test.skipIf(lacks('vault', 'version'))('replaces the dev server in the Compose file of the manual', async () => {
+    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(readFileSync(`${ROOT}docs/installation.md`, 'utf8')) ?? []
+    const { vault, setup } = parse(diff.replaceAll(/^(?:-.*\n|.)/gm, '')).services
+    const options = Object.entries(vault.environment).map((pair) => `--env ${pair.join('=')}`)
+    const { id, url } = await startContainer(options.join(' '), vault.command)
+    await podman(`exec ${id} ${vault.healthcheck.test.slice(1).join(' ')}`)
+    await podman(`exec ${id} fourtwelve ctl hold all`)
+    const variables = Object.entries(setup.environment).map((pair) => pair.join('=').replace('http://vault:8200', url))
+    const script = [...setup.entrypoint, ...setup.command].map((word) => shellQuote(word))
+    expect(await must([...variables, ...script].join(' '))).toMatch(/^role_id [^]*^version +1$/m)
   })
 
   test('a command that computes in its main thread ends at the signal', async () => {

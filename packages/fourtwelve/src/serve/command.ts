@@ -6,6 +6,7 @@ import { STORAGE_MODES, WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import { addClusterOptions } from './cluster-options.ts'
+import { readDevRootToken } from './dev-root-token.ts'
 import { DEFAULT_PORT, oneOf, readPort, type ServeFlags } from './options.ts'
 import { planServe } from './plan.ts'
 
@@ -76,7 +77,10 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
       '--one-port',
       'for containers: the load balancer listens on --port, and serves each node under a path such as /n1',
     )
-    .option('--root-token <token>', 'root token to use (default: random)')
+    .option(
+      '--root-token <token>',
+      'root token to use (default for a new cluster: VAULT_DEV_ROOT_TOKEN_ID or BAO_DEV_ROOT_TOKEN_ID, otherwise random)',
+    )
     .option('--uninitialized', 'wait for `vault operator init` and `unseal`, as `vault server` does without -dev')
     .option('--data-dir <dir>', 'keep data in this directory (default: temporary)')
     .option(
@@ -97,6 +101,6 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
       prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
       // Loaded on demand, because other commands need no threads, disks and HTTP.
       const { serveUntilSignal } = await import('./until-signal.ts')
-      finish(await serveUntilSignal(plan, io))
+      finish(await serveUntilSignal({ ...plan, defaultRootToken: readDevRootToken(plan, io) }, io))
     })
 }

@@ -24,6 +24,8 @@ export interface ServePlan {
   readonly listening: Listening
   /** The certificate of the user. Null: none, or a self-signed one, which is created later because that is slow. */
   readonly ownTls: TlsFiles | null
+  /** The root token of a new cluster if the flags name none. Only `serve` sets it, from the environment. */
+  readonly defaultRootToken?: string | undefined
 }
 
 /** Throws UserError for a flag, file, directory or port that cannot be used. */

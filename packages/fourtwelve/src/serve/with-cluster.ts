@@ -27,7 +27,7 @@ export interface ClusterUse<Result> {
 }
 
 export async function withCluster<Result>(
-  { flags, served, listening, ownTls }: ServePlan,
+  { flags, served, listening, ownTls, defaultRootToken }: ServePlan,
   io: Io,
   { onReset, watchRecords, use }: ClusterUse<Result>,
 ): Promise<Result> {
@@ -47,6 +47,7 @@ export async function withCluster<Result>(
       served,
       tls,
       rootToken: flags.rootToken ?? null,
+      defaultRootToken,
       storage: storageOf(flags),
       data: dataDir ?? null,
       allowsRemoteKeys: flags.allowRemoteKeys,

@@ -38,8 +38,10 @@ export interface ServeOptions extends Listening {
   /** Of random lags. Default 1, as in scenarios. */
   readonly seed?: number
   readonly tls: TlsFiles | null
-  /** Null: random. */
+  /** The root token that the cluster must have, even if it comes from a data directory. Null allows any token. */
   readonly rootToken: string | null
+  /** The root token of a new cluster if `rootToken` is null. Default: a random token. */
+  readonly defaultRootToken?: string | undefined
   readonly storage: StorageMode
   /** The data directory. Null: a temporary one, or none with the storage `memory`. */
   readonly data: string | null
@@ -241,7 +243,7 @@ interface NodeSettings {
 const CLUSTER_PORT_OFFSET = 1_000
 
 async function startNodes(options: ServeOptions, settings: NodeSettings): Promise<LiveCluster> {
-  const { served, tls, hasDebugHeaders, rootToken, storage } = options
+  const { served, tls, hasDebugHeaders, storage } = options
   const host = hostOfNodes(options)
   const { nodes, ports, addresses, history, folder } = settings
   const starts = new Map<NodeId, number>()
@@ -277,7 +279,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     isTemporary: options.data === null,
     onNotice: options.onWarning,
     ...(options.checkpointEvery === undefined ? {} : { checkpointEvery: options.checkpointEvery }),
-    rootToken,
+    rootToken: options.rootToken ?? options.defaultRootToken ?? null,
     given,
     onGivenReplies: (replies) => checkGivenReplies(given, replies).forEach(options.onWarning),
     entry: WORKER_ENTRY,
