@@ -10,8 +10,8 @@ import type { Space } from './read-bounds.ts'
 export interface Shrunk {
   readonly drawn: Drawn
   /**
-   * The index of the shrinking strategy that produced these conditions. Further shrinking starts with that strategy,
-   * because the ones before it have just been tried without success.
+   * The index of the strategy with which further shrinking starts. That is usually the strategy that produced these
+   * conditions, because the ones before it have just been tried without success.
    */
   readonly step: number
 }
@@ -83,9 +83,7 @@ const hastenHealthCheck: ShrinkStrategy = (drawn, { healthCheck }) =>
     ? listBelow(drawn.healthCheckMs, healthCheck.min).map((healthCheckMs) => ({ ...drawn, healthCheckMs }))
     : []
 
-/**
- * The highest request number to which `isolateFault` moves a fault. This limits the number of runs for a long program.
- */
+/** The highest request number that a strategy tries. This limits the number of runs for a long program. */
 const POSITIONS_MAX = 50
 
 /**
@@ -109,6 +107,23 @@ const isolateFault: ShrinkStrategy = (drawn, { lag, requests }) => {
   )
 }
 
+/**
+ * Lists conditions with a lower lag, whose route sends the first requests to a standby and the later ones to
+ * `worst-case`. Simpler routes can hide a stale read at a short lag: a standby waits up to 2 s for a write that it has
+ * forwarded, and under `worst-case` the client waits after the 412 for its new token.
+ *
+ * The route can get longer, but no strategy raises the longest lag, so shrinking terminates.
+ */
+const rerouteAtLowerLag: ShrinkStrategy = (drawn, { lag, requests, standbys: [standby = WORST_CASE] }) => {
+  const [lowest, longest] = [Math.max(lag.min, 1), Math.max(...drawn.lagsMs)]
+  if (longest <= lowest) return []
+  const later = Array<string>(Math.min(requests, POSITIONS_MAX)).fill(WORST_CASE)
+  const routes = later.map((_, count) => [...Array<string>(count).fill(standby), ...later])
+  return [...new Set([lowest, longest - 1])].flatMap((lower) =>
+    routes.map((route) => ({ ...drawn, route, lagsMs: drawn.lagsMs.map(() => lower) })),
+  )
+}
+
 const STEPS: readonly ShrinkStrategy[] = [
   resetSeed,
   dropFaults,
@@ -117,11 +132,14 @@ const STEPS: readonly ShrinkStrategy[] = [
   simplifyFaults,
   hastenHealthCheck,
   isolateFault,
+  rerouteAtLowerLag,
 ]
 
 export function* shrink(space: Space, { drawn, step: first }: Shrunk): Generator<Shrunk> {
   for (let turn = 0; turn < STEPS.length; turn++) {
     const step = (first + turn) % STEPS.length
-    for (const simpler of STEPS[step]?.(drawn, space) ?? []) yield { drawn: simpler, step }
+    // On a new route, bisect the lag next. Rerouting again would lower it by only a millisecond at a time.
+    const next = STEPS[step] === rerouteAtLowerLag ? STEPS.indexOf(lowerLags) : step
+    for (const simpler of STEPS[step]?.(drawn, space) ?? []) yield { drawn: simpler, step: next }
   }
 }
