@@ -1,7 +1,16 @@
 /** `npm run typecheck` is the test: each `@ts-expect-error` fails it if its line compiles. */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
-import type { StartOptions, TestCluster, TestControl } from 'fourtwelve'
+import type {
+  ClusterStatus,
+  GivenOption,
+  HistoryRecord,
+  NodeStatus,
+  SimulatedCluster,
+  StartOptions,
+  TestCluster,
+  TestControl,
+} from 'fourtwelve'
 
 export const misspelled: readonly StartOptions[] = [
   // @ts-expect-error: median
@@ -49,3 +58,31 @@ export const listValid = (json: JsonValue, object: JsonObject, texts: Record<str
 export const readAsJson = ({ lag, given, config }: StartOptions): (JsonValue | undefined)[] => [lag, given, config]
 
 export const listControls = (cluster: TestCluster): TestControl[] => [cluster, cluster.control]
+
+export const withGiven = (given: GivenOption): StartOptions => ({ given })
+
+export async function readTyped(cluster: TestCluster | SimulatedCluster): Promise<unknown[]> {
+  const { nodes, links, faults }: ClusterStatus = await cluster.status()
+  const active: NodeStatus | undefined = nodes.find(({ node, role }) => node === 'n0' && role === 'active')
+  const records: readonly HistoryRecord[] = await cluster.history()
+  return [
+    links.map(({ held }): boolean => held),
+    faults.some(({ fault, target }) => fault === 'kill' && target === 'n1'),
+    records.filter((record) => record.kind === 'reply' && record.status === 412),
+    // @ts-expect-error: the role is called active
+    active?.role === 'leader',
+  ]
+}
+
+/** These expressions compiled when the status was any JSON. */
+export const readStatusAsJson = (status: ClusterStatus, key: string): unknown[] => [
+  status satisfies JsonObject,
+  status['nodes'] satisfies JsonValue | undefined,
+  status[key],
+  status as { nodes: { role: string }[] },
+  status['nodes'] as { node: 'n0' | 'n1'; received: number; term: number }[],
+  status['links'] as Record<string, unknown>[],
+  status['faults'] as JsonObject[],
+  status['clusters'] as { mode: string }[],
+  Array.isArray(status['nodes']) && status['nodes'].map((node) => node[key]),
+]

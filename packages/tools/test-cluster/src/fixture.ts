@@ -3,8 +3,10 @@
  * the server's entry point, because its types are published.
  */
 
+export type { GivenOption } from './fixture/config-options.ts'
 export type { TestControl } from './fixture/legacy-fixture.ts'
 export { startCluster, type StartOptions, type TestCluster } from './fixture/start-cluster.ts'
+export type { ClusterStatus, FaultStatus, LinkStatus, NodeStatus } from './fixture/status.ts'
 export { anyConditions } from './simulate/conditions/any-conditions.ts'
 export type { Bounds, Conditions, PlannedFault } from './simulate/conditions/conditions.ts'
 export type { SimulatedCluster, SimulatedRequest, SimulateOptions } from './simulate/options/options.ts'
