@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../test/long-tests.ts'
+import { runs } from '../../../test/random-runs.ts'
 import { lacks } from '../../../test/skip.ts'
 import {
   COMMAND_MS_MAX,
@@ -114,6 +115,30 @@ test('the first example of docs/testing-clients.md passes', async () => {
   writeFileSync(join(folder, 'my-client.js'), CLIENT)
   expect((await run('npx vitest run first.test.ts')).out).toMatch(/Tests +1 passed/)
 })
+
+test('the property "no harm" of docs/property-tests.md fails only for a job that hides an error', async () => {
+  const page = readFileSync(join(ROOT, 'docs/property-tests.md'), 'utf8')
+  const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
+  const correct = blocks.find((code) => code.includes('no harm')) ?? ''
+  const jobs = [
+    correct.replace('numRuns: 300', `seed: 1, numRuns: ${runs(30, 300)}`),
+    ...['{}', "return { color: 'default' }"].map((bug) =>
+      correct.replace('throw error', bug).replace('numRuns', 'seed: 1, endOnFailure: true, numRuns'),
+    ),
+  ]
+  writeFileSync(join(folder, 'harm.test.js'), [blocks[0], ...jobs.map((job) => `{\n${job}}`)].join('\n'))
+  const { out } = await run('npx vitest run harm.test.js -t "no harm"')
+  expect(out).toMatch(/Tests +2 failed \| 1 passed/)
+  expect(out).toContain('the program failed: the job tried to change the existing secret')
+  expect(out).toContain("'default'")
+})
+
+leaveToLong(() =>
+  test('the model-based example is in the package, and passes', async () => {
+    const example = 'node_modules/fourtwelve/packages/fourtwelve/examples/consistency.test.ts'
+    expect((await run(`cp ${example} . && npx vitest run consistency.test.ts`)).out).toMatch(/Tests +2 passed/)
+  }),
+)
 
 leaveToLong(() =>
   test('the examples for startCluster fail with a client that does not retry', async () => {
