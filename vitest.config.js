@@ -10,7 +10,7 @@ const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !=
 /** For a test that hangs. More random runs take longer. */
 const TIMEOUT_MS = (isPatient ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 
-const TESTS = ['packages/**/test/**/*.test.ts', 'test/**/*.test.ts']
+const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */
 const SLOW = '**/*.slow.test.ts'
 /** Slow tests that only compute. CI runs them with a low priority, in the time in which the other slow tests wait. */
