@@ -14,11 +14,11 @@ import type { OperationEnd } from '../requests/operation.ts'
 import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
 import { valueAt } from '../requests/request.ts'
 
-/** A live run is as slow as its machine, so `within` does not apply to it. */
+/** Drops the `within` limit in a live run, whose timing depends on the machine. */
 export const expectationFor = (runtime: Cluster['runtime'], expect: ReplyExpectation): ReplyExpectation =>
   runtime === 'live' ? { ...expect, within: null } : expect
 
-/** The differences, as text. Empty if there are none. */
+/** Returns a message for each way in which an operation's final response differs from `expect`. */
 export function checkReply(expect: ReplyExpectation, end: OperationEnd): readonly string[] {
   const { last } = end
   if (last === null) return ['expected a response, but the client timed out']
@@ -35,8 +35,8 @@ export function checkReply(expect: ReplyExpectation, end: OperationEnd): readonl
 }
 
 /**
- * Errors in one line: `permission denied; invalid token`.
- * Vault formats several as `2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n`.
+ * Joins errors into one line, such as `permission denied; invalid token`. It also flattens Vault's multi-line format,
+ * which starts with `2 errors occurred:`.
  */
 export const joinErrors = (errors: readonly string[]): string =>
   errors
@@ -52,7 +52,7 @@ export const joinErrors = (errors: readonly string[]): string =>
 /** Why a request was rejected, in one line. Empty if the response has no error. */
 export function rejectionReason(reply: VaultReply, { unsupported, required, applied }: ServeInfo): string {
   const errors = textsOf(reply.body?.['errors'])
-  // The last error says so, and names what is available.
+  // For a feature that is not simulated, the last error says so and names what is available.
   if (unsupported !== undefined) return errors.at(-1) ?? notSimulated([unsupported])
   if (isBehind(reply) && required > applied) return `required #${required}, applied #${applied}`
   return joinErrors(errors)

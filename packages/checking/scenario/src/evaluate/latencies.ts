@@ -7,7 +7,7 @@
 import type { Micros } from '@fourtwelve/protocol'
 import type { Aggregate } from '../model/metric-expression.ts'
 
-/** 8 bytes each. */
+/** The maximum number of values that are kept. Each takes 8 bytes. */
 const LATENCIES_MAX = 1_000_000
 
 export class Latencies {
@@ -37,13 +37,13 @@ export class Latencies {
     this.#stride *= 2
   }
 
-  /** All that are kept, in increasing order. */
+  /** Returns the kept values in increasing order. */
   sorted(): Float64Array {
     this.#sorted ??= Float64Array.from(this.#kept).sort()
     return this.#sorted
   }
 
-  /** In microseconds. 0 if there are no values. */
+  /** Returns an aggregate of the values, or 0 if there are none. Times are in microseconds. */
   value(aggregate: Aggregate): number {
     switch (aggregate.kind) {
       case 'count':
@@ -62,7 +62,7 @@ export class Latencies {
     }
   }
 
-  /** Nearest rank. */
+  /** Computes a percentile by the nearest-rank method. */
   #percentile(percent: number): number {
     const sorted = this.sorted()
     return sorted[Math.max(1, Math.ceil((percent / 100) * sorted.length)) - 1] ?? 0

@@ -21,17 +21,23 @@ import { Latencies } from './latencies.ts'
 
 export interface MeasuredLag {
   readonly lags: Latencies
-  /** Times when the lag fell as fast as order allows: by 1 s per second, until everything that waited was applied. */
+  /** How often the lag dropped, meaning that the node applied a backlog of commits all at once. */
   readonly falls: number
-  /** The longest of them, and when it ended. Null if there was none. */
+  /** The largest drop of the lag and when it ended, or null if there was none. */
   readonly longestFall: { readonly by: Micros; readonly at: Micros } | null
 }
 
-/** The last commit in each such time is a sample. With `raft`, the others arrive early, along with the next entry. */
+/**
+ * Only the last commit in each interval of this length is sampled. With the lag `raft`, the other commits are applied
+ * early, when the next entry arrives.
+ */
 const SAMPLED_EVERY = milliseconds(10)
-/** A shorter fall is no news. With `raft`, a standby applies the writes of up to 100 ms together. */
+/**
+ * A smaller drop of the lag is not counted, because with the lag `raft`, a standby normally applies up to 100 ms of
+ * writes together.
+ */
 const FALL_REPORTED_FROM = milliseconds(101)
-/** Samples that a node may not have applied yet. Then the older half is forgotten. */
+/** The maximum number of sampled commits for each cluster. Beyond that, the older half is dropped. */
 const SAMPLES_MAX = 200_000
 
 interface Commit {
@@ -46,7 +52,7 @@ interface Measuring {
 }
 
 export class ReplicationLag {
-  /** Of each cluster, in the order of its log. The first that commits is the primary. */
+  /** The sampled commits of each cluster, in log order. The first cluster to commit is the primary. */
   readonly #commits = new Map<ClusterName, Commit[]>()
   readonly #measured = new Map<NodeId | LinkId, Measuring>()
   /** How far each secondary has copied the log of its primary. */
@@ -62,8 +68,8 @@ export class ReplicationLag {
   }
 
   /**
-   * Null if the node applied nothing after its commit, like a node that was always active. For the link between two
-   * clusters, null if nothing was copied.
+   * Returns the measured lag of a node or of a link between clusters. Returns null if there is no sample, as for a node
+   * that was always active.
    */
   of(target: NodeId | LinkId): MeasuredLag | null {
     return this.#measured.get(target) ?? null
@@ -78,7 +84,10 @@ export class ReplicationLag {
     this.#commits.set(cluster, commits.length > SAMPLES_MAX ? commits.slice(SAMPLES_MAX / 2) : commits)
   }
 
-  /** Not measured after a change of the primary, because a history does not say from which cluster a copy is. */
+  /**
+   * Measures the lag between clusters. This stops once the primary changes, because a history does not say which
+   * cluster a copy came from.
+   */
   #copy(secondary: ClusterName, { index, t }: Commit): void {
     const from = this.#copied.get(secondary) ?? NO_INDEX
     this.#copied.set(secondary, index)
@@ -87,7 +96,10 @@ export class ReplicationLag {
       this.#measure(clusterLink(primary, secondary), primary, { from, index, t })
   }
 
-  /** Everything after `from` up to `index`, which a cluster has committed, has reached the target at `t`. */
+  /**
+   * Samples the lag of the entries after `from` and up to `index`, which `cluster` committed and which reached `target`
+   * at `t`.
+   */
   #measure(
     target: NodeId | LinkId,
     cluster: ClusterName,

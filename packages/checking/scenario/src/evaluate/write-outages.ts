@@ -25,13 +25,13 @@ const STOPS_WRITES: ReadonlySet<string> = new Set(['kill', 'pause', 'restart'])
 
 interface OpenWrite {
   readonly node: NodeId
-  /** Since when it shows that no client can write. */
+  /** The time from which this pending write is evidence that no client can write. */
   readonly since: Micros
 }
 
 export class WriteOutages {
   #active: NodeId | null
-  /** Writes in flight that show an outage if they do not succeed, by the id of their attempt. The earliest is first. */
+  /** The writes in flight that indicate an outage until one succeeds, by attempt id, earliest first. */
   readonly #blocked = new Map<number, OpenWrite>()
   /** Other writes in flight, with the standby that they were sent to. */
   readonly #onStandby = new Map<number, NodeId>()
@@ -39,7 +39,7 @@ export class WriteOutages {
   #appended: { readonly id: number; readonly index: WalIndex }[] = []
   /** Whether writes may hang on nodes that lost the active node and are not connected to the next one. */
   #hasStranded = false
-  /** The start of the first write that showed an outage and has failed since the last success. */
+  /** The earliest `since` among the writes in `#blocked` that have failed since the last successful write. */
   #failed: Micros | null = null
   /** When a write last succeeded. */
   #succeeded: Micros = micros(0)
@@ -90,7 +90,10 @@ export class WriteOutages {
     else this.#onStandby.set(id, node)
   }
 
-  /** The active node has a write, and has to commit it. */
+  /**
+   * Notes that the active node has appended a write. From now on, that write counts toward an outage until it is
+   * committed.
+   */
   #entry({ t, node, request, index }: EntryRecord): void {
     this.#active = node
     const id = Number(request)
@@ -102,7 +105,10 @@ export class WriteOutages {
     if (this.#blocked.has(id)) this.#appended.push({ id, index })
   }
 
-  /** A write succeeds here, and not with its response: a standby responds only when it has applied the write. */
+  /**
+   * A write counts as successful at its commit instead of its response, because a standby delays the response until it
+   * has applied the write.
+   */
   #commit({ t, index }: CommitRecord): void {
     const committed = this.#appended.filter((write) => write.index <= index)
     if (committed.length === 0) return
@@ -134,7 +140,7 @@ export class WriteOutages {
     }
   }
 
-  /** From now on, writes on standbys cannot succeed either. */
+  /** Notes that there is no active node, so the pending writes on standbys now count toward an outage, too. */
   #loseActive(t: Micros): void {
     this.#active = null
     this.#appended = []
@@ -143,7 +149,7 @@ export class WriteOutages {
     this.#onStandby.clear()
   }
 
-  /** 0 if there is no outage now. */
+  /** Returns how long the current outage has lasted at `t`, or 0 if there is none. */
   #lengthUntil(t: Micros): number {
     const [inFlight] = this.#blocked.values()
     const since = Math.min(this.#failed ?? t, inFlight?.since ?? t)
@@ -151,6 +157,6 @@ export class WriteOutages {
   }
 }
 
-/** 0: no response. */
+/** The status 0 means that there was no response. */
 const isFailure = (status: number): boolean =>
   status === 0 || status === 307 || status === 412 || status === 429 || status >= 500

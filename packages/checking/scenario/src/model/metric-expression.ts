@@ -9,7 +9,7 @@ import { closestMatch } from '../problems/closest-match.ts'
 
 export interface MetricReference {
   readonly name: MetricName
-  /** Null: all clients. */
+  /** The client to measure, or null for all clients. */
   readonly client: string | null
 }
 
@@ -20,7 +20,7 @@ export type Aggregate =
 export type Comparator = '<' | '<=' | '>' | '>=' | '==' | '!='
 
 export interface Threshold {
-  /** As in the file: `latency{client:ci} p(99)<2500ms`. */
+  /** The threshold as the file states it, such as `latency{client:ci} p(99)<2500ms`. */
   readonly text: string
   /** The key in the file: `latency{client:ci}`. */
   readonly reference: string
@@ -30,7 +30,7 @@ export interface Threshold {
   readonly limit: number
 }
 
-/** `http_412 >= 1` */
+/** A condition of `must_happen`, such as `http_412 >= 1`. */
 export interface CountCondition {
   readonly text: string
   readonly metric: MetricReference
@@ -62,7 +62,7 @@ export function isWithinLimit(value: number, comparator: Comparator, limit: numb
 
 const REFERENCE = /^\s*([A-Za-z0-9_-]+)\s*(?:\{\s*client\s*:\s*([A-Za-z0-9_-]+)\s*\})?\s*$/
 
-/** `http_412`, `latency{client:ci}`. */
+/** Parses a metric with an optional client, such as `http_412` or `latency{client:ci}`. */
 export function parseMetricReference(text: string): MetricReference | ExpressionError {
   const parts = REFERENCE.exec(text)
   const name = parts?.[1]
@@ -82,7 +82,7 @@ export function parseMetricReference(text: string): MetricReference | Expression
 
 const THRESHOLD = /^\s*(?:([a-z]+)|p\(\s*(\d{1,3}(?:\.\d{1,6})?)\s*\))\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*$/
 
-/** `reference`: `http_412{client:ci}`. `condition`: `rate<0.05`. */
+/** Parses a threshold from a `reference` such as `http_412{client:ci}` and a `condition` such as `rate<0.05`. */
 export function parseThreshold(reference: string, condition: string): Threshold | ExpressionError {
   const metric = parseMetricReference(reference)
   if ('error' in metric) return metric
@@ -104,7 +104,7 @@ export function parseThreshold(reference: string, condition: string): Threshold 
 
 const COUNT_CONDITION = /^\s*([^<>=!]+?)\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*$/
 
-/** `http_412 >= 1`. */
+/** Parses a condition such as `http_412 >= 1`. */
 export function parseCountCondition(text: string): CountCondition | ExpressionError {
   const parts = COUNT_CONDITION.exec(text)
   const comparator = comparatorOf(parts?.[2])

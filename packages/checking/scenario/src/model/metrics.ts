@@ -5,10 +5,11 @@
  */
 
 /**
- * `counter`: has `count`.
- * `rate`: a counter of requests, operations or jobs. Has `count` and `rate`, its share of them.
- * `latency`: has `avg`, `min`, `med`, `max` and `p(N)`.
- * `outage`: has `max`.
+ * A metric's kind determines which aggregates a threshold can use:
+ * - A `counter` has `count`.
+ * - A `rate` has `count`, and `rate` for its share of all requests, operations or jobs.
+ * - A `latency` has `avg`, `min`, `med`, `max` and `p(N)`.
+ * - An `outage` has `max`.
  */
 export type MetricKind = 'counter' | 'rate' | 'latency' | 'outage'
 
@@ -57,7 +58,6 @@ export type MetricName =
   | 'write_outage'
   | 'latency'
 
-/** Metrics that are counts. */
 export type CountName = Exclude<MetricName, 'latency' | 'write_outage'>
 
 const requestRate = (help: string): Metric => ({ kind: 'rate', shareOf: 'requests', perClient: true, help })

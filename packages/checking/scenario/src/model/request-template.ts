@@ -12,16 +12,18 @@ export interface RequestTemplate {
   readonly token: TokenChoice
   /** Names of saved values. Each becomes an X-Vault-Index header. */
   readonly index: readonly string[]
-  /** X-Vault-Forward: active-node. */
+  /** Whether to send `X-Vault-Forward: active-node`. */
   readonly forward: boolean
-  /** X-Vault-Inconsistent. Empty: no header. A list has its lines. */
+  /**
+   * The value of `X-Vault-Inconsistent`, or an empty string for no header. A list sends the header once for each value.
+   */
   readonly inconsistent: string | readonly string[]
   /**
-   * The TTL for X-Vault-Wrap-TTL. It is absent unless the file has it, so that the digests in saved parts stay the
-   * same.
+   * The TTL for `X-Vault-Wrap-TTL`. It is omitted unless the file sets it, so that the scenario's digest still matches
+   * saved partial results.
    */
   readonly wrapTtl?: Micros
-  /** Of the client. Null: this machine. */
+  /** The client's IP address, or null for the loopback address. */
   readonly remoteAddress: string | null
   readonly save: readonly Save[]
   readonly expect: ReplyExpectation | null
@@ -29,13 +31,13 @@ export interface RequestTemplate {
 
 /** A request in the flow of a client. */
 export interface FlowRequest extends RequestTemplate {
-  /** Null: that of the client. */
+  /** The cluster that receives the request, or null for the client's own cluster. */
   readonly cluster: ClusterName | null
-  /** Null: the routing of the client decides. */
+  /** The node that receives the request, or null to let the client's routing choose. */
   readonly node: NodeId | null
-  /** Before the request is sent. Of a list, the shortest. */
+  /** How long the job waits before it sends the request. If the file lists several pauses, this is the shortest. */
   readonly pause: Micros
-  /** For each pause of a list, how much longer than `pause` it is. A job takes one of them. */
+  /** If the file lists several pauses, these are their differences from `pause`. Each job adds one of them. */
   readonly longerPauses?: readonly Micros[] | undefined
   /** The name under which other jobs wait for this write. */
   readonly handOver?: string | undefined
@@ -58,16 +60,16 @@ export type BodyPath = readonly string[]
 
 /** The expected response. Null and empty values are not checked. */
 export interface ReplyExpectation {
-  /** One of these. */
+  /** The acceptable status codes. */
   readonly status: readonly number[]
-  /** Part of one of the errors. */
+  /** Text that one of the response's errors must contain. */
   readonly error: string | null
-  /** Part of one of the warnings. */
+  /** Text that one of the response's warnings must contain. */
   readonly warning: string | null
   readonly body: readonly BodyExpectation[]
-  /** The node that handled it. */
+  /** The node that must have handled the request. */
   readonly servedBy: NodeId | null
-  /** Whether it was forwarded, or why. */
+  /** Whether the request must have been forwarded, or for which cause. */
   readonly forwarded: boolean | ForwardCause | null
   /** Minimum duration of the operation. */
   readonly after: Micros | null

@@ -108,7 +108,7 @@ function metricClients(scenario: Scenario): Finding[] {
   ]
 }
 
-/** A simulation gives up after as many days. */
+/** The longest allowed run, because a simulation gives up after this many simulated days. */
 const PLANNED_DAYS_MAX = 3_650
 
 /** Returns the microseconds that a run takes at least. */
@@ -130,7 +130,7 @@ function runLength(scenario: Scenario): Finding[] {
   return [...tooManyFlows(scenario, duration), ...lateFaults(scenario, duration)]
 }
 
-/** Flows of one client in a run. */
+/** The maximum number of jobs that one client may start in a run. */
 const FLOWS_MAX = 5_000_000
 
 function tooManyFlows({ clients }: Scenario, duration: number): Finding[] {
@@ -172,7 +172,7 @@ function missingFaults({ server, steps, faults }: Scenario): Finding[] {
 const hasSomethingToRun = ({ steps, clients }: Scenario): Finding[] =>
   steps.length > 0 || clients.length > 0 ? [] : [problem([], 'nothing to run: add `steps` or `clients`')]
 
-/** With a suggestion, or else with the known names. */
+/** Creates the finding for an unknown name. It suggests a similar name, or else lists the known names. */
 function unknownName(path: Path, message: string, name: string, known: readonly string[]): Finding {
   const suggestion = closestMatch(name, known)
   const names = known.filter((other) => other !== SESSION_NAME)

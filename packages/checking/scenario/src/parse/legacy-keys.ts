@@ -18,7 +18,7 @@ import type { Path } from '../problems/problem.ts'
 
 const CHANGES_EVERY = formatDuration(DEFAULT_CHANGES_EVERY)
 
-/** A lag used to be drawn for each batch or entry, and now lasts for a time. */
+/** Release 0.1.0 drew a lag for each batch or entry (`sample`), whereas a lag now lasts for `changes_every`. */
 const LAG: Renames = {
   upgrade(written, warn) {
     const { sample, ...rest } = written

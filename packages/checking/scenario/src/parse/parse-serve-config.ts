@@ -31,17 +31,17 @@ import { readYaml } from './yaml-source.ts'
 import { LEGACY_FAULT_BODY, LEGACY_LAG_PLAN, LEGACY_SERVE_CONFIG } from './legacy-keys.ts'
 
 export interface ServeConfigOptions {
-  /** Starts every message. */
+  /** The file's name, which starts every error message. */
   readonly file: string
   /** Reads CSV files of traces, relative to the file. Without it, traces are rejected. */
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
-  /** Gets a line for each deprecated key that does not work as it did. */
+  /** Receives a warning for each deprecated key whose behavior has changed. */
   readonly warn?: ((warning: string) => void) | undefined
-  /** A failover is quick, unless the configuration has the switch `failover: real`. */
+  /** If true, failovers are quick unless the configuration has the switch `failover: real`. */
   readonly isForTests?: boolean
-  /** These replace the numbers in the file. */
+  /** `standbys` and `clusters` override the numbers in the file. */
   readonly standbys?: number | null
   readonly clusters?: number | null
 }
@@ -80,7 +80,7 @@ export function parseLagText(
 
 export type ParsedLag = { readonly plan: LagPlan } | { readonly error: string }
 
-/** For many lags, because building the schema takes much longer than using it. */
+/** Returns a reusable parser for lags, because building the schema takes much longer than using it. */
 export function createLagParser(topology: Topology, traces?: TraceSource): (value: unknown) => ParsedLag {
   const schema = lagPlan(contextFor(topology, traces))
   return (value) => {
@@ -91,7 +91,7 @@ export function createLagParser(topology: Topology, traces?: TraceSource): (valu
 
 /** Parses a body of the control API. It can contain the target of the fault. */
 export function parseFaultParameters(name: FaultName, body: JsonObject): ParsedParameters {
-  // The lag of a cluster without standbys has no links, but may have spikes.
+  // Use the schema of a cluster without standbys, so that the lag may have spikes but cannot name links.
   const lag = lagPlan(contextFor(oneCluster(0), undefined)).transform((plan) => plan.default)
   const key = targetKey(name)
   const target = key === null ? {} : { [key]: jsonValue.optional() }
@@ -113,7 +113,10 @@ function firstIssue({ issues }: z.ZodError): string {
   return `${where.length === 0 ? '' : `${where.join('.')}: `}${message}${hint}`
 }
 
-/** If a number is invalid, all possible nodes are accepted. */
+/**
+ * Reads the topology before validation. An invalid number counts as the maximum, so that it causes no further errors
+ * about nodes.
+ */
 function topologyIn(value: JsonValue): Topology {
   const clusters = isMapping(value) ? (value['clusters'] ?? 1) : 1
   const isValid =

@@ -13,7 +13,7 @@ export function repairPastedYaml(text: string): string {
   return lines.map((line, at) => (outer.includes(at) && FENCE.test(line) ? '' : line)).join('\n')
 }
 
-/** Names what is hard to see in a line with a syntax error, or returns null. */
+/** Explains a syntax error in a line that has a Markdown fence or a no-break space. Returns null for other lines. */
 export function explainPastedLine(line: string): string | null {
   if (FENCE.test(line)) return 'this is a code fence of Markdown: keep only the lines between the fences'
   return NO_BREAK_SPACE.test(line) ? 'this line has a no-break space: replace it with an ordinary one' : null

@@ -74,10 +74,12 @@ type Result<T> = { readonly found: T } | Failure
 
 const fail = (error: string, suggestion: string | null = null): Failure => ({ error, suggestion })
 
-/** Short names for common settings: from the file to the paths that they change. */
+/**
+ * The short names that `--set` accepts, such as `lag`. Each has a function that finds the paths to change in a file.
+ */
 export type ShortNames = Readonly<Record<string, (file: JsonObject) => Result<readonly Path[]>>>
 
-/** The lag of all links that the file does not list. */
+/** `--set lag=...` changes the lag of all links that the file does not list separately. */
 const lag: ShortNames[string] = (file) => {
   const { lag: written } = file
   const byLink = isJsonObject(written) && !Object.hasOwn(written, 'dist')
@@ -88,7 +90,7 @@ export const SERVER_SHORT_NAMES: ShortNames = { lag }
 
 export const SCENARIO_SHORT_NAMES: ShortNames = {
   lag,
-  /** Of every cluster. */
+  /** `--set standbys=...` changes the number of standbys in every cluster. */
   standbys({ topology }) {
     const clusters = isJsonObject(topology) ? topology['clusters'] : undefined
     const names = isJsonObject(clusters) ? Object.keys(clusters) : []
@@ -99,7 +101,7 @@ export const SCENARIO_SHORT_NAMES: ShortNames = {
           : names.map((name) => ['topology', 'clusters', name, 'standbys']),
     }
   },
-  /** The arrival rate of every client. */
+  /** `--set rate=...` changes the arrival rate of every client that has one. */
   rate: (file) => {
     const clients = isList(file['clients']) ? file['clients'] : []
     const paths = clients.flatMap((client, at): Path[] => {

@@ -71,7 +71,7 @@ export function explainYamlError({ code, message }: YamlError): string {
   return `invalid YAML (${message}): check quotes, brackets, colons and indentation here and in the line before`
 }
 
-/** Characters of a line that are shown, and how many of them before the column. */
+/** An excerpt shows at most SHOWN_MAX characters of a line, of which at most SHOWN_BEFORE precede the error. */
 const SHOWN_MAX = 100
 const SHOWN_BEFORE = 70
 const INDENT = '    '

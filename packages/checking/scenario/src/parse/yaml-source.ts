@@ -1,6 +1,6 @@
 /**
- * Parses YAML 1.2 (or JSON) into plain data, and finds the line and column of each value.
- * Duplicate keys and values that JSON cannot represent are errors. It applies the limits of all YAML.
+ * Parses YAML 1.2 (or JSON) into plain data, and finds the line and column of each value. Duplicate keys and values
+ * that JSON cannot represent are errors. The limits that fourtwelve has for all YAML input apply.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
@@ -10,15 +10,15 @@ import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-ya
 import type { Finding, Path } from '../problems/problem.ts'
 import { caretExcerpt, explainYamlError } from './yaml-errors.ts'
 
-/** In UTF-16 units: ten times the largest scenario that a person writes. */
+/** The maximum length of a file in UTF-16 code units, which is ten times the largest handwritten scenario. */
 export const TEXT_LENGTH_MAX = 262_144
-/** Syntax errors that are reported for one text. */
+/** The maximum number of syntax errors that are reported for one text. */
 const SYNTAX_ERRORS_MAX = 20
 
 interface Place {
-  /** From 1. */
+  /** Lines count from 1. */
   readonly line: number
-  /** From 1, in UTF-16 units. */
+  /** Columns count UTF-16 code units, from 1. */
   readonly column: number
   /** False if the text does not contain the path. Then this is the place of its closest parent. */
   readonly exact: boolean
@@ -40,7 +40,7 @@ interface SyntaxProblem {
 
 type ReadYaml = Source | { readonly problems: readonly SyntaxProblem[] }
 
-/** Valid YAML is never repaired. */
+/** Parses YAML. Only if the text is invalid, this repairs damage from copying and pasting, and tries again. */
 export function readYaml(text: string): ReadYaml {
   const read = readExactly(text)
   if ('value' in read || text.length > TEXT_LENGTH_MAX) return read

@@ -5,7 +5,7 @@
 /** Longer words get no suggestion, because the time for the comparison is quadratic. */
 const LONGEST_WORD = 64
 
-/** Null if no candidate is similar. */
+/** Returns the candidate that is most similar to `word`, or null if none is similar enough. */
 export function closestMatch(word: string, candidates: readonly string[]): string | null {
   if (word.length > LONGEST_WORD) return null
   const plain = normalize(word)

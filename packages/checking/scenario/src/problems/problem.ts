@@ -3,9 +3,9 @@
 export interface Problem {
   /** The file, or `--set a.b=c` if the value comes from there. */
   readonly file: string
-  /** From 1. 0: the problem has no place in the file. */
+  /** Lines count from 1. The line is 0 if the problem is not in the file, as with a `--set`. */
   readonly line: number
-  /** From 1, in UTF-16 units. */
+  /** Columns count UTF-16 code units, from 1. */
   readonly column: number
   /** The value with the problem: `topology.standbys`. Empty for the whole file. */
   readonly path: string
@@ -15,7 +15,7 @@ export interface Problem {
   readonly excerpt?: string
 }
 
-/** A problem without its place. */
+/** A problem whose line and column have not been looked up yet. */
 export interface Finding {
   readonly path: Path
   readonly message: string
@@ -33,7 +33,7 @@ export type PlaceOf = (path: Path) => string
 export const formatPlace = ({ file, line, column }: Pick<Problem, 'file' | 'line' | 'column'>): string =>
   line === 0 ? file : `${file}:${line}:${column}`
 
-/** `file:line:column: path: message (did you mean "x"?)`, then the excerpt. */
+/** Formats a problem as `file:line:column: path: message (did you mean "x"?)`, followed by its excerpt. */
 export function formatProblem(problem: Problem): string {
   const { path, message, suggestion, excerpt } = problem
   const parts = [formatPlace(problem), ...(path === '' ? [] : [path]), message]

@@ -15,7 +15,7 @@ export interface Deadlines {
 export function createDeadlines(cluster: Pick<Cluster, 'now' | 'after'>, policy: ClientPolicy): Deadlines {
   const timeout = timeLeft(policy, micros(0))
   if (timeout === null) return { begin: () => () => undefined }
-  /** In the order of their starts. */
+  /** The deadlines of the running operations, earliest first. */
   const open = new Set<{ readonly at: Micros; readonly timedOut: () => void }>()
   let isTimerSet = false
 

@@ -1,7 +1,8 @@
 /**
- * Runs one operation of a client: a request with its retries and redirects. @fourtwelve/client decides about them.
- * Unless the run is lean, every attempt adds a `call` and a `reply` to the history. An operation ends at the client's
- * timeout at the latest.
+ * Runs one operation of a client: a request with the retries and redirects that @fourtwelve/client decides on.
+ *
+ * Unless `cluster.isLean` is set, every attempt adds a `call` and a `reply` to the history. An operation ends at the
+ * client's timeout at the latest.
  */
 
 import {
@@ -30,7 +31,7 @@ import { createDeadlines, type Deadlines } from './deadlines.ts'
 /** The index values that a client remembers. Sessions can share one. */
 export interface SessionMemory {
   states: IndexMemory
-  /** Only a session that has a separate memory for each cluster has these. */
+  /** A separate memory for each cluster. It is null unless the client's policy has `sharedBy: 'session-in-cluster'`. */
   byCluster: Map<ClusterName, SessionMemory> | null
 }
 
@@ -69,13 +70,13 @@ export interface RunCounters {
 }
 
 export interface OperationEnd {
-  /** `op` in the history. */
+  /** The operation's id, which is `op` in the history. */
   readonly operation: number
   readonly began: Micros
   readonly ended: Micros
   readonly attempts: number
   readonly met412: boolean
-  /** Null if the client timed out. */
+  /** The result of the last attempt, or null if the client timed out. */
   readonly last: SendResult | null
 }
 
@@ -182,8 +183,9 @@ export function runOperation(
 }
 
 /**
- * Whether the request covers every index that its session has received. A Proxy can lose one when it merges those of
- * other sessions, and so can a client that keeps the last one. For OpenBao, the request's own replaces the remembered.
+ * Returns whether the request must cover every index that its session has received. That is not so for a Proxy, which
+ * can lose an index when merging those of other sessions, nor for a client that keeps only the last index. On OpenBao,
+ * a request's own index replaces the remembered one.
  */
 const sendsAllReceived = ({ index, inconsistent }: ClientPolicy, request: VaultRequest): boolean =>
   index.kind === 'remember' &&

@@ -17,7 +17,7 @@ import type { Scenario } from '../model/scenario.ts'
 /** Saved values by name. */
 export type SavedValues = Map<string, JsonValue>
 
-/** The `values` of the file. A flow also has the name of its session. */
+/** Returns the saved values that exist from the start: the file's `values` and, in a flow, the session's name. */
 export const initialValues = ({ values }: Pick<Scenario, 'values'>, session: string | null): SavedValues =>
   new Map([...Object.entries(values), ...(session === null ? [] : [[SESSION_NAME, session] as const])])
 
@@ -46,7 +46,7 @@ function fillQuery(query: VaultRequest['query'], saved: SavedValues): VaultReque
   return filled
 }
 
-/** Uses the values that are saved when the request is sent. */
+/** Returns the request's expectation, with its placeholders filled from the values saved so far. */
 export function expectationOf({ expect }: RequestTemplate, saved: SavedValues): ReplyExpectation | null {
   if (expect === null) return null
   const body = expect.body.map((item) => (item.is === 'equal' ? { ...item, to: fillValue(item.to, saved) } : item))
@@ -58,7 +58,7 @@ function savedText(saved: SavedValues, name: string): string {
   return typeof value === 'string' ? value : JSON.stringify(value ?? '')
 }
 
-/** Returns what is missing in the reply. */
+/** Saves the values that the template's `save` names. Returns the fields that the reply lacks. */
 export function saveFrom(template: RequestTemplate, reply: VaultReply, saved: SavedValues): readonly string[] {
   const missing: string[] = []
   for (const save of template.save) {
@@ -70,8 +70,7 @@ export function saveFrom(template: RequestTemplate, reply: VaultReply, saved: Sa
   return missing
 }
 
-/** The strings in a list of a body, such as its `errors`. */
-/** Undefined if the body has no value at this path. */
+/** Returns undefined if the body has no value at this path. */
 export function valueAt(body: JsonValue, path: BodyPath): JsonValue | undefined {
   let value: JsonValue | undefined = body
   for (const key of path) {

@@ -4,14 +4,14 @@ import { describeParameters } from '@fourtwelve/runtime-contract'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
 import { lastingOf, type FaultRow, type Lasting, type PlannedFault } from '../model/scenario.ts'
 
-/** `lasting`: null if the fault has no end. */
+/** Describes a fault. `lasting` is null if the fault has no duration of its own. */
 export function describeFault(fault: PlannedFault, lasting: Lasting): string {
   const parts = [fault.kind, targetText(fault), describeParameters(fault)]
   const ending = lasting === null ? '' : ` ${describeLasting(lasting)}`
   return `${parts.filter((part) => part !== '').join(' ')}${ending}`
 }
 
-/** A row of `faults:`: `at 3s: kill active, for 1s`. */
+/** Describes an entry of `faults`, such as `at 3s: kill active, for 1s`. */
 export function describeFaultRow(row: FaultRow): string {
   if (row.kind === 'once') {
     const lasting = lastingOf(row)
@@ -30,7 +30,7 @@ const describeLasting = (lasting: Micros | 'forever'): string =>
 const lengthText = ({ min, max }: { readonly min: Micros; readonly max: Micros }): string =>
   min === max ? formatDuration(min) : `${formatDuration(min)} to ${formatDuration(max)}`
 
-/** Empty for a fault of the whole cluster. */
+/** Returns an empty string for a fault of the whole cluster. */
 function targetText(fault: PlannedFault): string {
   if ('node' in fault) return fault.node
   if (!('link' in fault)) return ''

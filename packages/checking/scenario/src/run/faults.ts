@@ -31,8 +31,8 @@ export interface FaultRunner {
   /** Schedules the rows of `faults:`. */
   start(rows: readonly FaultRow[]): void
   /**
-   * Injects a fault now, and ends it after `lasting`. Null if it was skipped: no node is its target, or all faults have
-   * ended.
+   * Injects a fault now, and ends it after `lasting`. Returns null if it is skipped, because no node matches its target
+   * or `endAll` was already called.
    */
   inject(planned: PlannedFault, lasting: Lasting): Fault | null
   isPaused(node: NodeId): boolean
@@ -72,7 +72,10 @@ export function createFaultRunner(
     active.remove(fault)
   }
 
-  /** Null if no node has the role, or if the fault is one of a process that does not run. */
+  /**
+   * Resolves the fault's roles to nodes. Returns null if no node has a role, or if the fault needs a running node and
+   * its target is down.
+   */
   const resolved = (planned: PlannedFault): Fault | null => {
     const statuses = cluster.state()
     const fault = resolveFault(planned, { statuses, random })
@@ -99,8 +102,8 @@ export function createFaultRunner(
   const isPaused = (node: NodeId): boolean => active.get('pause', node) !== undefined
 
   /**
-   * Whether the cluster of the target keeps a majority if one more node stops. A live cluster reports a killed node
-   * late, so `active` counts too.
+   * Returns whether the target's cluster keeps a majority if one more node stops. It also checks the active faults,
+   * because a live cluster reports a killed node late.
    */
   const canStopNode = (target: NodeTarget): boolean => {
     const isStopped = (node: NodeId): boolean => isPaused(node) || active.get('kill', node) !== undefined

@@ -1,7 +1,8 @@
 /**
- * Resolves `active`, `standby` and `random` to nodes.
- * Invariant: a resolved node is running. Only random targets take numbers from the stream, in the order of the ends of
- * a link.
+ * Resolves the roles `active`, `standby` and `random` to nodes.
+ *
+ * Invariant: a role resolves only to a running node. Only random targets draw from the random stream, in a fixed order
+ * for the two ends of a link.
  */
 
 import { activeNode, type Random, type Fault, type NodeStatus } from '@fourtwelve/runtime-contract'
@@ -10,7 +11,7 @@ import { NODE_ROLES, type LeaderRole, type LinkTarget, type NodeTarget, type Pla
 
 type Statuses = readonly Pick<NodeStatus, 'node' | 'running' | 'role' | 'term'>[]
 
-/** The cluster of a node or a role. Roles without one are those of the first cluster. */
+/** Returns the cluster of a node or role. A role without a prefix such as `west/` belongs to the first cluster. */
 export function clusterOfTarget(target: NodeTarget, nodes: readonly { readonly node: NodeId }[]): ClusterName {
   const first = nodes[0] === undefined ? ONLY_CLUSTER : clusterOf(nodes[0].node)
   return target.includes('/') ? clusterOf(target as NodeId) : first
@@ -26,7 +27,7 @@ const noRandom = (): Random => {
 
 export interface ResolveContext {
   readonly statuses: Statuses
-  /** Called only for `random` and `random-standby`. */
+  /** Returns the random stream. It is called only for `random` and `random-standby`. */
   readonly random: () => Random
 }
 
@@ -44,7 +45,7 @@ export function resolveFault(planned: PlannedFault, context: ResolveContext): Fa
 const roleOf = (target: NodeTarget): (typeof NODE_ROLES)[number] | undefined =>
   NODE_ROLES.find((role) => role === target.slice(target.indexOf('/') + 1))
 
-/** `except` is the other end of the link. */
+/** Resolves a node's name or role. A role never resolves to `except`, which is the other end of a link. */
 function resolveNode(target: NodeTarget, { statuses, random }: ResolveContext, except: NodeId | null): NodeId | null {
   const role = roleOf(target)
   if (role === undefined) return target as NodeId
@@ -71,7 +72,7 @@ function resolveLink({ from, to }: Exclude<LinkTarget, string>, context: Resolve
   return first === null || second === null ? null : linkId(first, second)
 }
 
-/** From the most specific role. A name is more specific than all. */
+/** The roles from most to least specific. A node's name is more specific than any role. */
 const BY_SPECIFICITY: readonly string[] = ['active', 'standby', 'random-standby', 'random']
 
 const rankOf = (target: NodeTarget): number => BY_SPECIFICITY.indexOf(roleOf(target) ?? '')

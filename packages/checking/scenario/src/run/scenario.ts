@@ -26,12 +26,12 @@ import type { Scenario } from '../model/scenario.ts'
 export interface ScenarioRun {
   readonly steps: readonly StepResult[]
   readonly measurements: Measurements
-  /** After the cooldown. */
+  /** The time at which the run ended, after its cooldown. */
   readonly ended: Micros
 }
 
 export interface RunObserver {
-  /** Must get all records of the history. Those before `start` are ignored. */
+  /** The caller must pass every history record to this method. Records before `start` are ignored. */
   observe(record: HistoryRecord): void
   /** Starts the scenario. `over` is called once. */
   start(cluster: Cluster, over: (run: ScenarioRun) => void): void
@@ -40,7 +40,7 @@ export interface RunObserver {
 /** Gets a request of a client with its result. `id` is that of its `call` in the history. */
 export type OnExchange = (id: number, request: VaultRequest, result: SendResult) => void
 
-/** `onJob` gets each flow of a client when it ends. */
+/** `onJob` is called for each job when it ends. */
 export function prepareRun(
   scenario: Scenario,
   onJob: (job: FinishedJob) => void = () => undefined,
@@ -71,7 +71,7 @@ const tapRequests = (cluster: Cluster, onExchange: OnExchange): Cluster => ({
     }),
 })
 
-/** Of each cluster. */
+/** Returns the active node of each cluster that has one. */
 function activeNodes(cluster: Cluster): readonly NodeId[] {
   const statuses = cluster.state()
   return [...new Set(cluster.nodes.map(clusterOf))].flatMap((name) => activeNode(statuses, name) ?? [])
@@ -98,7 +98,7 @@ function start(
     cluster.after(micros(untilDuration() + cooldown), () => {
       const end = (): void => over({ steps, measurements, ended: cluster.now() })
       if (!checksFinalState) return end()
-      // A late operation is pending even if it ends during the wait for an election.
+      // Count the pending operations now, so that one which ends only during the following wait still counts as late.
       const pending = counters.operations - measurements.counts().operations
       const record = (): void => recordFinalState(cluster, pending, end)
       if (cluster.nodes.some((node) => faults.staysDown(node))) awaitMajority(scenario, cluster, faults, record)
@@ -158,8 +158,8 @@ function recordFinalState(cluster: Cluster, pending: number, done: () => void): 
 }
 
 /**
- * A real failover has no upper limit, so no cooldown is sure to outlast it. On a busy machine, a live cluster can take
- * longer to converge, too.
+ * Waits after the cooldown for an election and for the nodes to converge. With `failover: real`, no cooldown is sure to
+ * outlast a failover, and a live cluster on a busy machine can also take longer.
  */
 function awaitRecovery({ server }: Scenario, cluster: Cluster, measurements: Measurements, done: () => void): void {
   const isReal = server.switches.failover === 'real'
@@ -172,7 +172,10 @@ function awaitRecovery({ server }: Scenario, cluster: Cluster, measurements: Mea
   })
 }
 
-/** Time to notice the loss of the leader, and for four elections. */
+/**
+ * The wait for an active node lasts up to this many election timeouts, enough to notice the leader's loss and hold four
+ * elections.
+ */
 const ELECTION_TIMEOUTS_MAX = 12
 const ELECTION_WAIT_MAX: Micros = seconds(60)
 const CONVERGENCE_WAIT_MAX: Micros = seconds(10)

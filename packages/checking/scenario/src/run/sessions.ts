@@ -21,12 +21,15 @@ export interface RoutedSession {
 }
 
 export interface Sessions {
-  /** Sessions that run at the same time in a closed loop, or once. */
+  /** The number of sessions that start jobs at the same time with the arrival `closed` or `once`. */
   readonly count: number
   forFlow(nth: number): RoutedSession
 }
 
-/** New sessions use the same random numbers again after as many flows. There is a limit to the streams of a run. */
+/**
+ * A client with a new session for each job reuses its random streams after this many jobs, because a run has a limit on
+ * streams.
+ */
 const STREAMS_MAX = 10_000
 
 export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.startsWith('proxy-')
@@ -91,14 +94,20 @@ export function withRetry(
   return { ...policy, retry }
 }
 
-/** The waits of the Go client, but only on the status of a node that is behind. */
+/**
+ * Returns a retry policy that has the Go client's waits, but retries only the status of a lagging node (412, or
+ * OpenBao's 429).
+ */
 function retryWhenBehind({ behind }: Dialect): Extract<RetryPolicy, { readonly kind: 'linear-jitter' }> {
   const { retry } = CLIENT_PRESETS.go
   if (retry.kind !== 'linear-jitter') throw new Error('the preset `go` must retry')
   return { ...retry, statuses: [behind.status], retryServerErrors: false }
 }
 
-/** Each cluster has its own turn in a round robin. */
+/**
+ * Returns a session's routing function. It keeps separate state for each cluster, such as the position in a round
+ * robin.
+ */
 function createRoutes(cluster: Cluster, load: ClientLoad, session: number): (name: ClusterName) => NodeId {
   const routes = new Map<ClusterName, () => NodeId>()
   return (name) => {
@@ -108,12 +117,13 @@ function createRoutes(cluster: Cluster, load: ClientLoad, session: number): (nam
   }
 }
 
-/** Returns the node for the next attempt. */
+/** Returns a function that chooses the node for each attempt within one cluster. */
 function createRoute(cluster: Cluster, load: ClientLoad, session: number, name: ClusterName): () => NodeId {
   const nodes = cluster.nodes.filter((node) => clusterOf(node) === name)
   const at = (index: number): NodeId => nodes[index % nodes.length] as NodeId
   const { routing } = load
-  // A reader has the number of its writer, so by that number the two would always meet the same node.
+  // The reader of a hand-over starts at a random node. It can have the same session number as its writer, which would
+  // always put both on the same node.
   const first =
     load.arrival.kind === 'per-hand-over' ? cluster.random(`first node ${load.name}`).below(nodes.length) : session
   switch (routing.kind) {

@@ -36,14 +36,17 @@ import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 
 export interface StepResult {
-  /** From 1. */
+  /** Steps count from 1. */
   readonly step: number
   readonly at: Micros
   readonly action: string
   readonly note: string | null
-  /** Null for steps without a request. */
+  /** The reply is null if the step sent no request. */
   readonly reply: StepReply | null
-  /** `done` for a step without expectations, `inconclusive` if its request needs what is not simulated. */
+  /**
+   * The verdict is `done` for a step without expectations, and `inconclusive` if its request needs a feature that is
+   * not simulated.
+   */
   readonly verdict: 'pass' | 'fail' | 'done' | 'inconclusive'
   readonly failures: readonly string[]
 }
@@ -54,14 +57,14 @@ export interface StepReply {
   readonly node: NodeId
   readonly status: number
   readonly errors: readonly string[]
-  /** Why it was rejected, in one line: the errors, the index that a 412 requires, or what is not simulated. */
+  /** Why the request was rejected, in one line: the errors, the index that a 412 required, or what is not simulated. */
   readonly reason: string
   readonly warnings: readonly string[]
   readonly servedBy: NodeId | null
   readonly applied: WalIndex | null
   /** The index that the token and X-Vault-Index required; 0 for none. */
   readonly required: WalIndex | null
-  /** What the request needs and only a real Vault has: `auth/ldap`. */
+  /** The feature that the request needs but that is not simulated, such as `auth/ldap`. */
   readonly unsupported: string | null
   readonly forwarded: ForwardCause | null
   readonly attempts: number
@@ -75,9 +78,9 @@ export interface StepReply {
  */
 const POLL_INTERVAL: Micros = micros(MICROS_PER_MS)
 const POLL_SHARE = 1_000
-/** Longer than any lag that a scenario can have. */
+/** The time limit of `wait_until: applied`, which exceeds any lag that a scenario can have. */
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
-/** Longer than many elections. */
+/** The time limit of `wait_until: active`, which is enough for many elections. */
 const ACTIVE_TIMEOUT: Micros = seconds(300)
 
 export interface StepDeps {
@@ -193,7 +196,8 @@ export function runSteps(
         ]
         measurements.operation(client, ended, failures.length === 0)
         const reply = stepReply(client, first, ended)
-        // Whether such a response is as expected says nothing about Vault.
+        // A response about a feature that is not simulated says nothing about Vault, so the step neither passes nor
+        // fails.
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
         end(action, { reply, failures, verdict: failures.length > 0 ? 'fail' : expect === null ? 'done' : 'pass' })
       },
@@ -224,7 +228,7 @@ function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {
   }
 }
 
-/** `done(false)` after the timeout. */
+/** Polls `isTrue`, and calls `done(true)` as soon as it holds, or `done(false)` after the timeout. */
 export function pollUntil(
   cluster: Cluster,
   isTrue: () => boolean,
@@ -241,7 +245,10 @@ export function pollUntil(
   poll()
 }
 
-/** Whether the node has applied everything that was committed at the time of the call, also by its primary. */
+/**
+ * Returns a function that checks whether the node has applied everything that its cluster, and its primary if it has
+ * one, had committed when `hasApplied` was called.
+ */
 function hasApplied(cluster: Cluster, node: NodeId): () => boolean {
   const statuses = cluster.state()
   const committedIn = (name: ClusterName): number => {

@@ -17,7 +17,7 @@ import type { Scenario } from '../model/scenario.ts'
 export type Verdict = 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
 
 export interface ConditionResult {
-  /** As in the file. */
+  /** The condition as the file states it. */
   readonly text: string
   /** A count, a rate from 0 to 1, or microseconds. */
   readonly value: number
@@ -55,7 +55,7 @@ function verdictOf(
   if (invariants.some(({ verdict }) => verdict === 'violated')) return 'fail'
   if (measurements.unsupported().length > 0) return 'inconclusive'
   if (steps.some(({ verdict }) => verdict === 'fail')) return 'fail'
-  // With clients, the table of what they saw can be all that was wanted.
+  // A scenario with clients needs no expectations, because the user may only want their statistics.
   const hasPurpose =
     clients.length + mustHappen.length + thresholds.length > 0 || steps.some(({ verdict }) => verdict === 'pass')
   if (!hasPurpose || measurements.counts().operations === 0) return 'inconclusive'

@@ -8,7 +8,7 @@ export interface SchemaContext {
   /** The default name of the scenario. */
   readonly name: string
   readonly topology: Topology
-  /** Of all clusters. */
+  /** The nodes of all clusters. */
   readonly nodes: readonly NodeId[]
   /** The key with the number of standbys, for error messages. */
   readonly standbysKey: string

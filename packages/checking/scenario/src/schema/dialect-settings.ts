@@ -13,7 +13,7 @@ export const OPENBAO_SWITCHES: readonly SwitchName[] = [
   'failover',
 ]
 
-/** By the path of Vault's setting. */
+/** The hints that say what OpenBao has instead of a Vault setting, by that setting's path. */
 const OPENBAO_HAS: Readonly<Record<string, string>> = {
   'replication.allow_forwarding_via_header': 'OpenBao always obeys X-Vault-Inconsistent',
   'replication.allow_forwarding_via_token': 'OpenBao always forwards a token that a standby does not know',
@@ -26,7 +26,7 @@ const OPENBAO_HAS: Readonly<Record<string, string>> = {
 
 const OF_OPENBAO = ['listener', 'disable_standby_reads', 'disable_ssct_tokens'] as const
 
-/** `at`: the path of the settings in the file. */
+/** Adds an issue for each setting that belongs to the other dialect. `at` is the path of the settings in the file. */
 export function refuseOtherDialect(zod: z.RefinementCtx, given: GivenServerConfig, at: readonly string[]): void {
   if (given.dialect === 'openbao') {
     for (const path of listVaultSettings(given)) {
@@ -58,7 +58,10 @@ export function refuseClusters(
 const refuse = (zod: z.RefinementCtx, path: readonly string[], message: string): void =>
   void zod.issues.push({ code: 'custom', message, input: undefined, path: [...path], params: { suggestion: null } })
 
-/** A setting with the value that the dialect has anyway changes nothing, so it may stay. */
+/**
+ * Lists the given settings that only Vault has. A setting that equals OpenBao's default is left out, because it changes
+ * nothing.
+ */
 function listVaultSettings(given: GivenServerConfig): readonly string[] {
   const defaults = DEFAULT_SERVER_CONFIGS.openbao
   const { disable_performance_standby, max_writes_per_second, enable_unauthenticated_access, epoch } = given

@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { union, type UnionError } from './union.ts'
 import { addIssue } from './strict-object.ts'
 
-/** The JSON Schema leads editors to Go's notation, without a minus sign. */
+/** The pattern that editors get from the JSON Schema: Go's notation for durations, plus days, without a minus sign. */
 const DURATION_PATTERN = '^\\+?(0|((\\d+(\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h|d))+)$'
 
 const durationText: z.ZodType<Micros> = z
@@ -33,7 +33,7 @@ const zero: z.ZodType<Micros> = z.literal(0).transform(() => micros(0))
 
 const missingUnit = (value: number): UnionError => ({ error: `missing unit: write ${value}s or ${value}ms` })
 
-/** `250ms`, `0s`, `0`. Not negative. */
+/** Accepts a duration that is not negative, such as `250ms` or `0`. */
 export const duration: z.ZodType<Micros> = union([durationText, zero], (value) => {
   if (value === 0) return zero
   if (typeof value === 'number') return missingUnit(value)
@@ -41,7 +41,6 @@ export const duration: z.ZodType<Micros> = union([durationText, zero], (value) =
   return { error: 'must be a duration such as 250ms or 1m30s' }
 })
 
-/** `5s`, `-5s`. */
 export const signedDuration: z.ZodType<Micros> = union<Micros>([signedText(), zero], (value) => {
   if (value === 0) return zero
   if (typeof value === 'number') return missingUnit(value)
@@ -77,7 +76,7 @@ const RATE_PERIODS: Readonly<Record<string, Micros>> = {
 
 const RATE_PATTERN = /^(\d{1,9}(?:\.\d{1,9})?)\/(s|min|h)$/
 
-/** More than one process can send. */
+/** The highest allowed rate, which is more than one process can send. */
 const RATE_LIMIT_PER_SECOND = 1_000_000
 
 const rateText: z.ZodType<Rate> = z
@@ -97,7 +96,7 @@ const rateText: z.ZodType<Rate> = z
     return { count, per }
   })
 
-/** `200/s`, `10/min`, `0.5/s`. */
+/** Accepts a rate such as `200/s`, `10/min` or `0.5/s`. */
 export const rate: z.ZodType<Rate> = union([rateText], (value) =>
   typeof value === 'number' ? { error: `missing unit: write ${value}/s or ${value}/min` } : rateText,
 )

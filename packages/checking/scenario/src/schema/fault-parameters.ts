@@ -18,7 +18,7 @@ import type { LinkTarget, NodeTarget, PlannedFault } from '../model/scenario.ts'
 import { duration, signedDuration } from './durations.ts'
 import { addIssue } from './strict-object.ts'
 
-/** The keys of a mapping with parameters. */
+/** The schema of each of a fault's parameters, by its key. */
 export type ParameterShape = Readonly<Record<string, z.ZodType<ParameterValue | undefined>>>
 
 /** `lag` is the schema of the lag of one link. */

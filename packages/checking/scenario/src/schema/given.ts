@@ -9,7 +9,7 @@ import { jsonObject, jsonValue, strictObject } from './strict-object.ts'
 
 export const NOTHING_GIVEN: Given = { policies: [], users: [], secrets: [], requests: [] }
 
-/** Other fields of auth/userpass/users. Vault ignores unknown fields, so a typo must be found here. */
+/** The token fields that auth/userpass/users accepts. Vault ignores unknown fields, so a typo must be caught here. */
 const TOKEN_FIELDS = [
   'token_policies',
   'token_ttl',

@@ -11,7 +11,7 @@ import { scenarioSchema } from './scenario-file.ts'
 import { STANDBYS_MAX } from './topology.ts'
 import { unionMembers } from './union.ts'
 
-/** Draft 7, which the language servers of all editors support. */
+/** Returns the schema as JSON Schema draft 7, which the language servers of all editors support. */
 export function scenarioJsonSchema(): JsonObject {
   const schema = scenarioSchema({
     name: 'scenario',
@@ -38,7 +38,7 @@ function jsonSchemaOf(schema: z.ZodType): JsonObject {
   return plain as JsonObject
 }
 
-/** Only the root has `$schema`. */
+/** Removes `$schema` from a nested schema, because only the root may have it. */
 function withoutDialect(schema: JsonObject): JsonObject {
   const { $schema: _, ...rest } = schema
   return rest

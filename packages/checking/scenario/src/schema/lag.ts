@@ -111,7 +111,9 @@ type ChangesEvery = z.ZodType<Micros | undefined>
 
 const ONLY_FOR_LAG: ChangesEvery = z.never({ error: 'only valid for a lag that changes: remove it' }).optional()
 
-/** How long a lag lasts. Measured values do not say it themselves, so a trace needs it. */
+/**
+ * Returns the schema of `changes_every`. A trace requires that key, because its values do not say how long each lasts.
+ */
 function changesEvery(dist: DistributionName): ChangesEvery {
   if (dist === 'constant') return ONLY_FOR_LAG
   if (dist === 'trace') return positiveDuration.describe('How long each value lasts.')
@@ -140,7 +142,7 @@ function distribution(context: SchemaContext, changes: (dist: DistributionName) 
   return unionByTag('dist', Object.fromEntries(DISTRIBUTION_NAMES.map((dist) => [dist, one(dist)])))
 }
 
-/** The values of the parameter that is written as a file and a column; nothing for other distributions. */
+/** Reads the values of a trace from its `file` and `column`. Returns an empty object for other distributions. */
 function readTrace(raw: Readonly<Record<string, unknown>>, context: SchemaContext): Trace | Record<string, never> {
   const { file, column } = raw
   if (typeof file !== 'string' || typeof column !== 'string') return {}
@@ -171,7 +173,7 @@ function parameterSchema(parameter: Exclude<DistributionParameter, { kind: 'trac
     : duration.optional().describe(`${help} Default ${formatDuration(fallback)}.`)
 }
 
-/** A mapping with one of these is a distribution, so that one without `dist` gets an error that says so. */
+/** A mapping with any of these keys counts as a distribution, so that forgetting `dist` gives an error that says so. */
 const DISTRIBUTION_KEYS: readonly string[] = [
   'dist',
   ...DISTRIBUTION_NAMES.flatMap((dist) => Object.keys(parameterShape(dist))),
@@ -187,7 +189,10 @@ const spikes: z.ZodType<Spikes> = strictObject({
 const withSpikes = (lag: LagModel, stalls: Spikes | null): LagModel =>
   lag.kind === 'raft' ? lag : { ...lag, spikes: stalls }
 
-/** `default` is not for links between clusters. If the primary changes, a link has the same lag in both directions. */
+/**
+ * Returns the lags of the links between clusters that the file does not list. They ignore `default`: a link has the lag
+ * of the opposite direction, in case the primary changes, or else no lag.
+ */
 export function unlistedClusterLinks(topology: Topology, listed: Readonly<Record<LinkId, LagModel>>): LagPlan['links'] {
   return clusterLinks(topology).flatMap((link) => {
     const [from, to] = link.split('->')

@@ -10,7 +10,7 @@ import { isMapping } from './strict-object.ts'
 const PLACEHOLDER = /\$(\$?)\{([A-Za-z0-9][A-Za-z0-9_-]*)\}/g
 const WHOLE_PLACEHOLDER = /^\$\{([A-Za-z0-9][A-Za-z0-9_-]*)\}$/
 
-/** The names in a value, in order, with repetitions. */
+/** Returns the names of all placeholders in a value, in order and with duplicates. */
 export function placeholdersIn(value: JsonValue): string[] {
   if (typeof value === 'string') {
     return [...value.matchAll(PLACEHOLDER)].flatMap(([, escaped, name]) =>
@@ -27,7 +27,7 @@ export interface NameUse {
   readonly where: 'path' | 'query' | 'body' | 'token' | 'index' | 'expect'
 }
 
-/** All names in a request and in the expected response, with repetitions. */
+/** Returns the saved names that a request and its expected response use, with duplicates. */
 export function namesUsedBy({ path, query, body, token, index, expect }: RequestTemplate): NameUse[] {
   const uses = (where: NameUse['where'], names: readonly string[]): NameUse[] => names.map((name) => ({ name, where }))
   const wanted = (expect?.body ?? []).flatMap((item) => (item.is === 'equal' ? placeholdersIn(item.to) : []))
@@ -41,7 +41,7 @@ export function namesUsedBy({ path, query, body, token, index, expect }: Request
   ]
 }
 
-/** Clients send the same few requests thousands of times. */
+/** Caches the names that each request uses, because clients send the same few requests thousands of times. */
 const distinctNames = new WeakMap<RequestTemplate, readonly string[]>()
 
 /** The names in a request that are not saved. */
@@ -54,7 +54,7 @@ export function unsavedNames(request: RequestTemplate, saved: ReadonlyMap<string
   return names.filter((name) => !saved.has(name))
 }
 
-/** In a flow, the name of its session. Reserved. */
+/** This name is reserved: in a flow, `${session}` is the name of the job's session. */
 export const SESSION_NAME = 'session'
 
 /** Replaces all names in a text. Throws if one is not saved, which the parser has excluded. */
@@ -79,7 +79,8 @@ export function fillValue(value: JsonValue, saved: ReadonlyMap<string, JsonValue
 }
 
 export function fillObject(value: JsonObject, saved: ReadonlyMap<string, JsonValue>): JsonObject {
-  // `Object.fromEntries` takes several times as long. In a copy, `__proto__` is a key like any other.
+  // Copy and overwrite, because `Object.fromEntries` takes several times as long. In a copy, `__proto__` is an ordinary
+  // key.
   const filled = { ...value }
   for (const key in value) filled[key] = fillValue(value[key] ?? null, saved)
   return filled

@@ -38,7 +38,7 @@ export const requestPath: z.ZodType<string, string> = z
 
 const pathKey = requestPath.optional().describe('Path of the request, without /v1/.')
 
-/** The keys of a request. An object schema with them needs ONE_VERB. */
+/** Returns the schemas of a request's keys. An object schema that uses them must also have `.meta(ONE_VERB)`. */
 export function requestShape(context: SchemaContext): RequestShape {
   return {
     get: pathKey,
@@ -110,7 +110,7 @@ export type RequestShape = {
 }
 type OptionalPath = z.ZodOptional<z.ZodType<string>>
 
-/** Exactly one verb, for the JSON Schema. */
+/** Makes the JSON Schema require exactly one of `get`, `post` and the other verbs. */
 export const ONE_VERB: { oneOf: { required: string[] }[] } = {
   oneOf: Object.keys(VERBS).map((verb) => ({ required: [verb] })),
 }
@@ -140,10 +140,10 @@ export type RawRequest = z.output<z.ZodObject<RequestShape>>
 
 const VERB_ORDER: readonly Verb[] = ['get', 'list', 'post', 'put', 'patch', 'delete']
 
-/** Lines of one header in a request. */
+/** The maximum number of values of `X-Vault-Index` or `X-Vault-Inconsistent` in one request. */
 const INDEXES_MAX = 16
 
-/** Reserved values of `token`. */
+/** The values of `token` that are reserved, and so cannot name a saved value. */
 export const TOKEN_WORDS: readonly string[] = ['root', 'none']
 
 function tokenChoice(word: string): RequestTemplate['token'] {

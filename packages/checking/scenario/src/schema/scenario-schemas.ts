@@ -1,7 +1,8 @@
 /**
- * A cache of schemas for scenario files, because creating one costs more than validating a file with it. A schema
- * depends on the nodes of the file. It reads everything else from the file that is being validated: one at a time,
- * because validation is synchronous.
+ * Caches the schemas of scenario files, because creating a schema costs more than validating a file with it.
+ *
+ * A schema depends only on the file's topology, and reads everything else from the context of the current file. That is
+ * safe because validation is synchronous, so files are validated one at a time.
  */
 
 import type { z } from 'zod'
@@ -15,12 +16,12 @@ interface CachedSchema {
   current: SchemaContext
 }
 
-/** By topology. */
+/** The cached schemas, keyed by the JSON of their topology. */
 const schemas = new Map<string, CachedSchema>()
-/** There is any number of names for clusters. */
+/** The cache needs a limit, because clusters can have any names, so there is any number of topologies. */
 const SCHEMAS_MAX = 32
 
-/** The schema for one file. Use it before the next call. */
+/** Returns the schema for one file. Use it before the next call, which may point it at another file. */
 export function schemaFor(context: SchemaContext): z.ZodType<Scenario> {
   const key = JSON.stringify(context.topology)
   const cached = schemas.get(key) ?? createSchema(context)

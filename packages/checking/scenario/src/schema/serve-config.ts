@@ -22,38 +22,50 @@ export interface ServeConfig {
   readonly given: Given
 }
 
-/** Three nodes: the smallest cluster that can lose one. */
+/** The default gives three nodes, the smallest cluster that survives the loss of one. */
 export const DEFAULT_SERVE_STANDBYS = 2
-/** Of several clusters. The first is the primary, the others are its performance secondaries. */
+/**
+ * The names that `serve` gives to several clusters. The first is the primary, and the others are its performance
+ * secondaries.
+ */
 const CLUSTER_NAMES = ['east', 'west', 'north', 'south'] as const
 export const SERVE_CLUSTERS_MAX: number = CLUSTER_NAMES.length
 const CLUSTERS_HELP = `Clusters with performance replication: ${CLUSTER_NAMES.join(', ')}. Default 1, which has no name.`
 
-/** `clusters` of the same size. */
+/** Returns a topology of `clusters` clusters that each have `standbys` standbys. */
 export function serveTopology(clusters: number, standbys: number): Topology {
   const [first, ...others] = CLUSTER_NAMES.slice(0, clusters).map((name) => ({ name: clusterName(name), standbys }))
   return first === undefined || others.length === 0 ? oneCluster(standbys) : [first, ...others]
 }
-/** The lag of a real cluster. */
+/** Returns the default lag of `serve`, which is that of a healthy Raft cluster. */
 const raftLag = (topology: Topology): LagPlan => ({
   default: { kind: 'raft' },
   links: unlistedClusterLinks(topology, {}),
 })
 
-/** As in Vault; OpenBao has none. Scenarios have none, so that nothing happens in a cluster that no client uses. */
+/**
+ * `serve` writes a replication canary every second, as Vault does and OpenBao does not. Scenarios leave it off, so that
+ * nothing happens in a cluster that no client uses.
+ */
 const WITH_CANARY = { replication_canary_write_interval_seconds: 1 }
 
-/** Less than Vault's 5 s, so that a test with a failover ends within the default timeout of vitest and jest. */
+/**
+ * This timeout is shorter than Vault's 5 s, so that a test with a failover ends within the default timeout of vitest
+ * and jest.
+ */
 const QUICK_ELECTION_TIMEOUT = seconds(1)
 
-/** A configuration that asks for the real failover also gets Vault's election timeout. */
+/**
+ * Makes failovers quick for tests. A configuration with `failover: real` is left unchanged, and so keeps Vault's
+ * election timeout.
+ */
 function withQuickFailover(server: GivenServerConfig): GivenServerConfig {
   if (server.switches?.failover === 'real') return server
   const { election_timeout = QUICK_ELECTION_TIMEOUT, switches } = server
   return { ...server, election_timeout, switches: { ...switches, failover: 'quick' } }
 }
 
-/** `isForTests`: a failover is quick, unless the configuration says otherwise. */
+/** With `isForTests`, failovers are quick unless the configuration says otherwise. */
 export function serveConfigSchema(context: SchemaContext, isForTests = false): z.ZodType<ServeConfig> {
   return strictObject({
     dialect: dialectKey,

@@ -36,10 +36,10 @@ export interface GivenServerConfig extends Given<Omit<ServerConfig, 'replication
   readonly switches?: Given<Switches> | undefined
 }
 
-/** More entries than a run can write: a bound on memory. */
+/** The limit of `logshipper_buffer_length`. It bounds memory, and is more entries than a run can write. */
 const BUFFER_LENGTH_MAX = 10_000_000
 
-/** An hour, in seconds. */
+/** The longest interval between canary writes, in seconds. */
 const CANARY_INTERVAL_MAX = 3_600
 const WRITE_RATE_MAX = 1_000_000
 
@@ -107,7 +107,7 @@ const limit = (fallback: Micros, help: string): z.ZodType<Micros | undefined> =>
 
 type SharedKey = Exclude<keyof GivenServerConfig, 'dialect' | 'epoch' | 'starts_uninitialized'>
 
-/** The keys that both files have. */
+/** The server settings that scenario files and the configuration file of `serve` have in common. */
 export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConfig[K]> } = {
   replication: replication.optional().describe("Vault's replication stanza."),
   disable_performance_standby: z
@@ -187,7 +187,8 @@ export function serverConfig(given: GivenServerConfig): ServerConfig {
 
 function withDefaults<T extends object>(defaults: T, given: Given<T>): T {
   const entries = Object.entries(given).filter(([, value]) => value !== undefined)
-  // V8 changes the shape of a spread object after some calls. It would then compile all code of the node again.
+  // Avoid a spread here. V8 changes the shape of a spread object after some calls, and would then recompile the node's
+  // code.
   return Object.assign({}, defaults, Object.fromEntries(entries))
 }
 

@@ -1,4 +1,7 @@
-/** The `steps` of a scenario: requests, waits and faults. The first key of a step says which. */
+/**
+ * The schema of a scenario's `steps`: requests, waits and faults. A key such as `get`, `wait` or `kill` determines a
+ * step's kind.
+ */
 
 import { z } from 'zod'
 import { mitigation } from './clients.ts'

@@ -14,13 +14,16 @@ export function knownKeys(message: string): readonly string[] {
   return z.array(z.string()).parse(JSON.parse(message))
 }
 
-/** With the invalid value in each issue, for its message. Without compilation, because most schemas are used once. */
+/**
+ * `reportInput` puts the invalid value into each issue, for its message. `jitless` skips zod's compilation, because
+ * most schemas are used only once.
+ */
 export const PARSE_OPTIONS: { readonly reportInput: true; readonly jitless: true } = {
   reportInput: true,
   jitless: true,
 }
 
-/** Not checked, because the YAML parser returns only JSON. */
+/** This schema accepts anything, because the YAML parser returns only JSON values. */
 export const jsonValue: z.ZodType<JsonValue> = z.custom<JsonValue>()
 export const jsonObject: z.ZodType<JsonObject> = z.record(z.string(), jsonValue)
 

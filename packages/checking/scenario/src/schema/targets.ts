@@ -43,7 +43,10 @@ function nodeOrRole<R extends string>(context: SchemaContext, roles: readonly R[
   return suggestForNumber(name)
 }
 
-/** Roles in the first cluster, and in each of several. */
+/**
+ * Lists the valid role names: the plain roles, such as `active`, and with several clusters also names such as
+ * `west/active`.
+ */
 function rolesIn<R extends string>({ topology }: SchemaContext, roles: readonly R[]): readonly RoleIn<R>[] {
   const named =
     topology.length === 1 ? [] : topology.flatMap(({ name }) => roles.map((role) => `${name}/${role}` as const))

@@ -6,14 +6,14 @@ import { z } from 'zod'
 import { NODE_ROLES } from '../model/scenario.ts'
 import { addIssue, isMapping, strictObject } from './strict-object.ts'
 
-/** So a cluster has at most 16 nodes. */
+/** With its active node, a cluster has at most 16 nodes. */
 export const STANDBYS_MAX = 15
 const CLUSTERS_MAX = 4
 const DEFAULT_STANDBYS = 1
 
 export const DEFAULT_TOPOLOGY: Topology = oneCluster(DEFAULT_STANDBYS)
 
-/** Without names that look like a node, because `n1->n2` is a link between nodes. */
+/** A cluster's name must not look like a node's, because `n1->n2` has to mean a link between nodes. */
 export const CLUSTER_PATTERN = '(?!n\\d)[a-z][a-z0-9-]{0,31}'
 const CLUSTER_RULE = new RegExp(`^${CLUSTER_PATTERN}$`)
 
@@ -54,7 +54,10 @@ export const topology: z.ZodType<Topology> = strictObject({
 const sizesOf = <T>(clusters: Readonly<Record<string, T>>, sizeOf: (value: T) => number): ClusterSize[] =>
   Object.entries(clusters).map(([name, value]) => ({ name: clusterName(name), standbys: sizeOf(value) }))
 
-/** The topology in a file that is not validated yet. Where a number is invalid, all possible nodes are accepted. */
+/**
+ * Reads the topology before validation. An invalid number counts as the maximum, so that it causes no further errors
+ * about nodes.
+ */
 export function topologyIn(value: unknown): Topology {
   if (!isMapping(value)) return DEFAULT_TOPOLOGY
   const { clusters } = value

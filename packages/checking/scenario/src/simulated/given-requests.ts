@@ -13,7 +13,7 @@ import { joinErrors } from '../evaluate/check-reply.ts'
 import type { Given } from '../model/scenario.ts'
 
 export interface GivenRequest extends VaultRequest {
-  /** `file:line:column`, or `--set a.b=c` if it comes from there. */
+  /** Where the data was defined: `file:line:column`, or `--set a.b=c`. */
   readonly place: string
 }
 
@@ -32,7 +32,7 @@ export function givenRequests({ policies, users, secrets, requests }: Given): re
   ]
 }
 
-/** The KV version 2 engine has the fields below `data`. */
+/** A write to KV version 2 must wrap the secret's fields in `data`. */
 const isVersionTwo = (path: string): boolean => path.startsWith('secret/data/')
 
 /** Vault rejected a write of `given`. The message starts with its place in the file. */
@@ -64,7 +64,10 @@ export function checkGivenReplies(
   })
 }
 
-/** `requests` are written last, so what is below a new mount must be there, too. */
+/**
+ * Returns the advice for data on a missing mount. `requests` are sent last, so the data has to move there, after the
+ * request that creates the mount.
+ */
 function enableFirst(path: string): string {
   const [first = '', second = ''] = path.split('/')
   const [kind, name] = first === 'auth' ? ['auth', second] : ['mounts', first]

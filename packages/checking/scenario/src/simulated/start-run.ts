@@ -16,26 +16,29 @@ import { prepareRun, type OnExchange, type ScenarioRun } from '../run/scenario.t
 import { checkGivenReplies, givenRequests } from './given-requests.ts'
 
 export interface Listeners {
-  /** Gets the history. */
+  /** Receives each record of the history. */
   readonly observe?: (record: HistoryRecord) => void
-  /** Gets each flow of a client when it ends. */
+  /** Receives each job when it ends. */
   readonly onJob?: (job: FinishedJob) => void
   /** Gets each request of a client with its response. */
   readonly onExchange?: OnExchange | undefined
   /** Gets Vault's warnings about the `given` data. */
   readonly warn?: (warning: string) => void
-  /** Gets the time of the run now and then, even while nothing is recorded. */
+  /** Periodically receives the simulated time, even while nothing is recorded. */
   readonly onProgress?: (time: Micros) => void
-  /** Saves the time for `call` and `reply` records. The run is the same, but it measures no write outage. */
+  /**
+   * If true, no `call` and `reply` records are created, which saves time. The run is the same, but measures no write
+   * outage.
+   */
   readonly isLean?: boolean
   readonly bootstrapCache?: BootstrapCache | undefined
-  /** For scenarios with `crypto: real`. Null: not available. */
+  /** Creates the cryptography for scenarios with `crypto: real`. If it is null, such scenarios cannot run. */
   readonly realCrypto: ((random: RandomStream) => CryptoPort) | null
 }
 
 export interface StartedRun {
   readonly simulation: Simulation
-  /** Null if it does not end within this simulated time. */
+  /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
   runToEnd(max: Micros): ScenarioRun | null
 }
 
@@ -69,15 +72,15 @@ export function startRun(
   }
 }
 
-/** Simulated time: 10 years. */
+/** A workload may run for at most 10 years of simulated time. */
 const WORKLOAD_MAX = micros(10 * 365 * 86_400 * 1_000_000)
 
 interface WorkloadRun extends ScenarioRun {
-  /** The same for the same scenario, seed and version. */
+  /** The hash of all events. It is the same for the same scenario, seed and version of fourtwelve. */
   readonly fingerprint: string
 }
 
-/** Most runs of a comparison differ only in their clients and their lag. */
+/** Runs share their initial clusters, because most runs of a comparison differ only in their clients and their lag. */
 const BOOTSTRAPS: BootstrapCache = new Map()
 
 /** Runs a scenario without checking invariants, which would take a third of the time. */
@@ -115,7 +118,7 @@ function optionsOf(
 }
 
 function cryptoOf(scenario: Scenario, realCrypto: Listeners['realCrypto']): (random: RandomStream) => CryptoPort {
-  // Derived from the seed alone, so that renaming a scenario does not change its run.
+  // The key is derived from the seed alone, so that renaming a scenario does not change its run.
   const key = hex(createRandomStreams(scenario.seed).stream('keys').bytes(KEY_BYTES))
   if (scenario.crypto === 'fake') return (random) => createFakeCrypto(key, random)
   if (realCrypto === null) throw new Error(`scenario ${scenario.name} needs real cryptography: pass realCrypto`)
