@@ -82,7 +82,6 @@ export const INVARIANTS: readonly Invariant[] = [
 ]
 
 export interface HistoryChecker {
-  /** Takes the next record of the history. */
   observe(record: HistoryRecord): void
   /** The results so far, in the order of the invariants. */
   verdicts(): readonly InvariantResult[]

@@ -29,7 +29,7 @@ export interface ClientPolicy {
   readonly timeout: Micros
 }
 
-/** No limit. The Go client sets a deadline only if `Timeout > 0`. */
+/** A timeout of 0 means no limit, because the Go client sets a deadline only if `Timeout > 0`. */
 export const NO_TIMEOUT: Micros = micros(0)
 
 export type RetryPolicy =

@@ -156,7 +156,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     forward: 'always',
   },
 
-  // VAULT_MAX_RETRIES=5 (docs/mitigations.md#retry-on-412).
+  // Models the Go client with VAULT_MAX_RETRIES=5 (docs/mitigations.md#retry-on-412).
   'go-retry-5': {
     help: 'The Go client with VAULT_MAX_RETRIES=5. It retries five times, within 22.5 s.',
     ...GO,

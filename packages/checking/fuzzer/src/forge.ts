@@ -8,10 +8,7 @@ import { base64Url, decodeServiceToken, fromBase64Url, SERVICE_PREFIX, type Serv
 import type { ScenarioRun } from '@fourtwelve/scenario'
 import { stepsOf, type ScenarioFile } from './scenario-file.ts'
 
-/**
- * The fields that a forgery can change. The MAC alone is not among them, because the history would show the same id,
- * index and epoch for both tokens.
- */
+/** The fields of a service token that a forgery can change. */
 export const FORGERY_CHANGES = ['index', 'epoch'] as const
 
 export interface Forgery {

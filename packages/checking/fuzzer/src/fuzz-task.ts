@@ -3,7 +3,7 @@
 import type { DialectName, Switches } from '@fourtwelve/protocol'
 
 export interface SeedPlan {
-  /** At most `count` seeds: `first`, `first + step`, ... */
+  /** The plan covers at most `count` seeds: `first`, `first + step`, and so on. */
   readonly first: number
   readonly step: number
   readonly count: number
@@ -49,7 +49,7 @@ export interface SeedRun {
   readonly totals: FuzzTotals
 }
 
-/** A scenario that violates an invariant. */
+/** Reports a scenario that violates an invariant. */
 export interface FuzzFinding {
   readonly kind: 'found'
   readonly seed: number

@@ -181,7 +181,7 @@ function tidied({ forgeries }: Draft, file: ScenarioFile): Draft {
   }
 }
 
-/** Keys that a step may lack. */
+/** The keys that shrinking may remove from a step. */
 const OPTIONAL_KEYS: readonly string[] = [
   'mitigation',
   'client',
@@ -233,7 +233,7 @@ export function without(row: JsonObject, key: string): JsonObject {
   return rest
 }
 
-/** Names that need no earlier step. */
+/** The names that a request can use although no earlier step has saved them. */
 const BUILT_IN: ReadonlySet<string> = new Set(['root', 'none', 'session'])
 
 function namesNeededBy(row: FileRow): readonly string[] {

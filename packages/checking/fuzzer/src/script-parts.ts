@@ -200,7 +200,7 @@ function entryByEntry(script: Script): void {
   }
 }
 
-/** A renewal beyond the explicit max TTL of a token, and a use after it. */
+/** Adds steps that renew a token beyond its explicit max TTL, and then use it after that TTL. */
 function pastTheMaximum(script: Script): void {
   const { dice } = script
   const token = create(script, { ttl: '2s', explicit_max_ttl: '3s' }, null, 'active')

@@ -164,7 +164,6 @@ const TARGET = /^(?:(?:east|west)\/)?(?:n\d+|active|standby|random|random-standb
 /** The values of these keys are never renamed, even if they look like a role, as in `wait_until: active`. */
 const NO_TARGETS: ReadonlySet<string> = new Set(['wait_until', 'body', 'save', 'token', 'index', 'do'])
 
-/** The row with other names for its targets. */
 const renamed = (row: FileRow, rename: (name: string) => string): FileRow =>
   Object.fromEntries(
     Object.entries(row).map(([key, value]) => [key, NO_TARGETS.has(key) ? value : renamedIn(value, rename)]),

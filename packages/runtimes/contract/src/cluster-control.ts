@@ -58,7 +58,7 @@ export interface ClusterState {
   readonly cluster: ClusterId
   /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName
-  /** With performance replication: all clusters, of which `cluster` is the first. */
+  /** With performance replication, this lists all clusters. `cluster` is the id of the first. */
   readonly clusters?: readonly ReplicatedClusterState[]
   /** The root token, or null if it is unknown because the cluster was loaded from disk, which holds only its hash. */
   readonly rootToken: string | null

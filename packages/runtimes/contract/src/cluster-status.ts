@@ -12,7 +12,7 @@ export type ClusterStatus = {
   readonly cluster_id: string
   /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName
-  /** With performance replication: all clusters, of which `cluster_id` is the first. */
+  /** With performance replication, this lists all clusters. `cluster_id` is the id of the first. */
   readonly clusters?: readonly ReplicatedClusterJson[]
   readonly nodes: readonly NodeStatusJson[]
   readonly links: readonly LinkStatusJson[]

@@ -47,7 +47,7 @@ export interface Cluster {
   readonly isLean?: boolean
 }
 
-/** `lost`: there was no response, so the request may have been executed or not. */
+/** A result of `lost` means that there was no response, so the request may or may not have been executed. */
 export type SendResult =
   | { readonly kind: 'reply'; readonly value: ServedReply }
   | { readonly kind: 'lost'; readonly reason: string }
@@ -96,6 +96,6 @@ export interface NodeStatus {
   readonly applied: WalIndex
   /** Digest of everything applied: equal on nodes that have applied the same log. */
   readonly chain: number
-  /** In a performance secondary: the primary, and how far this node has applied its log. */
+  /** In a performance secondary, this names the primary and how far this node has applied the primary's log. */
   readonly primary?: { readonly cluster: ClusterName; readonly applied: WalIndex }
 }

@@ -121,7 +121,7 @@ function valueText(type: Parameter['type'], value: ParameterValue): string {
   return typeof value === 'object' && value !== null ? describeLag(value) : String(value)
 }
 
-/** Each parameter of a fault, with its value. */
+/** Lists each parameter of a fault with its name and value. */
 function setParameters(fault: Fault<unknown, unknown>): (readonly [string, Parameter, ParameterValue])[] {
   const values = fault as unknown as ParameterValues
   return Object.entries(faultSpec(fault.kind).parameters).map(([name, parameter]) => [

@@ -103,7 +103,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const requireRunning = (): void => {
     if (stopped !== null) throw new Error('the cluster is stopped')
   }
-  /** Running operations. `stop` waits for them, so that no thread and no file is left. */
+  /** The operations in progress. `stop` waits for them, so that no thread and no file is left behind. */
   const operations = new Set<Promise<void>>()
   const runOperation = async (work: () => Promise<void>): Promise<void> => {
     requireRunning()

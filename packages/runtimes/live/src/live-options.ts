@@ -8,13 +8,13 @@ import type { StorageMode } from './storage/node-storage.ts'
 export interface LiveOptions {
   readonly topology: Topology
   readonly config: ServerConfig
-  /** The address of each node, for responses that name one. Default: its name. */
+  /** The address of each node, for responses that contain one. The default is the node's name. */
   readonly addresses?: NodeSetup['addresses']
   readonly lag: NodeSetup['lag']
   /** The same seed makes random lags vary in the same way. */
   readonly seed: number
   readonly storage: StorageMode
-  /** The data directory; null keeps nothing. */
+  /** The data directory, or null to keep nothing on disk. */
   readonly folder: string | null
   /** If this directory is set, audit logs are written only below it. */
   readonly auditDirectory?: string | undefined

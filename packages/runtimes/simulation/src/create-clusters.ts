@@ -38,7 +38,10 @@ export type BootstrapCache = Map<string, { readonly clusters: InitialClusters; r
 /** The capacity of a `BootstrapCache`. A comparison alternates between about this many seeds and configurations. */
 const CACHED_MAX = 16
 
-/** `random` is the stream that `crypto` draws from. The run is the same with and without a cache. */
+/**
+ * Creates the initial clusters, or takes them from the cache, which does not change the run. `random` must be the
+ * stream that `crypto` draws from.
+ */
 export function createClusters(
   options: SimulationOptions,
   crypto: CryptoPort,

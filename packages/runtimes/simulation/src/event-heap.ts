@@ -2,7 +2,7 @@
 
 import type { Micros } from '@fourtwelve/protocol'
 
-/** `kind`, `node` and `detail` are part of the fingerprint. */
+/** An event's `kind`, `node` and `detail` are hashed into the run's fingerprint. */
 export interface SimEvent {
   readonly kind: EventKind
   /** The ordinal of the node; NO_NODE for clients. */

@@ -8,7 +8,10 @@
 import { MAC_BYTES, constantTimeEqual, SEAL_NONCE_BYTES, type CryptoPort } from '@fourtwelve/protocol'
 import type { RandomStream } from './random-streams.ts'
 
-/** Salted ids have 64 bits: among ten million, two are equal with a probability of 1 in 370,000. */
+/**
+ * Creates the fake cryptography. Its salted ids have 64 bits, so the chance of a collision among ten million is 1 in
+ * 370,000.
+ */
 export function createFakeCrypto(key: string, random: RandomStream): CryptoPort {
   const macKey = startOf(`mac:${key}`)
   const tagKey = startOf(`tag:${key}`)

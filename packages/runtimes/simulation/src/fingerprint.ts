@@ -61,7 +61,7 @@ export function replyDigest(request: RequestId, result: SendResult): number {
   if (result.kind === 'lost') return mixWord(start, sampleOf(result.reason))
   const { status, index, body } = result.value.reply
   let digest = mixPlain(mixNumber(start, status), index)
-  // `in` allocates no list of keys, and bodies are plain data.
+  // `for...in` avoids allocating a list of keys, and is safe because bodies are plain data.
   for (const key in body) digest = mixPlain(digest, body[key])
   return digest
 }
@@ -77,7 +77,8 @@ function mixPlain(digest: number, value: unknown): number {
 }
 
 /**
- * 32 bits of a text: its length, the last two characters, where times and MACs differ first, and two from the middle.
+ * Samples a string into 32 bits, from its length, two middle characters, and the last two, where times and MACs differ
+ * first.
  */
 function sampleOf(text: string): number {
   const { length } = text

@@ -10,7 +10,6 @@ export interface Kernel {
   /** Runs all events up to and including the time `until`. Stops early if `stop` returns true after an event. */
   run(until: Micros, stop: () => boolean): void
   events(): number
-  /** A digest of all events so far. */
   fingerprint(): string
 }
 

@@ -6,7 +6,6 @@
 import type { Random } from '@fourtwelve/runtime-contract'
 
 export interface RandomStream extends Random {
-  /** 32 random bits, as an unsigned number. */
   uint32(): number
   bytes(length: number): Uint8Array
 }

@@ -18,9 +18,9 @@ export interface LinkDeps {
   readonly lane: (from: NodeId, to: NodeId, lane: Lane) => PeerLink
   readonly runs: (node: NodeId) => boolean
   readonly receive: (to: NodeId, from: NodeId, message: PeerMessage) => void
-  /** The link from `end` to `other` has gone up or down. */
+  /** Notifies the node `end` that its link to `other` has gone up or down. */
   readonly onChange: (end: NodeId, other: NodeId, isUp: boolean) => void
-  /** A forwarded request or RPC of `node` has failed. */
+  /** Notifies `node` that one of its forwarded requests or RPCs has failed. */
   readonly loseCall: (node: NodeId, call: number) => void
   /** The fault that affects forwarding from this node. */
   readonly forwarding: (node: NodeId) => { readonly delay: Micros; readonly fails: boolean }

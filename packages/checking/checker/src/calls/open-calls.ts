@@ -13,7 +13,7 @@ const emptyRing = <Open>(): (Open | undefined)[] => Array<Open | undefined>(RING
 
 export class OpenCalls<Open extends { readonly call: CallRecord }> {
   #ring = emptyRing<Open>()
-  /** Older calls, whose position in the ring is taken. */
+  /** Holds the older calls that a newer call has pushed out of the ring. */
   readonly #others = new Map<number, Open>()
 
   add(open: Open): void {
@@ -26,7 +26,6 @@ export class OpenCalls<Open extends { readonly call: CallRecord }> {
     this.#ring[at] = open
   }
 
-  /** Removes and returns a call. */
   take(id: number): Open | undefined {
     const open = this.#ring[id & (RING - 1)]
     if (open?.call.id === id) {

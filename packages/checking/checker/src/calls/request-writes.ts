@@ -104,7 +104,10 @@ export class RequestWrites {
   }
 }
 
-/** Whether an entry only counts a use of a token. The first entry of a revocation looks the same, but more follow. */
+/**
+ * Returns whether an entry only counts a use of a token. A revocation's first entry looks the same, but further entries
+ * follow it.
+ */
 const onlyCountsUse = ({ facts, keys }: EntryRecord, created: string | null): boolean => {
   const fact = keys === 1 ? facts?.[0] : undefined
   return fact?.what === 'token' && fact.id !== created

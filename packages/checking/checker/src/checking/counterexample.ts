@@ -33,7 +33,6 @@ export interface Counterexample {
   readonly records: readonly HistoryRecord[]
 }
 
-/** More records would not help a reader. */
 const RECORDS_SHOWN_MAX = 8
 
 /** One event in a counterexample. Its time is that of its first record. */

@@ -59,7 +59,7 @@ export function combine(a: CheckResult, b: CheckResult, c: CheckResult = 'not-ap
   return [check ?? 'not-applicable', ...new Set(skips)]
 }
 
-/** What to do with each kind of record. */
+/** An invariant's checks, with one optional function for each kind of history record. */
 export type Rules = RecordRules & {
   /** Checks a reply whose call is known. */
   readonly reply?: (call: CallRecord, reply: ReplyRecord) => CheckResults

@@ -13,7 +13,6 @@ export interface InvariantResult {
   readonly checked: number
   /** How many checks failed. */
   readonly violations: number
-  /** The first violation. */
   readonly counterexample?: Counterexample
   /** Events that are no violation, but that the user should know about, such as writes that a promotion has lost. */
   readonly notes?: readonly string[]

@@ -86,7 +86,6 @@ export class Replication<Facts extends OtherCluster> {
     return this.#others
   }
 
-  /** Whether the history has other clusters. */
   get hasOthers(): boolean {
     return this.#others.length > 0
   }
@@ -106,12 +105,12 @@ export class Replication<Facts extends OtherCluster> {
     return this.#mayBeFiltered
   }
 
-  /** A value of X-Vault-Index that another cluster has issued. */
+  /** Finds which other cluster has issued this `X-Vault-Index` value, if any. */
   indexOfOther(value: string): FromElsewhere<Facts, IssuedIndex> | undefined {
     return this.#find((facts) => facts.indexes.find(value))
   }
 
-  /** A token that another cluster has created. */
+  /** Finds which other cluster has created this token, if any. */
   tokenOfOther(token: CallRecord['token']): FromElsewhere<Facts, TokenOrigin> | undefined {
     return this.#find((facts) => facts.tokens.of(token))
   }

@@ -154,7 +154,6 @@ export class RunFacts {
     return this.#killed
   }
 
-  /** How often the log was renumbered. */
   get renumberings(): number {
     return this.#renumberings
   }
@@ -166,7 +165,7 @@ export class RunFacts {
 
   /** What a request wrote, as far as that is known. */
   writeOf(call: CallRecord, { lastWritten, status, forwarded }: ReplyRecord): RequestWrite | undefined {
-    // "Wrote nothing" is reliable only if the node that says so has seen the end of the request.
+    // Trust `lastWritten === 0` only if the replying node has seen the request finish.
     const isFinal = status > 0 && (status < 300 || (status < 500 && (status >= 400 || forwarded === null)))
     return lastWritten === 0 && isFinal ? undefined : this.#writes.find(lastWritten ?? 0, call.id)
   }

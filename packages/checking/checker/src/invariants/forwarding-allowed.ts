@@ -43,7 +43,10 @@ export const FORWARDING_ALLOWED: Invariant = {
   }),
 }
 
-/** Why a request must not be forwarded for a cause. Null if it may, `unknown` if the history does not say enough. */
+/**
+ * The reason why a request should not have been forwarded. It is null if forwarding was allowed, and `unknown` if the
+ * history does not say enough.
+ */
 type Problem = string | null
 
 const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRecord, facts: RunFacts) => Problem>> = {

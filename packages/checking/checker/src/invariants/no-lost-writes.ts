@@ -14,7 +14,6 @@ import { reportViolations, type Invariant, type Violation } from '../checking/in
 import type { ClusterLog } from '../log/cluster-log.ts'
 import type { LogViolation } from '../log/violation.ts'
 
-/** The last write that was acknowledged. */
 interface Acknowledged {
   readonly index: number
   readonly call: CallRecord

@@ -52,7 +52,6 @@ export class ClusterLog {
   #violations = NONE
   #isFollowed = true
 
-  /** Takes the next record that is about the log. */
   observe(record: HistoryRecord): void {
     if (record.kind === 'renumber') this.#clear()
     const violation = this.leaderships.observe(record)

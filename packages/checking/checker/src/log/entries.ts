@@ -17,7 +17,6 @@ import type { Leadership } from './leaderships.ts'
 const CHAIN_WINDOW = 262_144
 const CHAIN_WINDOW_AT_START = 1024
 
-/** The committed log. */
 export class CommittedChain {
   #head = 0
   /** The first index whose chain is known. */

@@ -12,13 +12,13 @@ const LATENCIES_MAX = 1_000_000
 
 export class Latencies {
   #kept: number[] = []
-  /** A sorted copy of the kept values. Null after a new value. */
+  /** Caches the kept values in sorted order. Adding a value resets it to null. */
   #sorted: Float64Array | null = null
   #count = 0
   #sum = 0
   #min = 0
   #max = 0
-  /** Every n-th value is kept. */
+  /** One in this many values is kept. */
   #stride = 1
 
   get count(): number {

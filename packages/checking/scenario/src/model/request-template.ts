@@ -29,7 +29,6 @@ export interface RequestTemplate {
   readonly expect: ReplyExpectation | null
 }
 
-/** A request in the flow of a client. */
 export interface FlowRequest extends RequestTemplate {
   /** The cluster that receives the request, or null for the client's own cluster. */
   readonly cluster: ClusterName | null
@@ -55,7 +54,7 @@ export type Save =
   | { readonly name: string; readonly from: 'index' }
   | { readonly name: string; readonly from: 'body'; readonly path: BodyPath }
 
-/** Keys and list positions: `['data', 'keys', '0']`. */
+/** The path to a value in a JSON body, as keys and list positions, such as `['data', 'keys', '0']`. */
 export type BodyPath = readonly string[]
 
 /** The expected response. Null and empty values are not checked. */

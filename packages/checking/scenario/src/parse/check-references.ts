@@ -147,7 +147,7 @@ function tooManyFlows({ clients }: Scenario, duration: number): Finding[] {
   })
 }
 
-/** All faults end at `duration`, before the cooldown. */
+/** Reports faults that would start too late, because all faults end at `duration`, before the cooldown. */
 function lateFaults({ faults }: Scenario, duration: number): Finding[] {
   return faults.flatMap((fault, row): Finding[] => {
     const [time, key] = fault.kind === 'once' ? [fault.at, 'at'] : [fault.from, 'from']

@@ -3,7 +3,6 @@
  * An error without an entry here keeps the message of the parser.
  */
 
-/** An error of the yaml package. */
 export interface YamlError {
   readonly code: string
   readonly message: string

@@ -80,7 +80,6 @@ export interface OperationEnd {
   readonly last: SendResult | null
 }
 
-/** Why an attempt is made. */
 type AttemptCause = 'first' | 'retry' | 'redirect'
 
 export interface Attempt {
@@ -174,7 +173,7 @@ export function runOperation(
       case 'retry':
         return cluster.after(decision.after, () => attempt('retry'))
       case 'timed-out':
-        // `deadlines` ends the operation.
+        // There is nothing to do, because the session's `deadlines` will end the operation at its timeout.
         return
     }
   }

@@ -14,7 +14,6 @@ import type { BodyPath, ReplyExpectation, RequestTemplate } from '../model/reque
 import { fillObject, fillPlaceholders, fillValue, SESSION_NAME } from '../schema/placeholders.ts'
 import type { Scenario } from '../model/scenario.ts'
 
-/** Saved values by name. */
 export type SavedValues = Map<string, JsonValue>
 
 /** Returns the saved values that exist from the start: the file's `values` and, in a flow, the session's name. */

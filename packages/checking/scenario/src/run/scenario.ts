@@ -46,7 +46,7 @@ export function prepareRun(
   onJob: (job: FinishedJob) => void = () => undefined,
   onExchange?: OnExchange,
 ): RunObserver {
-  /** Null until the scenario starts. */
+  /** The measurements are null until the scenario starts. */
   let measurements: Measurements | null = null
   return {
     observe: (record) => measurements?.observe(record),

@@ -19,7 +19,7 @@ export type Verdict = 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
 export interface ConditionResult {
   /** The condition as the file states it. */
   readonly text: string
-  /** A count, a rate from 0 to 1, or microseconds. */
+  /** The measured value, which is a count, a rate from 0 to 1, or a time in microseconds. */
   readonly value: number
   readonly holds: boolean
 }

@@ -21,7 +21,6 @@ export function placeholdersIn(value: JsonValue): string[] {
   return isMapping(value) ? Object.values(value).flatMap(placeholdersIn) : []
 }
 
-/** A name that a request uses, and where. */
 export interface NameUse {
   readonly name: string
   readonly where: 'path' | 'query' | 'body' | 'token' | 'index' | 'expect'

@@ -170,7 +170,6 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     ),
 }
 
-/** The given configuration with the defaults for the rest. */
 export function serverConfig(given: GivenServerConfig): ServerConfig {
   const { disable_standby_reads: forwardsReads, disable_ssct_tokens: hasPlainTokens, ...rest } = given
   const defaults = DEFAULT_SERVER_CONFIGS[given.dialect ?? 'vault']
@@ -192,7 +191,7 @@ function withDefaults<T extends object>(defaults: T, given: Given<T>): T {
   return Object.assign({}, defaults, Object.fromEntries(entries))
 }
 
-/** `server` of a scenario. */
+/** The parsed `server` section of a scenario. */
 export interface ServerSettings {
   readonly config: GivenServerConfig
   readonly serviceTime: ServiceTimes

@@ -21,11 +21,10 @@ import { CLUSTER_PATTERN } from './topology.ts'
 
 const patternOf = (roles: readonly string[]): string => `(${NODE_PATTERN}|(${CLUSTER_PATTERN}/)?(${roles.join('|')}))`
 
-/** A node's name, or `active` or `standby`: where a request is sent. */
+/** Returns the schema of a request's target: a node's name, `active` or `standby`. */
 export const nodeOrLeader = (context: SchemaContext): z.ZodType<NodeId | LeaderRole> =>
   nodeOrRole(context, LEADER_ROLES)
 
-/** A node's name, or any role. */
 export const nodeTarget = (context: SchemaContext): z.ZodType<NodeTarget> => nodeOrRole(context, NODE_ROLES)
 
 function nodeOrRole<R extends string>(context: SchemaContext, roles: readonly R[]): z.ZodType<NodeId | RoleIn<R>> {

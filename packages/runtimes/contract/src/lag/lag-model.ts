@@ -104,7 +104,7 @@ export function statedLag(model: LagModel): StatedLag | null {
   return { quantile, changesEvery: randomLag(exact, changesEvery, 0).sliceTime, values: SLICES }
 }
 
-/** Why a model is invalid, or null. */
+/** Returns why a lag model is invalid, or null if it is valid. */
 export function validateLag(model: LagModel): string | null {
   if (model.kind === 'raft') return null
   const { distribution, changesEvery, spikes } = model

@@ -19,7 +19,7 @@ const GROUP_SIZE = 10
 const GROUPS = 4
 export const SLICES: number = GROUPS * GROUP_SIZE
 
-/** During a slice, the lag falls slowly from its upper to its lower end, in this many straight lines. */
+/** Within a slice, the lag falls from the slice's upper to its lower end along this many line segments. */
 const LINES = 5
 const TOP = SLICES * LINES
 /**
@@ -92,7 +92,8 @@ function shortestSliceTime(levels: Float64Array): number {
   let shortest = 0
   for (let line = 0; line < EXACT; line++) {
     const slice = Math.floor(line / LINES)
-    // A fall that passes a slice starts at one above it, or at the last of the round before, and ends at one below it.
+    // `passes` is how often the lag can fall through this slice in a round. Each such fall starts at a higher slice, or
+    // at the previous round's last slice, and ends at a lower one.
     const passes = slice === SLICES - 1 ? 0 : Math.min(slice, SLICES - slice)
     const slope = level(levels, line + 1) - level(levels, line)
     shortest = Math.max(shortest, passes * (upperEnd(levels, slice) - lowerEnd(levels, slice)) + slope * LINES)

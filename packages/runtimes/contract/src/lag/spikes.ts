@@ -19,7 +19,7 @@ export interface Spikes {
   readonly jitter: number
 }
 
-/** Why spikes are invalid, or null. */
+/** Returns why spikes are invalid, or null if they are valid. */
 export function validateSpikes({ every, add, for: duration, jitter }: Spikes): string | null {
   if (every === 0) return 'every must be above 0s'
   return (
@@ -47,7 +47,8 @@ export function addSpikes(lagAt: LagFunction, spikes: Spikes, seed: number): Lag
   const { every, add, jitter } = spikes
   if (spikes.for === 0) return lagAt
   const reach = Math.ceil(every * jitter)
-  // Stalls of this length leave no gap. Longer ones would only make the search below longer.
+  // Cap the duration at the length where stalls leave no gap, because longer stalls would only slow down the search
+  // below.
   const duration = Math.min(spikes.for, every + 2 * reach)
   const start = (k: number): number =>
     every * (k + 1) + Math.round(every * jitter * (2 * (shuffled(seed, k) / TWO_TO_32) - 1))

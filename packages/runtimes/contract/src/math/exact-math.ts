@@ -75,14 +75,14 @@ export function normalQuantile(p: number): number {
   return q < 0 ? -size : size
 }
 
-/** Horner's rule; the coefficient of the highest power first. */
+/** Evaluates a polynomial by Horner's rule. The coefficient of the highest power comes first. */
 function polynomial(coefficients: readonly number[], x: number): number {
   let sum = 0
   for (const coefficient of coefficients) sum = sum * x + coefficient
   return sum
 }
 
-/** Exactly 2^power, for powers of normal numbers: -1022 to 1023. */
+/** Returns exactly 2^power. `power` must be from -1022 to 1023, the range of normal doubles. */
 function powerOfTwo(power: number): number {
   DOUBLE.setUint32(0, (power + EXPONENT_BIAS) << 20)
   DOUBLE.setUint32(4, 0)

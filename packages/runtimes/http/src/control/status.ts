@@ -74,8 +74,8 @@ const faultJson = (fault: Fault): FaultStatusJson => ({
 })
 
 /**
- * A sentence that says why a command for the active node is impossible, what the nodes do, and what to do. It
- * recommends waiting only if an election can succeed. `alternative`: something else to do, such as `name a node`.
+ * Explains that there is no active node, what each node is doing, and what the user can do. It recommends waiting only
+ * if an election can succeed. `alternative` is a further remedy, such as `name a node`.
  */
 export function explainNoActiveNode({ nodes, links }: ClusterState, alternative: string | null): string {
   const activities = nodes.map((state) => `${state.node} ${describeActivity(state)}`).join(', ')

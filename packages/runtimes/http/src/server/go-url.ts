@@ -15,7 +15,6 @@ export function unescape(text: string): string | null {
   return Buffer.from(bytes, 'latin1').toString('utf8')
 }
 
-/** A parsed query or form. */
 export interface Query {
   readonly values: ReadonlyMap<string, readonly string[]>
   /** Whether an invalid pair was skipped. */

@@ -43,14 +43,13 @@ export const textResponse = (status: number, text: string): HttpResponse => ({ s
 
 export const emptyResponse = (status: number): HttpResponse => ({ status, headers: NO_HEADERS, body: null })
 
-/** Vault's redirect to the active node. */
 export const redirectToActive = (location: string, headers: readonly string[]): HttpResponse => ({
   status: 307,
   headers: ['Location', location, ...headers],
   body: null,
 })
 
-/** The redirect of Go's ServeMux to the clean path. Only GET gets a page. */
+/** Returns the redirect that Go's ServeMux sends to a normalized path. Only a GET gets an HTML body. */
 export const redirectToClean = (location: string, isGet: boolean): HttpResponse => ({
   status: 301,
   headers: ['Location', location, ...(isGet ? HTML_TYPE : NO_HEADERS)],

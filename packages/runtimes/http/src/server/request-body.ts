@@ -15,7 +15,6 @@ export function readBody(bytes: Buffer, contentType: string): RequestBody | 'bad
   return readJson(text)
 }
 
-/** Parses JSON, for any content type. */
 export function readJson(text: string): RequestBody {
   if (!/[^ \t\r\n]/.test(text)) return NO_BODY
   const clean = withoutLoneSurrogates(text)

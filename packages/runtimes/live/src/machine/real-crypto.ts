@@ -12,7 +12,10 @@ import { useCiphers } from './token-ciphers.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
 export interface ClusterKeys {
-  /** A UUID as text. Its 36 ASCII bytes are the HMAC key (docs/vault/formats.md#signing-key). */
+  /**
+   * The key that signs tokens and index headers: a UUID whose 36 ASCII bytes are the HMAC key
+   * (docs/vault/formats.md#signing-key).
+   */
   readonly indexKey: string
   /** The 32-byte key that encrypts batch tokens. */
   readonly sealKey: Uint8Array

@@ -8,7 +8,7 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { LiveNode } from './node-operations.ts'
 import type { NodeLinks } from './node-links.ts'
 
-/** Faults that need more than one thread, or end one. */
+/** The faults that involve several threads, or that end a thread, so that a node cannot inject them itself. */
 export const CLUSTER_FAULTS = ['cut', 'heal', 'kill', 'restart', 'promote', 'backup', 'restore'] as const
 export type ClusterFaultName = (typeof CLUSTER_FAULTS)[number]
 type NodeFaultName = Exclude<FaultName, ClusterFaultName>

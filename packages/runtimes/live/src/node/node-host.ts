@@ -33,7 +33,6 @@ export interface NodeHost {
   serve(request: VaultRequest, onResult: (result: SendResult) => void, id?: number, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
-  /** Adds to the history. */
   readonly record: Recorder['record']
   /** Tells the cluster that the node accepts requests. Commands are executed from now on. */
   ready(details: unknown): void

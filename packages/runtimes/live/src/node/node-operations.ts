@@ -10,7 +10,7 @@ export interface LiveNode {
   serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
   receive(from: NodeId, message: PeerMessage): void
-  /** A forwarded request or RPC has failed. */
+  /** Notifies the node that one of its forwarded requests or RPCs has failed. */
   loseCall(call: number): void
   connected(peer: NodeId): void
   disconnected(peer: NodeId): void

@@ -78,7 +78,7 @@ const COMMIT_FAILED = 'Commit failed'
 /** A disk with less free space than this counts as full, because LMDB allocates more than this at once. */
 const FULL_BYTES = 65_536
 
-/** An explanation of a write error; null for another kind of error. */
+/** Returns a clearer error for a failed LMDB write, or null for any other error. */
 export function diskWriteError(error: unknown, folder: string | null): Error | null {
   if (folder === null || !(error instanceof Error) || !error.message.startsWith(COMMIT_FAILED)) return null
   const { bavail, bsize } = statfsSync(folder)

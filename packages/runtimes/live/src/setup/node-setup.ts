@@ -17,7 +17,7 @@ export interface NodeSetup {
   readonly firstRequest: number
   readonly term: Term
   readonly config: ServerConfig
-  /** The address of each node. Default: its name. */
+  /** The address of each node. The default is the node's name. */
   readonly addresses: NonNullable<NodeOptions['addresses']>
   readonly identity: ClusterIdentity
   /** The directory of this node; null keeps nothing on disk. */
@@ -29,7 +29,6 @@ export interface NodeSetup {
   readonly lag: LagPlan
   /** The seed of the random replication lags. */
   readonly seed: number
-  /** When the cluster was started. */
   readonly startedAt: Micros
   /** If this directory is set, audit logs are written only below it. */
   readonly auditDirectory?: string | undefined

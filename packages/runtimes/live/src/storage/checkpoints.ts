@@ -55,7 +55,10 @@ export function createCheckpoints(
   let isStopped = false
   /** The number of snapshots that are being written to the disk. */
   let installs = 0
-  /** Finishes a checkpoint once everything in it is committed; null if there is none. */
+  /**
+   * Finishes the written checkpoint if everything in it is committed. It is null while no checkpoint waits for a
+   * commit.
+   */
   let finishIfCommitted: (() => void) | null = null
   /**
    * A counter that increases when a checkpoint begins or is aborted. A checkpoint continues only while its number

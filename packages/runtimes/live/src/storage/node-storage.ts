@@ -18,8 +18,8 @@ export interface NodeStorage {
   /** Appends a row. The storage reports when it is flushed. */
   append(row: Row): void
   /**
-   * Removes the rows that start after `after`, up to `last`. A row that only ends after it is kept, and the next one
-   * replaces its end.
+   * Removes the rows whose first index is above `after` and at most `last`. A row that spans `after` is kept, and the
+   * next appended row overrides its end.
    */
   truncate(after: WalIndex, last: WalIndex): void
   /** Saves the term and the vote, and flushes them before it returns. */
@@ -53,7 +53,7 @@ export interface LoadedState extends LogPosition {
   /** The log after the checkpoint. Like `pairs`, it is read from the disk while the caller iterates. */
   readonly entries: Iterable<WalEntry>
   readonly committed: WalIndex
-  /** Null if the node has never voted. */
+  /** The saved term and vote, or null if the node has never saved any. */
   readonly hardState: HardState | null
   /** Loads the checkpoint and the log up to the committed index `through`, faster than from `pairs` and `entries`. */
   loadInto(loader: StateLoader, through: number): PersistedLog

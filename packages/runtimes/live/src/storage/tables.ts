@@ -46,7 +46,9 @@ export const DISK_FORMAT: DiskFormat = {
   hardStateKey: 'hard-state',
 }
 
-/** With `existing`, a missing table is damage. The other modes create what is missing. */
+/**
+ * Opens a node's LMDB file. The mode `existing` throws DiskDamage for a missing table, and the other modes create it.
+ */
 export function openTables(path: string, mode: 'durable' | 'nosync' | 'existing'): Tables {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   const missingRoom = existsSync(`${path}-lock`) ? null : describeMissingRoom(dirname(path), 1)

@@ -12,7 +12,10 @@ export interface NodeThreads {
   isRunning(id: NodeId): boolean
   /** Throws if the node does not run. */
   of(id: NodeId): NodeThread
-  /** Adds the thread that `launch` starts. It must call `onExit` when the thread exits by itself. */
+  /**
+   * Adds the thread that `launch` starts. `launch` must arrange for `onExit` to be called if the thread exits by
+   * itself.
+   */
   start(id: NodeId, launch: (onExit: (reason: string) => void) => Promise<NodeThread>): Promise<void>
   /** Returns null if the node is not running, or exits before it replies. */
   status(id: NodeId): Promise<LiveStatus | null>
