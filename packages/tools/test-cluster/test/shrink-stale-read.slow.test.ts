@@ -4,16 +4,19 @@ import { anyConditions, simulate } from '@fourtwelve/test-cluster/fixture'
 import fc from 'fast-check'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { sampleRows } from '../../../../test/long-tests.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { createClient, given } from './simulated-client.ts'
 
-test.each([
-  { job: 'reads its write back', smallest: '1ms' },
-  { job: 'logs in three times first', logins: 3, smallest: '1ms' },
-  { job: 'writes three times', writes: 3, smallest: '1ms' },
-  { job: 'waits before it reads', waitMs: 100, smallest: '101ms' },
-  { job: 'always has some lag', lag: '50ms..5s', smallest: '50ms' },
-])('a job that $job shrinks to $smallest', async ({ logins = 1, writes = 1, waitMs = 0, lag = '0s..5s', smallest }) => {
+test.each(
+  sampleRows(3, [
+    { job: 'reads its write back', smallest: '1ms' },
+    { job: 'logs in three times first', logins: 3, smallest: '1ms' },
+    { job: 'writes three times', writes: 3, smallest: '1ms' },
+    { job: 'waits before it reads', waitMs: 100, smallest: '101ms' },
+    { job: 'always has some lag', lag: '50ms..5s', smallest: '50ms' },
+  ]),
+)('a job that $job shrinks to $smallest', async ({ logins = 1, writes = 1, waitMs = 0, lag = '0s..5s', smallest }) => {
   const property = fc.asyncProperty(anyConditions({ lag }), (conditions) =>
     simulate({ ...conditions, given }, async ({ url }) => {
       const client = createClient(url, 6)
