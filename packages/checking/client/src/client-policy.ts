@@ -34,7 +34,10 @@ export const NO_TIMEOUT: Micros = micros(0)
 
 export type RetryPolicy =
   | { readonly kind: 'none' }
-  /** The n-th wait is n times a random time between the two limits: LinearJitterBackoff of go-retryablehttp. */
+  /**
+   * The n-th wait is n times a random time between `minWait` and `maxWait`, as in go-retryablehttp's
+   * LinearJitterBackoff.
+   */
   | (RetriedErrors & {
       readonly kind: 'linear-jitter'
       /** The maximum number of retries, so 2 means three attempts. */
@@ -85,8 +88,9 @@ export type IndexPolicy =
     }
 
 /**
- * How a new state is merged into the memory: as in the Go client, which can lose a requirement; without loss; by
- * keeping the one state with the highest local index; or by keeping the last one, as OpenBao's Go client does.
+ * How a client merges a new index into its memory. `go` merges like the Go client, which can lose a requirement, and
+ * `lossless` does not lose any. `highest-local` keeps the value with the highest local index. `last` keeps the newest
+ * value, as OpenBao's Go client does.
  */
 export type MergeRule = 'go' | 'lossless' | 'highest-local' | 'last'
 

@@ -124,8 +124,8 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     ...GO,
   },
 
-  // `&Config{Address: ...}`, as GitLab Runner passes to OpenBao's fork of the client: MaxRetries and Timeout are 0, and
-  // NewClient sets the waits only (docs/clients.md#go-client-bare-config).
+  // Models a bare `&Config{Address: ...}`, which GitLab Runner passes to OpenBao's fork of the client. MaxRetries and
+  // Timeout are then 0, because NewClient sets only the waits (docs/clients.md#go-client-bare-config).
   'go-no-retry': {
     help: 'A Go client without DefaultConfig: no retries, like GitLab Runner.',
     ...GO,

@@ -7,7 +7,7 @@ export interface SeedPlan {
   readonly first: number
   readonly step: number
   readonly count: number
-  /** Time limit, or null. Without one, the results are the same on every machine. */
+  /** The time limit, or null. Without a limit, the results are the same on every machine. */
   readonly milliseconds: number | null
 }
 

@@ -117,7 +117,10 @@ const SEQUENCES: Readonly<Partial<Record<FaultName, readonly Sequence[]>>> = {
 
 const standbysOf = (standbys: number): readonly string[] => Array.from({ length: standbys }, (_, at) => `n${at + 1}`)
 
-/** A partition isolates the active node: can it still write after the others have elected a new one? */
+/**
+ * Returns steps that isolate the active node, to test whether it can still write after the others have elected a new
+ * one.
+ */
 function partition(dice: Dice, standbys: number): readonly FileRow[] {
   const value = dice.between(1, 99)
   return [
@@ -146,7 +149,7 @@ function failover(dice: Dice): readonly FileRow[] {
   ]
 }
 
-/** A token is used after a promotion: its index counts entries of a log that is gone. */
+/** Returns steps that use a token after a DR promotion, when its index refers to a log that no longer exists. */
 function promotion(dice: Dice, standbys: number): readonly FileRow[] {
   return [
     {

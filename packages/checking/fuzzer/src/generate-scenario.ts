@@ -19,7 +19,10 @@ import { generateHandOver } from './wide-clients.ts'
 import { addWideSwitches, WIDE_GIVEN } from './wide-cluster.ts'
 import { WIDE_PARTS } from './wide-parts.ts'
 
-/** A generated scenario. Its forgeries are put into its values once it has run. */
+/**
+ * A generated scenario. Its forged tokens are added to the file's `values` after a first run has produced the
+ * originals.
+ */
 export interface Draft {
   readonly file: ScenarioFile
   readonly forgeries: readonly Forgery[]

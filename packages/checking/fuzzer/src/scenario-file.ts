@@ -93,7 +93,8 @@ const SHORT: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The text of the file, with sections in blocks and rows on one line. `comments` are lines for the top, without `#`.
+ * Formats a scenario as YAML, with each step or fault inline. `comments` are lines for the top of the file, without
+ * `#`.
  */
 export function writeScenarioFile(file: ScenarioFile | JsonObject, comments: readonly string[] = []): string {
   const document = new Document(file, { aliasDuplicateObjects: false })

@@ -18,14 +18,14 @@ interface FrontOptions extends Pick<ProxyOptions, 'tls'> {
 
 export interface BalancerOptions extends FrontOptions {
   readonly backends: readonly Backend[]
-  /** Whether standbys that serve reads are healthy. */
+  /** Whether the health check accepts standbys that serve reads. */
   readonly perfStandbyOk: boolean
-  /** It names the parameter for that. Default: Vault. */
+  /** The dialect determines the name of the health check's parameter for `perfStandbyOk`. The default is Vault. */
   readonly dialect?: Dialect
 }
 
 export interface Balancer {
-  /** Returns the port: 0 picks a free one. Rejects if the operating system does. */
+  /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
   listen(port: number, host: string): Promise<number>
   close(): Promise<void>
 }
@@ -58,7 +58,10 @@ export function createBalancer(options: BalancerOptions): Balancer {
   }
 }
 
-/** Asks the nodes for their state before each request, because a health check does not say how far one is behind. */
+/**
+ * Creates a load balancer that sends reads to the standby that is furthest behind. It asks the nodes for their state
+ * before each request, because a health check does not show how far behind a node is.
+ */
 export const createWorstCaseBalancer = (control: Pick<ClusterControl, 'state'>, options: FrontOptions): Balancer =>
   createFront(options, async (request, forward) => {
     const backend = chooseWorstNode(await new Promise<ClusterState>((done) => control.state(done)), request)

@@ -22,8 +22,8 @@ export interface Backend {
 }
 
 /**
- * Sends the request to a node, with another body or target if one is given. Without a response, the result is 502 or
- * 504; null if the response broke off.
+ * Sends the request to a node, optionally with another body or target. Resolves with a 502 or 504 if the node does not
+ * respond, and with null if its response breaks off.
  */
 type Forward = (backend: Backend, body?: Buffer, target?: string) => Promise<HttpResponse | null>
 

@@ -1,4 +1,7 @@
-/** The hardest routing for a client: it writes on the active node, and reads where the write is missing. */
+/**
+ * Implements the worst routing for a client: writes go to the active node, and reads to the standby that is furthest
+ * behind.
+ */
 
 import { activeNode, type ClusterState, type NodeControlState } from '@fourtwelve/runtime-contract'
 import { clusterOf, linkEnds } from '@fourtwelve/protocol'
@@ -28,7 +31,7 @@ export function chooseWorstNode(
   const active = running.find(({ node }) => node === leader)
   const isHeld = ({ node }: NodeControlState): number =>
     Number(state.links.some(({ link, held }) => held && linkEnds(link)[1] === node))
-  // Of two standbys that are equally far behind, a held one will stay there.
+  // If two standbys are equally far behind, prefer one that is held, because it will not catch up.
   const [standby] = running
     .filter((each) => each.role === 'performance-standby' && !each.paused && each.condition === 'normal')
     .toSorted((a, b) => (a.applied ?? 0) - (b.applied ?? 0) || isHeld(b) - isHeld(a))

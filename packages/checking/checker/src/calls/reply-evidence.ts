@@ -76,7 +76,9 @@ export const provesBodyTokenAccepted = (reply: ReplyRecord): boolean =>
 /** Whether the check of X-Vault-Index must have passed. */
 export const provesIndexPassed = (reply: ReplyRecord): boolean => reply.status === 403 || provesTokenAccepted(reply)
 
-/** Returned by a Vault Agent with `require_request_header`, also with status 412 (docs/412.md#persistent-412). */
+/**
+ * A Vault Agent with `require_request_header` returns this error, also with status 412 (docs/412.md#persistent-412).
+ */
 const HEADER_MISSING = 'missing "X-Vault-Request" header'
 
 /** Whether a node refused a request because it had not applied an index. */

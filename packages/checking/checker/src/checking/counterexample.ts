@@ -46,7 +46,10 @@ export const step = (text: string, record: HistoryRecord, ...others: readonly Hi
   records: [record, ...others],
 })
 
-/** `expected` is a sentence, such as `Expected 412 or forwarding.` Steps that are unknown may be null. */
+/**
+ * Builds a counterexample from steps, skipping those that are null. `expected` is a sentence such as
+ * `Expected 412 or forwarding.`
+ */
 export function counterexample(steps: readonly (Step | null)[], expected: string): Counterexample {
   const known = steps.filter((one) => one !== null).sort((a, b) => a.records[0].t - b.records[0].t)
   const records = [...new Set(known.flatMap(({ records: [first, ...others] }) => [...others, first]))]

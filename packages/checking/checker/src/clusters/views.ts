@@ -22,7 +22,10 @@ function viewOf<Seen extends HistoryRecord>(original: Seen, view: Seen): Seen {
 export const runOf = (record: RunRecord, { name, cluster }: ReplicatedCluster): RunRecord =>
   viewOf(record, { ...record, cluster, nodes: record.nodes.filter((node) => clusterOf(node) === name) })
 
-/** A call as the primary gets it from a secondary, which has checked its token and its headers. */
+/**
+ * Returns the primary's view of a call to a secondary. The token and index headers are removed, because the secondary
+ * has checked them.
+ */
 export function callFromOutside(call: CallRecord): CallRecord {
   const { bodyToken: _, remembers: __, tampered: ___, ...rest } = call
   return viewOf(call, { ...rest, token: { type: 'other' }, index: [], forward: '' })
@@ -35,7 +38,9 @@ export function replyToOutside(reply: ReplyRecord): ReplyRecord {
   return viewOf(reply, { ...rest, ...server, forwarded: null, index: null, token: null })
 }
 
-/** A reply as the secondary gave it, without what it says of the primary's log. */
+/**
+ * Returns a secondary's view of a reply that the primary served, without the fields that refer to the primary's log.
+ */
 export function withoutPrimary(reply: ReplyRecord): ReplyRecord {
   const { applied: _, epoch: __, required: ___, ...rest } = reply
   return viewOf(reply, { ...rest, lastWritten: NO_INDEX })

@@ -76,7 +76,7 @@ export class AcknowledgedRevocations {
   }
 }
 
-/** Why a reply must come from a state that has the revocation; null if it may come from an older one. */
+/** Returns why a reply must come from a state that has the revocation, or null if it may come from an older state. */
 export function whyRevocationIsKnown(
   { index }: AcknowledgedRevocation,
   call: CallRecord,

@@ -19,7 +19,8 @@ function stateOf(value: string, applied: number | undefined, facts: RunFacts): V
   if (required === null) {
     const inLog = stateInLog(value, applied, facts)
     if (inLog !== 'ignored' || facts.replication.isPromotedAt(applied)) return inLog
-    // Until it applies a promotion, a node compares the value with its copy of the primary's log, even a restored one.
+    // Another cluster's value cannot be judged here. Until a node applies a promotion, it compares the value with its
+    // copy of the primary's log, even if that log was restored.
     return facts.replication.indexOfOther(value) === undefined ? 'ignored' : 'unknown'
   }
   if (required === 'foreign') return facts.ignoresBadIndexes ? 'ignored' : 'unmet'

@@ -37,7 +37,8 @@ export const SESSION_INDEX_MONOTONIC: Invariant = {
         let sent = 0
         for (const value of call.index) sent = Math.max(sent, facts.indexes.localOf(value) ?? 0)
         if (sent >= received.local) return 'ok'
-        // A value of another cluster replaces those of this one, because they cannot be compared.
+        // Skip a request that has another cluster's value. The client cannot compare that value with this cluster's,
+        // and so replaces them.
         if (facts.replication.hasOthers && !call.index.every((value) => facts.indexes.localOf(value) !== null))
           return 'index-unknown'
         if (facts.replication.hasOthers && sent === 0) return 'index-unknown'

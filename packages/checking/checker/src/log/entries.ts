@@ -30,7 +30,7 @@ export class CommittedChain {
 
   push(chain: number): void {
     const index = this.#head + 1
-    // While the window grows, every index is at its own position, so a copy keeps the positions.
+    // The ring has not wrapped around while it is still growing, so a plain copy keeps every index in its position.
     if (index >= this.#chains.length && this.#chains.length < CHAIN_WINDOW) {
       const grown = new Uint32Array(this.#chains.length * 2)
       grown.set(this.#chains)

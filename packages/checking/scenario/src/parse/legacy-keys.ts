@@ -82,7 +82,10 @@ export const LEGACY_FAULT_BODY: Renames = {
     ),
 }
 
-/** Upgrades the path of a `--set`. `file` has today's names, and tells which words select an item of a list. */
+/**
+ * Replaces legacy keys in the path of a `--set`. `file` already has the current names, and shows which words select
+ * list items.
+ */
 export function upgradePath(
   file: JsonValue | undefined,
   words: readonly string[],

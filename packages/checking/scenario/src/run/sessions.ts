@@ -61,7 +61,7 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
   }
 }
 
-/** A preset with the overrides of the file. Without `max`, a preset that never retries stays as it is. */
+/** Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. */
 export function withRetry(
   policy: ClientPolicy,
   { max, min, maxWait }: RetryOverride,

@@ -66,7 +66,7 @@ export class PendingCommits {
     }
   }
 
-  /** Removes everything. Returns one item for each commit time: the last, which covers the others. */
+  /** Empties the queue. For each commit time, returns the last item, which covers the others. */
   drain(): readonly PendingCommit[] {
     const all = this.#items.slice(this.#head)
     this.#items = []

@@ -67,7 +67,7 @@ export function randomLag(quantile: (p: number) => number, wantedTime: Micros, s
   }
 }
 
-/** The lag changes in a straight line from one point to the next. Two points at the same time are a rise. */
+/** A point in the lag's curve, which is linear between points. Two points with the same time form an instant rise. */
 interface Point {
   /** The time since the start of the round. */
   readonly at: number

@@ -57,7 +57,8 @@ export function addSpikes(lagAt: LagFunction, spikes: Spikes, seed: number): Lag
 
   return (time) => {
     let end = -1
-    // At most 1 + 4 * jitter + 2 stalls can be running, and the last that has ended is next to them.
+    // Check only the stalls near `time`: at most 1 + 4 * jitter + 2 can be running, and the last finished stall is
+    // adjacent to them.
     const last = Math.floor((time + reach) / every) - 1
     const first = Math.max(0, Math.ceil((time - duration - reach) / every) - 2 - Math.ceil(2 * jitter))
     for (let k = last; k >= first; k--) {

@@ -43,7 +43,7 @@ function cutFirstObject(text: string): string {
   return ''
 }
 
-/** An escape in JSON: a pair of surrogates, a lone one, or the start of any other. */
+/** Matches an escape in JSON: a surrogate pair, a lone surrogate (captured), or the start of any other escape. */
 const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g
 
 /**

@@ -124,8 +124,8 @@ function indexValues(value: string): readonly string[] {
 export const mediaType = (contentType: string): string => (contentType.split(';', 1)[0] ?? '').trim().toLowerCase()
 
 /**
- * Vault handles these before it looks at namespaces and content types, so a client with a namespace can still check the
- * health of a node.
+ * Vault handles these paths before it looks at namespaces and content types, so a client with a namespace can still
+ * check a node's health.
  */
 export const HANDLED_FIRST: ReadonlySet<string> = new Set([
   'sys/generate-recovery-token/attempt',

@@ -13,8 +13,8 @@ import type { NodeStorage } from './node-storage.ts'
 import type { Slice } from './rows.ts'
 
 /**
- * A checkpoint is written when the disk has this many obsolete entries and pairs, and more of them than current ones.
- * So the cost of an entry does not grow with the state, and a state that only grows is never copied.
+ * A checkpoint is written when the disk has at least this many obsolete entries and pairs, and at least as many as
+ * current ones. The cost per entry therefore does not grow with the state, and a state that only grows is never copied.
  */
 const OBSOLETE_MIN = 50_000
 /** The number of keys that are read for one slice of a checkpoint. */

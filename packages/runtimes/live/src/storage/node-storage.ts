@@ -59,7 +59,10 @@ export interface LoadedState extends LogPosition {
   loadInto(loader: StateLoader, through: number): PersistedLog
 }
 
-/** Keeps nothing, for tests and benchmarks. Everything is flushed at the end of the turn. */
+/**
+ * Creates a storage that keeps nothing, for tests and benchmarks. It reports each append as flushed with
+ * `setImmediate`.
+ */
 export function createMemoryStorage(flushed: (through: WalIndex) => void): NodeStorage {
   /** Increases with `clear`, which stops pending flushes. */
   let generation = 0

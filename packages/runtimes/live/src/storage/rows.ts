@@ -80,7 +80,7 @@ export interface Row {
 const ROW_FORMAT = 3
 
 export type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: readonly RowPart[]]
-/** A row with tokens says how many entries it has, so that the check of a disk need not decode them. */
+/** A row that contains tokens also stores its number of entries, so that the disk check need not decode its parts. */
 type CountedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: Uint8Array, entries: number]
 type RowPart = PackedEntry | PackedCreation
 type PackedEntry = readonly [
