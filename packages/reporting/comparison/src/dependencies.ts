@@ -4,6 +4,7 @@ import { micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   findAwaited,
+  findFirstWriter,
   listChain,
   namesUsedBy,
   type ClientLoad,
@@ -46,13 +47,17 @@ export interface Dependencies {
   readonly handed: readonly HandedDependency[]
 }
 
+const RECORDED = new WeakMap<Scenario, Measurements['flowSteps']>()
 let lastRun: { readonly key: string; readonly flowSteps: Measurements['flowSteps'] } | null = null
 
 /** Runs each job once on a standby. The last run is kept, because most mitigations do not change it. */
 function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
+  const known = RECORDED.get(scenario)
+  if (known !== undefined) return known
   const planned = sendToStandby(planRehearsal(scenario))
   const key = JSON.stringify(planned)
   if (lastRun?.key !== key) lastRun = { key, flowSteps: runWorkload(planned).measurements.flowSteps }
+  RECORDED.set(scenario, lastRun.flowSteps)
   return lastRun.flowSteps
 }
 
@@ -99,6 +104,40 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
   }))
   KNOWN.set(scenario, found)
   return found
+}
+
+/** A read of data that another job writes. That job can belong to the same client. */
+export interface SharedRead extends Dependency {
+  readonly writer: ClientLoad
+  /** Whether a stale answer can fail the job, even when the data has been written before. */
+  readonly canFailJob: boolean
+}
+
+export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonly SharedRead[] {
+  const flowSteps = recordSteps(scenario)
+  return scenario.clients.flatMap((writer) => {
+    const removes = writer.flow.some(({ method, path }) => method === 'DELETE' || /\/(delete|destroy)\//.test(path))
+    const reusesSession = writer === reader && reader.sessions !== null
+    return reader.flow.flatMap((reading, read) =>
+      writer.flow.flatMap((writing, write) => {
+        if (!reusesSession && [reading, writing].every(({ path }) => path.includes('${session}'))) return []
+        const isShared =
+          isReadBack(reading, writing) ||
+          isReadOf(flowSteps.find(reader.name, read).example, flowSteps.find(writer.name, write).example)
+        return isShared ? [{ writer, write, read, canFailJob: removes || usesAnswer(reading) }] : []
+      }),
+    )
+  })
+}
+
+/** Returns whether a job needs more from a read than that the data exists. Decrypting is such a read. */
+const usesAnswer = ({ method, save, expect }: FlowRequest): boolean =>
+  (method !== 'GET' && method !== 'LIST') || save.length > 0 || (expect !== null && expect.body.length > 0)
+
+/** Returns these clients together with all that hand-overs link them to. */
+export function listLinkedClients({ clients }: Scenario, some: readonly ClientLoad[]): readonly ClientLoad[] {
+  const firstWriters = new Set(some.map((client) => findFirstWriter(client, clients)))
+  return clients.filter((client) => firstWriters.has(findFirstWriter(client, clients)))
 }
 
 /**

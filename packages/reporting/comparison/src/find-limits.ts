@@ -2,7 +2,7 @@
 
 import type { Candidate } from './candidates.ts'
 import { isUnconfirmed, type Evidence } from './evidence.ts'
-import { findLagLimit, type IsEnough, type LagLimit } from './lag-limit.ts'
+import { findLagLimit, findLimitOfOneJob, type IsEnough, type LagLimit } from './lag-limit.ts'
 import { rank } from './rank.ts'
 import type { ComparedMitigation } from './recommend.ts'
 import { rehearse } from './rehearsal.ts'
@@ -26,22 +26,16 @@ export async function findLimits(
   workload: Workload,
   { samples, evidence, simulate, onlyMain }: LimitInputs,
 ): Promise<readonly ComparedMitigation[]> {
-  const { time } = rehearse(workload)
-  const findLimit = ({ changed }: Candidate, allowsStale: boolean, isEnough?: IsEnough): Promise<LagLimit> =>
-    findLagLimit(
-      changed,
-      time,
-      ({ failed, missedWrites }) => failed === 0 && (allowsStale || missedWrites === 0),
-      simulate,
-      isEnough,
-    )
+  const search = { jobTime: rehearse(workload).time, run: simulate }
   const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
-    const { mitigation } = candidate
+    const { mitigation, changed } = candidate
     const totals = await samples.getTotals(candidate)
-    const limit = totals.failed > 0 ? null : await findLimit(candidate, countOutdated(totals) > 0)
-    return { mitigation, totals, limit, isUnconfirmed: isUnconfirmed(mitigation, workload, evidence) }
+    const allowsStale = countOutdated(totals) > 0
+    const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
+    return { mitigation, totals, ...found, isUnconfirmed: isUnconfirmed(mitigation, workload, evidence) }
   }
   if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
-  const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> => findLimit(candidate, false, isEnough)
+  const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>
+    findLimitOfOneJob(candidate.changed, search, isEnough)
   return rank(await measureShortlist(candidates, workload, { measure, screen, preview: samples.preview }))
 }

@@ -6,7 +6,6 @@ export {
   clientsOf,
   findLack,
   findObstacle,
-  findRequirement,
   isAlwaysShown,
   isBaseline,
   isContender,
@@ -39,6 +38,8 @@ export { compareMitigations, type Comparison } from './compare.ts'
 export { RUNS_MAX } from './simulate-candidates.ts'
 export { findReadOnlyFix } from './read-only-fix.ts'
 export { INDEX_FROM_EVENTS } from './writers-index.ts'
+export { findRequirement } from './requirement.ts'
+export type { Weakness } from './limit-test.ts'
 export { thinSample } from './thin-sample.ts'
 export { shareRuns } from './share-runs.ts'
 export { measureShortlist } from './shortlist.ts'

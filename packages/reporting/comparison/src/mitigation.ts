@@ -10,7 +10,7 @@ import type { Snippet } from './lines/index.ts'
 import { ON_EVERY_NODE } from './lines/configuration.ts'
 import type { Routing } from './platforms.ts'
 import { findPlatform, listPrograms } from './situation.ts'
-import { describeRequirement, explainLack, type Feature } from './versions.ts'
+import { explainLack, type Feature } from './versions.ts'
 import { getSituation, type Workload } from './workload.ts'
 
 /** What a change decides. Two that decide the same cannot be combined: the second would undo the first. */
@@ -141,7 +141,7 @@ export function tryChanges(mitigation: Mitigation, workload: Workload): Workload
   )
 }
 
-const listNeeds = ({ changes }: Mitigation, workload: Workload): readonly Feature[] =>
+export const listNeeds = ({ changes }: Mitigation, workload: Workload): readonly Feature[] =>
   changes.flatMap(({ needs }) => (typeof needs === 'function' ? needs(workload) : (needs ?? [])))
 
 /** Says why the servers' version or edition rules out a mitigation of their dialect. Null if it does not. */
@@ -152,10 +152,6 @@ export function tryMitigation(mitigation: Mitigation, workload: Workload): Workl
   const reason = findLack(mitigation, workload)
   return reason === null ? tryChanges(mitigation, workload) : { reason }
 }
-
-/** Names the oldest servers on which the mitigation works. Null if any will do, or if the user's version is known. */
-export const findRequirement = (mitigation: Mitigation, workload: Workload): string | null =>
-  describeRequirement(workload, listNeeds(mitigation, workload))
 
 /** Null if one of the changes does not apply. */
 export function applyMitigation(mitigation: Mitigation, workload: Workload): Workload | null {

@@ -5,7 +5,7 @@
 
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
 import { JOBS_MIN } from './fit-jobs.ts'
-import { findLagLimit } from './lag-limit.ts'
+import { findLagLimit, findLimitOfOneJob } from './lag-limit.ts'
 import { applyMitigation, findObstacle, isContender, type Mitigation } from './mitigation.ts'
 import { rank } from './rank.ts'
 import { addEffort, isFlawless, judge, recommend, type ComparedMitigation } from './recommend.ts'
@@ -62,9 +62,10 @@ export async function findReadOnlyFix(
     if (changed === null) continue
     const isSafe = (limit: ComparedMitigation['limit']): boolean =>
       judge({ mitigation, totals: NO_JOBS, limit }, workload) === 'safe'
-    const { time } = rehearse(workload)
-    const limit = await findLagLimit(changed, time, (totals) => totals.failed + totals.missedWrites === 0, run, isSafe)
-    if (isSafe(limit)) results.push({ mitigation, limit, totals: await playRun(thinSample(changed, JOBS_MIN), 0, run) })
+    const search = { jobTime: rehearse(workload).time, run }
+    if (!isSafe(await findLimitOfOneJob(changed, search, isSafe))) continue
+    const found = await findLagLimit(changed, search)
+    results.push({ mitigation, ...found, totals: await playRun(thinSample(changed, JOBS_MIN), 0, run) })
   }
   const recommendation = recommend(rank(results), workload)
   return recommendation?.verdict === 'safe' ? recommendation.best.mitigation : null

@@ -17,14 +17,14 @@ import {
   type FlowRequest,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { findDependencies, type Dependencies } from './dependencies.ts'
+import { findDependencies, findSharedReads, type Dependencies } from './dependencies.ts'
 import type { JobStep } from './job-steps.ts'
 import { planRehearsal, playOnce, rehearse, removeFaults } from './rehearsal.ts'
 import { eachClient } from './workload-changes.ts'
 import { changeLags } from './workload.ts'
 
 /** The time between the starts of the worst-case jobs, which keeps them from affecting each other. */
-const APART: Micros = milliseconds(250)
+export const APART: Micros = milliseconds(250)
 
 /**
  * One worst case for a job: when the standby starts to lag, and when the job switches to it. `lagsFrom` and `movesAt`
@@ -46,10 +46,10 @@ interface BadLuck {
 }
 
 /**
- * Returns a scenario that runs every worst-case job of each client at the given lag. One ordinary job per client runs
+ * Returns scenarios that run every worst-case job of each client at the given lag. One ordinary job per client runs
  * before the lag begins, because a standby would forward a user's first login, which would hide the lag.
  */
-export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): Scenario {
+export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): readonly Scenario[] {
   const { jobs } = rehearse(scenario)
   const dependencies = findDependencies(scenario)
   const cases = scenario.clients.flatMap((client, at) =>
@@ -60,28 +60,56 @@ export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros
       listChain(client, scenario.clients).length,
     ).map((luck) => ({ client, luck })),
   )
+  // The cases wait in the middle of their jobs, where another case's write would make a check-and-set fail.
+  const conflicting = scenario.clients.filter(
+    (client, at) =>
+      jobs[at]?.some(({ kind }) => kind === 'write') === true &&
+      findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob),
+  )
+  const together = cases.filter(({ client }) => !conflicting.includes(client))
+  const alone = cases.filter(({ client }) => conflicting.includes(client))
+  return [
+    planCases(scenario, together, jobTime, lag),
+    ...alone.map((one) => planCases(scenario, [one], micros(2 * jobTime + APART), lag)),
+  ]
+}
+
+/** `lead` is the time for the ordinary jobs, and for the requests of each case that come before the lag. */
+function planCases(
+  scenario: Scenario,
+  cases: readonly { readonly client: ClientLoad; readonly luck: BadLuck }[],
+  lead: Micros,
+  lag: Micros,
+): Scenario {
   const prepared = listPrepared(scenario)
   const spread = (cases.length + 1) * APART
-  const begins = micros(jobTime + spread)
+  const begins = micros(lead + spread)
   const unlucky = cases.flatMap(({ client, luck }, nth) => {
     const pinned = pinJob(scenario, loseIndex(client), luck.movesAt)
     const before = client.flow.slice(0, luck.lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
     const jobsOfCase =
       client.arrival.kind === 'per-hand-over'
         ? addWriters(scenario, client, pinned, luck, begins + nth * APART)
-        : [putOff(putOff(pinned, 0, Math.max(0, jobTime - before) + nth * APART), luck.lagsFrom, spread)]
+        : [putOff(putOff(pinned, 0, Math.max(0, lead - before) + nth * APART), luck.lagsFrom, spread)]
     return jobsOfCase.map((job) => separate(job, nth, prepared.has(findFirstWriter(client, scenario.clients).name)))
   })
+  return {
+    ...startLagAt(scenario, begins, lag),
+    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
+  }
+}
+
+/** Returns the scenario without faults, and with standbys that keep up until `begins` and lag from then on. */
+export function startLagAt(scenario: Scenario, begins: Micros, lag: Micros): Scenario {
   const spikes = { every: begins, for: begins, add: lag, jitter: 0 }
   return {
     ...removeFaults(scenario),
     duration: begins,
     lag: changeLags({ default: constantLag(micros(0)), links: [] }, (model) => ({ ...model, spikes })),
-    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
   }
 }
 
-const putOff = (client: ClientLoad, position: number, delay: number): ClientLoad => ({
+export const putOff = (client: ClientLoad, position: number, delay: number): ClientLoad => ({
   ...client,
   flow: client.flow.map((request, at) =>
     at === position ? { ...request, pause: micros(request.pause + delay) } : request,
@@ -94,7 +122,7 @@ const PREPARED = new WeakMap<Scenario, ReadonlySet<string>>()
  * Returns the names of the clients that must keep their original session name. Their jobs fail under a new name,
  * because the scenario has prepared data for the original one, such as a secret with `${session}` in its path.
  */
-function listPrepared(scenario: Scenario): ReadonlySet<string> {
+export function listPrepared(scenario: Scenario): ReadonlySet<string> {
   const { clients } = scenario
   const usesSession = clients.some(({ flow }) => flow.flatMap(namesUsedBy).some(({ name }) => name === 'session'))
   if (!usesSession) return new Set()
@@ -114,13 +142,14 @@ function listPrepared(scenario: Scenario): ReadonlySet<string> {
  * interfere. Its hand-overs then reach only jobs of the same case, and a secret with `${session}` in its path does not
  * exist yet. If `isPrepared` is set, the session name is kept.
  */
-function separate(client: ClientLoad, nth: number, isPrepared: boolean): ClientLoad {
+export function separate(client: ClientLoad, nth: number, isPrepared: boolean): ClientLoad {
   const session = client.sessionName ?? client.name
   const rename = (name: string | undefined): string | undefined => (name === undefined ? name : `${name} ${nth}`)
   return {
     ...client,
     name: `${client.name} ${nth}`,
-    sessionName: isPrepared ? session : `${session}-${nth + 2}`,
+    // A client's name cannot contain a dot, so no other client has this session name.
+    sessionName: isPrepared ? session : `${session}.${nth}`,
     flow: client.flow.map((request) => ({
       ...request,
       handOver: rename(request.handOver),
@@ -194,7 +223,7 @@ function listBadLuck(
   return [...ofOwn, ...ofWriter]
 }
 
-function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {
+export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {
   const { routing } = client
   const pin = (request: FlowRequest, at: number): FlowRequest => {
     const named = request.node ?? (routing.kind === 'node' ? routing.node : null)

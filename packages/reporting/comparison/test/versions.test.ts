@@ -78,3 +78,16 @@ test("the Secrets Operator gets the writer's index only from the events of Vault
   expect(tryMitigation(mitigation, operator(vault('1.20.0+ent'))).reason).toBeUndefined()
   expect(tryMitigation(mitigation, operator(bao())).reason).toMatch(/needs the events of Vault Enterprise/)
 })
+
+test.each([
+  ['none', 'write-and-read', { dialect: 'openbao', client: 'terraform' }, 'OpenBao 2.7 or later'],
+  ['none', 'write-and-read', { dialect: 'openbao', client: 'terraform', 'server.version': '2.7.2' }, null],
+  ['none', 'job', { client: 'terraform' }, 'Vault Enterprise 1.7 or later'],
+  ['none', 'jwt', { client: 'go' }, 'Vault Enterprise 1.10 or later'],
+  ['none', 'jwt', { 'server.replication.allow_forwarding_via_token': 'new_token' }, 'Vault Enterprise 1.10 or later'],
+  ['none', 'jwt', { client: 'hvac' }, null],
+  ['batch', 'jwt', { client: 'go' }, null],
+  ['active-only', 'job', { client: 'terraform' }, null],
+])('names the version that the present setup relies on: %s, %s, %j', (name, flow, flags, requirement) => {
+  expect(findRequirement(parseMitigation(name), load(flow, flags))).toBe(requirement)
+})

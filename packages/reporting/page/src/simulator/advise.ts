@@ -106,7 +106,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
 
 export async function findFacts(workload: Workload): Promise<Facts> {
   const { time, error } = rehearse(workload)
-  // The unluckiest jobs meet no faults, so their limit would promise too much.
+  // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
   const hasLimits =
     error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
   const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
@@ -115,7 +115,10 @@ export async function findFacts(workload: Workload): Promise<Facts> {
     if ('error' in mitigation) throw new Error(mitigation.error)
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) continue
-    const limit = hasLimits ? await findLagLimit(changed, time, ({ failed }) => failed === 0, playWorkload) : null
+    const found = hasLimits
+      ? await findLagLimit(changed, { jobTime: time, run: playWorkload, allowsStale: true })
+      : null
+    const limit = found === null || found.isLimitUnknown === true ? null : found.limit
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),

@@ -1,0 +1,32 @@
+/** A limit test is an attempt to refute a lag limit with jobs that the search for that limit does not include. */
+
+import type { Micros } from '@fourtwelve/protocol'
+import { constantLag } from '@fourtwelve/runtime-contract'
+import type { Scenario } from '@fourtwelve/scenario'
+
+/**
+ * What makes a job fail above a lag limit:
+ * - `timing`: the job reaches a lagging standby at the worst moment.
+ * - `step-down`: its connection stays on a former active node.
+ * - `first-login`: a user's first login stores an entity, even with batch tokens.
+ * - `shared-data`: the standby lacks what another job has written.
+ * - `outage`: a fault of the file disturbs the node that the job uses.
+ */
+export type Weakness = 'timing' | 'step-down' | 'first-login' | 'shared-data' | 'outage'
+
+/** A test refutes a lag if more jobs are harmed in its `plan` than in its `control`. */
+export interface LimitTest {
+  readonly weakness: Weakness
+  readonly plan: (lag: Micros) => Scenario
+  /** Returns the same jobs on the active node, which shows the failures that no mitigation could prevent. */
+  readonly control: (lag: Micros) => Scenario
+  /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
+  readonly countsOnlyFailures?: boolean
+  /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
+  readonly isHypothetical?: boolean
+}
+
+export const withConstantLag = (scenario: Scenario, lag: Micros): Scenario => ({
+  ...scenario,
+  lag: { default: constantLag(lag), links: [] },
+})

@@ -1,0 +1,68 @@
+import { findLagLimit, rehearse } from '@fourtwelve/comparison'
+import { milliseconds } from '@fourtwelve/protocol'
+import { expect, it } from 'vitest'
+import { jobs, load, LOGIN, READ, run } from './play.ts'
+
+function findLimit(file) {
+  const workload = load(file)
+  return findLagLimit(workload, { jobTime: rehearse(workload).time, run })
+}
+
+const client = (name, flow, rest = {}) => ({ name, flow, arrival: { rate: '1/s' }, routing: 'random', ...rest })
+const TRANSIT = [{ put: 'sys/mounts/transit', body: { type: 'transit' } }, { put: 'transit/keys/k' }]
+const together = (...clients) => jobs([], { clients, requests: TRANSIT })
+
+const READ_VERSION = { get: 'secret/data/db', save: { v: 'data.metadata.version' } }
+const CHECK_AND_SET = [READ_VERSION, { put: 'secret/data/db', body: { options: { cas: '${v}' }, data: { a: 'b' } } }]
+const LOOP = { arrival: { closed: true, think: '1s' } }
+const ROTATOR = client('rotator', [{ post: 'transit/keys/k/rotate' }])
+const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: { c: 'data.ciphertext' } }
+const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
+const CREATE = [{ put: 'secret/data/${session}', body: { options: { cas: 0 }, data: { a: 'b' } } }]
+
+const BATCH = jobs([READ], { user: { token_type: 'batch' }, client: { mitigation: 'read-your-writes' } })
+const withCut = (cut, mitigation = 'go') =>
+  jobs([READ], { client: { mitigation }, faults: [{ do: 'cut', target: 'n0->n2', ...cut }] })
+
+it.each([
+  ['check-and-set in a loop', together(client('app', CHECK_AND_SET, LOOP)), 1000, 'shared-data'],
+  [
+    'a rotation before a late encryption',
+    together(ROTATOR, client('app', [{ ...ENCRYPT, pause: '700ms' }, DECRYPT])),
+    0,
+    'shared-data',
+  ],
+  ["a user's first login", { ...BATCH, given: { ...BATCH.given, requests: [] } }, 3000, 'first-login'],
+  ['a cut that outlasts the retries', withCut({ at: '1s', for: '4s' }), 0, 'outage'],
+  ['a repeated cut', withCut({ every: '5s', for: { min: '1ms', max: '4s' } }), 0, 'outage'],
+])('lowers the limit for %s', async (_, file, ms, weakness) => {
+  expect(await findLimit(file)).toEqual({ limit: milliseconds(ms), weakness })
+})
+
+it.each([
+  ['a user that has logged in before', BATCH],
+  ['a job that only encrypts beside a rotation', together(ROTATOR, client('app', [ENCRYPT]))],
+  [
+    'a reader that accepts any version',
+    together(client('app', [READ_VERSION]), client('writer', [{ put: 'secret/data/db', body: { data: {} } }])),
+  ],
+  ['check-and-set on the active node', together(client('app', CHECK_AND_SET, { routing: 'active-only' }))],
+  ['clients with numbered names', together(client('cache', CREATE), client('cache-2', CREATE))],
+])('finds no limit for %s', async (_, file) => {
+  expect(await findLimit(file)).toEqual({ limit: 'any' })
+})
+
+it('keeps a limit for retries that outlast a cut', async () => {
+  const { limit } = await findLimit(withCut({ at: '1s', for: '500ms' }))
+  expect(limit).toBeGreaterThanOrEqual(milliseconds(1500))
+})
+
+it('calls the limit unknown if a delay can make the jobs of a client overlap and conflict', async () => {
+  expect(await findLimit(together(client('app', CHECK_AND_SET)))).toMatchObject({ isLimitUnknown: true })
+})
+
+it('calls the limit unknown if a standby can forward the encryption and answer the decryption', async () => {
+  const sticky = (flow) => findLimit(together(ROTATOR, client('app', flow, { routing: 'sticky' })))
+  expect(await sticky([LOGIN, ENCRYPT, DECRYPT])).toMatchObject({ isLimitUnknown: true })
+  expect(await sticky([ENCRYPT, DECRYPT])).toEqual({ limit: 'any' })
+})

@@ -1,0 +1,151 @@
+/** For generated workloads, `run` and `fuzz` find no failed or stale job below a limit that `compare` calls safe. */
+
+import { compareMitigations, parseMitigation, shareRuns } from '@fourtwelve/comparison'
+import { prepareFile, simulateSeed } from '@fourtwelve/fuzzer'
+import { seconds } from '@fourtwelve/protocol'
+import { createRandomStreams } from '@fourtwelve/simulation'
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzz/file-thread.js'
+import { load, LOGIN, run } from '../../packages/reporting/comparison/test/play.ts'
+import { runs } from '../random-runs.ts'
+
+const DB = 'secret/data/db'
+const WRITE = { put: DB, body: { data: { by: '${session}' } } }
+const READ_VERSION = { get: DB, save: { v: 'data.metadata.version' } }
+const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: { c: 'data.ciphertext' } }
+const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
+const ROTATE = { post: 'transit/keys/k/rotate' }
+
+/** Each kind has the flow of the job, and perhaps the request of a second client, which writes what that job reads. */
+const KINDS = {
+  read: [[{ get: DB }], WRITE],
+  'own secret': [[{ ...WRITE, put: 'secret/data/${session}' }, { get: 'secret/data/${session}' }]],
+  'shared secret': [[WRITE, { get: DB }]],
+  'read, then write': [[{ get: DB }, WRITE]],
+  'check-and-set': [[READ_VERSION, { put: DB, body: { options: { cas: '${v}' }, data: { a: 'b' } } }]],
+  'read a version': [[READ_VERSION, { get: DB, query: { version: '${v}' } }], WRITE],
+  'rotation by another client': [[ENCRYPT, DECRYPT], ROTATE],
+  'rotation by each job': [[ENCRYPT, DECRYPT, ROTATE]],
+}
+const PRESETS = {
+  vault: [
+    'none',
+    'go',
+    'read-your-writes',
+    'fast-read-your-writes',
+    'conditional-forward',
+    'agent-retry',
+    'proxy-retry',
+    'proxy-forward',
+  ],
+  openbao: ['none', 'bao-strong', 'bao-retry', 'bao-forward', 'bao-await'],
+}
+
+const CHOICES = fc
+  .record({
+    kind: fc.constantFrom(...Object.keys(KINDS)),
+    preset: fc.constantFrom(
+      ...Object.entries(PRESETS).flatMap(([dialect, names]) => names.map((name) => [dialect, name])),
+    ),
+    token: fc.constantFrom('root', 'service', 'batch'),
+    ttl: fc.constantFrom('20m', '20m', '60s'),
+    arrival: fc.constantFrom({ rate: '1/s' }, { rate: '1/s', executor: 'poisson' }, { closed: true, think: '1s' }),
+    routing: fc.constantFrom('random', 'random', 'round-robin', 'sticky'),
+    pauseAt: fc.nat(3),
+    forwardsTokens: fc.boolean(),
+    outage: fc.constantFrom(
+      null,
+      null,
+      null,
+      null,
+      ['cut', 'n0->n2', '1s'],
+      ['cut', 'n0->n1', '4s'],
+      ['pause', 'n1', '2s'],
+      ['kill', 'n2', '1s'],
+    ),
+  })
+  // Check-and-set jobs that arrive at random conflict even without lag.
+  .filter(({ kind, arrival }) => kind !== 'check-and-set' || arrival.executor === undefined)
+
+function writeFile({
+  kind,
+  preset: [dialect, mitigation],
+  token,
+  ttl,
+  arrival,
+  routing,
+  pauseAt,
+  forwardsTokens,
+  outage,
+}) {
+  const [requests, other] = KINDS[kind]
+  const paused = requests.map((request, at) => (at === pauseAt ? { ...request, pause: '300ms' } : request))
+  const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ ...request, token: 'tok' }))]
+  const replication = {
+    allow_forwarding_via_header: true,
+    ...(forwardsTokens && { allow_forwarding_via_token: 'new_token' }),
+  }
+  return {
+    dialect,
+    topology: { standbys: 2 },
+    lag: '1ms',
+    duration: '10s',
+    network: { client: '5ms' },
+    ...(dialect === 'vault' && { server: { replication } }),
+    given: {
+      policies: { ci: 'path "*" { capabilities = ["create", "read", "update"] }' },
+      users: {
+        ci: {
+          password: 'pw',
+          token_policies: ['ci'],
+          token_ttl: ttl,
+          token_type: token === 'batch' ? token : 'service',
+        },
+      },
+      secrets: { [DB]: { by: 'nobody' } },
+      requests: [{ put: 'sys/mounts/transit', body: { type: 'transit' } }, { put: 'transit/keys/k' }],
+    },
+    clients: [
+      { name: 'job', arrival, routing, mitigation, flow, flows_max: 12 },
+      ...(other
+        ? [{ name: 'other', arrival: { rate: '1/s', executor: 'poisson' }, routing: 'active-only', flow: [other] }]
+        : []),
+    ],
+    ...(outage && { faults: [{ at: '2s', do: outage[0], target: outage[1], for: outage[2] }] }),
+  }
+}
+
+const simulator = createSimulator()
+
+/** Returns the first run that has a failed or stale job at up to this lag, or null if there is none. */
+async function refute(written, max) {
+  for (let seed = 1; seed <= runs(1, 2); seed += 1) {
+    const scenario = parsePrepared({ ...written, seed, lag: `${max}us` }, simulator)
+    const { failed, oldValue, rejections } = await run(scenario)
+    if (failed + oldValue > 0) return { command: 'run', seed, max, rejections }
+    const file = prepareFile(written, scenario)
+    const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
+    const subject = { file, scenario: parsePrepared(file, simulator), bounds, simulator }
+    const { last } = simulateSeed(subject, seed, (name) => createRandomStreams(seed).stream(name))
+    if (last.broken.length > 0) return { command: 'fuzz', seed, ...last.conditions }
+  }
+  return null
+}
+
+it('finds no failed or stale job below a limit that is called safe', { timeout: 900_000 }, async () => {
+  const numRuns = runs(24, 400)
+  let safe = 0
+  const property = fc.asyncProperty(CHOICES, async (choices) => {
+    const file = writeFile(choices)
+    const options = { mitigations: [parseMitigation('none')], runs: 1, run: shareRuns(run) }
+    const { recommendation } = await compareMitigations(load(file), options)
+    if (recommendation?.verdict !== 'safe') return
+    safe += 1
+    const { limit } = recommendation.best
+    for (const lag of limit === 'any' ? [seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
+      expect(await refute(file, lag)).toBeNull()
+  })
+  await fc.assert(property, { seed: 1, numRuns })
+  expect(safe).toBeGreaterThan(numRuns / 3)
+})
