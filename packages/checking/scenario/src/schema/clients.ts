@@ -164,7 +164,9 @@ function flowRequest(context: SchemaContext): z.ZodType<FlowRequest> {
         ...(raw.after === undefined ? {} : { after: raw.after }),
       }
     })
-  return unionByKey(Object.fromEntries(Object.keys(VERBS).map((verb) => [verb, request])))
+  return unionByKey(Object.fromEntries(Object.keys(VERBS).map((verb) => [verb, request])), {
+    wait: 'a flow has no `wait`: add `pause` to the request that should wait, as in { get: PATH, pause: 2s }',
+  })
 }
 
 const once: z.ZodType<Arrival> = z.literal('once').transform((): Arrival => ({ kind: 'once' }))

@@ -1,5 +1,6 @@
 /** Turns the issues of zod into readable findings: one for each mistake. */
 
+import { PROGRAM_NAMES, PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import type { z } from 'zod'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
@@ -11,9 +12,18 @@ export function explainIssues(issues: readonly z.core.$ZodIssue[]): Finding[] {
     const path = issue.path.map((part) => (typeof part === 'symbol' ? String(part) : part))
     if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(path, key, issue.message))
     if (issue.code === 'invalid_key') return [invalidKey(path, issue)]
+    const isPreset = issue.code === 'invalid_value' && path.at(-1) === 'mitigation'
+    const program = PROGRAM_NAMES.find((name) => isPreset && name === issue.input)
+    if (program !== undefined) return [{ path, at: 'value', message: explainProgram(program, path), suggestion: null }]
     const at = issue.code === 'custom' && issue.params?.['at'] === 'key' ? 'key' : 'value'
     return [{ path, at, message: describeIssue(issue), suggestion: suggestionOf(issue) }]
   })
+}
+
+/** In a step, `client` is only a name for the history, so a step needs the program's preset instead. */
+function explainProgram(program: ProgramName, path: Path): string {
+  const fix = path[0] === 'clients' ? `client: ${program}` : `mitigation: ${PROGRAMS[program].preset}`
+  return `"${program}" is a program, not a mitigation: write \`${fix}\``
 }
 
 function unknownKey(path: Path, key: string, message: string): Finding {

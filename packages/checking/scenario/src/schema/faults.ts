@@ -26,7 +26,7 @@ import { lagModel } from './lag.ts'
 import type { SchemaContext } from './context.ts'
 import { addIssue, isMapping, jsonValue, strictObject } from './strict-object.ts'
 import { linkTarget, nodeTarget } from './targets.ts'
-import { parseWith, union, unionByTag } from './union.ts'
+import { parseWith, union, unionByTag, type UnionError } from './union.ts'
 
 /** The schemas of one fault. */
 export interface FaultFields {
@@ -67,6 +67,16 @@ export function faultFields(context: SchemaContext): readonly FaultFields[] {
   })
 }
 
+/** Returns the error for a `for` on a fault that ends another, as `restart` ends `kill`, or null for any other fault. */
+function refuseLength(name: unknown, write: (fault: FaultName) => string): UnionError | null {
+  const ended = FAULT_NAMES.find((other) => faultSpec(other).endedBy === name)
+  const ending = FAULT_NAMES.find((known) => known === name && faultSpec(known).endedBy === null)
+  if (ended === undefined || ending === undefined) return null
+  return {
+    error: `\`${ending}\` has no \`for\`: write \`${write(ended)}\`, which ends with a ${ending} after that time`,
+  }
+}
+
 /** What a mapping contains whose shape depends on the fault, so that TypeScript cannot infer it. */
 interface Parsed {
   readonly at: Micros
@@ -94,6 +104,9 @@ export function faultRow(fields: readonly FaultFields[]): z.ZodType<FaultRow> {
   const repeated = repeatedRow(fields)
   return union<FaultRow>([timed, repeated], (value) => {
     if (isMapping(value) && Object.hasOwn(value, 'every')) return repeated
+    const refusal =
+      isMapping(value) && Object.hasOwn(value, 'for') ? refuseLength(value['do'], (name) => `do: ${name}`) : null
+    if (refusal !== null) return refusal
     const isList = isMapping(value) && Array.isArray(value['do'])
     return isList ? { error: '`do` can be a list only with `every`: add it, or use one fault' } : timed
   })
@@ -198,7 +211,16 @@ function oneOrMore(name: z.ZodType<FaultName>): z.ZodType<readonly FaultName[]> 
  * says.
  */
 export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string, z.ZodType<Step>>> =>
-  Object.fromEntries(all.map((fields) => [stepKey(fields.name), faultStep(fields)]))
+  Object.fromEntries(
+    all.map((fields) => {
+      const [step, refusal] = [faultStep(fields), refuseLength(fields.name, stepKey)]
+      const checked =
+        refusal === null
+          ? step
+          : union([step], (value) => (isMapping(value) && Object.hasOwn(value, 'for') ? refusal : step))
+      return [stepKey(fields.name), checked]
+    }),
+  )
 
 const stepKey = (name: FaultName): string => name.replaceAll('-', '_')
 

@@ -120,6 +120,8 @@ export const identifier: z.ZodType<string, string> = z
   .string()
   .meta({ pattern: NAME_PATTERN })
   .superRefine((text, zod) => {
-    if (!isName(text))
+    const bare = text.replace(/^\$\{?(.*?)\}?$/, '$1')
+    if (bare !== text && isName(bare)) addIssue(zod, text, `must be a plain name, not "${text}": write \`${bare}\``)
+    else if (!isName(text))
       addIssue(zod, text, `must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit`)
   })

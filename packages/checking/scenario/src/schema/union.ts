@@ -63,12 +63,19 @@ export function unionByTag<T>(key: string, members: Readonly<Record<string, z.Zo
   })
 }
 
-/** Mappings that differ by their keys, such as `wait` and `get`. */
-export function unionByKey<T>(members: Readonly<Record<string, z.ZodType<T>>>): z.ZodType<T> {
+/**
+ * Returns a union of mappings that differ by their keys, such as `wait` and `get`. `misplaced` has the error for each
+ * key that is valid only elsewhere in a file.
+ */
+export function unionByKey<T>(
+  members: Readonly<Record<string, z.ZodType<T>>>,
+  misplaced: Readonly<Record<string, string>> = {},
+): z.ZodType<T> {
   const keys = Object.keys(members)
   return union([...new Set(Object.values(members))], (value) => {
     const list = `one of ${keys.join(', ')}`
     if (!isMapping(value)) return { error: `must be a mapping with ${list}` }
+    for (const [key, error] of Object.entries(misplaced)) if (Object.hasOwn(value, key)) return { error }
     const [first, second] = keys.filter((key) => Object.hasOwn(value, key))
     const member = first === undefined ? undefined : members[first]
     if (first === undefined || member === undefined) {
