@@ -53,7 +53,15 @@ export type { Rejection } from './evaluate/measurements.ts'
 export { initialValues, requestOf, valueAt } from './requests/request.ts'
 export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './run/verdict.ts'
 export { sumPlannedTime } from './parse/check-references.ts'
-export { PARTS, PLATFORMS, type Guess, type Part, type Platform, type Situation } from './model/scenario.ts'
+export {
+  PARTS,
+  PLATFORMS,
+  type Guess,
+  type Part,
+  type Platform,
+  type Situation,
+  type UnsimulatedRead,
+} from './model/scenario.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { withRetry } from './run/sessions.ts'

@@ -98,7 +98,7 @@ function readRuns(text: string): number {
 
 async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
   const { live: isLive, only, jobs } = options
-  const workload = loadWorkload(file, options, io.readText)
+  const workload = loadWorkload(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
   const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
   checkGiven(scenario)
   // Loading the page's code would add a tenth to the time of a comparison that needs none.

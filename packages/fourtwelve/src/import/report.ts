@@ -96,7 +96,9 @@ function listStaleClients(clients: readonly Client[], style: TextStyle): readonl
 }
 
 export function describeLag(lag: NonNullable<Imported['lag']>): string {
-  const text = typeof lag === 'string' ? lag : 'median' in lag ? `about ${lag['median']}` : Object.values(lag).join(' ')
+  const longest = typeof lag !== 'string' && 'max' in lag ? `, at worst ${lag['max']}` : ''
+  const text =
+    typeof lag === 'string' ? lag : 'median' in lag ? `about ${lag['median']}${longest}` : Object.values(lag).join(' ')
   return text.replace('..', ' to ').replaceAll(/(?<=\d)(?=m?s\b)/g, ' ')
 }
 

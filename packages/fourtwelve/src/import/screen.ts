@@ -100,7 +100,7 @@ function describeLagCount({ certain, likely, kinds }: LagCount, requests: number
 }
 
 /** Returns the summary rows for what the generated scenario contains, such as its requests, lag and server settings. */
-function listContents({ log, coverage, clients, lag, probe, config }: Imported): readonly Row[] {
+function listContents({ log, coverage, clients, defaultLag: lag, probe, config }: Imported): readonly Row[] {
   const rows: Row[] = []
   if (log !== null) {
     const { simulated, replaced, leftOut } = coverage
@@ -133,7 +133,9 @@ function listWarnings(imported: Imported, isVerbose: boolean): readonly string[]
   const { lagCount, skippedLines, warnings } = imported
   const silent = countSilent(imported)
   const ofFindings = [
-    lagCount?.certain === null && `The files do not show which requests a standby has answered. ${HOW_TO_TELL}`,
+    lagCount?.certain === null &&
+      imported.missingLog === null &&
+      `The files do not show which requests a standby has answered. ${HOW_TO_TELL}`,
     silent > 0 && `${describeSilentRequests(imported)} ${SILENT_HARM}`,
   ]
   return [

@@ -12,7 +12,7 @@ export interface LoadOptions {
   /** Null: the seed in the file. */
   readonly seed: number | null
   readonly readText: ReadText
-  /** Gets a line for each deprecated key that does not work as it did. */
+  /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
 }
 

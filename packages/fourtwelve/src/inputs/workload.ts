@@ -70,6 +70,7 @@ export function loadWorkload(
   file: string | undefined,
   options: WorkloadOptions,
   readText: Io['readText'],
+  warn?: (warning: string) => void,
 ): LoadedWorkload {
   const { seed, set = [] } = options
   refuseVaultFile(options.lag, readText)
@@ -81,7 +82,7 @@ export function loadWorkload(
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
   const written =
-    file === undefined ? null : unwrap(loadScenario(file, { set: settings, seed: seed ?? null, readText }))
+    file === undefined ? null : unwrap(loadScenario(file, { set: settings, seed: seed ?? null, readText, warn }))
   if (written?.clients.length === 0)
     throw new UserError(
       `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file to use the built-in jobs`,

@@ -5,8 +5,9 @@ import { checkAgainstLog, type LogCheck } from './log-check.ts'
 import type { Mitigation } from './mitigation.ts'
 import { NO_JOBS } from './results.ts'
 import type { Samples } from './simulate-candidates.ts'
-import { mayReadOnStandbys } from './standby-reads.ts'
-import type { Workload } from './workload.ts'
+import { hasStandbyReads, mayReadOnStandbys } from './standby-reads.ts'
+import { listReadsWithinLag } from './unsimulated-reads.ts'
+import { getSituation, type Workload } from './workload.ts'
 
 export interface Evidence {
   /** Has one check for each client that has counts from an audit log. */
@@ -21,12 +22,21 @@ export async function checkEvidence(workload: Workload, samples: Samples): Promi
   return { logChecks: checkAgainstLog(workload, unmitigated), lagErrorChecks: checkLagErrors(workload, unmitigated) }
 }
 
-export function isUnconfirmed(
-  mitigation: Mitigation,
-  workload: Workload,
-  { logChecks, lagErrorChecks }: Evidence,
-): boolean {
-  const isUnexplained =
-    logChecks.some((check) => check.isUnexplained) || lagErrorChecks.some((check) => !check.isReproduced)
-  return isUnexplained && mayReadOnStandbys(mitigation, workload)
+const GAPS = ['missing-log', 'lag-errors', 'stale-reads', 'unsimulated-reads'] as const
+
+/** A gap is a reason why the simulation cannot show what standbys do to the jobs of an audit log. */
+export type Gap = (typeof GAPS)[number]
+
+/** Returns the gaps that the audit log leaves. Nothing else can make a mitigation `unconfirmed`. */
+export function findGaps(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Gap[] {
+  const isOpen: Readonly<Record<Gap, boolean>> = {
+    'missing-log': getSituation(workload).guessed?.includes('nodes') === true && hasStandbyReads(workload),
+    'lag-errors': lagErrorChecks.some(({ isReproduced }) => !isReproduced),
+    'stale-reads': logChecks.some(({ isUnexplained }) => isUnexplained),
+    'unsimulated-reads': listReadsWithinLag(workload).length > 0,
+  }
+  return GAPS.filter((gap) => isOpen[gap])
 }
+
+export const isUnconfirmed = (mitigation: Mitigation, workload: Workload, evidence: Evidence): boolean =>
+  findGaps(workload, evidence).length > 0 && mayReadOnStandbys(mitigation, workload)

@@ -45,7 +45,10 @@ export async function findReadOnlyFix(
   mitigations: readonly Mitigation[],
   run: RunWorkload,
 ): Promise<Mitigation | null> {
-  const hasLog = whole.lagErrors !== undefined || whole.clients.some(({ observed }) => observed !== undefined)
+  const hasLog =
+    (whole.lagErrors ?? whole.unsimulatedReads) !== undefined ||
+    whole.situation?.guessed?.includes('nodes') === true ||
+    whole.clients.some(({ observed }) => observed !== undefined)
   const workload = hasLog ? null : keepLoginAndReads(whole)
   if (workload === null || rehearse(workload).error !== null) return null
   const measureEffort = (mitigation: Mitigation): number => addEffort({ mitigation }, workload)

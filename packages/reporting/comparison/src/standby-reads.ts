@@ -19,6 +19,9 @@ export function readsOnStandbys({ routing, mitigation }: ClientLoad, { server, t
   return servesReads && routing.kind !== 'active-only' && forward !== 'always'
 }
 
+export const hasStandbyReads = (scenario: Scenario): boolean =>
+  scenario.clients.some((client) => readsOnStandbys(client, scenario))
+
 /**
  * Caches the results of `leavesReadsToStandbys`, which is called many times per recommendation and may have to run a
  * simulation.
@@ -30,10 +33,7 @@ export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload
   KNOWN.set(workload, known)
   if (!known.has(mitigation.name)) {
     const changed = applyMitigation(mitigation, workload) ?? workload
-    known.set(
-      mitigation.name,
-      changed.clients.some((client) => readsOnStandbys(client, changed)),
-    )
+    known.set(mitigation.name, hasStandbyReads(changed))
   }
   return known.get(mitigation.name) === true
 }
@@ -44,5 +44,5 @@ export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload
  */
 export function mayReadOnStandbys(mitigation: Mitigation, workload: Workload): boolean {
   const changed = applyStepDown(applyMitigation(mitigation, workload) ?? workload)
-  return changed.clients.some((client) => readsOnStandbys(client, changed))
+  return hasStandbyReads(changed)
 }

@@ -13,12 +13,12 @@ import { getStatedLag, listLags, type Workload } from './workload.ts'
 export const RAFT_LAG_MAX: Micros = milliseconds(100)
 
 /**
- * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum of a uniform or recorded
+ * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum if the distribution has
  * one, plus the length of a stall if the model has stalls.
  */
 function findHighLag(model: LagModel, share: number): Micros {
   if (model.kind === 'raft') return RAFT_LAG_MAX
-  const isBounded = model.distribution.dist === 'uniform' || model.distribution.dist === 'trace'
+  const isBounded = 'max' in model.distribution || model.distribution.dist === 'trace'
   return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
 }
 

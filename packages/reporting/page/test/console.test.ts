@@ -273,6 +273,7 @@ describe('the lag as a knob', () => {
     { dist: 'normal', mean: '100ms', stddev: '10ms', min: '0s' },
     { dist: 'lognormal', median: '20ms', sigma: 0.8 },
     { dist: 'exponential', mean: '50ms', min: '5ms', changes_every: '2s' },
+    { dist: 'percentiles', min: '0s', median: '20ms', p90: '40ms', p99: '80ms', max: '100ms' },
     { default: { dist: 'lognormal', median: '20ms', sigma: 0.8 }, spikes: { every: '10s', add: '1s', for: '2s' } },
   ]
 

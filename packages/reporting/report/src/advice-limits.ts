@@ -11,7 +11,7 @@ import {
   type ReadOutage,
   type Recommendation,
 } from '@fourtwelve/comparison'
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { formatDuration, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
@@ -31,8 +31,10 @@ export function describeScope(
   if (missed.length > 0 && best.isUnconfirmed !== true)
     return `The active node never lags, so this also covers ${missed.some(({ isSilent }) => isSilent) ? 'those requests' : 'the errors'} in the log${condition}.`
   const dependencies = findDependencies(scenario)
+  const sendsSavedToken = scenario.clients.some(({ flow }) => flow.some(({ token }) => token.kind === 'saved'))
+  const [closest] = (scenario.unsimulatedReads ?? []).toSorted((a, b) => a.pause - b.pause)
   const kinds: readonly (readonly [words: string, isPlayed: boolean])[] = [
-    ['new tokens', hasStep(scenario, 'login') || hasStep(scenario, 'child')],
+    ['new tokens', sendsSavedToken && (hasStep(scenario, 'login') || hasStep(scenario, 'child'))],
     ['jobs that read their own writes', dependencies.some(({ own }) => own.length > 0)],
     ["jobs that read another job's write", dependencies.some(({ handed }) => handed.length > 0)],
   ]
@@ -50,6 +52,9 @@ export function describeScope(
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
+    closest === undefined || best.isUnconfirmed === true || !leavesReadsToStandbys(best.mitigation, scenario)
+      ? ''
+      : `Above a lag of ${formatDuration(closest.pause)}, ${closest.request} may be stale, which is not simulated.`,
     idle.length === 0
       ? ''
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,

@@ -11,13 +11,11 @@ import {
   findObstacle,
   findPlatform,
   findRequirement,
-  getSituation,
   getStatedLag,
   INDEX_FROM_EVENTS,
   isBaseline,
   jobTime,
   judge,
-  leavesReadsToStandbys,
   listParts,
   missedHandOverShare,
   oldValueShare,
@@ -138,7 +136,8 @@ export function writeAdvice(report: ComparisonReport): Advice {
 function writeHeadline({ results }: ComparisonReport, { best: { mitigation }, verdict }: Recommendation): string {
   const isAlone = results.length === 1
   if (isBaseline(mitigation) && verdict === 'safe') return 'Recommended: no change'
-  if (isBaseline(mitigation)) return `Not safe as it is${isAlone ? '' : ', and nothing that you may change helps'}`
+  if (isBaseline(mitigation))
+    return `Not ${verdict === 'unconfirmed' ? 'confirmed' : 'safe'} as it is${isAlone ? '' : ', and nothing that you may change helps'}`
   if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
   return `${isAlone ? HEADLINES[verdict].replace(', but the best here', '') : HEADLINES[verdict]}: ${mitigation.name}`
 }
@@ -260,15 +259,11 @@ function listWarnings(
       ({ name, arrival }) => arrival.kind === 'per-hand-over' && (totals.clients[name]?.missedSecretReads ?? 0) > 0,
     )
   const obstacle = findObstacle(best.mitigation, scenario)
-  const isUnchecked =
-    verdict === 'safe' &&
-    getSituation(scenario).guessed?.includes('nodes') === true &&
-    leavesReadsToStandbys(best.mitigation, scenario)
   return [
     ...listServerWarnings(scenario),
-    isUnchecked
-      ? "The log did not show what standbys answered, so it may hide lag errors. Import each node's log as a file of its own."
-      : '',
+    scenario.lagSamples === undefined
+      ? ''
+      : `These verdicts rest on only ${count(scenario.lagSamples, 'sample')} of the lag: probe for longer.`,
     obstacle === null ? '' : `You may not be able to follow this: ${obstacle}.`,
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''

@@ -2,6 +2,7 @@
 
 import { formatLag } from '@fourtwelve/runtime-contract'
 import {
+  findGaps,
   findMainError,
   findPlatform,
   getSituation,
@@ -13,6 +14,7 @@ import {
   type Recommendation,
   type Snippet,
   type Verdict,
+  type Gap,
 } from '@fourtwelve/comparison'
 import { dialectOf, MICROS_PER_MS, type DialectName, type JsonValue } from '@fourtwelve/protocol'
 import type { Part, Platform } from '@fourtwelve/scenario'
@@ -62,6 +64,7 @@ export interface ComparisonJson {
   readonly observed: readonly ObservedJson[]
   /** Has one element for each kind of request in which lag has caused errors in an audit log. */
   readonly lag_errors: readonly LagErrorJson[]
+  readonly gaps: readonly Gap[]
   /** Null if the command exits with 2. */
   readonly recommendation: RecommendationJson | null
   readonly command: string
@@ -149,6 +152,7 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
       agrees: differs === null,
     })),
     lag_errors: lagErrorsJson(report.lagErrorChecks),
+    gaps: findGaps(scenario, report),
     recommendation: recommendation === null ? null : formatRecommendation(report, recommendation),
     command,
   }

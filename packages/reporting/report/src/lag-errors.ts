@@ -72,11 +72,12 @@ function describeErrors(missed: readonly LagErrorCheck[]): string {
   return `The audit log has ${caused} that the simulation does not reproduce: ${named}.`
 }
 
-/**
- * Returns a note that tells the user how to dismiss a logged error that lag has probably, but not certainly, caused.
- * Returns an empty string unless the simulation fails to reproduce such an error.
- */
-export const describeLikely = (checks: readonly LagErrorCheck[]): string =>
-  checks.some(({ isCertain, isSilent, isReproduced }) => !isCertain && !isSilent && !isReproduced)
-    ? 'A likely lag error is not proven: if it has another cause, delete its row from `lag_errors` in the file.'
-    : ''
+/** Returns a sentence that says how to reproduce or dismiss the rows of `lag_errors` that the simulation lacks. */
+export function describeRemedy(checks: readonly LagErrorCheck[]): string {
+  const missed = checks.filter(({ isReproduced }) => !isReproduced)
+  if (missed.some(({ isCertain, isSilent }) => !isCertain && !isSilent))
+    return 'A likely lag error is not proven: if it has another cause, delete its row from `lag_errors` in the file.'
+  return missed.every(({ isSilent }) => isSilent)
+    ? 'If that does no harm, delete the row from `lag_errors`.'
+    : 'To test others, add such requests to a flow.'
+}

@@ -3,13 +3,23 @@
  * mitigation, with the recommended one, and in the audit log.
  */
 
-import { isBaseline, selectClients, wrongShare, type JobTotals, type LogCheck } from '@fourtwelve/comparison'
+import {
+  describeRead,
+  findGaps,
+  isBaseline,
+  listReadsWithinLag,
+  type Gap,
+  selectClients,
+  wrongShare,
+  type JobTotals,
+  type LogCheck,
+} from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Column } from '@fourtwelve/text/table'
 import type { ComparisonReport } from './comparison-report.ts'
 import { labelClient, percent } from './comparison-rows.ts'
-import { describeLikely, describeUnreproduced } from './lag-errors.ts'
+import { describeRemedy, describeUnreproduced } from './lag-errors.ts'
 
 export interface OwnClientTable {
   readonly columns: readonly Column[]
@@ -85,13 +95,36 @@ const DOUBTS_NAMED_MAX = 2
  * report.
  */
 export function describeDoubt(report: ComparisonReport): string {
-  const unreproduced = describeUnreproduced(report.lagErrorChecks)
-  // Report unreproduced lag errors or unexpected stale reads, but not both. A 404 after a write counts as both, and the
-  // advice is the same.
-  const ofAuditLog = unreproduced === '' ? describeAuditDoubt(report) : `${unreproduced} ${ONLY_ACTIVE_IS_SAFE}`
-  return [ofAuditLog, describeLikely(report.lagErrorChecks), describeRetried(report), describeAccessDoubt(report)]
+  // One cause often opens several gaps: a 404 after a write is both a lag error and a stale read. So only the first gap
+  // is described, besides a missing log.
+  const gaps = findGaps(report.scenario, report)
+  const first = gaps.find((gap) => gap !== 'missing-log')
+  return [
+    gaps.includes('missing-log') ? describeGap('missing-log', report) : '',
+    first === undefined ? describeAuditDoubt(report) : describeGap(first, report),
+    describeRetried(report),
+    describeAccessDoubt(report),
+  ]
     .filter((text) => text !== '')
     .join(' ')
+}
+
+/** Names a gap, and says how to close or dismiss it. */
+function describeGap(gap: Gap, report: ComparisonReport): string {
+  const { lagErrorChecks, scenario } = report
+  switch (gap) {
+    case 'missing-log':
+      return "A node's audit log is missing, so reads on standbys are unconfirmed. Import each node's log as a file of its own, even an empty one. If none is missing, delete `nodes` from `guessed` in the file."
+    case 'lag-errors':
+      return `${describeUnreproduced(lagErrorChecks)} ${ONLY_ACTIVE_IS_SAFE} ${describeRemedy(lagErrorChecks)}`
+    case 'stale-reads':
+      return describeAuditDoubt(report)
+    case 'unsimulated-reads': {
+      const [read, ...others] = listReadsWithinLag(scenario).map(describeRead)
+      const more = others.length === 0 ? '' : `, which has ${others.length} more within the lag`
+      return `${read} If the read does not need the change, delete its row from \`unsimulated_reads\`${more}.`
+    }
+  }
 }
 
 /**

@@ -239,9 +239,9 @@ test.each([
   expect(await compare('login-and-read', flags)).toMatchObject({ best, verdict: 'safe' })
 })
 
-test('an all-clear for reads on standbys warns if the log has not shown their answers', async () => {
+test('the advice says if the log of a node is missing', async () => {
   const source = withClients([createClient('reader', [{ ...OLD_READ, token: 'root' }])])
-  const warning = 'it may hide lag errors'
+  const warning = 'audit log is missing'
   expect((await advise(source, { only: 'none', guessed: 'nodes' })).text).toContain(warning)
   expect((await advise(source, { only: 'none' })).text).not.toContain(warning)
 })

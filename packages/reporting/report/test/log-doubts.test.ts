@@ -49,3 +49,25 @@ test('the JSON names a link as it did in earlier releases', async () => {
   const setup = { scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' } as const
   expect(JSON.stringify(comparisonJson({ ...comparison, ...setup }))).toContain('"lag_text":"300ms (200ms on n0->n2)"')
 })
+
+const READER = { flow: [{ get: 'auth/token/lookup-self' }] }
+
+test('a missing log leaves reads on standbys unconfirmed, unless it is dismissed or standbys serve no reads', async () => {
+  const guessed = ['nodes']
+  expect(await advise(READER, { guessed })).toMatch(/log is missing.*delete `nodes`.*Recommended: active-only/)
+  for (const rest of [{ guessed: [] }, { guessed, server: { disable_standby_reads: true } }])
+    expect(await advise(READER, rest)).toMatch(/^(?!.*log is missing).*Recommended: no change/)
+})
+
+test('a read that is not simulated is a gap within the lag, and limits the scope beyond it', async () => {
+  const read = { client: 'app', request: 'GET sys/mounts', after: 'POST sys/mounts/*' }
+  const adviseAt = (pause: string) => advise(READER, { unsimulated_reads: [{ ...read, pause }] })
+  expect(await adviseAt('300ms')).toMatch(/GET sys\/mounts only 300ms after.*delete its row.*Recommended: active-only/)
+  expect(await adviseAt('301ms')).toMatch(/Recommended: no change.*Above a lag of 301ms, GET sys\/mounts/)
+})
+
+test('a verdict says that it rests on few samples, and that a saved token was never sent', async () => {
+  expect(await advise({ flow: [LOGIN, ...READER.flow] }, { lag_samples: 8 })).toMatch(
+    /only 8 samples.*Not tested: new tokens/,
+  )
+})

@@ -1,7 +1,7 @@
 /** Reads the user's files, writes a scenario, and simulates it once to check that it works. */
 
-import { SAMPLES_MIN, type SavedProbe } from '@fourtwelve/probe'
-import { rehearse } from '@fourtwelve/comparison'
+import type { SavedProbe } from '@fourtwelve/probe'
+import { describeRead, listReadsWithinLag, rehearse } from '@fourtwelve/comparison'
 import { DIALECTS, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
@@ -12,11 +12,17 @@ import type { Holding } from './jobs/pauses.ts'
 import { createExampleWorkload, findWorkload } from './jobs/workload.ts'
 import { countLagErrors } from './lag/lag-count.ts'
 import { REQUESTS_MAX } from './log/request-log.ts'
-import { listMissingLogs } from './missing-logs.ts'
+import { findMissingLog, listMissingLogs } from './missing-logs.ts'
 import { checkUserAgents } from './missing-user-agents.ts'
 import { countStale } from './reads/observed.ts'
 import { readInputs, type Input, type ReadFile } from './read-inputs.ts'
-import { findMedianLag, needsRaftModel } from './scenario/probed-lag.ts'
+import {
+  countFewSamples,
+  findDefaultLag,
+  findLongestLag,
+  findMedianLag,
+  needsRaftModel,
+} from './scenario/probed-lag.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD } from './scenario/servers.ts'
 import type { Sources } from './scenario/sources.ts'
 import { describeGaps, GUESSED_LAGS, writeScenario, type WrittenScenario } from './scenario/write-scenario.ts'
@@ -25,7 +31,9 @@ export interface Imported extends Sources, WrittenScenario {
   readonly files: readonly ReadFile[]
   /** The settings under the scenario's key `server`. */
   readonly server: JsonObject
-  /** The lag in the scenario, or null if no probe has measured it. */
+  /** The default lag in the scenario, or null if no probe has measured it. */
+  readonly defaultLag: SavedProbe['lag']
+  /** The lag that the probe's file states, or `raft` if the scenario uses that model instead. */
   readonly lag: SavedProbe['lag']
   readonly skippedLines: number
   /** The warnings for the user, each about something that the scenario lacks or assumes. */
@@ -50,19 +58,31 @@ export async function importFiles(
   // An empty file is taken to be the log of a standby that got no requests.
   if (log !== null) log.hasIdleStandbys = findsForwarding(probe) || files.some(({ kind }) => kind === 'empty')
   const workload =
-    log === null ? createExampleWorkload(dialect) : findWorkload(log, clientsMax, findHolding(dialect, probe))
+    log === null
+      ? createExampleWorkload(dialect)
+      : findWorkload(log, clientsMax, findHolding(dialect, probe), findLongestLag(probe))
   if (workload.clients.length === 0)
     throw new UserError('the audit log has no login, and no successful request with a token: take a longer one')
   const lagCount = workload.log === null ? null : countLagErrors(workload.log, files)
-  const sources = { ...workload, dialect, config, probe, accessLog, lagCount }
+  const found = { ...workload, dialect, config, probe, accessLog, lagCount }
+  const sources = { ...found, missingLog: findMissingLog(found, files) }
   const written = writeScenario(sources)
   if (log?.isCutOff === true)
     warnings.push(`The log has more than ${count(REQUESTS_MAX, 'request')}, so only its earliest part is used.`)
   warnings.push(...checkUserAgents(log?.shareWithoutUserAgent ?? 0, dialect))
   warnings.push(...identifyServers(sources).warnings)
-  warnings.push(...listMissingLogs(sources, files), ...listWarnings(sources), ...checkScenario(written.text))
+  warnings.push(...listMissingLogs(sources), ...listWarnings(sources), ...checkScenario(written.text))
   const lag = needsRaftModel(dialect, probe) ? 'raft' : (probe?.lag ?? null)
-  return { ...sources, ...written, files, lag, server: chooseServer(sources), skippedLines, warnings }
+  return {
+    ...sources,
+    ...written,
+    files,
+    lag,
+    defaultLag: findDefaultLag(dialect, probe),
+    server: chooseServer(sources),
+    skippedLines,
+    warnings,
+  }
 }
 
 /**
@@ -104,8 +124,7 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
     probe?.lag != null &&
       probe.standbys.some(({ state = 'measured' }) => state !== 'measured') &&
       `The lag is only that of the standbys that the probe could measure. ${probe.summary ?? ''}`.trim(),
-    probe?.lag != null &&
-      probe.standbys.every(({ samples }) => samples < SAMPLES_MIN) &&
+    countFewSamples(probe) !== null &&
       'The probe took few samples, so the lag is rough. A longer --duration gives more.',
     probe?.rough_lag !== undefined &&
       `The probe ran at a low rate, so the scenario has ${rough}. If your quotas have room, probe again with --rate 50.`,
@@ -125,7 +144,7 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
 
 /**
  * Parses the scenario and simulates it without lag. Returns a warning if it is invalid or a job fails, because such a
- * failure would make every mitigation look useless.
+ * failure would make every mitigation look useless. Otherwise, warns of logged reads that may have been stale.
  */
 function checkScenario(text: string): readonly string[] {
   const parsed = parseScenario(text, { file: 'the scenario' })
@@ -133,7 +152,10 @@ function checkScenario(text: string): readonly string[] {
   if ('problems' in parsed) return explain(parsed.problems.map(formatProblem).join('; '))
   try {
     const { error } = rehearse(parsed.scenario)
-    return error === null ? [] : explain(`even without lag, a job fails with ${error}`)
+    if (error !== null) return explain(`even without lag, a job fails with ${error}`)
+    return listReadsWithinLag(parsed.scenario)
+      .slice(0, 1)
+      .map((read) => `${describeRead(read)} See \`unsimulated_reads\` in the scenario.`)
   } catch (error) {
     if (error instanceof GivenError) return explain(error.message)
     throw error

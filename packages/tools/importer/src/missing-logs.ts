@@ -5,6 +5,7 @@
 
 import { count } from '@fourtwelve/text'
 import type { ReadFile } from './read-inputs.ts'
+import { countStale } from './reads/observed.ts'
 import { findsForwarding } from './scenario/servers.ts'
 import type { Sources } from './scenario/sources.ts'
 import { countProbed } from './scenario/write-scenario.ts'
@@ -16,15 +17,29 @@ const ROLES_NAMED_MAX = 3
  */
 const FORWARDED_AWAY = { countMin: 3, shareMin: 0.1 }
 
-/** Returns a list with one warning if the audit log of some node seems to be missing, and otherwise an empty list. */
-export function listMissingLogs(
-  { log, dialect, probe, config }: Sources,
+/** Returns a sentence that says why the files cannot be the logs of all nodes, or null if they can. */
+export function findMissingLog(
+  { log, lagCount, probe, config }: Omit<Sources, 'missingLog'>,
   files: readonly ReadFile[],
-): readonly string[] {
-  if (log === null) return []
-  const { missingLogins, unusedTokens, forwarded, forwardedAway, hasStandby } = log
+): string | null {
+  if (log === null || findsForwarding(probe)) return null
+  const { forwarded, forwardedAway, observed, lagErrors, sources } = log
+  if (forwardedAway >= Math.max(FORWARDED_AWAY.countMin, FORWARDED_AWAY.shareMin * forwarded))
+    return `The log lacks the active node's entries for ${count(forwardedAway, 'forwarded request')}.`
+  // A file that mixes the active node with standbys does not show how many nodes it has, so it is taken to have all.
+  if (!lagErrors.showsNodes && forwarded + countStale(observed) > 0) return null
   const nodes = 1 + Math.max(countProbed(probe), config?.standbys ?? 0)
-  const logs = files.filter(({ kind }) => kind === 'audit-log').length
+  const empty = files.filter(({ kind }) => kind === 'empty').length
+  const logs = sources + empty
+  if (logs < nodes)
+    return `The cluster has ${nodes} nodes, but ${logs > 1 ? `there are only ${logs} logs` : 'the one log shows no sign of a standby'}.`
+  return empty === 0 && lagCount?.certain === null ? 'No entry is known to come from a standby.' : null
+}
+
+/** Returns a list with one warning if the audit log of some node seems to be missing, and otherwise an empty list. */
+export function listMissingLogs({ log, dialect, missingLog }: Sources): readonly string[] {
+  if (log === null) return []
+  const { missingLogins, unusedTokens } = log
   const unused = unusedTokens
     .slice(0, ROLES_NAMED_MAX)
     .map(({ role, unused: tokens, logins }) => `${tokens} of the ${logins} new tokens of ${role}`)
@@ -32,16 +47,11 @@ export function listMissingLogs(
     unused.length > 0 &&
       `The log has no request with ${unused.join(', or ')}.${dialect === 'vault' ? ' A 412 can also be the reason.' : ''}`,
     missingLogins > 0 && `The log lacks the login or creation of ${count(missingLogins, 'new token')}.`,
-    forwardedAway >= Math.max(FORWARDED_AWAY.countMin, FORWARDED_AWAY.shareMin * forwarded) &&
-      `The log lacks the active node's entries for ${count(forwardedAway, 'forwarded request')}.`,
-    logs < nodes &&
-      !findsForwarding(probe) &&
-      (logs > 1 || !hasStandby) &&
-      `The cluster has ${nodes} nodes, but ${logs > 1 ? `there are only ${logs} logs` : 'the one log shows no sign of a standby'}.`,
+    missingLog ?? false,
   ].filter((sign) => sign !== false)
   if (signs.length === 0) return []
   return [
     `The log of a node may be missing, and with it jobs and stale reads. ${signs.join(' ')} ` +
-      'Each node has a log of its own: pass all of them.',
+      'Each node has a log of its own: pass all of them, even an empty one.',
   ]
 }

@@ -215,7 +215,7 @@ test('signs that the log of a node is missing give a warning', async () => {
   const ofActive = repeat(30, (nth) => writeJob('ci', nth * 1000).slice(0, nth % 3 === 2 ? 4 : 2))
   const attempt = { operation: 'update', path: 'secret data/a', error: 'cannot write to readonly storage' }
   const ofStandby = repeat(5, (nth) => send(makeToken('app'), { at: nth * 1000, ...attempt }))
-  expect(await warn(whole)).toBeUndefined()
+  expect(await warn(whole, '')).toBeUndefined()
   expect(await warn(ofActive)).toContain('20 of the 29 new tokens of ci')
   expect(await warn([...whole, ...ofStandby])).toContain("the active node's entries for 5 forwarded requests")
   expect(await warn(whole, writeProbe('measured', { lag: '1s' }))).toContain('4 nodes, but the one log shows no sign')
@@ -381,7 +381,7 @@ test('whatever requests depend on, and whichever fail, jobs succeed without lag'
 })
 
 test("a probe's file gives the lag, its stalls and the standbys", async () => {
-  const standby = { address: 'https://vault-1', samples: 9, lag_ms: { p50: 1, p90: 2, p99: 3, max: 4 } }
+  const standby = { address: 'https://vault-1', samples: 9, lag_ms: { p50: 100, p90: 150, p99: 200, max: 5_100 } }
   const lag = { dist: 'lognormal', median: '100ms', sigma: 0.3 }
   const probe = { kind: 'fourtwelve-probe', format: 1, product: 'vault', version: '1.19.0+ent', lag, stalls: '5s/1h' }
   const { text, warnings } = await importTexts(JSON.stringify({ ...probe, standbys: [standby, standby, standby] }))

@@ -23,15 +23,15 @@ test("OpenBao's configuration gives its dialect, its options, and the lag of a h
 
 test('a rough probe of a healthy OpenBao gives the model of raft, and any other its whole range', async () => {
   const probe = (product: string, p50: number) => {
-    const standbys = [{ address: 'a', samples: 99, lag_ms: { p50, p90: 120, p99: 200, max: 210 } }]
+    const standbys = [{ address: 'a', samples: 99, margin_ms: 85, lag_ms: { p50, p90: 120, p99: 200, max: 210 } }]
     return JSON.stringify({ ...JSON.parse(probeOf(product)), format: 2, rough_lag: `0ms..${p50 + 85}ms`, standbys })
   }
   expect(await read([probe('openbao', 20)])).toMatchObject({
     lag: { default: { kind: 'raft' } },
     warnings: expect.stringContaining('--rate 50'),
   })
-  expect((await read([probe('openbao', 90)])).lag.default).toMatchObject({ distribution: { max: 175_000 } })
-  expect((await read([probe('vault', 20)])).lag.default).toMatchObject({ distribution: { max: 105_000 } })
+  expect((await read([probe('openbao', 90)])).lag.default).toMatchObject({ distribution: { min: 5_000, max: 295_000 } })
+  expect((await read([probe('vault', 20)])).lag.default).toMatchObject({ distribution: { min: 0, max: 295_000 } })
 })
 
 test('the flag counts for more than the probe, and the probe for more than the configuration', async () => {

@@ -1,11 +1,11 @@
 /** The statistics, in simulated time. */
 
 import { describe, expect, test } from 'vitest'
-import { fitLag, fitStalls } from '../dist/samples/fit-lag.js'
+import { estimateMargin, fitStalls } from '../dist/samples/fit-lag.js'
 import { createHistogram } from '../dist/samples/histogram.js'
 import { createLagRecord } from '../dist/samples/lag-record.js'
 import { createTracker, type Sample } from '../dist/samples/tracker.js'
-import { readProbeResult } from '@fourtwelve/probe'
+import { formatRange, listMeasuredLags, readProbeResult } from '@fourtwelve/probe'
 
 function createRandom() {
   let state = 412
@@ -44,26 +44,41 @@ test('a percentile is within one percent, and the maximum is exact', () => {
   expect(histogram.quantile(1)).toBe(10_000)
 })
 
+function writeRange({ all, usual }: ReturnType<typeof play>) {
+  const [p50, p90, p99, max] = [0.5, 0.9, 0.99, 1].map((share) => all.quantile(share))
+  const standby = {
+    address: '',
+    samples: all.count(),
+    lag_ms: { p50, p90, p99, max },
+    margin_ms: estimateMargin(usual, 20),
+  }
+  return formatRange(listMeasuredLags({ standbys: [standby] })[0])
+}
+
+const readRange = (range: string) =>
+  range.split('..').map((end) => Number.parseFloat(end) * (end.endsWith('ms') ? 1 : 1000))
+
 describe('the lag of a scenario', () => {
-  test.each([20, 100, 1000])('is constant for %d ms, despite the noise of polling', (lag) => {
+  test.each([20, 100, 1000])('is a narrow range around %d ms, despite the noise of polling', (lag) => {
     const record = play(30, () => lag)
     expect(Math.abs(record.all.quantile(0.5) - lag)).toBeLessThan(5 + lag / 100)
-    expect(fitLag(record.usual)).toMatch(/^[\d.]+m?s$/)
+    const [min, max] = readRange(writeRange(record))
+    expect(min).toBeLessThan(lag)
+    expect(max).toBeGreaterThan(lag)
+    expect(max - min).toBeLessThan(50)
     expect(fitStalls(record, 30_000)).toBeNull()
   })
 
   test('is a range for a uniform lag', () => {
-    const range = fitLag(play(300, (_, chance) => 100 + 300 * chance).usual) as string
-    const [min, max] = range.split('..').map((end) => Number.parseInt(end))
-    expect(Math.abs(min - 100)).toBeLessThan(30)
+    const [min, max] = readRange(writeRange(play(300, (_, chance) => 100 + 300 * chance)))
+    expect(Math.abs(min - 130)).toBeLessThan(30)
     expect(Math.abs(max - 400)).toBeLessThan(30)
   })
 
-  test('keeps the median and the tail of a skewed lag, and can be read again', () => {
-    const lag = fitLag(play(300, (_, chance) => (chance < 0.95 ? 50 : 400)).usual) as { median: string; sigma: number }
-    const median = Number.parseInt(lag.median)
-    expect(Math.abs(median - 50)).toBeLessThan(5)
-    expect(median * Math.exp(2.326 * lag.sigma)).toBeCloseTo(400, -2)
+  test('ends just above the longest of a skewed lag, and can be read again', () => {
+    const lag = writeRange(play(300, (_, chance) => (chance < 0.95 ? 50 : 400)))
+    expect(readRange(lag)[1]).toBeGreaterThan(400)
+    expect(readRange(lag)[1]).toBeLessThan(430)
     const saved = { kind: 'fourtwelve-probe', format: 1, product: 'vault', version: '', standbys: [], lag }
     expect(readProbeResult(JSON.stringify(saved))).toHaveProperty('result')
   })

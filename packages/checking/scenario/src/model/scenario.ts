@@ -45,6 +45,19 @@ export interface Scenario {
    * reproduces them.
    */
   readonly lagErrors?: readonly LoggedLagError[]
+  readonly unsimulatedReads?: readonly UnsimulatedRead[]
+  /** The number of samples that the probed lag rests on. It is absent if there were enough. */
+  readonly lagSamples?: number
+}
+
+/** Describes logged reads that standbys answered after a change by the same token, if no flow simulates that pair. */
+export interface UnsimulatedRead {
+  readonly client: string
+  /** The method and the path of the read. `after` has those of the change. */
+  readonly request: string
+  readonly after: string
+  /** The shortest time between the change and the read. At a longer lag, the read may be stale. */
+  readonly pause: Micros
 }
 
 /** The errors that lag has caused for one client in one kind of request. */
@@ -72,8 +85,8 @@ export const PLATFORMS = ['kubernetes', 'haproxy', 'nginx', 'aws', 'hcp'] as con
 export type Platform = (typeof PLATFORMS)[number]
 
 /**
- * What `import` may have to guess, because the user's files do not settle it. `nodes` means that the audit log does
- * not show which node has answered, so that it may hide lag errors.
+ * What `import` may have to guess, because the user's files do not settle it. `nodes` means that the audit log of
+ * some node is missing, so that nothing is known about that node's responses.
  */
 export const GUESSES = ['edition', 'storage', 'nodes'] as const
 export type Guess = (typeof GUESSES)[number]

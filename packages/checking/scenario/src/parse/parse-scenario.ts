@@ -2,6 +2,7 @@
 
 import { isJsonObject, upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { checkReferences } from './check-references.ts'
+import { findUnusedTokens } from './unused-tokens.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
 import type { PlaceOf, Problem } from '../problems/problem.ts'
@@ -20,7 +21,7 @@ export interface ParseOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
-  /** Gets a line for each deprecated key that does not work as it did. */
+  /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
 }
 
@@ -36,8 +37,12 @@ export function parseScenario(
     warn: options.warn,
     schema: (value, placeOf) => schemaFor(contextOf(value, options, placeOf)),
     check: checkReferences,
+    findWarnings: findUnusedTokens,
   })
-  return 'problems' in read ? read : { scenario: read.value }
+  if ('problems' in read) return read
+  // A lag from the command line does not come from the probe whose samples the file counts.
+  const { lagSamples: _, ...withOtherLag } = read.value
+  return { scenario: options.set?.some(([key]) => key === 'lag') === true ? withOtherLag : read.value }
 }
 
 /** Returns a valid file as plain data, with the values of `--set` and today's keys. */

@@ -122,6 +122,8 @@ steps:
 #active_busy: 20%
 #observed: { requests: 50000, http_412: 120 }
 #lag_errors: [{ client: ci, request: GET pki/cert/*, errors: 8, requests: 27 }]
+#unsimulated_reads: [{ client: ci, request: GET sys/mounts, after: POST sys/mounts/*, pause: 20ms }]
+#lag_samples: 8
 
 # Faults that are injected while the clients send. A target is a node, a link, or a role at that moment (active, standby,
 # random). All faults end after \`duration\`, so that the cluster can recover during \`cooldown\`.

@@ -21,6 +21,8 @@ export interface ValidateOptions<T> {
   readonly schema: (value: JsonValue, placeOf: PlaceOf) => z.ZodType<T>
   /** Checks that the schema cannot do. */
   readonly check: (value: T) => readonly Finding[]
+  /** Finds the likely mistakes in a valid file, which are passed to `warn`. */
+  readonly findWarnings?: (value: T, written: JsonValue) => readonly Finding[]
 }
 
 /** Problems that are reported for one file. */
@@ -28,7 +30,7 @@ const PROBLEMS_MAX = 50
 
 export function validateText<T>(
   text: string,
-  { file, set, shortNames, legacy, warn, schema, check }: ValidateOptions<T>,
+  { file, set, shortNames, legacy, warn, schema, check, findWarnings }: ValidateOptions<T>,
 ): { readonly value: T } | { readonly problems: readonly Problem[] } {
   const source = readYaml(text)
   if ('problems' in source) return { problems: source.problems.map((problem) => ({ file, path: '', ...problem })) }
@@ -51,7 +53,11 @@ export function validateText<T>(
   const place = (path: Path, at: Finding['at']): Place => placeIn(upgraded, settings.applied, file, path, at)
   const parsed = schema(value, (path) => formatPlace(place(path, 'value'))).safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
-  if (parsed.success && findings.length === 0) return { value: parsed.data }
+  if (parsed.success && findings.length === 0) {
+    for (const { path, at, message } of findWarnings?.(parsed.data, value).slice(0, PROBLEMS_MAX) ?? [])
+      warn?.(`${formatPlace(place(path, at))}: warning: ${message}`)
+    return { value: parsed.data }
+  }
   const problems = findings.map(({ path, at, message, suggestion }): Problem => ({
     ...place(path, at),
     // The message names the key.

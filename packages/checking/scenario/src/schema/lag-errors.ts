@@ -1,14 +1,15 @@
 /**
- * The schema of the scenario key `lag_errors`, which lists the errors that lag has caused according to a real cluster's
- * audit logs.
+ * Defines the scenario keys for what a real cluster's audit logs show: `lag_errors` lists the errors that lag has
+ * caused, and `unsimulated_reads` lists reads that lag may have made stale.
  */
 
 import { z } from 'zod'
-import type { LoggedLagError } from '../model/scenario.ts'
+import type { LoggedLagError, UnsimulatedRead } from '../model/scenario.ts'
+import { duration } from './durations.ts'
 import { identifier } from './names.ts'
 import { strictObject } from './strict-object.ts'
 
-/** A scenario file may list at most this many kinds of requests under `lag_errors`. */
+/** A scenario file may list at most this many kinds of requests under each of these keys. */
 export const LAG_ERRORS_MAX = 100
 const REQUEST_LENGTH_MAX = 1_000
 
@@ -49,3 +50,14 @@ const lagError: z.ZodType<LoggedLagError> = strictObject({
   }))
 
 export const lagErrors: z.ZodType<readonly LoggedLagError[]> = z.array(lagError).max(LAG_ERRORS_MAX)
+
+export const unsimulatedReads: z.ZodType<readonly UnsimulatedRead[]> = z
+  .array(
+    strictObject({
+      client: identifier.describe('The client or role that sent the reads.'),
+      request: request.describe('The method and the path of the read, with * for a part that varies.'),
+      after: request.describe('The method and the path of the change that the same token made before.'),
+      pause: duration.describe('The shortest time between the change and the read.'),
+    }),
+  )
+  .max(LAG_ERRORS_MAX)

@@ -16,7 +16,7 @@ import { expectation, NO_EXPECTATION } from './expect.ts'
 import { faultFields, faultRow } from './faults.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { delay, lagPlan } from './lag.ts'
-import { lagErrors } from './lag-errors.ts'
+import { lagErrors, unsimulatedReads } from './lag-errors.ts'
 import { DEFAULT_SERVER_SETTINGS, dialectKey, serverConfig, serverSettings } from './server.ts'
 import { readSituation, refusePlatform, situationShape } from './situation.ts'
 import { step } from './steps.ts'
@@ -112,6 +112,14 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       .optional()
       .describe("For compare: how many requests your load balancer's access log has, and how many of them got a 412."),
     lag_errors: lagErrors.optional().describe('For compare: the errors in your audit logs that were caused by lag.'),
+    unsimulated_reads: unsimulatedReads
+      .optional()
+      .describe('For compare: the reads in your audit logs that followed a change, and that no flow simulates.'),
+    lag_samples: z
+      .int()
+      .min(0)
+      .optional()
+      .describe('For compare: how many samples the probe took, if they were too few. The advice mentions this.'),
   })
   return written.transform((raw, zod): Scenario => {
     const settings = raw.server ?? DEFAULT_SERVER_SETTINGS
@@ -147,6 +155,8 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       expect: raw.expect ?? NO_EXPECTATION,
       ...readSituation(raw, settings.config.version),
       ...(raw.lag_errors === undefined ? {} : { lagErrors: raw.lag_errors }),
+      ...(raw.unsimulated_reads === undefined ? {} : { unsimulatedReads: raw.unsimulated_reads }),
+      ...(raw.lag_samples === undefined ? {} : { lagSamples: raw.lag_samples }),
       ...(raw.observed === undefined
         ? {}
         : { observed: { requests: raw.observed.requests, http412: raw.observed.http_412 } }),

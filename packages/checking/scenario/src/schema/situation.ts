@@ -20,10 +20,10 @@ import { parseWith, union } from './union.ts'
  * Returns a schema for a list of names, written either as a list, `[a, b]`, or as one string, `a,b`, as on the command
  * line.
  */
-function listNames<Name extends string>(names: readonly Name[]): z.ZodType<readonly Name[]> {
+function listNames<Name extends string>(names: readonly Name[], lengthMin: number = 1): z.ZodType<readonly Name[]> {
   const list = z
     .array(z.enum(names))
-    .min(1)
+    .min(lengthMin)
     .transform((listed) => [...new Set(listed)])
   const text = z.string().transform((words, zod) => parseWith(list, words.toLowerCase().match(/[^\s,]+/g) ?? [], zod))
   return union([list, text], (value) => (typeof value === 'string' ? text : list))
@@ -80,7 +80,7 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .describe(
       "For compare: the address of the active node's Kubernetes Service, which appears in the recommended configuration.",
     ),
-  guessed: listNames(GUESSES)
+  guessed: listNames(GUESSES, 0)
     .optional()
     .describe(
       'For compare: the facts that `import` had to guess, such as `edition`. The advice mentions these guesses.',

@@ -25,6 +25,7 @@ interface DistributionParameters {
   readonly normal: { readonly mean: Micros; readonly stddev: Micros; readonly min: Micros }
   readonly lognormal: { readonly median: Micros; readonly sigma: number }
   readonly exponential: { readonly mean: Micros; readonly min: Micros }
+  readonly percentiles: Readonly<Record<'min' | 'median' | 'p90' | 'p99' | 'max', Micros>>
   readonly trace: { readonly values: readonly Micros[] }
 }
 
@@ -124,6 +125,33 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
       ({ mean, min }) =>
       (p) =>
         mean === 0 ? min : min - mean * ln(1 - p),
+  },
+
+  percentiles: {
+    help: 'The times have these percentiles, and are spread evenly between them.',
+    parameters: {
+      min: { kind: 'time' },
+      median: { kind: 'time' },
+      p90: { kind: 'time' },
+      p99: { kind: 'time' },
+      max: { kind: 'time' },
+    },
+    validate: ({ min, median, p90, p99, max }) =>
+      min <= median && median <= p90 && p90 <= p99 && p99 <= max
+        ? null
+        : `min, median, p90, p99 and max must be in ascending order, not ${[min, median, p90, p99, max].map((time) => formatDuration(time)).join(', ')}`,
+    quantile:
+      ({ min, median, p90, p99, max }) =>
+      (p) => {
+        const progress = (from: number, to: number): number => Math.min(1, Math.max(0, (p - from) / (to - from)))
+        return (
+          min +
+          (median - min) * progress(0, 0.5) +
+          (p90 - median) * progress(0.5, 0.9) +
+          (p99 - p90) * progress(0.9, 0.99) +
+          (max - p99) * progress(0.99, 1)
+        )
+      },
   },
 
   trace: {

@@ -48,9 +48,9 @@ export interface LoggedWorkload {
 const PEAK = { window: 600_000, factorMin: 1.5, requestsMin: 100 }
 const LOG_TIME_MIN = 1_000
 
-/** Returns no clients if no request with a token succeeded. */
-export function findWorkload(log: RequestLog, clientsMax: number, holding: Holding): LoggedWorkload {
-  const { rows, failedRows, ...settled } = settleAndBlame(log)
+/** Returns no clients if no request with a token succeeded. `worstLag` is in milliseconds. */
+export function findWorkload(log: RequestLog, clientsMax: number, holding: Holding, worstLag: number): LoggedWorkload {
+  const { rows, failedRows, ...settled } = settleAndBlame(log, worstLag)
   if (rows.length === 0) return { clients: [], addedWriters: [], log: null }
   const times = new Float64Array(rows.length)
   let work = 0
@@ -90,9 +90,9 @@ export function findWorkload(log: RequestLog, clientsMax: number, holding: Holdi
   }
 }
 
-function settleAndBlame(log: RequestLog): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
+function settleAndBlame(log: RequestLog, worstLag: number): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
   const { history, ...settled } = log.settle()
-  return { ...settled, lagErrors: findLagErrors(log, history) }
+  return { ...settled, lagErrors: findLagErrors(log, history, worstLag) }
 }
 
 const SERVICE_TIMES = scaleServiceTimes('approle')

@@ -9,6 +9,7 @@ import { OUTCOME, type Method, type Refusal } from '../log/outcome.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { ActiveNodes, countUpTo, type NodeRole } from './active-nodes.ts'
 import { findChance, type Share } from './chance.ts'
+import { findReadsAfterChanges, type ReadAfterChange } from './reads-after-changes.ts'
 import { RelatedWrites, type RelatedWrite } from './related-writes.ts'
 import { describePath, groupRequests, isAnonymous, type RequestKind } from './request-kinds.ts'
 import { findSilentRequests, type SilentKind } from './silent-requests.ts'
@@ -52,6 +53,7 @@ export interface LagErrors {
    */
   readonly kinds: readonly LagErrorKind[]
   readonly silent: readonly SilentKind[]
+  readonly readsAfterChanges: readonly ReadAfterChange[]
 }
 
 const VERBS: Readonly<Record<Method, string>> = {
@@ -108,7 +110,7 @@ interface Sources {
 }
 
 /** Finds the errors that lag has caused, and sets the `blame` of those requests in the log. */
-export function findLagErrors(log: RequestLog, history: History): LagErrors {
+export function findLagErrors(log: RequestLog, history: History, worstLag: number): LagErrors {
   const rows = history.answered
   const nodes = new ActiveNodes(log, history)
   const roleOf = ({ row, began, isForwarded }: LoggedRequest): NodeRole =>
@@ -135,6 +137,7 @@ export function findLagErrors(log: RequestLog, history: History): LagErrors {
     isReadOnly: !nodes.hasWrites && rows.some((row) => log.detailsAt(row).outcome === OUTCOME.succeeded),
     kinds: kinds.toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.errors - a.errors),
     silent: findSilentRequests(log, history, roleOf),
+    readsAfterChanges: findReadsAfterChanges(log, rows, roleOf, worstLag),
   }
 }
 

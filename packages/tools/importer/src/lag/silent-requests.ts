@@ -8,6 +8,7 @@ import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import type { NodeRole } from './active-nodes.ts'
+import { RecentWrites } from './recent-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
 
 /**
@@ -52,7 +53,7 @@ export function findSilentRequests(
   { answered: rows, twins }: History,
   roleOf: (request: LoggedRequest) => NodeRole,
 ): readonly SilentKind[] {
-  const writes = new RecentWrites()
+  const writes = new RecentWrites(AGE_MAX.change)
   const following = new Set<number>()
   /** Maps the row of each silent request to whether the request certainly depends on the write before it. */
   const silent = new Map<number, boolean>()
@@ -111,27 +112,4 @@ function dependsOn(request: LoggedRequest, write: LoggedRequest): boolean {
   // them.
   const isRepetition = write.method === request.method && write.operation.key === operation.key
   return changesData(request) && !isRepetition && age <= AGE_MAX.change
-}
-
-/**
- * Remembers the latest write of each token, path and name for at least `AGE_MAX.change` milliseconds. Older writes are
- * dropped to save memory.
- */
-class RecentWrites {
-  #current = new Map<number, LoggedRequest>()
-  #previous = new Map<number, LoggedRequest>()
-  #since = -Infinity
-
-  add(subjects: readonly number[], write: LoggedRequest): void {
-    if (write.began - this.#since > AGE_MAX.change) {
-      this.#previous = this.#current
-      this.#current = new Map()
-      this.#since = write.began
-    }
-    for (const subject of subjects) if (subject !== NO_VALUE) this.#current.set(subject, write)
-  }
-
-  find(subjects: readonly number[], matches: (write: LoggedRequest) => boolean): LoggedRequest | undefined {
-    return subjects.flatMap((subject) => this.#current.get(subject) ?? this.#previous.get(subject) ?? []).find(matches)
-  }
 }

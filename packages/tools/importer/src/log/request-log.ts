@@ -19,6 +19,9 @@ export type { LoggedRequest }
  */
 export const REQUESTS_MAX = 1_500_000
 
+/** Files and hosts are counted up to this number, which is more than any cluster has nodes. */
+const SOURCES_MAX = 100
+
 /** Lists the rows of the log, sorted by time, for the search for lag errors. */
 export interface History {
   /** Lists every row of the log, including those that a standby logged for a request that it then forwarded. */
@@ -46,6 +49,8 @@ export interface Settled {
    * node.
    */
   readonly forwardedAway: number
+  /** The number of files, or of hosts within files, that have entries. It is at most SOURCES_MAX. */
+  readonly sources: number
 }
 
 export class RequestLog {
@@ -64,6 +69,7 @@ export class RequestLog {
   readonly #rowsById: Int32Array
   readonly #codec: RowCodec
   readonly #lagRows = new Map<number, LagBlame>()
+  readonly #sources = new Set<number>()
   #rows = 0
   #cutOff = Infinity
 
@@ -89,6 +95,7 @@ export class RequestLog {
   add(entry: JsonObject, node: number = 0): boolean {
     const time = parseTime(asText(entry['time']))
     if (Number.isNaN(time)) return false
+    if (this.#sources.size < SOURCES_MAX) this.#sources.add(node)
     const request = asObject(entry['request'])
     if (request['path'] === 'sys/audit/test') return true
     if (this.#rows === this.#rowsMax) this.#dropLaterHalf()
@@ -140,7 +147,15 @@ export class RequestLog {
     const rows = answered.filter((row) => this.#codec.outcomeOf(row) <= OUTCOME.succeeded)
     const failedRows = answered.filter((row) => this.#codec.outcomeOf(row) > OUTCOME.succeeded)
     this.#restoreCallers(rows, failedRows)
-    return { rows, failedRows, failures, history: { all: inOrder, answered, twins }, forwarded, forwardedAway }
+    return {
+      rows,
+      failedRows,
+      failures,
+      history: { all: inOrder, answered, twins },
+      forwarded,
+      forwardedAway,
+      sources: this.#sources.size,
+    }
   }
 
   /**

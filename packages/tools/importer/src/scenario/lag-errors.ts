@@ -9,7 +9,7 @@ import { takeName } from '../jobs/clients.ts'
 import { describeHarmless, describeRequest, type LagErrorKind } from '../lag/lag-errors.ts'
 import { ANYONE, matchesPath } from '../lag/request-kinds.ts'
 import type { SilentKind } from '../lag/silent-requests.ts'
-import { isRead, isUnwrap } from '../log/operation.ts'
+import { isRead, isUnwrap, type Operation } from '../log/operation.ts'
 import type { Flow } from './flows.ts'
 import { comment, inline } from './yaml-text.ts'
 
@@ -28,10 +28,21 @@ const SILENT =
 export const findUnsimulated = (kinds: readonly SilentKind[], flows: readonly Flow[]): readonly SilentKind[] =>
   kinds.filter((kind) => !flows.some((flow) => simulatesDependency(kind, flow)))
 
-function simulatesDependency({ role, path, actions }: SilentKind, { client, lines }: Flow): boolean {
+/** Whether a flow sends these requests after a write that they depend on, and for which `isWanted` is true. */
+export function simulatesDependency(
+  { role, path, actions }: Pick<SilentKind, 'role' | 'path' | 'actions'>,
+  { client, lines }: Flow,
+  isWanted: (write: Operation | undefined) => boolean = () => true,
+): boolean {
   const hasRequest = [client.kind, ...client.others].some(
     (kind) =>
-      kind.role === role && kind.steps.some(({ operation, need }) => need !== null && matchesPath(path, operation)),
+      kind.role === role &&
+      kind.steps.some(
+        ({ operation, need, readsBack, follows }) =>
+          need !== null &&
+          matchesPath(path, operation) &&
+          isWanted(kind.steps[readsBack ?? -1]?.operation ?? follows?.write),
+      ),
   )
   return (
     hasRequest &&

@@ -56,7 +56,7 @@ export function identifyServers(sources: Sources): Servers {
   const refuted = findRefuted(sources)
   return {
     settings: servers.settings,
-    guessed: sources.lagCount?.certain === null ? [...servers.guessed, 'nodes'] : servers.guessed,
+    guessed: sources.missingLog !== null ? [...servers.guessed, 'nodes'] : servers.guessed,
     warnings: [
       ...servers.warnings,
       ...(refuted === undefined ? [] : [describeRefuted(refuted)]),

@@ -15,13 +15,14 @@ import type { SilentKind } from '../lag/silent-requests.ts'
 import { measureCoverage, type Coverage } from './coverage.ts'
 import { writeDurations } from './durations.ts'
 import { findUnsimulated, writeLagErrors } from './lag-errors.ts'
+import { writeUnsimulatedReads } from './unsimulated-reads.ts'
 import { comment, inline } from './yaml-text.ts'
 import { writePlatform } from './platform.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD, writeGuesses } from './servers.ts'
 import type { Sources } from './sources.ts'
 import { toObserved } from '../log/access-log.ts'
 import { writeFlows, type Flow, type OtherWrites } from './flows.ts'
-import { findFasterLags, hasProbedRaftLag, needsRaftModel } from './probed-lag.ts'
+import { countFewSamples, findDefaultLag, findFasterLags, hasProbedRaftLag, needsRaftModel } from './probed-lag.ts'
 
 export interface WrittenScenario {
   readonly text: string
@@ -73,6 +74,7 @@ export function writeScenario(sources: Sources): WrittenScenario {
   const unsimulated = findUnsimulated(log?.lagErrors.silent ?? [], flows)
   const hasHandOver = flows.some(({ writer }) => writer !== null)
   const metrics = ['failed_jobs', 'old_value_jobs', ...(hasHandOver ? ['missed_hand_over_jobs'] : [])]
+  const samples = countFewSamples(sources.probe)
   const lines = [
     ...comment('Written by `fourtwelve import`. Next: npx fourtwelve compare FILE'),
     ...(log === null ? [] : [...comment(NAMES_ARE_COPIED), ...comment(NOT_IN_LOG[dialect])]),
@@ -80,11 +82,13 @@ export function writeScenario(sources: Sources): WrittenScenario {
     ...(dialect === 'vault' ? [] : [`dialect: ${dialect}`]),
     ...writePlatform(sources),
     ...writeLag(sources),
+    ...(samples === null ? [] : [`lag_samples: ${samples} # so few samples may miss the longest lags`]),
     ...writeServer(sources),
     `duration: ${formatDuration(seconds(duration))}`,
     ...writeOtherLoad(log),
     ...(sources.accessLog === null ? [] : [`observed: ${inline(toObserved(sources.accessLog))}`]),
     ...writeLagErrors(log?.lagErrors.kinds ?? [], unsimulated, flows),
+    ...writeUnsimulatedReads(log?.lagErrors.readsAfterChanges ?? [], unsimulated, flows),
     '',
     ...comment(
       log === null ? 'These jobs are an example. Import an audit log to get your own.' : describeLog(log, coverage),
@@ -136,7 +140,7 @@ function writeLag({ dialect, probe, config }: Sources): readonly string[] {
   if (findsForwarding(probe)) return [topology, ...comment(STANDBYS_FORWARD)]
   if (needsRaftModel(dialect, probe))
     return [topology, 'lag: raft # up to 100ms, as in a healthy cluster; the probe was too rough to be more exact']
-  const lag = probe?.lag ?? null
+  const lag = findDefaultLag(dialect, probe)
   return [
     topology,
     lag === null

@@ -2,9 +2,10 @@
 
 import type { CanaryPaths } from '../measure/canary-path.ts'
 import type { Watch, Watched } from '../measure/watch.ts'
-import { estimateMargin, fitLag, fitStalls, formatMs } from '../samples/fit-lag.ts'
+import { estimateMargin, fitStalls } from '../samples/fit-lag.ts'
 import { createLagRecord, findStallThreshold, type FinishedRecord } from '../samples/lag-record.ts'
 import { roundTenth } from '../samples/timeline.ts'
+import { combineLags, formatRange, listMeasuredLags } from '../saved/measured-lag.ts'
 import { PROBE_FORMAT, PROBE_KIND } from '../saved/saved-probe.ts'
 import { listInferences, listNotes, summarize } from './findings.ts'
 import { countStandbys } from './next-steps.ts'
@@ -51,11 +52,10 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
   const judged = nodes.filter(countsAsStandby).map((node) => judgeStandby(node, watch))
   const standbys = judged.map(({ standby }) => standby)
   const records = judged.flatMap(({ standby, record }) => (standby.state === 'measured' ? [record] : []))
-  const findWorst = (measure: (record: FinishedRecord) => number): FinishedRecord | undefined =>
-    records.toSorted((a, b) => measure(b) - measure(a))[0]
-  const slowest = findWorst(({ usual }) => usual.lag.quantile(0.5) + usual.lag.quantile(0.99))
-  const stalling = findWorst(({ stalls }) => stalls.reduce((sum, { lag }) => sum + lag, 0))
+  const addStalls = ({ stalls }: FinishedRecord): number => stalls.reduce((sum, { lag }) => sum + lag, 0)
+  const [stalling] = records.toSorted((a, b) => addStalls(b) - addStalls(a))
   const stalls = stalling === undefined ? null : fitStalls(stalling, durationMs)
+  const slowest = combineLags(listMeasuredLags({ standbys, stalls: stalls ?? undefined }))
   const measured: Measured = {
     kind: PROBE_KIND,
     format: PROBE_FORMAT,
@@ -63,7 +63,7 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
     version: server.version,
     enterprise: server.isEnterprise,
     outcome: findOutcome(watch, standbys),
-    lag: slowest === undefined ? null : fitLag(slowest.usual),
+    lag: slowest === null ? null : formatRange(slowest),
     ...(stalls === null ? {} : { stalls }),
     method: watch.method,
     started_at: startedAt.toISOString(),
@@ -87,7 +87,7 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
     addresses: nodes.map(describeAddress),
     standbys,
   }
-  const roughLag = findRoughLag(measured)
+  const roughLag = slowest === null || findWideMargin(measured) === null ? null : formatRange(slowest)
   return {
     ...measured,
     ...(roughLag === null ? {} : { rough_lag: roughLag }),
@@ -96,15 +96,6 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
     notes: listNotes(measured),
     inferred: listInferences(measured),
   }
-}
-
-/** Sparse polls can read a lag of 100 ms as 1 ms, and `compare` would call jobs safe at that. */
-function findRoughLag(measured: Measured): string | null {
-  const margin = findWideMargin(measured)
-  const lags = measured.standbys.flatMap(({ state, lag_ms: lag }) => (state === 'measured' ? (lag ?? []) : []))
-  if (margin === null) return null
-  const median = Math.max(...lags.map(({ p50 }) => p50))
-  return `${formatMs(Math.max(0, median - margin))}..${formatMs(Math.max(median + margin, ...lags.map(({ p90 }) => p90)))}`
 }
 
 const describeAddress = (node: Watched): AddressResult => ({

@@ -3,7 +3,6 @@
 import { DIALECTS } from '@fourtwelve/protocol'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
-import type { LagValue } from '../saved/saved-probe.ts'
 import { EXACT_RATE, findWideMargin, type Measured } from './probe-result.ts'
 
 export interface NextStep {
@@ -14,13 +13,6 @@ export interface NextStep {
 }
 
 const join = (...words: readonly string[]): string => words.map(shellQuote).join(' ')
-
-const formatLag = (lag: LagValue): string =>
-  typeof lag === 'string'
-    ? lag
-    : `{${Object.entries(lag)
-        .map(([key, value]) => `${key}: ${value}`)
-        .join(', ')}}`
 
 /** `savedAs` is the file of `--save`. */
 export function listNextSteps(result: Measured, savedAs: string | null): readonly NextStep[] {
@@ -70,7 +62,7 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   const flags = [
     ...(product === 'vault' ? [] : ['--dialect', product]),
     '--lag',
-    result.rough_lag ?? formatLag(lag),
+    lag,
     ...(result.stalls === undefined ? [] : ['--stalls', result.stalls]),
     ...(standbys === null ? [] : ['--standbys', String(standbys)]),
   ]

@@ -50,6 +50,7 @@ interface KeyResult {
 
 /** The figures, before they are put into words. */
 export interface Measured extends Omit<SavedProbe, 'summary'> {
+  readonly lag: string | null
   readonly enterprise: boolean
   readonly outcome: Outcome
   readonly method: 'index' | 'write'

@@ -2,7 +2,8 @@
 
 import { readJson } from '@fourtwelve/text'
 import type { Product } from '@fourtwelve/real-cluster'
-import { oneCluster, parseStalls } from '@fourtwelve/runtime-contract'
+import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { MAX_LAG, oneCluster, parseStalls } from '@fourtwelve/runtime-contract'
 import { parseLagText } from '@fourtwelve/scenario'
 import { z } from 'zod'
 
@@ -31,7 +32,7 @@ export interface SavedStandby {
 }
 
 /** The lag of one link, as in a scenario file: `100ms`, `50ms..100ms` or `{ dist: lognormal, ... }`. */
-export type LagValue = string | Readonly<Record<string, string | number>>
+type LagValue = string | Readonly<Record<string, string | number>>
 
 /** The part of a probe's result that other commands use. */
 export interface SavedProbe {
@@ -45,7 +46,7 @@ export interface SavedProbe {
   readonly standby_count?: number | null | undefined
   /** Null if nothing was measured. */
   readonly lag: LagValue | null
-  /** The range that the lag may really have, if the rate was too low to tell. It is the one to play. */
+  /** The range that the lag may really have, if the rate was too low to tell. */
   readonly rough_lag?: string | undefined
   /** As for `compare --stalls`: `5s/1h`. */
   readonly stalls?: string | undefined
@@ -53,7 +54,11 @@ export interface SavedProbe {
   readonly summary?: string | undefined
 }
 
-const time = z.number().min(0)
+/** Half of the longest lag of a scenario leaves room to add a margin of error. */
+const time = z
+  .number()
+  .min(0)
+  .max(MAX_LAG / MICROS_PER_MS / 2)
 
 const SAVED: z.ZodType<SavedProbe> = z.object({
   kind: z.literal(PROBE_KIND),
@@ -65,7 +70,13 @@ const SAVED: z.ZodType<SavedProbe> = z.object({
     z.object({
       address: z.string(),
       samples: z.int().min(0),
-      lag_ms: z.object({ p50: time, p90: time, p99: time, max: time }).nullable(),
+      lag_ms: z
+        .object({ p50: time, p90: time, p99: time, max: time })
+        .refine(
+          ({ p50, p90, p99, max }) => p50 <= p90 && p90 <= p99 && p99 <= max,
+          'the percentiles must be in ascending order',
+        )
+        .nullable(),
       margin_ms: time.nullable().optional(),
       state: z.string().optional(),
       balancer: z.boolean().optional(),

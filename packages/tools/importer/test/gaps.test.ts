@@ -1,0 +1,124 @@
+/** Checks which logs leave a gap, and which lag a probe's file gives the verdicts. */
+
+import { findGaps, findWorstLag } from '@fourtwelve/comparison'
+import { statedLag } from '@fourtwelve/runtime-contract'
+import { parseScenario } from '@fourtwelve/scenario'
+import { describe, expect, test } from 'vitest'
+import { hash, importTexts, makeToken, send, writeSecret } from './made-up-log.ts'
+
+const [ci, other] = [makeToken('ci'), makeToken('other')]
+
+const standby = (p50: number, max: number, samples = 99) => ({
+  address: 'a',
+  samples,
+  lag_ms: { p50, p90: p50 + 20, p99: max, max },
+  margin_ms: 80,
+})
+const writeProbe = (standbys = [standby(70, 182), standby(35, 133)], rest = {}) =>
+  JSON.stringify({
+    kind: 'fourtwelve-probe',
+    format: 2,
+    product: 'openbao',
+    version: '2.7.2',
+    lag: '70ms',
+    standbys,
+    ...rest,
+  })
+
+async function importScenario(files: readonly string[], set: [string, string][] = []) {
+  const parsed = parseScenario((await importTexts(...files)).text, { file: 'mine.yaml', set })
+  if ('problems' in parsed) throw new Error(JSON.stringify(parsed.problems))
+  return parsed.scenario
+}
+
+const listGaps = async (logs: readonly string[], probe = writeProbe()) =>
+  findGaps(await importScenario([...logs, probe]), { logChecks: [], lagErrorChecks: [] })
+
+/**
+ * Returns the logs of three nodes, for jobs that send `first` to the active node and then `second` to each node in turn.
+ * A request is written as its operation, mount and path, with # for the number of the job.
+ */
+function writeLogs(first: string, second: string, { pause = 20, every = 20_000, reader = ci, nodes = 3 } = {}) {
+  const attempt = { at: 0, operation: 'update', path: 'secret data/setup', error: 'please forward' }
+  const logs = [writeSecret(other, 3, 'setup', 2), send(other, attempt), []]
+  for (let job = 1; job <= 9; job++) {
+    const describeRequest = (text: string, at: number) => {
+      const [operation, mount, key] = text.replace('#', `${job}`).split(' ')
+      return { at, operation, path: `${mount} ${key}`, engine: mount, response: { data: { a: hash('a') } } }
+    }
+    logs[0].push(...send(ci, describeRequest(first, job * every)))
+    logs[job % nodes].push(...send(reader, describeRequest(second, job * every + 2 + pause)))
+  }
+  return logs.map((lines) => lines.join('\n'))
+}
+
+const MOUNTING = ['update sys mounts/team-#', 'read sys mounts'] as const
+
+describe.each([
+  ['separate', (logs: string[]) => logs],
+  ['merged', (logs: string[]) => [logs.join('\n')]],
+])('in %s logs', (_, arrange) => {
+  test.each([
+    MOUNTING,
+    ['delete kv metadata/previews/#', 'list kv metadata/previews/'],
+    ['update identity group/name/ops', 'read identity entity/name/user-#'],
+    ['update transit keys/app/config', 'update transit encrypt/app'],
+  ])('%s, then %s, is a gap', async (first, second) =>
+    expect(await listGaps(arrange(writeLogs(first, second)))).toEqual(['unsimulated-reads']),
+  )
+
+  test.each([
+    ['a busy token with unrelated secrets', writeLogs('create kv data/a/#', 'read kv data/b/#', { every: 15 })],
+    [
+      'a busy token that only encrypts',
+      writeLogs('update transit encrypt/a', 'update transit encrypt/a', { every: 15 }),
+    ],
+    ['a pair that is simulated', writeLogs('create kv data/a/#', 'list kv metadata/a/')],
+    ['a read in another mount', writeLogs('update pki roles/a', 'read sys mounts')],
+    ['a read by another token', writeLogs(...MOUNTING, { reader: other })],
+    ['a read after the worst lag', writeLogs(...MOUNTING, { pause: 263 })],
+  ])('%s is no gap', async (_name, logs) => expect(await listGaps(arrange(logs))).toEqual([]))
+})
+
+test('a read on the active node is a gap only if the log does not say which node answered', async () => {
+  const logs = writeLogs(...MOUNTING, { nodes: 1 })
+  expect([await listGaps(logs), await listGaps([logs.join('\n')])]).toEqual([[], ['unsimulated-reads']])
+})
+
+test('a read within a long stall is a gap', async () => {
+  const probe = writeProbe([standby(70, 15_070)], { stalls: '15s/1h' })
+  expect(await listGaps(writeLogs(...MOUNTING, { pause: 14_000 }), probe)).toEqual(['unsimulated-reads'])
+})
+
+test('the log of each standby is needed, but it may be empty', async () => {
+  const [active, first] = writeLogs('create kv data/a/#', 'read kv data/b')
+  for (const logs of [[active], [active, first], [active, ''], [active, active, active]])
+    expect(await listGaps(logs)).toEqual(['missing-log'])
+  for (const logs of [
+    [active, first, ''],
+    [active, '', ''],
+  ])
+    expect(await listGaps(logs)).toEqual([])
+})
+
+test.each([
+  ['the slowest standby', writeProbe(), 262],
+  ['a standby that is usually faster', writeProbe([standby(70, 100), standby(35, 442)]), 522],
+  ['a file with a fitted lag', writeProbe(undefined, { lag: { dist: 'lognormal', median: '70ms', sigma: 2 } }), 262],
+  ['a stall', writeProbe([standby(70, 5_100)], { stalls: '5s/1h' }), 5_180],
+  ['a rough probe that Raft does not explain', writeProbe([standby(20, 900)], { rough_lag: '0ms..100ms' }), 980],
+])('the worst lag is the longest sample plus the margin, for %s', async (_, probe, ms) =>
+  expect(findWorstLag(await importScenario([probe]))).toBe(ms * 1_000),
+)
+
+test('the simulated lag has the measured percentiles', async () => {
+  const lag = statedLag((await importScenario([writeProbe()])).lag.default)
+  expect([0.5, 0.7, 0.9, 0.99].map((share) => lag?.quantile(share))).toEqual([70_000, 80_000, 90_000, 182_000])
+})
+
+test('few samples are recorded, until another lag replaces the probed one', async () => {
+  const probe = writeProbe([standby(70, 182, 8), standby(70, 182)])
+  expect(await importScenario([probe])).toHaveProperty('lagSamples', 8)
+  expect(await importScenario([probe], [['lag', '1s']])).not.toHaveProperty('lagSamples')
+  expect(await importScenario([writeProbe()])).not.toHaveProperty('lagSamples')
+})
