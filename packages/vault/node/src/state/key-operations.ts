@@ -1,6 +1,6 @@
 /**
- * Work that needs several key shares, each in a request of its own. It is in the memory of one node, as in Vault, so a
- * new active node starts over.
+ * The state of operations that need several key shares, each sent in its own request. As in Vault, it is only in one
+ * node's memory, so a new active node starts over.
  */
 
 /** The seal configuration. It is stored at SEAL_KEY only if it differs from that of a new cluster. */

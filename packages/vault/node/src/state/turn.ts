@@ -23,7 +23,6 @@ import type { NodeState } from './node-state.ts'
 /** What the runtime does for a node, in this order. The runtime decides nothing. */
 export type Effect =
   | RaftEffect
-  /** Reply to a client. */
   | { readonly kind: 'reply'; readonly id: RequestId; readonly response: ServedReply }
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: CallMessage | ReplicationMessage | EventMessage }
   /** Pass a notice on to the subscribers whose requests had these ids. It may come before the reply to a request. */
@@ -91,8 +90,8 @@ export class WriteOnStandby extends Error {
 }
 
 /**
- * A secondary has tried to write what only its primary writes. As in Vault, the storage notices it, so that no path has
- * to say what it writes; `handle` then calls the primary.
+ * Thrown when a secondary tries to write replicated data, upon which `handle` calls the primary. As in Vault, the
+ * storage detects this, so no path has to declare what it writes.
  */
 export class ReadOnlyStorage extends Error {
   constructor(changes: readonly Change[]) {

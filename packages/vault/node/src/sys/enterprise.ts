@@ -18,7 +18,7 @@ const LICENSE: JsonObject = {
   termination_time: LICENSE_END,
 }
 
-/** The form in `sys/health`. */
+/** The license as `sys/health` reports it. */
 export const LICENSE_IN_HEALTH: JsonObject = { state: 'autoloaded', expiry_time: LICENSE_END, terminated: false }
 
 export const ENTERPRISE_PATHS: readonly PathSpec[] = [
