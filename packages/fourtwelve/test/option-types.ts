@@ -86,3 +86,8 @@ export const readStatusAsJson = (status: ClusterStatus, key: string): unknown[] 
   status['clusters'] as { mode: string }[],
   Array.isArray(status['nodes']) && status['nodes'].map((node) => node[key]),
 ]
+
+export const replaceStatus = (control: TestControl, json: JsonObject): TestControl => ({
+  ...control,
+  status: async () => json,
+})
