@@ -35,7 +35,7 @@ export function summarizeRequests(
 }
 
 function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {
-  if (requests === 0) return `the command must send its requests to ${dialect.variablePrefix}_ADDR`
+  if (requests === 0) return `the command must send requests other than sys/health to ${dialect.variablePrefix}_ADDR`
   if (forwarded > 0) return 'the standbys forwarded the requests that they could not serve yet'
   if (!isHard) return 'add --lag 1s --balancer worst-case, or use fourtwelve grade'
   return dialect.newToken === 'behind'
