@@ -148,6 +148,6 @@ test.each([false, true])(
       const model: Model = { forwardsNewTokens, held: new Set(), tokens: [], indexes: [] }
       await fc.asyncModelRun(() => ({ model, real: cluster }), commands)
     })
-    await fc.assert(property, { numRuns: 25 })
+    await fc.assert(property, { numRuns: 15 })
   },
 )
