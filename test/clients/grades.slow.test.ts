@@ -1,9 +1,10 @@
 /** Grades some clients again in some trials. All of them are too many for CI: see all-grades.long.test.ts. */
 
-import { LINES, writeSidecarLines } from '@fourtwelve/comparison'
+import { LINES } from '@fourtwelve/comparison'
 import type { TrialName } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { PROXY as PROXY_SNIPPET, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { lacks, shouldSkip } from '../skip.ts'
 import { build, BUILD_MS_MAX, GO, HVAC, OPENTOFU, PROXY, VAULT, whyNot, type Client } from './clients.ts'
@@ -14,23 +15,23 @@ interface Case {
   /** The start of the row's setting. */
   readonly setting: string
   readonly results: Partial<Record<TrialName, 'pass' | 'fail'>>
-  /** The lines that `grade` must print for the first failure. The next case has them. */
+  /** The snippet that `grade` must print for the first failure. */
   readonly fix?: string
 }
 
 const CASES: readonly Case[] = [
-  { client: HVAC, setting: 'as it', results: { 'new-token': 'fail' }, fix: LINES.hvacRetry5.text },
+  { client: HVAC, setting: 'as it', results: { 'new-token': 'fail' }, fix: RETRY_SNIPPETS.vault.hvac?.text },
   { client: HVAC, setting: 'our five', results: { 'new-token': 'pass' } },
   {
     client: GO,
     setting: 'as it',
     results: { 'new-token': 'pass', 'own-write': 'fail' },
-    fix: LINES.goReadYourWritesRetry5.text,
+    fix: RETRY_SNIPPETS.vault.go?.text,
   },
   { client: GO, setting: '`ReadYourWrites`', results: { 'own-write': 'pass' } },
-  { client: VAULT, setting: 'as it', results: { crash: 'fail' }, fix: LINES.envRetry5.text },
+  { client: VAULT, setting: 'as it', results: { crash: 'fail' }, fix: RETRY_SNIPPETS.vault.cli?.text },
   { client: VAULT, setting: '`VAULT_MAX', results: { crash: 'pass' } },
-  { client: PROXY, setting: 'as it', results: { 'own-write': 'fail' }, fix: writeSidecarLines('proxy', 'retry').text },
+  { client: PROXY, setting: 'as it', results: { 'own-write': 'fail' }, fix: PROXY_SNIPPET.text },
   { client: PROXY, setting: '`enforce', results: { 'own-write': 'pass' } },
   { client: OPENTOFU, setting: '`VAULT_MAX', results: { 'own-write': 'pass' } },
 ]
@@ -42,7 +43,10 @@ describe.concurrent('grade', { timeout: BUILD_MS_MAX }, () => {
   test.skipIf(lacks('curl', '--version'))('fails curl --retry-all-errors in bad-login', async () => {
     const curl = `curl --retry 5 --retry-all-errors --fail -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci"`
     const { code, trials } = await grade(['--only', 'bad-login'], ['sh', '-c', curl])
-    expect([code, trials['bad-login']]).toMatchObject([1, { result: 'fail', fix: { lines: LINES.curlRetry } }])
+    expect([code, trials['bad-login']]).toMatchObject([
+      1,
+      { result: 'fail', fix: { lines: RETRY_SNIPPETS.vault.curl } },
+    ])
   })
 
   for (const { client, setting, results, fix, skipped } of cases)

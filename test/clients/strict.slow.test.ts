@@ -1,26 +1,31 @@
 /** `grade --strict` with real clients, and the code and configuration that only `grade` prints. */
 
-import { LINES } from '@fourtwelve/comparison'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { CERTIFICATE_PROXY, GO_REDIRECTS } from '../../packages/tools/grader/dist/snippets.js'
+import { CERTIFICATE_PROXY, GO_REDIRECTS, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { leaveToLong } from '../long-tests.ts'
 import { shouldSkip } from '../skip.ts'
-import { build, BUILD_MS_MAX, cleanEnvironment, GO, HVAC, PROXY, whyNot, type Client } from './clients.ts'
+import {
+  build,
+  BUILD_MS_MAX,
+  cleanEnvironment,
+  GO,
+  HVAC,
+  NPM_CLIENTS,
+  PROXY,
+  VAULT,
+  whyNot,
+  type Client,
+} from './clients.ts'
 import { CONFIG } from './cluster-for-clients.ts'
 
 const [lacksGo, lacksHvac, lacksProxy] = await Promise.all([whyNot(GO), whyNot(HVAC), whyNot(PROXY)])
 
-/** This program keeps the index of its writes, and retries every transient error with growing waits. */
-const CORRECT_HVAC = `${LINES.hvacReadYourWrites.text}
-for adapter in client.session.adapters.values():
-    adapter.max_retries = urllib3.Retry(
-        total=8, backoff_factor=0.25, allowed_methods=None,
-        status_forcelist=[412, 429, 500, 502, 503], raise_on_status=False)`
+const CORRECT_HVAC = RETRY_SNIPPETS.vault.hvac?.text
 
 const builds = new Map<Client, Promise<void>>()
 
@@ -58,6 +63,26 @@ describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
 
     test.skipIf(shouldSkip(lacksHvac))('a correct hvac program passes all trials', async () => {
       expect(await gradeStrictly(HVAC, { CLIENT_LINES: CORRECT_HVAC })).toMatchObject({ code: 0, results: PASSED })
+    })
+
+    test.skipIf(shouldSkip(lacksProxy))(
+      'a CLI script is told that its failure in redirect is not its own',
+      async () => {
+        const { trials } = await gradeStrictly(VAULT, {}, ['--only', 'redirect'])
+        expect(trials['redirect']?.fix?.note).toMatch(/official Go client.*not in your code.*--skip redirect/)
+      },
+    )
+
+    test.skipIf(shouldSkip(lacksProxy))('node-vault passes with the printed Proxy', async () => {
+      const [nodeVault] = NPM_CLIENTS
+      expect(await whyNot(nodeVault)).toBeNull()
+      const env = { ...cleanEnvironment(), CLIENT_TASK: 'job' }
+      const { trials } = await grade(['--config', CONFIG, '--only', 'new-token'], nodeVault.run, env)
+      expect(trials['new-token']?.error_line).toContain('required index state not present')
+      const SIDECAR_LINES = trials['new-token']?.fix?.lines?.text.replace(/listener "tcp" {[^}]*}/, '')
+      expect(
+        (await grade(['--config', CONFIG], [...PROXY.run, ...nodeVault.run], { ...env, SIDECAR_LINES })).code,
+      ).toBe(0)
     })
 
     test.skipIf(shouldSkip(lacksProxy))('the printed Proxy keeps a login by certificate working', async (context) => {

@@ -4,7 +4,7 @@ import { PROGRAM_NAMES } from '@fourtwelve/client'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
 import { MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
-import { TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
+import { listTrials, TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
 import { closestMatch } from '@fourtwelve/scenario'
 import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
@@ -28,7 +28,7 @@ Examples:
 A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
-lost-response and redirect run only with --strict or --only.
+lost-response, redirect and long-outage run only with --strict or --only. long-outage waits up to --timeout for the client to give up.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
 A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN.
 To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
@@ -45,6 +45,7 @@ Your ~/.vault-token and local Terraform state are restored afterwards, and every
 Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
+const CLIENTS = ['node', ...PROGRAM_NAMES]
 const TIMEOUT_HOURS_MAX = 24
 const POSITIONS_MAX = 100
 
@@ -73,8 +74,12 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       `maximum number of requests into which each trial injects its fault (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
-    .option('--strict', 'also run lost-response and redirect, and test every request except in the slow trials')
+    .option(
+      '--strict',
+      'also run lost-response, redirect and long-outage, and test every request except in the slow trials',
+    )
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
+    .option('--skip <trials>', 'leave out these trials (repeatable, or with commas)', readSkipped)
     .option(
       '--timeout <time>',
       `stop a client that runs this long without a new fault being injected (default: ${TIMEOUT_DEFAULT})`,
@@ -91,8 +96,8 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     )
     .option('--allow-outside-systems', 'with --real-server: allow engines that change databases or clouds')
     .option('--allow-remote-state', 'let Terraform change a remote state, which cannot be restored')
-    .option('--client <name>', `show the fixes for this client: ${PROGRAM_NAMES.join(', ')}`, oneOf(PROGRAM_NAMES))
-    .option('--verbose', 'show every failed trial in full, and the result of each request')
+    .option('--client <name>', `show the fixes for this client: ${CLIENTS.join(', ')}`, oneOf(CLIENTS))
+    .option('--verbose', 'show every failed trial in full, with its output, and the result of each request')
     .addOption(new Option('--json', 'print JSON').conflicts('markdown'))
     .option('--markdown', 'print Markdown, for a ticket or a pull request')
     .option('--junit <file>', 'write JUnit XML')
@@ -108,7 +113,9 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       )
       const [plan, withServer] = await planServer(flags, io)
       const { runGrade } = await import('./run-grade.ts')
-      finish(await runGrade(words, flags, plan, withServer, protection, io))
+      const trials = flags.only ?? listTrials(plan.served.config.dialect, flags.strict)
+      const only = trials.filter((name) => !flags.skip?.includes(name))
+      finish(await runGrade(words, { ...flags, only }, plan, withServer, protection, io))
     })
   // They are accepted, so that `grade` can replace `exec` in a command line.
   for (const option of command.options) if (option.long === '--lag' || option.long === '--balancer') option.hideHelp()
@@ -132,6 +139,12 @@ function readTrials(text: string, before: readonly TrialName[] = []): readonly T
     throw new InvalidArgumentError(similar === null ? `Use ${TRIAL_NAMES.join(', ')}.` : `Did you mean ${similar}?`)
   })
   return [...before, ...named]
+}
+
+function readSkipped(text: string, before: readonly TrialName[] = []): readonly TrialName[] {
+  const names = readTrials(text, before)
+  if (names.includes('baseline')) throw new InvalidArgumentError('Name another trial: all trials need the baseline.')
+  return names
 }
 
 /** Returns milliseconds. A number without a unit is in seconds. */

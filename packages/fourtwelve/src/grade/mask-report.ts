@@ -98,6 +98,8 @@ export function maskReport(
       // Drop the output of a trial that did not fail. The HTML page does not show it, but embeds the whole report in
       // its source.
       output: trial.result === 'fail' ? outputMask.maskText(trial.output) : '',
+      // A single line cannot be masked reliably, because it can be a part of a longer secret.
+      error_line: null,
       repeat: joinWords(maskWords(listRepeatWords(words, flags, trial.name))),
     })),
   }

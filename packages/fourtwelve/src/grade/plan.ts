@@ -1,8 +1,7 @@
 /** The flags of `grade`, the cluster that they ask for, and the command that repeats a trial. */
 
-import type { ProgramName } from '@fourtwelve/client'
 import { formatDuration, milliseconds, seconds } from '@fourtwelve/protocol'
-import type { TrialName } from '@fourtwelve/report'
+import type { GradedClient, TrialName } from '@fourtwelve/report'
 import { shellQuote } from '@fourtwelve/text'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,6 +14,7 @@ export interface GradeFlags extends Pick<
   'dialect' | 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls' | 'allowRemoteKeys'
 > {
   readonly only?: readonly TrialName[]
+  readonly skip?: readonly TrialName[]
   /** Milliseconds. */
   readonly timeout?: number
   readonly setup?: string
@@ -27,7 +27,7 @@ export interface GradeFlags extends Pick<
   readonly positions?: number
   readonly strict?: true
   readonly failover?: 'quick' | 'real'
-  readonly client?: ProgramName
+  readonly client?: GradedClient
   readonly realServer?: string
   readonly allowOutsideSystems?: true
   readonly allowRemoteState?: true

@@ -49,6 +49,7 @@ export {
   TRIALS,
   describeTrial,
   listTrials,
+  type GradedClient,
   type GradedDifference,
   ONLY_QUICK_FAILOVER,
   type GradedPosition,

@@ -16,6 +16,7 @@ const createTrial = (name: string, more: object = {}) => ({
   requests: [],
   request_count: 0,
   output: '',
+  error_line: null,
   fix: null,
   repeat: `npx fourtwelve grade --only ${name} -- job`,
   ...more,
@@ -92,4 +93,21 @@ test.each([
     trials: [createTrial('baseline', { result: 'fail', repeat })],
   })
   expect(gradeText(report, PLAIN).includes('add --until')).toBe(isSuggested)
+})
+
+test('a failure lists the last of many retries and wraps the error, and --verbose adds the whole output', () => {
+  const request = { at_ms: 0, wait_ms: 100, node: 'n0', method: 'PUT', path: 'a', error: '', position: 1 }
+  const refused = Array.from({ length: 15 }, () => ({ ...request, status: 503, met_fault: true }))
+  const failure = createTrial('overload', {
+    result: 'fail',
+    positions: [{ ...request, occurrence: 1, result: 'fail' }],
+    requests: [...refused, { ...request, status: 400, met_fault: false }],
+    error_line: `Error: ${'context: '.repeat(20)}the-cause`,
+    output: `first-line\n${'more\n'.repeat(30)}`,
+  })
+  for (const trials of [[failure], [passed, failure]]) {
+    const report = createReport(trials, { result: 'fail' })
+    expect(gradeText(report, PLAIN)).toMatch(/PUT a +400\n[^]*\| Error: [^]*\| .*the-cause\n/)
+    expect(gradeText(report, PLAIN, true)).toContain('| first-line')
+  }
 })

@@ -11,6 +11,7 @@ import spawn from 'cross-spawn'
 import { constants } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
+import { findErrorLine } from './error-line.ts'
 import { createMarker, trackProcessTree } from './process-tree.ts'
 import { killIfOrphaned } from './watchdog.ts'
 
@@ -36,10 +37,14 @@ export interface ClientProcess {
    * both stdout and stderr, far more than `stop` returns.
    */
   readPrinted(): string
+  /** Returns the line of the command's output that states its error, or null if the command printed nothing. */
+  readErrorLine(): string | null
 }
 
 /** The number of characters at the end of a client's output that are kept for the report. */
 const OUTPUT_LENGTH_MAX = 2_000
+/** The number of characters at the end of the output that are searched for the error, which a long dump can follow. */
+const SEARCHED_LENGTH_MAX = 100_000
 const PRINTED_LENGTH_MAX = 4_000_000
 /** The time between SIGTERM and SIGKILL, in which a client can remove its lock files. */
 const GRACE_MS = 1_000
@@ -66,7 +71,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   const printed = streams.map(() => ({ text: '' }))
   for (const [at, kept] of printed.entries())
     streams[at]?.setEncoding('utf8').on('data', (text: string) => {
-      output = (output + text).slice(-OUTPUT_LENGTH_MAX)
+      output = (output + text).slice(-SEARCHED_LENGTH_MAX)
       kept.text += text
       if (kept.text.length > 2 * PRINTED_LENGTH_MAX) kept.text = kept.text.slice(-PRINTED_LENGTH_MAX)
     })
@@ -85,6 +90,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
     listProcesses: () => tree.listCommandLines(),
     readPrinted: () => printed.map(({ text }) => text).join('\n'),
+    readErrorLine: () => findErrorLine(cleanOutput(output)),
     async stop() {
       for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
         tree.signal(signal)
@@ -96,7 +102,9 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
       stopWatching()
       // Close the pipes ourselves, because a daemon that we could not find may still hold them open.
       for (const stream of streams) stream?.destroy()
-      return stripVTControlCharacters(output).replaceAll('\r\n', '\n').trim()
+      return cleanOutput(output.slice(-OUTPUT_LENGTH_MAX))
     },
   }
 }
+
+const cleanOutput = (output: string): string => stripVTControlCharacters(output).replaceAll('\r\n', '\n').trim()

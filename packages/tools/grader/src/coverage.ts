@@ -1,6 +1,7 @@
 /** Works out whether a trial tested a program fully, partly or not at all (docs/grade-reference.md#coverage). */
 
 import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
+import { showName } from './effects/difference.ts'
 import type { Stage } from './gateway/stage.ts'
 import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
@@ -13,17 +14,29 @@ const partly = (untested: string): Coverage => ({ coverage: 'partial', untested 
 
 /**
  * Finds a request that was chosen for a fault but could not be tested, because the program did not send it or ended
- * before retrying it. Requests beyond the limit of `--positions` do not count.
+ * before retrying it. Requests beyond the limit of `--positions` do not count, nor do undecided ones.
  */
 export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTrial['outcomes'][number] | undefined =>
-  outcomes.find(({ result, reason }) => result === 'not-exercised' && reason !== BEYOND_LIMIT)
+  outcomes.find(
+    ({ result, reason, isUndecided }) => result === 'not-exercised' && isUndecided !== true && reason !== BEYOND_LIMIT,
+  )
 
-export function findCoverage(name: TrialName, { verdict, outcomes, run }: CompletedTrial, stage: Stage): Coverage {
+export function findCoverage(
+  name: TrialName,
+  { verdict, outcomes, run, unrepeated }: CompletedTrial,
+  stage: Stage,
+): Coverage {
+  if (unrepeated !== undefined)
+    return partly(
+      `Only its first run sent ${showName(unrepeated.key)}, so no trial tested that. Remove its cache in the command.`,
+    )
   if (name === 'baseline' || verdict.result === 'fail') return FULL
   const untested = outcomes.filter(({ result }) => result === 'not-exercised')
   const leftOut = findLeftOut(outcomes)
   if (leftOut !== undefined)
     return partly(`${nameRequest(leftOut.position.usual.key, leftOut.position.occurrence)} could not be tested.`)
+  if (outcomes.some(({ isUndecided }) => isUndecided))
+    return partly('It is unknown whether it does harm when it gives up.')
   // `stuck-standby` is fully tested with one request, because the client never gets past a standby that is stuck.
   if (untested.length > 0 && name !== 'stuck-standby')
     return partly(`${untested.length} of ${outcomes.length} requests were not tested: raise --positions.`)

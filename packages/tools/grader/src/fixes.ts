@@ -1,13 +1,10 @@
-/**
- * Finds the cause of a failed trial, and the advice and code snippet that fix it. Most snippets are the ones that
- * `compare` prints.
- */
+/** Finds the cause of a failed trial, and the advice and code snippet that fix it. */
 
-import { CLIENT_LINES, PROGRAMS, type ProgramName, type Trouble } from '@fourtwelve/client'
-import { writeSidecarLines } from '@fourtwelve/comparison'
+import { CLIENT_LINES, PROGRAMS, type Snippet, type Trouble } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'
-import type { FailureCause, GradeFix, TrialName } from '@fourtwelve/report'
-import { CERTIFICATE_PROXY, GO_REDIRECTS } from './snippets.ts'
+import type { FailureCause, GradedClient, GradeFix, TrialName } from '@fourtwelve/report'
+import { findProgram } from './recognize-client.ts'
+import { CERTIFICATE_PROXY, CLI_PROXY, GO_REDIRECTS, PROXY, RETRY_SNIPPETS } from './snippets.ts'
 import type { Verdict } from './trials/trial.ts'
 import { isHammering } from './trials/verdicts.ts'
 
@@ -41,6 +38,14 @@ const HEADINGS: Headings = {
     title: 'Make a write safe to repeat after a broken connection',
     note: 'The write may have been executed. Send the same data again, or check first whether it is there.',
   },
+  'rejected-retry': {
+    title: 'Send the same body, token and headers with each retry',
+    note: 'The server rejected the retry. A body that is a stream can be read only once.',
+  },
+  'harmful-fallback': {
+    title: 'Stop with an error when the last retry fails',
+    note: 'Only a 404 means that a secret is missing. Do not go on with a default.',
+  },
   'redirect-not-followed': {
     title: 'Follow or retry a 307, also a second one',
     note: 'A 307 is not a success: Vault has not executed the request.',
@@ -58,6 +63,7 @@ const OPENBAO_HEADINGS: Headings = {
 
 export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: DialectName): FailureCause {
   if (trial === 'bad-login') return 'repeated-login'
+  if (cause === 'harmful-fallback') return cause
   if (met.some(isHammering)) return 'no-wait'
   if (trial === 'redirect') return 'redirect-not-followed'
   const lacksToken = dialect === 'openbao' && trial === 'new-token' && met.some(({ isWrong }) => isWrong)
@@ -79,6 +85,11 @@ const RETRY_5XX: Remedy = {
   trouble: 'outage',
   isDoneByProxy: true,
 }
+const BACK_OFF: Remedy = {
+  advice: 'Wait longer before each retry, and give up in the end.',
+  trouble: 'long-lag',
+  isDoneByProxy: false,
+}
 
 type Remedies = Readonly<Record<Exclude<TrialName, 'baseline'>, Remedy>>
 
@@ -97,11 +108,7 @@ const REMEDIES: Remedies = {
   },
   'rate-limit': { ...RETRY_5XX, advice: 'Repeat a request after a 429, with growing waits.' },
   overload: { ...RETRY_5XX, advice: 'Repeat a request after a 503, with growing waits.' },
-  'stuck-standby': {
-    advice: 'Wait longer before each retry, and give up in the end.',
-    trouble: 'long-lag',
-    isDoneByProxy: false,
-  },
+  'stuck-standby': BACK_OFF,
   'bad-login': { advice: 'Do not repeat a login after a 400 or a 403.', trouble: 'bad-login', isDoneByProxy: false },
   'lost-response': {
     advice:
@@ -109,6 +116,7 @@ const REMEDIES: Remedies = {
     trouble: 'outage',
     isDoneByProxy: false,
   },
+  'long-outage': BACK_OFF,
   redirect: {
     advice: 'Follow each 307 with the same method, body and token, or repeat the request. Never take it for a success.',
     trouble: null,
@@ -142,49 +150,83 @@ const OPENBAO_REMEDIES: Remedies = {
   'stuck-standby': advise('Wait for Retry-After before each retry, and give up in the end.'),
   'bad-login': advise(REMEDIES['bad-login'].advice),
   'lost-response': REMEDIES['lost-response'],
+  'long-outage': advise(BACK_OFF.advice),
   redirect: REMEDIES.redirect,
 }
 
-/**
- * Returns the advice and the snippet that fix a failed trial, or null for `baseline`.
- *
- * `failed` lists all trials that the client has failed. On Vault, if it includes `own-write`, the snippet that sends
- * X-Vault-Index is also used for the other trials, because that snippet retries as well.
- */
-export function findFix(
-  trial: TrialName,
-  cause: FailureCause,
-  client: ProgramName,
-  failed: readonly TrialName[],
-  dialect: DialectName,
-  hasCertificateLogin: boolean,
-): GradeFix | null {
+/** The causes that are bugs in the program's own logic, which neither more retries nor a Proxy can fix. */
+const LOGIC_BUGS: ReadonlySet<FailureCause> = new Set([
+  'different-effect',
+  'repeated-write',
+  'new-index-per-retry',
+  'rejected-retry',
+  'harmful-fallback',
+])
+
+/** The program that has failed a trial. */
+interface Sender {
+  readonly client: GradedClient
+  /** Whether the program is written in Go, even if it was not recognized. */
+  readonly isGo: boolean
+  /** All trials that the program has failed. */
+  readonly failed: readonly TrialName[]
+  readonly hasCertificateLogin: boolean
+}
+
+function explainGoRedirect(client: GradedClient): string {
+  const fault = 'The official Go client takes a second 307 for a success.'
+  if (client === 'go') return fault
+  if (client === 'other')
+    return `${fault} If you use it, --client go prints the fix. To accept the risk, add --skip redirect.`
+  return `${fault} This tool is built on it, so the fault is not in your code. Use the address of the active node and read back important writes. To accept the risk, add --skip redirect.`
+}
+
+/** Returns the snippet that solves a problem for this client. A client without one of `grade` gets that of `compare`. */
+function findSnippet(trouble: Trouble | null, { client, failed, isGo }: Sender, dialect: DialectName): Snippet | null {
+  const needsIndex = failed.includes('own-write')
+  const own = RETRY_SNIPPETS[dialect][client]
+  if (own !== undefined) {
+    // The Go client never repeats a rejected login by itself, so no setting can stop a program that does.
+    if (isGo && trouble === 'bad-login') return null
+    return client === 'cli' && needsIndex ? CLI_PROXY : own
+  }
+  if (trouble === null) return null
+  const { lines, best, fixes = [], baoFixes } = PROGRAMS[findProgram(client)]
+  const retry = needsIndex ? (best?.index ?? best?.retry) : best?.retry
+  const preset = trouble === 'own-write' ? best?.index : fixes.includes(trouble) ? retry : undefined
+  const name = dialect === 'openbao' ? baoFixes?.[trouble] : preset && lines[preset]?.[0]
+  return name === undefined ? null : CLIENT_LINES[name]
+}
+
+/** Returns the advice and the snippet that fix a failed trial, or null for `baseline`. */
+export function findFix(trial: TrialName, cause: FailureCause, sender: Sender, dialect: DialectName): GradeFix | null {
   if (trial === 'baseline') return null
+  const { client, isGo, hasCertificateLogin } = sender
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
   const heading = { cause, by_proxy: false, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
-  if (trial === 'redirect') return { ...heading, advice, lines: client === 'go' ? GO_REDIRECTS : null }
-  // These causes are bugs in the program's own logic, which neither more retries nor a Proxy can fix, so there is no
-  // snippet.
-  if (cause === 'different-effect' || cause === 'repeated-write' || cause === 'new-index-per-retry')
-    return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
-  const { lines, best, fixes = [], baoFixes, proxyFix } = PROGRAMS[client]
-  const retry = failed.includes('own-write') ? (best?.index ?? best?.retry) : best?.retry
-  const preset = trouble === 'own-write' ? best?.index : trouble && fixes.includes(trouble) ? retry : undefined
-  const name = dialect === 'openbao' ? trouble && baoFixes?.[trouble] : preset && lines[preset]?.[0]
-  if (name) return { ...heading, advice, lines: CLIENT_LINES[name] }
+  if (trial === 'redirect' && isGo) {
+    const note = explainGoRedirect(client)
+    return { ...heading, note, advice: note, lines: client === 'go' ? GO_REDIRECTS : null }
+  }
+  // hvac follows redirects unless the program has turned that off, which the snippet does not undo.
+  if (trial === 'redirect' && client === 'hvac') return { ...heading, advice, lines: null }
+  if (LOGIC_BUGS.has(cause)) return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
+  const lines = findSnippet(trouble, sender, dialect)
+  if (lines !== null) return { ...heading, advice, lines, by_proxy: lines === CLI_PROXY }
   if (!isDoneByProxy) return { ...heading, advice, lines: null }
   if (hasCertificateLogin) {
     const proxy =
       'Or let a Vault Proxy do it. The Proxy needs the certificate, and every local process can then log in through it.'
     return { ...heading, advice: `${advice} ${proxy}`, lines: CERTIFICATE_PROXY, by_proxy: true }
   }
+  const { proxyFix } = PROGRAMS[findProgram(client)]
   if (proxyFix !== undefined)
     return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines], by_proxy: true }
   const unknown = client === 'other' ? ' To see the code for a known client, name it with --client.' : ''
   return {
     ...heading,
     advice: `${advice} Or let a Vault Proxy do it.${unknown}`,
-    lines: writeSidecarLines('proxy', 'retry'),
+    lines: PROXY,
     by_proxy: true,
   }
 }

@@ -10,7 +10,8 @@ import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
 import type { Recording } from './effects/recording.ts'
-import { listPositions } from './gateway/positions.ts'
+import { findUnrepeated, listPositions } from './gateway/positions.ts'
+import { readChanges } from './harm/changes.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
@@ -117,7 +118,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const prepareCheck = (command: string | null): RunSetup['until'] =>
       command === null ? null : { command, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
     const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
-    return await runAllTrials(options, (start, aim) => {
+    return await runAllTrials(options, bypassAddress, (start, aim) => {
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
@@ -142,7 +143,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
 
 const WITHOUT_FAULTS: TrialPlan['start'] = () => Promise.resolve({ handle: (_, send) => send(), judge: () => [] })
 
-async function runAllTrials(options: GradeOptions, runOnce: RunOnce): Promise<Grades | null> {
+async function runAllTrials(options: GradeOptions, bypassAddress: string, runOnce: RunOnce): Promise<Grades | null> {
   const { stage, words } = options
   const names = TRIAL_NAMES.filter((name) => name !== 'baseline').filter((name) => options.only.includes(name))
   let isInterrupted = false
@@ -164,8 +165,10 @@ async function runAllTrials(options: GradeOptions, runOnce: RunOnce): Promise<Gr
   const verdict: Verdict =
     unrepeatable === null ? judgeBaseline(baseline, words) : { result: 'fail', reason: unrepeatable, met: [] }
   const outcomes = verdict.result === 'pass' ? positions.map((position) => ({ ...verdict, position, reason: '' })) : []
+  const unrepeated =
+    verdict.result === 'pass' ? findUnrepeated(first.ending.exchanges, baseline.ending.exchanges) : undefined
   const completed = new Map<TrialName, CompletedTrial>([
-    ['baseline', { verdict, run: baseline, outcomes, durationMs: baseline.durationMs }],
+    ['baseline', { verdict, run: baseline, outcomes, unrepeated, durationMs: baseline.durationMs }],
   ])
   if (verdict.result !== 'pass') return summarize(completed, 'baseline', options)
   const baselines = new Baselines([first.recording, baseline.recording], {
@@ -189,8 +192,11 @@ async function runAllTrials(options: GradeOptions, runOnce: RunOnce): Promise<Gr
         if (reason !== null) completed.set(name, leaveUnexercised(reason, again))
         return reason === null ? again.recording : null
       }
-      const compare: RunSetup['compare'] =
-        plan.isHopeless === true ? null : (recording) => baselines.findDifferences(recording, runAgain)
+      const compare: RunSetup['compare'] = async (recording, hasSucceeded) => {
+        if (plan.checksHarm === true && !isInterrupted)
+          return baselines.findHarm(recording, await readChanges(recording, stage, bypassAddress))
+        return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []
+      }
       const aim = { baseline: baseline.ending, positions, targets, compare }
       const run = await runOnce((context) => plan.start(context), aim)
       const problem = explainUnusableRun(run, words)

@@ -23,7 +23,9 @@ export function listRequests({ verdict, run }: CompletedTrial): readonly GradedR
   const first = exchanges.findIndex((each) => each === verdict.met[0])
   const latestStart = Math.max(0, exchanges.length - REPORTED_REQUESTS_MAX)
   const start = first === -1 ? latestStart : Math.min(latestStart, Math.max(0, first - REQUESTS_BEFORE))
-  return exchanges.slice(start, start + REPORTED_REQUESTS_MAX).map((each) => ({
+  const shown = exchanges.slice(start, start + REPORTED_REQUESTS_MAX)
+  const lastRetry = findLongestRetries(exchanges, verdict.met).at(-1)
+  return (lastRetry === undefined || shown.includes(lastRetry) ? shown : shown.with(-1, lastRetry)).map((each) => ({
     at_ms: Math.round(each.at),
     method: each.method,
     path: truncate(each.path, TEXT_LENGTH_MAX),

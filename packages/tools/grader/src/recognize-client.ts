@@ -5,6 +5,7 @@
  */
 
 import { recognizeUserAgent, selectPrograms, type ProgramName } from '@fourtwelve/client'
+import type { GradedClient } from '@fourtwelve/report'
 import { basename } from 'node:path'
 import type { Arrival } from './gateway/exchanges.ts'
 
@@ -16,7 +17,8 @@ export function recognizeClient(
   { userAgent, processes }: Pick<Arrival, 'userAgent' | 'processes'>,
   words: readonly string[],
   output: string,
-): ProgramName {
+): GradedClient {
+  if (userAgent === 'node') return 'node'
   const running = processes.length > 0 ? processes : listCommands(words)
   const evidence = `${running.map((each) => each.join(' ')).join('\n')}\n${output}`
   const [framework] = selectPrograms(({ signs }) => signs?.userAgent.test(userAgent) && signs.text.test(evidence))
@@ -29,6 +31,15 @@ export function recognizeClient(
   const [command] = selectPrograms(({ commands }) => named.some(({ name }) => commands?.includes(name)))
   return command ?? (named.some(({ name, verb }) => name === 'go' && /^(?:run|test)$/.test(verb)) ? 'go' : 'other')
 }
+
+/** Returns the name under which `compare` and the JSON of `grade` know a client. */
+export const findProgram = (client: GradedClient): ProgramName => (client === 'node' ? 'other' : client)
+
+/** Returns whether a client is written in Go. The User-Agent decides for a client that was not recognized. */
+export const isGoProgram = (client: GradedClient, userAgent: string): boolean =>
+  client === 'other'
+    ? recognizeUserAgent(userAgent) === 'go'
+    : ['go', 'cli', 'terraform', 'gitlab', 'operator'].includes(client)
 
 /**
  * Guesses the running commands from the graded command line, on systems where processes cannot be listed. Returns each

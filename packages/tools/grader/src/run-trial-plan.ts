@@ -9,7 +9,7 @@
 
 import { nameRequest } from '@fourtwelve/report'
 import { count } from '@fourtwelve/text'
-import type { Position } from './gateway/exchanges.ts'
+import { isAnswered, type Exchange, type Position } from './gateway/exchanges.ts'
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
 import type { Ending, RequestVerdict, TrialPlan, Verdict } from './trials/trial.ts'
@@ -22,6 +22,8 @@ export interface CompletedTrial {
   /** The outcome of each request that the fault can affect, in the order in which the baseline sent them. */
   readonly outcomes: readonly RequestVerdict[]
   readonly durationMs: number
+  /** For `baseline`, a request that only the first run sent, so that no trial can test it. */
+  readonly unrepeated?: Exchange | undefined
 }
 
 /**
@@ -50,13 +52,15 @@ export async function runTrialPlan(
 ): Promise<CompletedTrial | null> {
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
-  const chosen = choosePositions(plan.exposed, shares[plan.share])
+  const ranked = [plan.preferred ?? [], plan.exposed].flatMap((each) => choosePositions(each, shares[plan.share]))
+  const chosen = [...new Set(ranked)].slice(0, shares[plan.share])
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
   // own, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [chosen]
   const found = new Map<Position, RequestVerdict>()
   const runs = new Map<Verdict, Run>()
   let failure: Verdict | undefined
+  let abandoned: readonly Position[] = []
   for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
     if (failure !== undefined) batch = batch.filter((each) => !found.has(each))
     if (batch.length === 0 || (failure !== undefined && performance.now() - start > FILLING_MS_MAX)) continue
@@ -73,8 +77,10 @@ export async function runTrialPlan(
     for (const verdict of unexplained === undefined ? settled : [unexplained]) runs.set(verdict, run)
     failure ??= unexplained ?? settled.find(({ result }) => result === 'fail')
     batches.unshift(...next)
+    if (settled.some(({ isUndecided }) => isUndecided)) abandoned = batches.splice(0).flat()
   }
   const isChosen = new Set(plan.share === 'first' && found.size > 0 ? found.keys() : chosen)
+  for (const position of abandoned) isChosen.delete(position)
   const outcomes = plan.exposed.map((position): RequestVerdict => {
     const { usual, occurrence } = position
     if (found.has(position) || !isChosen.has(position)) return found.get(position) ?? skip(position, BEYOND_LIMIT)
@@ -110,7 +116,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   const badEnd = isHopeless === true ? null : describeBadEnd(ending)
   const affected = outcomes.filter(({ isUnaffected }) => isUnaffected !== true)
   const failed = affected.filter(({ result }) => result === 'fail')
-  if (failed.length === 0 && ending.differences.length > 0) {
+  if (isHopeless !== true && failed.length === 0 && ending.differences.length > 0) {
     const settlement = blameDifference(affected, batch, ending)
     if (settlement !== null) return settlement
   }
@@ -126,7 +132,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
     failed[0] ?? {
       ...last,
       result: 'fail',
-      reason: `${badEnd} It had retried ${request}.`,
+      ...explainLateFailure(last, request, ending),
       ...(ending.always === 'broken'
         ? { reason: `--always failed after an error of ${request}.`, cause: 'blanked-secret' }
         : {}),
@@ -147,6 +153,20 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   return { settled: [...earlier, culprit], next: [without([...earlier, culprit])] }
 }
 
+/** Explains a run that failed although the last request with a fault got through. */
+function explainLateFailure(
+  { position }: RequestVerdict,
+  request: string,
+  ending: Ending,
+): Pick<Verdict, 'reason' | 'cause'> {
+  const { exchanges } = ending
+  const status = exchanges.findLast((each) => each.position === position)?.status
+  const reason = `${describeBadEnd(ending)} Its last attempt at ${request} got a ${status}.`
+  const repeated = new Set(exchanges.map(({ previous }) => previous))
+  const hasRetriedAll = exchanges.every((each) => isAnswered(each) || repeated.has(each))
+  return hasRetriedAll ? { reason, cause: 'different-effect' } : { reason }
+}
+
 const DIFFERENT = { data: 'it left other data', answer: 'it left out a request', output: 'it lost a secret' } as const
 
 /**
@@ -160,7 +180,7 @@ function blameDifference(
   ending: Ending,
 ): Settlement | null {
   const [[first], [difference]] = [affected, ending.differences]
-  if (first === undefined || difference === undefined) return null
+  if (first === undefined || difference === undefined || difference.kind === 'unknown') return null
   const half = affected.slice(0, Math.ceil(affected.length / 2)).map(({ position }) => position)
   const rest = batch.filter((each) => !half.includes(each))
   if (affected.length > 1) return { settled: [], next: [half, rest] }
@@ -177,7 +197,9 @@ function concludeTrial(outcomes: readonly RequestVerdict[], { whyUnmet, share }:
   const passed = affected.filter(({ result }) => result === 'pass').length
   const beyond = share === 'first' ? 0 : outcomes.filter(({ reason }) => reason === BEYOND_LIMIT).length
   if (open !== undefined)
-    return passed === 0 ? open : { ...open, reason: `${count(passed, 'request')} got through. ${open.reason}` }
+    return passed === 0 || open.isUndecided === true
+      ? open
+      : { ...open, reason: `${count(passed, 'request')} got through. ${open.reason}` }
   const hardest = affected.toSorted((a, b) => b.met.length - a.met.length)[0]
   const rest = beyond === 0 ? '' : ` ${beyond.toLocaleString('en-US')} more could be tested: raise --positions.`
   if (hardest === undefined) {

@@ -28,11 +28,8 @@ export interface RunSetup {
   readonly env: NodeJS.ProcessEnv
   readonly until: Until | null
   readonly always: Until | null
-  /**
-   * Compares the effects of a successful run with those of the runs without faults. It is null if this run's effects
-   * are not checked.
-   */
-  readonly compare: ((recording: Recording) => Promise<readonly Difference[]>) | null
+  /** Compares the effects of the run with those of the runs without faults. It is null for such a run itself. */
+  readonly compare: ((recording: Recording, hasSucceeded: boolean) => Promise<readonly Difference[]>) | null
   readonly isStrict: boolean
   readonly timeoutMs: number
   /** How the baseline (the run without faults) ended, or null if this run is a baseline itself. */
@@ -55,6 +52,7 @@ export interface Run {
   readonly ending: Ending
   readonly recording: Recording
   readonly output: string
+  readonly errorLine: string | null
   readonly durationMs: number
 }
 
@@ -220,10 +218,14 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const why = error instanceof Error ? error.message : String(error)
   const breakdown = errors.length === 0 ? null : `The fault could not be injected: ${why}.`
   const recording = recorder.finish(client?.readPrinted() ?? '')
-  const isComparable = breakdown === null && log.all.length > 0 && describeBadEnd(seen) === null
+  const isComparable = breakdown === null && log.all.length > 0
+  const hasSucceeded = describeBadEnd(seen) === null
   const ending =
-    isComparable && setup.compare !== null ? { ...seen, differences: await setup.compare(recording) } : seen
+    isComparable && setup.compare !== null
+      ? { ...seen, differences: await setup.compare(recording, hasSucceeded) }
+      : seen
   // Drop the recorded bodies and output to save memory, unless this is a baseline, which later runs are compared with.
   const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: '' }
-  return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, durationMs }
+  const errorLine = client?.readErrorLine() ?? null
+  return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, errorLine, durationMs }
 }

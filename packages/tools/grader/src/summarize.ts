@@ -1,21 +1,20 @@
 /** Builds the report of `grade` from the results of the trials. */
 
-import type { ProgramName } from '@fourtwelve/client'
-import type { GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
+import type { GradedClient, GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
 import type { Words } from './client-process.ts'
 import { findCoverage, findLeftOut } from './coverage.ts'
 import { findCause, findFix } from './fixes.ts'
 import type { Stage } from './gateway/stage.ts'
 import { listPositionResults, listRequests, listWaits, measureLag } from './measure.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
-import { recognizeClient } from './recognize-client.ts'
+import { findProgram, isGoProgram, recognizeClient } from './recognize-client.ts'
 
 export interface SummaryOptions {
   readonly stage: Stage
   readonly words: Words
   readonly isStrict: boolean
   /** The client that `--client` names, or null if the grader should recognize the client from its requests. */
-  readonly client: ProgramName | null
+  readonly client: GradedClient | null
   /** Returns the command line with which the user can run one trial again. */
   readonly repeat: (trial: TrialName) => string
 }
@@ -40,7 +39,7 @@ export function summarize(
    * (the run's first request if the fault hit none). A script can call several programs, and the suggested fix must be
    * for the one that failed.
    */
-  const findSender = (name: TrialName): ProgramName => {
+  const findSender = (name: TrialName): GradedClient => {
     const { verdict, run } = completed.get(name) ?? {}
     const request = verdict?.met[0] ?? run?.ending.exchanges[0]
     return (
@@ -48,15 +47,14 @@ export function summarize(
     )
   }
   const fixFailure = (name: TrialName, { verdict }: CompletedTrial): GradeFix | null => {
-    const sender = findSender(name)
-    return findFix(
-      name,
-      findCause(name, verdict, stage.dialect.name),
-      sender,
-      failed.filter((other) => findSender(other) === sender),
-      stage.dialect.name,
-      requests.some(({ kind, hasCertificate }) => kind === 'login' && hasCertificate === true),
-    )
+    const client = findSender(name)
+    const sender = {
+      client,
+      isGo: isGoProgram(client, verdict.met[0]?.userAgent ?? ''),
+      failed: failed.filter((other) => findSender(other) === client),
+      hasCertificateLogin: requests.some(({ kind, hasCertificate }) => kind === 'login' && hasCertificate === true),
+    }
+    return findFix(name, findCause(name, verdict, stage.dialect.name), sender, stage.dialect.name)
   }
   const trials = Array.from(completed, ([name, one]): GradedTrial => {
     const { verdict } = one
@@ -81,22 +79,27 @@ export function summarize(
       request_count: run?.ending.exchanges.length ?? 0,
       requests: listRequests({ ...one, run }),
       output: run?.output ?? '',
+      error_line: verdict.result === 'fail' && run?.ending.code !== 0 ? (run?.errorLine ?? null) : null,
       fix: verdict.result === 'fail' && verdict.met.length > 0 ? fixFailure(name, one) : null,
       repeat: options.repeat(name),
     }
   })
   const needsAllRequests = options.isStrict && stoppedAt === null && failed.length === 0
-  const incomplete = [...completed].flatMap(([name, { outcomes, run }]) =>
-    needsAllRequests && (findLeftOut(outcomes) !== undefined || (run?.breakdown ?? null) !== null) ? [name] : [],
+  const incomplete = [...completed].flatMap(([name, { outcomes, run, unrepeated }]) =>
+    needsAllRequests && ((unrepeated ?? findLeftOut(outcomes)) !== undefined || (run?.breakdown ?? null) !== null)
+      ? [name]
+      : [],
   )
-  const tokens = new Set(requests.flatMap(({ token, kind }) => (token === null || kind === 'status' ? [] : [token])))
+  const tokens = new Set(
+    requests.flatMap(({ token, kind }) => (token === null || kind === 'status' || kind === 'login' ? [] : [token])),
+  )
   return {
     dialect: stage.dialect.name,
     failover: stage.isRealFailover ? 'real' : 'quick',
     strict: options.isStrict,
     incomplete,
     result: stoppedAt !== null || incomplete.length > 0 ? 'inconclusive' : failed.length > 0 ? 'fail' : 'pass',
-    client: findSender(failed[0] ?? 'baseline'),
+    client: findProgram(findSender(failed[0] ?? 'baseline')),
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,
     longest_lag: measureLag(completed),

@@ -6,6 +6,7 @@ import { recognizeClient } from '../dist/recognize-client.js'
 
 test.each([
   [['--only', 'new-tokn'], 'Did you mean new-token?'],
+  [['--skip', 'baseline'], 'all trials need the baseline'],
   [['--timeout', '0'], 'Use a time such as 30s'],
   [['--failover', 'slow'], 'Use one of quick, real'],
   [['--positions', '0'], 'Use an integer from 1 to 100'],
@@ -32,7 +33,8 @@ test.each([
   [['./agent'], 'Vault Agent Templating/1.19.0', 'other'],
   [['gitlab-runner'], 'gitlab-runner 17.0', 'gitlab'],
   [['./apply'], 'OpenTofu/1.11.5', 'terraform'],
-  [['node', 'app.js'], 'node', 'other'],
+  [['node', 'app.js'], 'node', 'node'],
+  [['node', 'app.js'], 'axios/1.7.0', 'other'],
 ])('recognizes %j with the user agent %s as %s', (words, userAgent, name) => {
   expect(recognizeClient({ userAgent, processes: [] }, words, '')).toBe(name)
 })

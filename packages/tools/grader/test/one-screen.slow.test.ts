@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
 import { client, CONFIG, startGrade } from './run-grade.ts'
 
-test('the grade of a client without retries fits into 30 lines, and ends with its verdict', async () => {
-  const { code, out } = await startGrade(['--config', CONFIG], client(), { ...process.env, COLUMNS: '80' }).ended
+test('the grade of an unknown client without retries fits into 30 lines, and ends with its verdict', async () => {
+  const { code, out } = await startGrade(['--config', CONFIG, '--client', 'other'], client(), {
+    ...process.env,
+    COLUMNS: '80',
+  }).ended
   const lines = out.trimEnd().split('\n')
   expect(code).toBe(1)
   expect(lines.length, out).toBeLessThanOrEqual(30)

@@ -29,7 +29,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
   expect(code).toBe(1)
   expect(out).toMatch(/\nFAIL  The client fails 1 of 2 trials\.\n$/)
   expect(out).toMatch(/\d\.\d{3} s +n1 +POST secret\/data\/app +412 required/)
-  expect(out).toContain('\nimport urllib3\n')
+  expect(out).toContain('\nimport base64, threading, urllib3\n')
   expect(out).toContain(
     `Repeat: npx fourtwelve grade --only new-token --config ${shellQuote(CONFIG)} --standbys 1 --client hvac --`,
   )

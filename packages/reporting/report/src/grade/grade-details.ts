@@ -17,12 +17,11 @@ import {
 
 const INDENT = '  '
 /**
- * How many of the last lines of the client's output are shown for a failed trial. A failed baseline (the run without
+ * How many of the last lines of the client's output are shown without `--verbose`. A failed baseline (the run without
  * faults) shows more, because the output is the only clue to its cause.
  */
 const OUTPUT_LINES = 3
 const BASELINE_OUTPUT_LINES = 10
-const VERBOSE_BASELINE_OUTPUT_LINES = 15
 
 const choosePaints = (style: TextStyle): Readonly<Record<TrialResult, Paint>> => ({
   pass: style.green,
@@ -68,7 +67,7 @@ export function explainFailure(
   style: TextStyle,
   isVerbose: boolean,
 ): readonly string[] {
-  const { fix, output, repeat, name } = trial
+  const { fix, repeat } = trial
   const width = textWidth(style, INDENT.length)
   const requests = selectRequests(trial)
   const omitted = describeOmitted(trial, requests.length)
@@ -83,8 +82,6 @@ export function explainFailure(
   const rows = cells.map((row) => ({
     cells: row.map((text, at) => ({ text: at === 4 ? truncate(text, room) : text })),
   }))
-  const baselineLines = isVerbose ? VERBOSE_BASELINE_OUTPUT_LINES : BASELINE_OUTPUT_LINES
-  const printed = quoteOutput(output, name === 'baseline' ? baselineLines : OUTPUT_LINES, INDENT.length, style)
   const lines = sameFix === null ? fix?.lines : null
   return [
     ...[
@@ -92,8 +89,7 @@ export function explainFailure(
         ? []
         : textTable(COLUMNS, rows, { style: { ...style, columns: style.columns - INDENT.length } })),
       ...(omitted === null ? [] : [style.dim(omitted)]),
-      ...(printed.length === 0 ? [] : ['Its output ended with:']),
-      ...printed,
+      ...quoteOutput(trial, isVerbose, width, style),
       ...trial.differences.flatMap((difference) => wrapText(describeDifference(difference), width)),
       ...(fix === null
         ? []
@@ -106,13 +102,25 @@ export function explainFailure(
   ]
 }
 
-/**
- * Returns the last non-blank lines of a client's output, each cut to fit the terminal after an indentation of `indent`
- * columns.
- */
-export const quoteOutput = (output: string, lines: number, indent: number, style: TextStyle): readonly string[] =>
-  output
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .slice(-lines)
-    .map((line) => style.dim(truncate(`| ${line.replaceAll('\t', ' ')}`, style.columns - indent)))
+/** Quotes the client's error, the end of its output, or both if that end does not include the error. */
+function quoteOutput(trial: GradedTrial, isVerbose: boolean, width: number, style: TextStyle): readonly string[] {
+  const { name, output, error_line: error } = trial
+  const usual = name === 'baseline' ? BASELINE_OUTPUT_LINES : error === null ? OUTPUT_LINES : 0
+  const all = output.split('\n').filter((line) => line.trim() !== '')
+  const end = isVerbose ? all : all.slice(Math.max(0, all.length - usual))
+  const quote = (title: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : [title, ...lines.flatMap((line) => quoteLine(line, width, style))]
+  return [
+    ...quote('Its error:', error === null || end.includes(error) ? [] : [error]),
+    ...quote('Its output ended with:', end),
+  ]
+}
+
+/** Quotes a line of the client's output, and wraps it if it is wider than `width`. */
+export function quoteLine(line: string, width: number, style: TextStyle): readonly string[] {
+  const text = showControlCharacters(line.replaceAll('\t', ' '))
+  const room = Math.max(1, width - '| '.length)
+  const piece = new RegExp(`.{1,${room}}`, 'gu')
+  const parts = text.length <= room ? [text] : wrapText(text, room).flatMap((part) => part.match(piece) ?? [])
+  return parts.map((part) => style.dim(`| ${part}`))
+}

@@ -21,6 +21,7 @@ export const TRIALS = {
   'bad-login': 'does not repeat a rejected login until it is locked out',
   'lost-response': 'survives a write that is executed, but whose connection breaks',
   redirect: 'survives two redirects in a row during a failover',
+  'long-outage': 'damages no data when a request fails beyond its last retry',
 } as const
 
 export const LONG_LAG_MS = 2_500
@@ -38,7 +39,7 @@ export const describeTrial = (name: TrialName, dialect: DialectName): string =>
   (dialect === 'openbao' ? OPENBAO_TRIALS : TRIALS)[name]
 
 /** These trials run only with `--strict` or `--only`, so that existing pipelines keep their result. */
-const STRICT_TRIALS: readonly TrialName[] = ['lost-response', 'redirect']
+const STRICT_TRIALS: readonly TrialName[] = ['lost-response', 'redirect', 'long-outage']
 
 /**
  * Lists the trials that run when `--only` is not given. The trial `overload` is skipped for OpenBao, which has no
@@ -73,6 +74,11 @@ export type FailureCause =
   | 'blanked-secret'
   | 'repeated-write'
   | 'redirect-not-followed'
+  | 'rejected-retry'
+  | 'harmful-fallback'
+
+/** A name that `grade --client` accepts. `node` stands for the `fetch` of Node.js. */
+export type GradedClient = ProgramName | 'node'
 
 export interface GradeReport {
   readonly version: 1
@@ -142,6 +148,8 @@ export interface GradedTrial {
   readonly requests: readonly GradedRequest[]
   /** The last part of what the client printed. */
   readonly output: string
+  /** The line of the output that states the error, or null unless the trial failed without the exit code 0. */
+  readonly error_line: string | null
   readonly fix: GradeFix | null
   /** The command that runs this trial again. */
   readonly repeat: string

@@ -42,6 +42,8 @@ export function writeGradeHeadline(report: GradeReport): string {
     return trials.length === 0
       ? 'The client cannot be graded, because it does not pass the baseline.'
       : `The client cannot be graded, because its run in ${trials.at(-1)?.name} cannot be judged.`
+  if (report.incomplete.includes('baseline'))
+    return 'The client sent a request only in its first run, so it is untested.'
   if (report.incomplete.length > 0)
     return `The client left out a request that --strict needs for ${joinWords(report.incomplete)}.`
   const countResults = (wanted: string): number => trials.filter((trial) => describeResult(trial) === wanted).length
@@ -170,12 +172,23 @@ export const listRequestCells = (request: GradedRequest): readonly string[] => [
 const REQUESTS_SHOWN = 10
 const SHOWN_BEFORE = 2
 
-export function selectRequests({ requests, positions }: GradedTrial): readonly GradedRequest[] {
+/** Returns the last attempt at the request that failed the trial, or else the last request that got a fault. */
+export function findLastAttempt({ requests, positions }: GradedTrial): GradedRequest | undefined {
+  const failed = positions.find(({ result }) => result === 'fail')?.position
+  const attempts = requests.filter(({ position }) => position === failed)
+  return attempts.some(({ met_fault }) => met_fault) ? attempts.at(-1) : requests.findLast(({ met_fault }) => met_fault)
+}
+
+/** Returns the requests to show for a trial, which always include the last attempt at the request that failed. */
+export function selectRequests(trial: GradedTrial): readonly GradedRequest[] {
+  const { requests, positions } = trial
   const failed = positions.find(({ result }) => result === 'fail')?.position
   const own = requests.findIndex(({ met_fault, position }) => met_fault && position === failed)
   const first = own === -1 ? requests.findIndex(({ met_fault }) => met_fault) : own
   const start = Math.max(0, first === -1 ? requests.length - REQUESTS_SHOWN : first - SHOWN_BEFORE)
-  return requests.slice(start, start + REQUESTS_SHOWN)
+  const shown = requests.slice(start, start + REQUESTS_SHOWN)
+  const last = findLastAttempt(trial)
+  return last === undefined || shown.includes(last) ? shown : shown.with(-1, last)
 }
 
 /** Returns a sentence that says how many of the trial's requests are shown, or null if all are shown. */

@@ -16,11 +16,12 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
-import { drawGrid, explainFailure, quoteOutput } from './grade-details.ts'
+import { drawGrid, explainFailure, quoteLine } from './grade-details.ts'
 import type { FailureCause, GradedTrial, GradeReport } from './grade-report.ts'
 import {
   describeDifference,
   findGradeStatus,
+  findLastAttempt,
   findSameFix,
   groupByCause,
   isStopped,
@@ -30,15 +31,14 @@ import {
   listGradeNotes,
   listLagNotes,
   listRequestCells,
-  selectRequests,
   writeGradeHeadline,
   type FailureGroup,
 } from './grade-sentences.ts'
 
 const CAUSE_INDENT = '   '
 /**
- * The maximum number of requests that are quoted as evidence for a cause of failure. The last of them is the one that
- * the client handled wrongly, or the client's last request if none got a fault.
+ * The maximum number of requests that are quoted as evidence for a cause of failure. The last of them is the last
+ * attempt at the request that failed, or the client's last request if none got a fault.
  */
 const CAUSE_REQUESTS = 2
 const CAUSE_DIFFERENCES = 2
@@ -46,7 +46,7 @@ const CAUSE_DIFFERENCES = 2
  * The causes of failure for which the report quotes the client's requests as evidence, because they show the cause
  * better than the resulting differences in stored data.
  */
-const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set(['no-retry', 'no-index'])
+const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set(['no-retry', 'no-index', 'rejected-retry'])
 
 export function gradeText(report: GradeReport, style: TextStyle, isVerbose: boolean = false): string {
   // Show all details if only one trial ran after the baseline, or if grading stopped early, because the output is short
@@ -92,19 +92,19 @@ const explainEachFailure = (report: GradeReport, style: TextStyle, isVerbose: bo
 
 function explainCauses(report: GradeReport, style: TextStyle): readonly Section[] {
   const groups = groupByCause(report)
-  return [...groups.map((group, at) => explainCause(group, at + 1, style)), ...listSnippets(groups.flat(), style)]
+  return [...groups.map((group, at) => explainCause(group, at + 1, style)), ...listSnippets(report, style)]
 }
 
 function explainCause(trials: FailureGroup, number: number, style: TextStyle): Section {
   const [first] = trials
-  const { fix, differences, output, exit_code: code } = first
+  const { fix, differences, error_line: error } = first
   const width = textWidth(style, CAUSE_INDENT.length)
   const which = trials.length === 1 ? first.name : count(trials.length, 'trial')
   const title = wrapText(`${fix?.title ?? first.reason} (${which})`, width)
   const evidence =
     differences.length > 0 && !CAUSES_IN_REQUESTS.has(fix?.cause)
       ? differences.slice(0, CAUSE_DIFFERENCES).flatMap((each) => wrapText(describeDifference(each), width))
-      : [...quoteRequests(first, width), ...(code === 0 ? [] : quoteOutput(output, 1, CAUSE_INDENT.length, style))]
+      : [...quoteRequests(first, width), ...(error === null ? [] : quoteLine(error, width, style))]
   const note = fix?.note ?? null
   return [
     ...title.map((line, at) => style.bold((at === 0 ? `${number}. ` : CAUSE_INDENT) + line)),
@@ -113,10 +113,9 @@ function explainCause(trials: FailureGroup, number: number, style: TextStyle): S
 }
 
 function quoteRequests(trial: GradedTrial, width: number): Section {
-  const requests = selectRequests(trial)
-  const failed = trial.positions.find(({ result }) => result === 'fail')?.position
-  const last = requests.findLastIndex(({ met_fault, position }) => met_fault && (failed ?? position) === position)
-  const shown = requests.slice(0, last === -1 ? undefined : last + 1).slice(-CAUSE_REQUESTS)
+  const { requests } = trial
+  const last = findLastAttempt(trial)
+  const shown = requests.slice(0, last === undefined ? undefined : requests.indexOf(last) + 1).slice(-CAUSE_REQUESTS)
   const rows = shown.map(listRequestCells).map(([, , node = '', request = '', response = '']) => ({
     request: `${node}  ${truncate(request, Math.floor(width * 0.6))}`,
     response,
@@ -125,12 +124,19 @@ function quoteRequests(trial: GradedTrial, width: number): Section {
   return rows.map(({ request, response }) => truncate(`${request.padEnd(requestWidth)}  ${response}`, width))
 }
 
+/** Returns whether a fix is a Vault Proxy for an unknown client, for which `--client` may have simpler code. */
+const isOnlyHinted = (fix: GradedTrial['fix'], { client }: GradeReport): boolean =>
+  fix?.by_proxy === true && client === 'other'
+
 /**
  * Returns a section for each distinct code snippet, with a heading that says which failed trials it fixes.
- * Configurations of a Vault Proxy are left out. The code is not indented, so that Python can be pasted.
+ * The code is not indented, so that Python can be pasted.
  */
-function listSnippets(failures: readonly GradedTrial[], style: TextStyle): readonly Section[] {
-  const uses = failures.flatMap(({ name, fix }) => (fix?.lines == null || fix.by_proxy ? [] : [{ ...fix.lines, name }]))
+function listSnippets(report: GradeReport, style: TextStyle): readonly Section[] {
+  const failures = listFailures(report)
+  const uses = failures.flatMap(({ name, fix }) =>
+    fix?.lines == null || isOnlyHinted(fix, report) ? [] : [{ ...fix.lines, name }],
+  )
   const snippets = new Map(uses.map((use) => [use.text, use]))
   return [...snippets.values()].map(({ where, tested, text }) => {
     const names = uses.filter((use) => use.text === text).map(({ name }) => name)
@@ -144,11 +150,16 @@ function listHints(report: GradeReport): readonly string[] {
   const failures = listFailures(report)
   const [first] = failures
   if (first === undefined)
-    return report.strict ? [] : ['--strict also tests lost responses, redirects and every request']
-  const hasProxyFix = failures.some(({ fix }) => fix?.by_proxy === true)
+    return report.strict ? [] : ['--strict also tests lost responses, redirects, giving up and every request']
+  const hasProxyFix = failures.some(({ fix }) => isOnlyHinted(fix, report))
+  const lacksCode = failures.some(
+    ({ fix }) => (fix?.cause === 'no-retry' || fix?.cause === 'no-index') && fix.lines === null,
+  )
   return [
     ...(hasProxyFix ? ['a Vault Proxy can retry for you: --verbose prints its configuration'] : []),
-    ...(report.client === 'other' ? ['--client hvac (or go, curl, ...) prints code to paste'] : []),
+    ...(hasProxyFix || (lacksCode && report.client === 'other')
+      ? ['--client hvac (or go, curl, node, ...) prints code to paste']
+      : []),
     `--only ${first.name} shows one trial in full; --verbose shows all`,
   ]
 }

@@ -3,6 +3,8 @@
  * against them (docs/grade.md#effects).
  */
 
+import type { Change } from '../harm/changes.ts'
+import { findHarm } from '../harm/find-harm.ts'
 import { compareAnswers } from './compare-answers.ts'
 import { compareCopies } from './compare-copies.ts'
 import { compareData } from './compare-data.ts'
@@ -69,15 +71,26 @@ export class Baselines {
     )
   }
 
-  #compare(trial: Recording): readonly Difference[] {
+  /** Returns the harm in the changes of a run that could not finish its work. */
+  findHarm(trial: Recording, changes: readonly Change[]): readonly Difference[] {
+    if (![...this.#runs, trial].every((run) => run.hasBodies))
+      return [{ kind: 'unknown', place: '', text: 'Its data was too large to compare.', ignore: null }]
+    return findHarm(changes, this.#createComparison(trial)).slice(0, DIFFERENCES_MAX)
+  }
+
+  #createComparison(trial: Recording): Comparison {
     const patterns = this.#options.ignored.map((name) => name.split('*'))
-    const comparison: Comparison = {
+    return {
       baselines: this.#runs,
       trial,
       isDaemon: this.#options.isDaemon,
       generalize: this.#createPathGeneralizer(),
       isIgnored: (name) => patterns.some((parts) => matchesPattern(name, parts)),
     }
+  }
+
+  #compare(trial: Recording): readonly Difference[] {
+    const comparison = this.#createComparison(trial)
     const hasBodies = [...this.#runs, trial].every((run) => run.hasBodies)
     const answers = compareAnswers(comparison)
     const values = hasBodies

@@ -133,7 +133,7 @@ function findBadGenerated(expected: readonly Values[], actual: Values): string |
 const TRACED_VALUES_MAX = 100
 
 const nameType = (value: Scalar): string => (value === null ? 'null' : typeof value)
-const isEmpty = (value: Scalar): boolean => value === null || (typeof value === 'string' && EMPTY.test(value))
+export const isEmpty = (value: Scalar): boolean => value === null || (typeof value === 'string' && EMPTY.test(value))
 const isNumeric = (value: Scalar): boolean => /^\d+(?:\.\d+)?$/.test(String(value))
 
 /** Returns `values` without the items of `removed`, counting duplicates: [1, 1, 2] minus [1] is [1, 2]. */

@@ -9,7 +9,8 @@ import type { Exchange } from '../gateway/exchanges.ts'
 import type { Recording, Scalar } from './recording.ts'
 
 export interface Difference extends GradedDifference {
-  readonly kind: 'data' | 'answer' | 'output'
+  /** What differs. `unknown` stands for data that the run has changed, but that could not be compared. */
+  readonly kind: 'data' | 'answer' | 'output' | 'unknown'
   /** A key for where the difference is, such as a path and a field. Every run that differs there has the same key. */
   readonly place: string
   /** The failed requests that the program never repeated successfully. */

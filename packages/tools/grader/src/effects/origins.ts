@@ -7,7 +7,7 @@ import { isReceived, listLeaves, type Leaf, type Recording, type Scalar } from '
  * The minimum length of a response value that is looked for in what a program writes. A shorter one could appear in a
  * generated value by chance.
  */
-const TRACED_LENGTH_MIN = 6
+export const TRACED_LENGTH_MIN = 6
 /**
  * Matches the names of fields that hold a version or a TTL. Vault returns other numbers in these fields when a write is
  * repeated or a retry takes time.

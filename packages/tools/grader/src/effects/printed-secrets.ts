@@ -21,7 +21,7 @@ interface Secret {
   readonly isPrinted: boolean
 }
 
-function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
+export function listSecretLeaves(transfer: Transfer): readonly Leaf[] {
   const { exchange, path, returned } = transfer
   if (!isReceived(transfer) || WITHOUT_SECRETS.test(path) || exchange.key.startsWith('LIST ')) return []
   const isVersion = exchange.kind === 'write' && fieldOf(fieldOf(returned, 'data'), 'created_time') !== null

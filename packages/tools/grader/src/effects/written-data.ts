@@ -1,7 +1,6 @@
 /**
- * Works out what data a run has left in Vault, from the recorded writes that Vault executed. The grader does not read
- * the data back, because reads have side effects in many engines, and because the program may have revoked the root
- * token.
+ * Works out what data a run has left in Vault, from the recorded writes that Vault executed. The data is not read
+ * back here, because reads have side effects in many engines, and because the program may have revoked the root token.
  */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -46,6 +45,9 @@ const UPKEEP = /(?:^|\/)(?:auth\/token\/(?:renew|revoke|lookup)|sys\/(?:leases|r
 const KV2_PATH = /^(.+?)\/(data|metadata|delete|undelete|destroy)\/(.+)$/
 const MOUNT_PATH = /^(.*?)sys\/(?:mounts|(auth))\/(.+)$/
 
+/** Returns the `data/` path of the KV version 2 secret that `path` manages, or `path` itself for any other engine. */
+export const findDataPath = (path: string): string => path.replace(KV2_PATH, '$1/data/$3')
+
 export function listWritten({ transfers }: Recording): readonly Written[] {
   const states = new Map<string, PathState>()
   for (const transfer of transfers) {
@@ -83,7 +85,7 @@ function findState(states: Map<string, PathState>, path: string): PathState {
  * Returns the `data` of a response. For a KV version 2 secret, returns the inner `data`, which holds the secret's
  * fields.
  */
-export function readData({ returned }: Transfer): JsonValue {
+export function readData({ returned }: Pick<Transfer, 'returned'>): JsonValue {
   const data = fieldOf(returned, 'data')
   return fieldOf(fieldOf(data, 'metadata'), 'version') === null ? data : fieldOf(data, 'data')
 }

@@ -3,7 +3,7 @@
  * baseline (the run without faults), other than a retry or a status check.
  */
 
-import type { Exchange, Position } from './exchanges.ts'
+import { isRenewal, type Exchange, type Position } from './exchanges.ts'
 
 export function listPositions(baseline: readonly Exchange[]): readonly Position[] {
   const counts = new Map<string, number>()
@@ -21,6 +21,19 @@ export function listPositions(baseline: readonly Exchange[]): readonly Position[
  * the same shape may differ only in a generated name.
  */
 const findShape = (key: string): string => `${key.split('/', 1)[0]} ${key.split('/').length}`
+
+/**
+ * Finds a request that the first run without faults sent and the second did not, as when the program caches a secret
+ * on disk. Renewals do not count, because they depend on timing, nor do paths that differ only in a generated name.
+ */
+export function findUnrepeated(first: readonly Exchange[], second: readonly Exchange[]): Exchange | undefined {
+  const subtract = (run: readonly Exchange[], other: readonly Exchange[]): readonly Exchange[] => {
+    const keys = new Set(other.map(({ key }) => key))
+    return run.filter((each) => each.kind !== 'status' && !isRenewal(each) && !keys.has(each.key))
+  }
+  const generated = new Set(subtract(second, first).map(({ key }) => findShape(key)))
+  return subtract(first, second).find(({ key }) => !generated.has(findShape(key)))
+}
 
 function groupPositions(positions: readonly Position[], name: (usual: Exchange) => string): Map<string, Position[]> {
   const groups = new Map<string, Position[]>()

@@ -7,6 +7,7 @@ import type { TrialName } from '@fourtwelve/report'
 import { badLogin } from './bad-login.ts'
 import { crash, stepDown } from './failover.ts'
 import { longLag, newToken, stuckStandby, unknownToken } from './lagging-standby.ts'
+import { longOutage } from './long-outage.ts'
 import { lostResponse } from './lost-response.ts'
 import { ownWrite } from './own-write.ts'
 import { overload, rateLimit } from './pushback.ts'
@@ -27,4 +28,5 @@ export const ALL_TRIALS: Readonly<Record<Exclude<TrialName, 'baseline'>, Trial>>
   'bad-login': badLogin,
   'lost-response': lostResponse,
   redirect,
+  'long-outage': longOutage,
 }

@@ -6,6 +6,7 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
 import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { createStormDetector } from './request-storm.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
 import { countNewTokens, describeHammering, describeRetries, isHammering, NO_STANDBY } from './verdicts.ts'
@@ -187,7 +188,8 @@ export const stuckStandby: Trial = (context) => {
   const { needsLog, whyUnmet } = describeNeed(context)
   const start: Lag['start'] = (_, { targets, endAfter }, standby) => {
     const met: Exchange[] = []
-    let [hasWritten, hasForwarded] = [false, false]
+    const detectStorm = createStormDetector()
+    let [hasWritten, hasForwarded, isStorm] = [false, false, false]
     return {
       async handle(arrival, send) {
         const isDue = !hasForwarded && ['read', 'write'].includes(arrival.kind) && needsLog(arrival, hasWritten)
@@ -198,7 +200,8 @@ export const stuckStandby: Trial = (context) => {
         hasForwarded ||= isDue && met.length === 0 && isForwarded(exchange)
         if (!exchange.isBehind) return
         met.push(exchange)
-        endAfter(isHammering(exchange) ? 0 : STUCK_MS + context.baselineMs)
+        isStorm ||= detectStorm(exchange)
+        endAfter(isStorm || isHammering(exchange) ? 0 : STUCK_MS + context.baselineMs)
       },
       judge({ code, exchanges }) {
         const [target] = targets
@@ -208,17 +211,24 @@ export const stuckStandby: Trial = (context) => {
           const reason = hasForwarded ? describeForwarding(context) : ''
           return [{ position, result: 'not-exercised', reason, met, isUnaffected: true }]
         }
-        const hammering = describeHammering(met)
-        const reason = hammering ?? describeBackoff(findLongestRetries(exchanges, met), code !== null)
-        return [{ position, result: hammering === null ? 'pass' : 'fail', reason, met }]
+        const hammering =
+          describeHammering(met) ?? (isStorm ? `It hammered the standby: ${describeRefusals(met)}.` : null)
+        if (hammering !== null) return [{ position, result: 'fail', reason: hammering, met, cause: 'no-wait' }]
+        const reason = describeBackoff(findLongestRetries(exchanges, met), met, code !== null)
+        return [{ position, result: 'pass', reason, met }]
       },
     }
   }
   return createTrial({ share: 'first', needsLog, whyUnmet, start })(context)
 }
 
-function describeBackoff(attempts: readonly Exchange[], hasExited: boolean): string {
-  if (attempts.length > 1)
-    return `It sent ${describeRetries(attempts)}, and ${hasExited ? 'gave' : 'had not given'} up.`
+const describeRefusals = (refused: readonly Exchange[]): string =>
+  `${refused.length} refused requests in ${formatWait((refused.at(-1)?.at ?? 0) - (refused[0]?.at ?? 0))}`
+
+function describeBackoff(attempts: readonly Exchange[], refused: readonly Exchange[], hasExited: boolean): string {
+  const end = `and ${hasExited ? 'gave' : 'had not given'} up`
+  if (attempts.length > 1) return `It sent ${describeRetries(attempts)}, ${end}.`
+  if (refused.some(({ position }) => position === null) && refused.length > 1)
+    return `It sent ${describeRefusals(refused)}, ${end}.`
   return hasExited ? 'It gave up without a retry.' : `It sent no retry within ${formatWait(STUCK_MS)}, and was ended.`
 }

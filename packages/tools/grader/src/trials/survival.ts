@@ -6,7 +6,7 @@
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
-import { isFailure, isRenewal, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { isFailure, isRenewal, isStored, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
 import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
 
@@ -98,6 +98,10 @@ function judgeOpenRenewal(
     : ['not-exercised', `It had not repeated ${request} after ${formatWait(watchedMs)}.`]
 }
 
+/** Returns whether a request got an error that more retries cannot cure, and that it does not get without faults. */
+const isRejected = ({ status, position }: Exchange): boolean =>
+  status >= 400 && status < 500 && ![412, 429, position?.usual.status].includes(status)
+
 function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): RequestVerdict {
   const { position, attempts, met } = hit
   const [{ status, key, at }] = attempts
@@ -120,6 +124,16 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
   const retry = attempts.find(
     (each) => !met.includes(each) && (!isFailure(each) || each.status === position.usual.status),
   )
+  const last = attempts.at(-1) ?? attempts[0]
+  if (!met.includes(last) && isRejected(last) && (isDropped || !hasSucceeded)) {
+    const reason = `Its retry of ${request} got a ${last.status}.${hasSucceeded ? ` ${ignored}` : ''}`
+    const wasExecuted = met.some((each) => each.status === 0 && isStored(each))
+    return {
+      ...conclude('fail', reason),
+      cause: wasExecuted ? 'repeated-write' : 'rejected-retry',
+      isDoubtful: !hasSucceeded,
+    }
+  }
   if (retry !== undefined && isDropped)
     return conclude('fail', `Its retry of ${request} got a ${retry.status}. ${ignored}`)
   if (retry !== undefined)
@@ -127,7 +141,7 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
   if (hasSucceeded && isRenewal(attempts[0]))
     return ending.exchanges.some((each) => each.at > at && each.kind === 'login' && each.createsToken)
       ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
-      : conclude(...judgeOpenRenewal(request, attempts.at(-1) ?? attempts[0], ending, positions))
+      : conclude(...judgeOpenRenewal(request, last, ending, positions))
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
   const tried =
     attempts.length === 1

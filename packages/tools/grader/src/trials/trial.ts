@@ -26,6 +26,8 @@ export interface TrialContext {
 export interface TrialPlan {
   /** The baseline's requests that this trial's fault can affect. */
   readonly exposed: readonly Position[]
+  /** The `exposed` requests that are chosen and tested before the others. */
+  readonly preferred?: readonly Position[]
   /**
    * How many of the `exposed` requests get the fault. `all` means up to the limit of `--positions`, or every request
    * with `--strict`. `few` means a quarter of that limit, rounded up, for faults that take seconds each. `first` means
@@ -39,6 +41,8 @@ export interface TrialPlan {
    * trial.
    */
   readonly isHopeless?: boolean
+  /** Whether each run is checked for harm to the data in Vault, however the client ends. */
+  readonly checksHarm?: boolean
   /** The reason that the report gives if the fault affects none of the client's requests. */
   readonly whyUnmet: string
   /** Prepares one run of the client. The server has just been reset when this is called. */
@@ -118,7 +122,7 @@ export interface Ending {
   readonly exchanges: readonly Exchange[]
   /**
    * The ways in which this run's effects differ from those of the runs without faults. The list is empty if the client
-   * failed, because only successful runs are compared.
+   * failed, because only successful runs are compared. In a trial that `checksHarm`, the list has the harm of any run.
    */
   readonly differences: readonly Difference[]
 }
@@ -148,4 +152,9 @@ export interface RequestVerdict extends Verdict {
    * client's retries.
    */
   readonly isDoubtful?: boolean
+  /**
+   * Whether the run could not show what the client does in the end, usually because it was still retrying. The trial
+   * then stops, because each further request would probably take as long and show as little.
+   */
+  readonly isUndecided?: boolean
 }

@@ -1,0 +1,59 @@
+/**
+ * Reads what the paths that a run has changed held before and after the run. The recording alone cannot show that,
+ * because a program can overwrite or delete a secret without reading it.
+ */
+
+import type { JsonValue } from '@fourtwelve/protocol'
+import { Agent, request } from 'undici'
+import type { Recording } from '../effects/recording.ts'
+import { findDataPath, listWritten, readData } from '../effects/written-data.ts'
+import { parseBody } from '../gateway/exchanges.ts'
+import type { Stage } from '../gateway/stage.ts'
+
+export interface Change {
+  readonly path: string
+  /** The data before the run. It is null if there was none, and undefined if Vault refused to return it. */
+  readonly before: JsonValue | undefined
+  /** The data after the run, or null if there is none. */
+  readonly after: JsonValue
+  /** The fields that the run wrote last, or null if it deleted the data. */
+  readonly sent: JsonValue
+}
+
+/** The statuses with which Vault says that a path holds nothing that can be read. */
+const NO_DATA: ReadonlySet<number> = new Set([204, 400, 404, 405])
+const READ_MS_MAX = 30_000
+
+/**
+ * Lists the changes of the run that has just ended, and resets the server to see the earlier data. Requests to
+ * `address` must reach the active node without faults.
+ */
+export async function readChanges(run: Recording, stage: Stage, address: string): Promise<readonly Change[]> {
+  const written = listWritten(run).filter(({ kind, isUnchanged }) => kind !== 'called' || !isUnchanged)
+  if (written.length === 0) return []
+  // Certificates are not verified, because the address is the grader's own, with a self-signed one.
+  const dispatcher = new Agent({ connect: { rejectUnauthorized: false }, headersTimeout: READ_MS_MAX })
+  const headers = { 'X-Vault-Token': stage.rootToken ?? '' }
+  const read = async (path: string): Promise<JsonValue | undefined> => {
+    const response = await request(`${address}/v1/${path}`, { dispatcher, headers }).catch(() => null)
+    if (response === null) return undefined
+    const returned = parseBody(await response.body.text())
+    if (response.statusCode === 200) return readData({ returned })
+    return NO_DATA.has(response.statusCode) ? null : undefined
+  }
+  try {
+    const results: Omit<Change, 'before'>[] = []
+    for (const each of written) {
+      const path = each.bodies.length === 0 ? findDataPath(each.path) : each.path
+      const [sent, after] = [each.bodies.at(-1) ?? null, await read(path)]
+      // The read fails if the program has revoked the root token.
+      results.push({ path, sent, after: after === undefined ? sent : after })
+    }
+    await stage.reset()
+    const changes: Change[] = []
+    for (const result of results) changes.push({ ...result, before: await read(result.path) })
+    return changes
+  } finally {
+    await dispatcher.destroy()
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Finds the harm that a program has done after it gave up on a request (docs/grade-reference.md#harm).
+ *
+ * Invariant: a run that sends only some of the baseline's writes has done no harm.
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { isEmpty } from '../effects/compare-fields.ts'
+import { showName, showValue, writeIgnoreFlag, type Comparison, type Difference } from '../effects/difference.ts'
+import type { Recording, Scalar } from '../effects/recording.ts'
+import { isAnswered } from '../gateway/exchanges.ts'
+import type { Change } from './changes.ts'
+import { findSources, listFields, listWrites, type Fields, type Write } from './writes.ts'
+
+/** A run without faults, and its writes to one path. */
+interface Usual {
+  readonly run: Recording
+  readonly writes: readonly Write[]
+}
+
+const FAILURE = /error|fail(?!over)|abort/i
+const STATUS_FIELD = /status|state|result|outcome/i
+/** Matches the fields that say when and why a failure happened. */
+const DETAIL_FIELD = /(?:^|[._-])(?:at|time|timestamp|date|message|reason)$/i
+/** Matches the fields of a secret's metadata that Vault itself updates. */
+const BOOKKEEPING_FIELD = /^(?:updated_time|current_version|oldest_version|versions\..*)$/
+
+export function findHarm(changes: readonly Change[], comparison: Comparison): readonly Difference[] {
+  const { baselines, generalize, isIgnored } = comparison
+  const all = baselines.map((run) => ({ run, writes: listWrites(run) }))
+  return changes
+    .filter(({ path }) => !isIgnored(path))
+    .flatMap((change) => {
+      // Data that existed before the run cannot have a generated name.
+      const name = change.before === null ? generalize : (path: string): string => path
+      const usual = all.map(({ run, writes }) => ({
+        run,
+        writes: writes.filter(({ path }) => name(path) === name(change.path)),
+      }))
+      const losses = findLosses(change, usual, comparison)
+      return losses.length > 0 ? losses : findSubstitutes(change, usual, comparison)
+    })
+}
+
+/** Finds the existing data that the run has overwritten or deleted, although the runs without faults leave it alone. */
+function findLosses(change: Change, usual: readonly Usual[], comparison: Comparison): readonly Difference[] {
+  const { path, before, after } = change
+  const writes = usual.flatMap((each) => each.writes)
+  const reads = comparison.trial.transfers.filter((each) => each.exchange.kind === 'read' && each.path === path)
+  // A daemon runs longer in a trial, and can reach a regular write that its baseline never reached.
+  if (comparison.isDaemon && reads.length === 0) return []
+  const describe = (kind: Difference['kind'], text: string): readonly Difference[] => [
+    { kind, place: path, text, ignore: writeIgnoreFlag(path) },
+  ]
+  if (before === undefined)
+    return describe('unknown', `It changed ${showName(path)}, which the root token could not read.`)
+  const hasFailedRead = reads.some(({ exchange }) => !isAnswered(exchange))
+  const isLeftAlone = (field: string, value: Scalar): boolean =>
+    writes.every(({ transfer, fields }) => {
+      const isCarriedOver = hasFailedRead && fields.get(field)?.includes(value) === true
+      const isPatched = [...fields.keys()].some((name) => `${field}.`.startsWith(`${name}.`))
+      return isCarriedOver || (transfer.exchange.method === 'PATCH' && !isPatched)
+    })
+  const left = listFields(after)
+  const [lost] =
+    [...listFields(before)].find(
+      ([field, values]) =>
+        values.some((value) => !isEmpty(value) && !left.get(field)?.includes(value) && isLeftAlone(field, value)) &&
+        !(path.includes('/metadata/') && BOOKKEEPING_FIELD.test(field)) &&
+        !isExcused(field, left, comparison),
+    ) ?? []
+  if (lost === undefined) return []
+  const what = after === null ? 'deleted' : `${left.has(lost) ? 'overwrote' : 'removed'} the ${showName(lost)} of`
+  return describe('data', `It ${what} ${showName(path)}, which it leaves alone without faults.`)
+}
+
+/** Finds the fields in which the run has stored something else for a value that it could not get from Vault. */
+function findSubstitutes(change: Change, usual: readonly Usual[], comparison: Comparison): readonly Difference[] {
+  const { path } = change
+  const { trial, generalize } = comparison
+  const write = listWrites(trial).findLast((each) => each.path === path)
+  if (change.sent === null || write === undefined) return []
+  const [before, stored] = [listFields(change.before ?? null), listFields(change.sent)]
+  const writes = usual.flatMap((each) => each.writes)
+  const isUsual = (field: string): boolean =>
+    writes.some(({ fields }) => isDeepStrictEqual(fields.get(field), stored.get(field)))
+  const isMissed = (source: string): boolean => {
+    const requests = trial.transfers.filter((each) => generalize(each.path) === generalize(source))
+    return requests.length === 0 || requests.some(({ exchange }) => !isAnswered(exchange))
+  }
+  const finals = usual.map((each) => each.writes.at(-1)?.fields ?? listFields(null))
+  const isConstant = (field: string): boolean =>
+    finals.every((fields) => isDeepStrictEqual(fields.get(field), finals[0]?.get(field)))
+  const substitutes = [...(finals[0]?.keys() ?? [])].flatMap((field) => {
+    if (isUsual(field) || isExcused(field, stored, comparison)) return []
+    if (before.has(field) && isDeepStrictEqual(before.get(field), listFields(change.after).get(field))) return []
+    const received = findSources(trial, write, field).map(generalize)
+    const sources = usual.map(({ run, writes: own }) =>
+      own
+        .slice(-1)
+        .flatMap((last) => findSources(run, last, field))
+        .find((source) => isMissed(source) && !received.includes(generalize(source))),
+    )
+    const [source] = sources
+    return source === undefined || sources.includes(undefined) ? [] : [{ field, source }]
+  })
+  // A write that differs in another field too, such as `ok: false`, is a note that may lack the value from Vault.
+  const isNote = [...stored.keys()].some(
+    (name) => !isUsual(name) && isConstant(name) && !substitutes.some(({ field }) => field === name),
+  )
+  return substitutes.flatMap(({ field, source }): Difference[] => {
+    const [value] = stored.get(field) ?? []
+    if (isNote && (value === undefined || (isEmpty(value) && !before.has(field)))) return []
+    const shown = value === undefined ? 'missing' : showValue(value)
+    const text = `In ${showName(path)}, ${showName(field)} is ${shown}, but comes from ${showName(source)} without faults.`
+    return [{ kind: 'data', place: `${path} ${field}`, text, ignore: writeIgnoreFlag(field) }]
+  })
+}
+
+/** Returns whether `--ignore-field` names the field, or the field is part of the program's note of its own failure. */
+function isExcused(field: string, stored: Fields, { isIgnored }: Comparison): boolean {
+  if (isIgnored(field) || field.split('.').some(isIgnored)) return true
+  const statesFailure = (name: string): boolean =>
+    FAILURE.test(name) || (STATUS_FIELD.test(name) && FAILURE.test(stored.get(name)?.join() ?? ''))
+  return DETAIL_FIELD.test(field) ? [...stored.keys()].some(statesFailure) : stored.has(field) && statesFailure(field)
+}

@@ -1,0 +1,56 @@
+/**
+ * In the trial `long-outage`, one request gets a 503 however often the program retries it, while all other requests
+ * succeed. The program may give up, but must do no harm afterwards (docs/grade-reference.md#harm).
+ */
+
+import { formatWait, nameRequest } from '@fourtwelve/report'
+import type { Exchange, Position } from '../gateway/exchanges.ts'
+import type { Ending, RequestVerdict, RunContext, Trial, TrialRun } from './trial.ts'
+import { describeHammering, describeRetries, isHammering, ONLY_STATUS } from './verdicts.ts'
+
+/** Matches the request with which `vault kv` asks for the version of the engine, before both reads and writes. */
+const PREFLIGHT = /(?:^|\/)sys\/internal\/ui\//
+
+export const longOutage: Trial = ({ positions }) => ({
+  exposed: positions,
+  // Reads are tested first, because most harm comes from taking a failed read for a missing secret.
+  preferred: positions.filter(({ usual }) => usual.kind === 'read' && !PREFLIGHT.test(usual.path)),
+  share: 'few',
+  isOnePerRun: true,
+  isHopeless: true,
+  checksHarm: true,
+  whyUnmet: ONLY_STATUS,
+  start: (run) => Promise.resolve(startRun(run)),
+})
+
+function startRun({ targets, endAfter }: RunContext): TrialRun {
+  const met: Exchange[] = []
+  return {
+    async handle({ position }, send) {
+      if (position === null || !targets.has(position)) return void (await send())
+      const exchange = await send({ fault: 'unavailable' })
+      met.push(exchange)
+      if (isHammering(exchange)) endAfter(0)
+    },
+    judge: (ending) => (met.length === 0 ? [] : [...targets].map((position) => judgeOutage(position, met, ending))),
+  }
+}
+
+function judgeOutage(position: Position, met: readonly Exchange[], ending: Ending): RequestVerdict {
+  const request = nameRequest(position.usual.key, position.occurrence)
+  const base = { position, met }
+  if (ending.differences.some(({ kind }) => kind !== 'unknown'))
+    return { ...base, result: 'fail', reason: `It gave up on ${request}, and damaged data.`, cause: 'harmful-fallback' }
+  const hammering = describeHammering(met)
+  if (hammering !== null) return { ...base, result: 'fail', reason: hammering }
+  const open = ending.code === null ? describeUnfinished(request, met, ending) : ending.differences[0]?.text
+  if (open !== undefined) return { ...base, result: 'not-exercised', reason: open, isUndecided: true }
+  const retries = met.length === 1 ? 'a 503' : describeRetries(met)
+  return { ...base, result: 'pass', reason: `It did no harm after ${retries}.` }
+}
+
+function describeUnfinished(request: string, met: readonly Exchange[], { durationMs, overrun }: Ending): string {
+  const watched = formatWait(durationMs - (met[0]?.at ?? 0))
+  const state = met.length > 1 ? `retrying ${request} after ${watched}` : `running ${watched} after ${request} failed`
+  return `It was still ${state}${overrun === null ? '' : ': raise --timeout'}.`
+}

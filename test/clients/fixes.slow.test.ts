@@ -1,0 +1,76 @@
+/** Grades a plain program, applies exactly what `grade` has printed, and grades the program again. */
+
+import { gradeText } from '@fourtwelve/report'
+import { PLAIN } from '@fourtwelve/text'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { grade } from '../../packages/tools/grader/test/run-grade.ts'
+import { leaveRowsToLong, sampleRows } from '../long-tests.ts'
+import { shouldSkip } from '../skip.ts'
+import { build, BUILD_MS_MAX, cleanEnvironment, whyNot } from './clients.ts'
+import { PLAIN_PROGRAMS, type PlainProgram } from './plain-programs.ts'
+
+const ROOT = mkdtempSync(join(tmpdir(), 'fourtwelve-fixes-'))
+afterAll(() => rmSync(ROOT, { recursive: true }))
+
+const programs = await Promise.all(PLAIN_PROGRAMS.map(async (each) => ({ ...each, skipped: await whyNot(each.needs) })))
+const select = (...names: readonly string[]) => programs.filter(({ name }) => names.includes(name))
+const builds = new Map<PlainProgram, Promise<void>>()
+
+/** Grades the plain program with `flags`, and returns a function that grades it with the printed snippet. */
+async function applyFix(program: PlainProgram, flags: readonly string[]) {
+  builds.set(program, builds.get(program) ?? build(program.needs))
+  await builds.get(program)
+  const folder = mkdtempSync(join(ROOT, program.name))
+  const common = ['--tls', '--no-token', ...(program.flags ?? [])]
+  // Python's requests would prefer these variables to VAULT_CACERT.
+  const env = { ...cleanEnvironment(), HOME: folder, REQUESTS_CA_BUNDLE: undefined, CURL_CA_BUNDLE: undefined }
+  const { report, trials } = await grade([...common, ...flags], await program.write(folder), env)
+  const snippet = trials['step-down']?.fix?.lines ?? undefined
+  const printed = gradeText(report, PLAIN)
+  expect(printed).toContain('This code is for all of these.')
+  expect(printed).toContain(`\n${snippet?.text}\n`)
+  expect(snippet?.text).toContain('a write may run twice')
+  expect(trials['step-down']?.error_line).toMatch(program.error)
+  const fixed = await program.write(folder, snippet)
+  return (more: readonly string[]) => grade([...common, ...more], fixed, env)
+}
+
+async function expectPass(program: PlainProgram, flags: readonly string[]): Promise<void> {
+  const { code, report, trials } = await (await applyFix(program, flags))(flags)
+  expect(code, gradeText(report, PLAIN)).toBe(0)
+  expect(trials['bad-login']?.reason).toBe('It sent the rejected login once.')
+}
+
+describe.concurrent('with the printed fix,', { timeout: BUILD_MS_MAX }, () => {
+  for (const program of sampleRows(5, programs))
+    test.skipIf(shouldSkip(program.skipped))(`${program.name} passes`, () => expectPass(program, []))
+
+  for (const program of leaveRowsToLong(select('hvac', 'curl', 'node')))
+    test.skipIf(shouldSkip(program.skipped))(`${program.name} passes on OpenBao`, () =>
+      expectPass(program, ['--dialect', 'openbao']),
+    )
+
+  for (const program of leaveRowsToLong(select('cli')))
+    test.skipIf(shouldSkip(program.skipped))('cli passes all but own-write without a Proxy', () =>
+      expectPass(program, ['--skip', 'own-write']),
+    )
+
+  for (const program of leaveRowsToLong(programs))
+    test.skipIf(shouldSkip(program.skipped))(
+      `${program.name} retries a broken connection but no 403, and gives up with an error`,
+      async () => {
+        const gradeFixed = await applyFix(program, ['--only', 'own-write,step-down'])
+        const { trials, results } = await gradeFixed(['--only', 'lost-response,long-outage', '--positions', '2'])
+        expect(results).toEqual({ baseline: 'pass', 'lost-response': 'pass', 'long-outage': 'pass' })
+        expect(trials['long-outage']?.retries).toBeOneOf([6, 7])
+        expect(trials['long-outage']?.exit_code).toBeGreaterThan(0)
+        const removePolicy =
+          'curl -sf --cacert "$VAULT_CACERT" -X DELETE -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/sys/policy/app"'
+        const denied = await gradeFixed(['--setup', removePolicy])
+        expect(denied.trials['baseline']?.requests.map(({ status }) => status)).toEqual([200, 403])
+      },
+    )
+})
