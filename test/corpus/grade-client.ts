@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import type { CorpusClient } from './results.ts'
+import { UNTESTED, type CorpusClient } from './results.ts'
 
 const locate = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 const GRADE = [locate('../../packages/fourtwelve/bin/fourtwelve.js'), 'grade']
@@ -27,20 +27,25 @@ function listFlags({ output, ignoredFields = [] }: CorpusClient): readonly strin
 }
 
 export interface Grade {
-  /** "pass", "inconclusive", or the first trial that failed. */
+  /** "pass", "inconclusive", "untested", or the first trial that failed. */
   readonly result: string
   readonly reasons: string
 }
 
-export async function gradeClient(client: CorpusClient, flags: readonly string[]): Promise<Grade> {
+export async function gradeClient(
+  client: CorpusClient,
+  flags: readonly string[],
+  retries: number = Infinity,
+): Promise<Grade> {
   const cwd = mkdtempSync(join(tmpdir(), 'fourtwelve-corpus-'))
   try {
-    const program = [process.execPath, locate('clients/main.js'), client.name]
+    const program = [process.execPath, locate('clients/main.js'), client.name, String(retries)]
     const child = spawn(process.execPath, [...GRADE, ...listFlags(client), ...flags, '--', ...program], { cwd })
     const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
     if (out === '') throw new Error(`grade exited with ${child.exitCode}: ${err}`)
     const report = JSON.parse(out) as GradeReport
     const failed = report.trials.filter(({ result }) => result === 'fail')
+    if (report.incomplete?.includes('baseline')) return { result: UNTESTED, reasons: report.trials[0]?.untested ?? '' }
     return {
       result: report.result === 'fail' ? (failed[0]?.name ?? 'inconclusive') : report.result,
       reasons: failed.map(({ name, reason }) => `${name}: ${reason}`).join('\n'),

@@ -56,3 +56,9 @@ describe.concurrent.each(MODES)('%s', (mode) => {
     expect(await gradeClient(client, listFlags(mode))).toEqual({ result: 'pass', reasons: '' })
   })
 })
+
+// Most correct clients retry for longer than `long-outage` waits, so this test makes them give up at each request.
+test.concurrent.each(leaveRowsToLong(CORRECT))('$name does no harm if it gives up after one retry', async (client) => {
+  const flags = ['--strict', '--only', 'long-outage', '--positions', '100']
+  expect(await gradeClient(client, flags, 1)).toEqual({ result: 'pass', reasons: '' })
+})

@@ -6,6 +6,8 @@ interface Reasons {
   readonly simulate?: string
 }
 
+const NEVER_GIVES_UP: Reasons = { simulate: 'With the default bounds, faults end before the last retry.' }
+
 export const MISSES: Readonly<Partial<Record<string, Reasons>>> = {
   'full-jitter': {
     grade: 'The trial `long-lag` lasts 2.5 s, and the random waits of this client rarely add up to less.',
@@ -21,5 +23,9 @@ export const MISSES: Readonly<Partial<Record<string, Reasons>>> = {
     grade: 'No trial of `grade` leaves a request unanswered.',
     simulate: 'Every outage that `anyConditions` draws ends within 5 s.',
   },
+  'cache-hides-read': { grade: 'Only the first run sends the read. `grade` names it as untested.' },
+  'replaces-unread-password': NEVER_GIVES_UP,
+  'deletes-unread-secret': NEVER_GIVES_UP,
+  'default-after-last-retry': NEVER_GIVES_UP,
   'writes-empty-file': { grade: '`grade` does not check the files that a program writes.' },
 }

@@ -8,7 +8,7 @@ import { CLIENTS } from './clients/index.js'
 
 export type CorpusClient = (typeof CLIENTS)[number]
 
-/** `grade` and `strict` store "pass" or a trial that failed. */
+/** `grade` and `strict` store "pass", "untested" or a trial that failed. */
 interface Results {
   readonly grade: string
   readonly strict: string
@@ -18,8 +18,11 @@ interface Results {
 const UPDATE = process.env['UPDATE']
 export const IS_UPDATE: boolean = UPDATE === '1' || UPDATE === 'missing'
 
+/** The result if `--strict` exits with 2, because only the client's first run has sent one of its requests. */
+export const UNTESTED = 'untested'
+
 export const isTrial = (result: string | undefined): result is string =>
-  result !== undefined && result !== 'pass' && result !== 'inconclusive'
+  result !== undefined && result !== 'pass' && result !== 'inconclusive' && result !== UNTESTED
 
 const fileOf = (tool: keyof Results): URL => new URL(`results/${tool}.json`, import.meta.url)
 

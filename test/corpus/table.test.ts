@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { BUGS, CORRECT } from './clients/index.js'
 import { MISSES } from './misses.ts'
-import { isTrial, readResults, type CorpusClient } from './results.ts'
+import { isTrial, readResults, UNTESTED, type CorpusClient } from './results.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/bugs-found.md', import.meta.url))
 const TITLES = { grade: '`grade`', strict: '`grade --strict`', simulate: '`simulate`' }
@@ -64,6 +64,7 @@ function formatBug(bug: Bug): readonly string[] {
   const { name, description, source, changes } = bug
   const origin = source.startsWith('https:') ? `[report](${source})` : source
   const cells = TOOLS.map((tool) => {
+    if (RESULTS[tool][name] === UNTESTED) return 'exits with 2'
     if (!isFound(tool, bug)) return isMissed(tool, bug) ? '**missed**' : NOT_MEASURED
     return tool === 'simulate' ? 'found' : `\`${RESULTS[tool][name]}\``
   })

@@ -14,6 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
  * @property {string} url
  * @property {(password: string) => void} deliver Hands the password on to the application.
  * @property {number} polls How often a daemon polls before it ends.
+ * @property {(load: () => Promise<string>) => Promise<string>} [cache] Returns what an earlier run has loaded, if any.
  */
 
 /**
@@ -51,10 +52,11 @@ export class Client {
   index = ''
 
   /** @param {Surroundings} surroundings */
-  constructor({ url, deliver, polls }) {
+  constructor({ url, deliver, polls, cache = (load) => load() }) {
     this.url = url
     this.deliver = deliver
     this.polls = polls
+    this.cache = cache
   }
 
   /** @returns {Record<string, string>} */

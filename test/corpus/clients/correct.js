@@ -7,6 +7,7 @@ import {
   CheckAndSetClient,
   Daemon,
   ForwardingClient,
+  ImpatientClient,
   LockingClient,
   RenamingClient,
   RestartingClient,
@@ -130,6 +131,18 @@ export const CORRECT = [
         // Vault returns 403 if an attempt whose response was lost has revoked the token.
         await this.request('POST', 'auth/token/revoke-self').catch((error) => {
           if (error.status !== 403) throw error
+        })
+      }
+    },
+  },
+  {
+    name: 'notes-its-failure',
+    description: 'Gives up after 20 s, stores its error in a new secret, and exits with an error.',
+    Client: class extends ImpatientClient {
+      work() {
+        return super.work().catch(async (error) => {
+          await this.write('last-failure', { message: error.message })
+          throw error
         })
       }
     },

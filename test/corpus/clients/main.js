@@ -1,6 +1,9 @@
-/** Runs a client of the corpus as a program: `node main.js NAME`. Its file, if it has one, is `./password`. */
+/**
+ * Runs a client of the corpus as a program: `node main.js NAME [RETRIES]`. With RETRIES, the client gives up after that
+ * many retries. Its file, if it has one, is `./password`.
+ */
 
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { CLIENTS } from './index.js'
 
 const variation = CLIENTS.find(({ name }) => name === process.argv[2])
@@ -11,7 +14,18 @@ function replaceFile(password) {
   renameSync('password.new', 'password')
 }
 
+async function cache(load) {
+  if (!existsSync('cache')) writeFileSync('cache', await load())
+  return readFileSync('cache', 'utf8')
+}
+
+class Program extends variation.Client {
+  backOff(retry, ...rest) {
+    return retry >= Number(process.argv[3] ?? Infinity) ? null : super.backOff(retry, ...rest)
+  }
+}
+
 // An earlier run's file must not count as this run's result.
 if (variation.output !== undefined) rmSync('password', { force: true })
 const deliver = variation.output === undefined ? (password) => console.log(`DB_PASSWORD=${password}`) : replaceFile
-await new variation.Client({ url: process.env.VAULT_ADDR, deliver, polls: Infinity }).run()
+await new Program({ url: process.env.VAULT_ADDR, deliver, polls: Infinity, cache }).run()

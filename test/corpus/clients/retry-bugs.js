@@ -275,4 +275,37 @@ export const RETRY_BUGS = [
       startTimeout() {}
     },
   },
+  {
+    name: 'storm-of-new-names',
+    description: 'Repeats a write after a 412 without a wait, each time under a new name.',
+    source: 'missed by 1.3.0',
+    changes: 'requests',
+    Client: class extends Client {
+      isRetryable(reply, call) {
+        return super.isRetryable(reply) && !(reply.status === 412 && call.path.includes('/accounts/'))
+      }
+
+      async work() {
+        const create = () =>
+          this.retry({
+            method: 'POST',
+            path: `secret/data/accounts/${crypto.randomUUID()}`,
+            body: { data: { role: 'app' } },
+          })
+        while ((await create()).status === 412);
+        await super.work()
+      }
+    },
+  },
+  {
+    name: 'cache-hides-read',
+    description: 'Does not retry a read, whose result it keeps on disk for later runs.',
+    source: 'missed by 1.3.0',
+    changes: 'exit code',
+    Client: class extends Client {
+      readPassword() {
+        return this.cache(async () => (await this.requestOnce('GET', 'secret/data/db')).data.data.password)
+      }
+    },
+  },
 ]

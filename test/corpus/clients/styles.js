@@ -6,6 +6,14 @@ import { Client, JOB, PATIENCE_MS, VaultError } from './client.js'
 
 const POLL_MS = 250
 const POLLS_PER_RENEWAL = 8
+const SHORT_PATIENCE_MS = 20_000
+
+/** Gives up on a request early enough for `grade` to see what it does next. */
+export class ImpatientClient extends Client {
+  backOff(retry, elapsedMs) {
+    return elapsedMs < SHORT_PATIENCE_MS ? super.backOff(retry, elapsedMs) : null
+  }
+}
 
 /** Retries a request only after a 412. After any other error, it begins its work again with the same token. */
 export class RestartingClient extends Client {
