@@ -15,7 +15,7 @@ import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.t
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
 
 export interface ParseOptions {
-  /** Starts every message, and is the default name of the scenario. */
+  /** The file's name, which starts every error message and gives the scenario its default name. */
   readonly file: string
   /** Reads CSV files of traces, relative to the scenario file. Without it, traces are rejected. */
   readonly traces?: TraceSource
@@ -55,7 +55,7 @@ export function readScenarioValue(text: string, set: readonly Setting[]): JsonOb
   return value
 }
 
-/** The nodes depend on `topology` in the same file. */
+/** Reads `topology` ahead of validation, because it determines which node names the rest of the file may use. */
 function contextOf(value: JsonValue, options: ParseOptions, placeOf: PlaceOf): SchemaContext {
   return {
     name: nameOf(options.file),

@@ -10,22 +10,24 @@ import { readYaml, type Source } from './yaml-source.ts'
 import { findWrittenPath } from './legacy-keys.ts'
 
 export interface ValidateOptions<T> {
-  /** Starts every message. */
+  /** The file's name, which starts every error message. */
   readonly file: string
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
   readonly shortNames: ShortNames
   readonly legacy: Renames
   readonly warn: ((warning: string) => void) | undefined
-  /** The schema can depend on the value, and can keep places. */
+  /**
+   * Returns the schema for this file's content. The schema can use `placeOf` to store a value's location in its result.
+   */
   readonly schema: (value: JsonValue, placeOf: PlaceOf) => z.ZodType<T>
-  /** Checks that the schema cannot do. */
+  /** Runs further checks, which the schema cannot express, on a value that has passed the schema. */
   readonly check: (value: T) => readonly Finding[]
   /** Finds the likely mistakes in a valid file, which are passed to `warn`. */
   readonly findWarnings?: (value: T, written: JsonValue) => readonly Finding[]
 }
 
-/** Problems that are reported for one file. */
+/** The maximum number of problems that are reported for one file. */
 const PROBLEMS_MAX = 50
 
 export function validateText<T>(
@@ -60,7 +62,7 @@ export function validateText<T>(
   }
   const problems = findings.map(({ path, at, message, suggestion }): Problem => ({
     ...place(path, at),
-    // The message names the key.
+    // Omit an invalid key from the path, because the message already names it.
     path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
     message,
     ...(suggestion === null ? {} : { suggestion }),
@@ -70,7 +72,7 @@ export function validateText<T>(
 
 type Place = Pick<Problem, 'file' | 'line' | 'column'>
 
-/** In the file, or the last setting that changed the value. */
+/** Returns where a value comes from: the last `--set` that changed it, or else its position in the file. */
 function placeIn(
   source: Source,
   applied: readonly AppliedSetting[],
@@ -86,7 +88,7 @@ function placeIn(
 }
 
 const settingPlace = ([path, value]: Setting): Place => ({
-  // The flag is short for this setting.
+  // The flag `--dialect` is short for `--set dialect=...`.
   file: path === 'dialect' ? `--dialect ${value}` : `--set ${path}=${value}`,
   line: 0,
   column: 0,

@@ -6,7 +6,7 @@ import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import { knownKeys } from './strict-object.ts'
 
-/** The schema must be used with `reportInput`. */
+/** The issues must come from a parse with zod's option `reportInput`, because the messages quote the invalid value. */
 export function explainIssues(issues: readonly z.core.$ZodIssue[]): Finding[] {
   return issues.flatMap((issue): Finding[] => {
     const path = issue.path.map((part) => (typeof part === 'symbol' ? String(part) : part))
@@ -33,7 +33,7 @@ function unknownKey(path: Path, key: string, message: string): Finding {
   return { path: [...path, key], at: 'key', message: `unknown key "${key}"${list}`, suggestion }
 }
 
-/** Such as a link between nodes that do not exist. */
+/** Explains an invalid key of a mapping, such as a link between nodes that do not exist. */
 function invalidKey(path: Path, { issues: [issue] }: z.core.$ZodIssueInvalidKey): Finding {
   return {
     path,
@@ -79,11 +79,14 @@ function suggestionOf(issue: z.core.$ZodIssue): string | null {
   return closestMatch(issue.input, issue.values.map(String))
 }
 
-/** `compare` also recommends changes that are not a client's. */
+/**
+ * The error for an unknown `mitigation`. Users may copy a name from `compare`, which also recommends changes that are
+ * not client presets.
+ */
 const OTHER_MITIGATIONS =
   "is no client's mitigation, such as none or go: see run --help. Try any other with run --mitigation NAME, or write a load balancer into `routing` and settings of Vault into `server`"
 
-/** `version: 1.18` is a number in YAML. */
+/** Suggests quotes where text is expected, because YAML reads a value such as `version: 1.18` as a number. */
 const quotes = (issue: z.core.$ZodIssueInvalidType): string =>
   issue.expected === 'string' && ['number', 'boolean'].includes(typeof issue.input) ? ': add quotes' : ''
 
@@ -97,7 +100,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   array: 'a list',
 }
 
-/** Characters of a text that are shown. */
+/** The maximum number of characters of a value that an error message quotes. */
 const TEXT_SHOWN = 40
 
 function describeValue(value: unknown): string {

@@ -28,20 +28,19 @@ import { addIssue, isMapping, jsonValue, strictObject } from './strict-object.ts
 import { linkTarget, nodeTarget } from './targets.ts'
 import { parseWith, union, unionByTag, type UnionError } from './union.ts'
 
-/** The schemas of one fault. */
 export interface FaultFields {
   readonly name: FaultName
   readonly help: string
-  /** Null for a fault of the whole cluster. */
+  /** The target's schema, or null for a fault of the whole cluster. */
   readonly target: z.ZodType<LinkTarget | NodeTarget | undefined> | null
   readonly parameters: ParameterShape
-  /** `for`, if the fault lasts. */
+  /** The schema of the key `for`. The shape is empty if the fault is a one-time action. */
   readonly lasting: z.ZodRawShape
 }
 
 const FOREVER = z.literal('forever')
 
-/** Created once for a file, because the schema of a lag is large. */
+/** Creates the schemas of all faults. Call this only once for a file, because the schema of a lag is large. */
 export function faultFields(context: SchemaContext): readonly FaultFields[] {
   const lag = lagModel(context)
   const link = linkTarget(context).describe(
@@ -77,7 +76,9 @@ function refuseLength(name: unknown, write: (fault: FaultName) => string): Union
   }
 }
 
-/** What a mapping contains whose shape depends on the fault, so that TypeScript cannot infer it. */
+/**
+ * A parsed fault mapping. The type is written out because the keys depend on the fault, so TypeScript cannot infer it.
+ */
 interface Parsed {
   readonly at: Micros
   readonly for?: Micros | 'forever'
@@ -95,7 +96,7 @@ const lastingIn = (parsed: Parsed): Pick<TimedFault, 'for' | 'forever'> =>
 const bodyOf = ({ target, parameters }: FaultFields): z.ZodRawShape =>
   target === null ? parameters : { target, ...parameters }
 
-/** Only `step-down` may have no target. */
+/** A missing target defaults to `active`, which matters only for `step-down`. */
 const faultIn = ({ name }: FaultFields, parsed: Parsed): PlannedFault =>
   plannedFault(name, parsed.target ?? 'active', parsed)
 
@@ -180,7 +181,10 @@ function repeatedRow(all: readonly FaultFields[]): z.ZodType<FaultRow> {
   })
 }
 
-/** Every parameter of any fault, as written: `do` decides which schema it has. */
+/**
+ * Returns a shape that accepts the parameters of all faults unchecked. They are validated later, against the faults
+ * that `do` names.
+ */
 function unparsedParameters(all: readonly FaultFields[]): z.ZodRawShape {
   const keys = new Set(all.flatMap(({ parameters }) => Object.keys(parameters)))
   const unparsed = (key: string): z.ZodType =>
@@ -191,7 +195,7 @@ function unparsedParameters(all: readonly FaultFields[]): z.ZodRawShape {
   return Object.fromEntries(Array.from(keys, (key) => [key, unparsed(key).optional()]))
 }
 
-/** One length, or one drawn evenly between two. */
+/** Accepts either one duration, or a range `{min, max}` from which a duration is drawn uniformly. */
 const durationRange: z.ZodType<NonNullable<RepeatedFault['for']>> = (() => {
   const one = positiveDuration.transform((time) => ({ min: time, max: time }))
   const range = strictObject({ min: positiveDuration, max: positiveDuration }).transform((raw, zod) =>
@@ -207,8 +211,8 @@ function oneOrMore(name: z.ZodType<FaultName>): z.ZodType<readonly FaultName[]> 
 }
 
 /**
- * The steps that inject a fault, by their key: the name with underscores. The next step begins at once, whatever `for`
- * says.
+ * Returns the schemas of fault steps, keyed by the fault's name with underscores. The next step begins at once,
+ * whatever `for` says.
  */
 export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string, z.ZodType<Step>>> =>
   Object.fromEntries(
@@ -224,7 +228,10 @@ export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string,
 
 const stepKey = (name: FaultName): string => name.replaceAll('-', '_')
 
-/** What the key of a step holds. */
+/**
+ * Returns what a fault's key holds in a step: `true` in `backup: true`, the target in `kill: n1`, a parameter in
+ * `lag: 1s`, or a mapping in `slow_disk: {node: n1, by: 20ms}`.
+ */
 function stepValue(name: FaultName): 'true' | 'target' | 'parameter' | 'mapping' {
   const { target, parameters, endedBy } = faultSpec(name)
   if (target === 'cluster') return 'true'
@@ -232,7 +239,7 @@ function stepValue(name: FaultName): 'true' | 'target' | 'parameter' | 'mapping'
   return Object.hasOwn(parameters, name) ? 'parameter' : 'target'
 }
 
-/** A fault as a step. `parameters` are as files have them. */
+/** Writes a fault as a step of a scenario file. `parameters` must already be in the file's syntax. */
 export function faultStepRow(name: FaultName, target: string, parameters: JsonObject): JsonObject {
   const key = stepKey(name)
   switch (stepValue(name)) {
@@ -258,7 +265,7 @@ function faultStep(fields: FaultFields): z.ZodType<Step> {
       ...lastingIn(parsed),
       note: parsed.note ?? null,
     }))
-  /** The target is under another key than in a row. */
+  /** A step has its target under the key `from`, whereas `faultIn` expects it under `target`. */
   const faultAt = (from: string, parsed: Parsed): PlannedFault =>
     faultIn(fields, { ...parsed, target: parsed[from] as LinkTarget | NodeTarget })
 

@@ -22,7 +22,7 @@ export function nodeName(context: SchemaContext): z.ZodType<NodeId> {
   )
 }
 
-/** `node: 1` is a node without its n, not a text without quotes. */
+/** Converts a number to text, so that the error for `node: 1` suggests `n1` instead of quotes. */
 export const suggestForNumber = <T>(name: z.ZodType<T>): z.ZodType<T> =>
   z.preprocess((given) => (typeof given === 'number' ? String(given) : given), name)
 
@@ -32,7 +32,7 @@ export function nodeNamed(text: string, context: SchemaContext, zod: z.Refinemen
   return node ?? addIssue(zod, text, unknownNode(text, context), similarNode(text, context.nodes))
 }
 
-/** One of several clusters. */
+/** Returns the schema of a cluster's name, which is valid only if the file has several clusters. */
 export function clusterNamed({ topology }: SchemaContext): z.ZodType<ClusterName> {
   const names = topology.length === 1 ? [] : topology.map(({ name }) => name)
   return z
@@ -54,7 +54,10 @@ export function missingNode(words: readonly string[], context: SchemaContext): s
   return missing === undefined ? null : unknownNode(missing, context)
 }
 
-/** A link that carries a log at the start: from `n0` to a standby, or from the primary to a secondary. */
+/**
+ * Returns the schema of a link that replicates at the start: from `n0` to a standby, or from the primary to a
+ * secondary.
+ */
 export function linkName(context: SchemaContext): z.ZodType<LinkId> {
   const links = linksAtStart(context.topology)
   const isOneCluster = context.topology.length === 1
@@ -81,7 +84,7 @@ export function linkName(context: SchemaContext): z.ZodType<LinkId> {
     })
 }
 
-/** In both directions, because the primary can change. */
+/** Returns the links between all clusters, in both directions because the primary can change. */
 export const clusterLinks = (topology: Topology): readonly LinkId[] =>
   topology.flatMap((from) => topology.flatMap((to) => (from === to ? [] : clusterLink(from.name, to.name))))
 
@@ -94,7 +97,10 @@ function linksAtStart(topology: Topology): readonly LinkId[] {
   return [...inside, ...secondaries.map(({ name }) => clusterLink(primary.name, name))]
 }
 
-/** Names the key with the number of standbys, because the mistake may be there. */
+/**
+ * Returns the error for an unknown node. With one cluster, it also shows the number of standbys, because the mistake
+ * may be there.
+ */
 function unknownNode(text: string, { topology, standbysKey }: SchemaContext): string {
   const names = topology.map((cluster) => {
     const nodes = nodesOfCluster(cluster)
@@ -104,7 +110,7 @@ function unknownNode(text: string, { topology, standbysKey }: SchemaContext): st
   return `unknown node ${JSON.stringify(text)}: the nodes are ${names.join(', ')}${key}`
 }
 
-/** `n1` for `node1`, `N1` and `n01`. With several clusters, `east/n1`. */
+/** Suggests `n1` for `node1`, `N1` or `n01`, and a name such as `east/n1` if there are several clusters. */
 function similarNode(text: string, nodes: readonly NodeId[]): NodeId | null {
   const digits = /^\D*0*(\d+)$/.exec(text)?.[1]
   return nodes.find((node) => node === `n${digits}`) ?? nodes.find((node) => node.endsWith(`/n${digits}`)) ?? null
@@ -115,7 +121,9 @@ const NAME_RULE = new RegExp(NAME_PATTERN)
 
 const isName = (text: string): boolean => NAME_RULE.test(text)
 
-/** The name of a client or a saved value. Without dots and braces, because it is used in paths and metrics. */
+/**
+ * The name of a client or a saved value. It may not contain dots or braces, because it is used in paths and metrics.
+ */
 export const identifier: z.ZodType<string, string> = z
   .string()
   .meta({ pattern: NAME_PATTERN })

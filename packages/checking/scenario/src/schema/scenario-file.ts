@@ -34,7 +34,6 @@ const DEFAULT_REPLICATION = micros(MICROS_PER_MS / 5)
 const DEFAULT_FORWARDING = micros(MICROS_PER_MS / 2)
 const DEFAULT_FLUSH = micros(MICROS_PER_MS / 10)
 
-/** The schema for one file. */
 export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
   const faultSchemas = faultFields(context)
   const written = strictObject({

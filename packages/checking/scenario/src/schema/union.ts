@@ -8,13 +8,13 @@ import { explainIssues } from './explain-issues.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { isMapping, PARSE_OPTIONS, addIssue } from './strict-object.ts'
 
-/** No member matches the value. */
+/** The error to report when a value fits no member of a union. */
 export interface UnionError {
   readonly error: string
   readonly suggestion?: string | null
 }
 
-/** The members of each union, for the JSON Schema. To zod, a union is only a function. */
+/** Remembers each union's members for the JSON Schema, because zod sees our unions only as transform functions. */
 const membersOf = new WeakMap<z.core.$ZodType, readonly z.ZodType[]>()
 
 /** `select` returns the member that the value is meant for. */
@@ -42,13 +42,16 @@ export function parseWith<T>(schema: z.ZodType<T>, value: unknown, context: z.Re
   return z.NEVER
 }
 
-/** Null if the schema is not a union. `describe` returns a copy of a schema, so its parents are searched too. */
+/**
+ * Returns a union's members, or null if the schema is not a union. zod's `describe` returns a copy of a schema, so the
+ * schema's parents are searched too.
+ */
 export function unionMembers(schema: z.core.$ZodType): readonly z.ZodType[] | null {
   const { parent } = schema._zod
   return membersOf.get(schema) ?? (parent === undefined ? null : unionMembers(parent))
 }
 
-/** Mappings that differ by the value of one key, such as `dist: uniform`. */
+/** Returns a union of mappings that are distinguished by the value of one key, such as `dist: uniform`. */
 export function unionByTag<T>(key: string, members: Readonly<Record<string, z.ZodType<T>>>): z.ZodType<T> {
   const tags = Object.keys(members)
   return union(Object.values(members), (value) => {

@@ -11,11 +11,10 @@
 import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { exp, ln, normalQuantile, normalTail } from '../math/exact-math.ts'
 
-/** Random numbers from a named stream. */
 export interface Random {
   /** Returns a number that is at least 0 and below 1. */
   unit(): number
-  /** A whole number of at least 0, below `bound`. */
+  /** Returns an integer that is at least 0 and below `bound`. */
   below(bound: number): number
 }
 
@@ -199,7 +198,7 @@ export function quantileOf<D extends DistributionName>(distribution: Distributio
   return (p) => Math.min(MAX_LAG, quantile(p))
 }
 
-/** Why a distribution is invalid, or null. */
+/** Returns why a distribution is invalid, or null if it is valid. */
 export function validateDistribution<D extends DistributionName>(distribution: DistributionOf<D>): string | null {
   const { parameters, validate } = DISTRIBUTIONS[distribution.dist]
   const values: Readonly<Record<string, unknown>> = distribution
@@ -224,7 +223,7 @@ function parameterError(name: string, parameter: DistributionParameter, value: u
   }
 }
 
-/** Why a value is not a possible lag, or null. */
+/** Returns why a value is not a valid lag, or null if it is valid. */
 export function timeError(name: string, value: unknown): string | null {
   if (Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_LAG) return null
   const shown = Number.isSafeInteger(value) ? formatDuration(micros(Number(value))) : String(value)
