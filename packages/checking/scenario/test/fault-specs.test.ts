@@ -107,7 +107,7 @@ describe('a row of `faults`', () => {
     ['{ at: 1s, do: kill }', '9:5: faults.0.target: missing'],
     ['{ at: 1s, do: promote, target: n0 }', '9:28: faults.0: unknown key "target": use at, do'],
     ['{ at: 1s, do: promote, for: 1s }', '9:28: faults.0: unknown key "for": use at, do'],
-    ['{ at: 1s, do: resume, target: n0, for: 1s }', '9:39: faults.0: unknown key "for": use at, do, target'],
+    ['{ at: 1s, do: resume, target: n0, for: 1s }', '9:5: faults.0: `resume` has no `for`: write `do: pause`'],
     ['{ at: 1s, do: spike, target: n0->n1, for: 1s }', '9:5: faults.0.add: missing'],
     [
       '{ at: 1s, do: lag, target: n0->n1, lag: 1s, add: 1s }',

@@ -7,7 +7,7 @@ import { command } from '../../../fourtwelve/test/memory-io.ts'
 const CREATE = '{ post: auth/token/create, save: { mine: auth.client_token } }'
 const READ = '{ get: auth/token/lookup-self }'
 const writeFile = (flow: string, keys = '') =>
-  `duration: 1s\nclients:\n  - { name: ci, arrival: { rate: 30/s }, flow: [${flow}], ${keys} }\n`
+  `duration: 1s\nclients:\n  - { name: ci, arrival: { rate: 2/s }, flow: [${flow}], ${keys} }\n`
 
 function listMessages(text: string) {
   const warnings: string[] = []
@@ -37,7 +37,7 @@ test.each([
   ],
 ])('a flow that saves a token and %s gets no warning', (_, text) => expect(listMessages(text)).toEqual([]))
 
-test.each(['run', 'compare --only none --jobs 1', 'fuzz --runs 1 --jobs 1'])(
+test.each(['run', 'compare --only none --runs 1 --jobs 1', 'fuzz --seeds 1..1 --jobs 1'])(
   '%s warns of an unused token',
   async (words) => {
     const files = { 'f.yaml': writeFile(`${CREATE}, ${READ}`) }

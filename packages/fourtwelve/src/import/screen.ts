@@ -133,9 +133,7 @@ function listWarnings(imported: Imported, isVerbose: boolean): readonly string[]
   const { lagCount, skippedLines, warnings } = imported
   const silent = countSilent(imported)
   const ofFindings = [
-    lagCount?.certain === null &&
-      imported.missingLog === null &&
-      `The files do not show which requests a standby has answered. ${HOW_TO_TELL}`,
+    lagCount?.certain === null && `The files do not show which requests a standby has answered. ${HOW_TO_TELL}`,
     silent > 0 && `${describeSilentRequests(imported)} ${SILENT_HARM}`,
   ]
   return [

@@ -31,8 +31,10 @@ async function importScenario(files: readonly string[], set: [string, string][] 
   return parsed.scenario
 }
 
+const NO_CHECKS = { logChecks: [], lagErrorChecks: [] }
+
 const listGaps = async (logs: readonly string[], probe = writeProbe()) =>
-  findGaps(await importScenario([...logs, probe]), { logChecks: [], lagErrorChecks: [] })
+  findGaps(await importScenario([...logs, probe]), NO_CHECKS)
 
 /**
  * Returns the logs of three nodes, for jobs that send `first` to the active node and then `second` to each node in turn.
@@ -77,7 +79,11 @@ describe.each([
     ['a read in another mount', writeLogs('update pki roles/a', 'read sys mounts')],
     ['a read by another token', writeLogs(...MOUNTING, { reader: other })],
     ['a read after the worst lag', writeLogs(...MOUNTING, { pause: 263 })],
-  ])('%s is no gap', async (_name, logs) => expect(await listGaps(arrange(logs))).toEqual([]))
+  ])('%s is no gap', async (_name, logs) => {
+    const scenario = await importScenario([...arrange(logs), writeProbe()])
+    expect(findGaps(scenario, NO_CHECKS)).toEqual([])
+    expect(scenario.lagErrors).toBeUndefined()
+  })
 })
 
 test('a read on the active node is a gap only if the log does not say which node answered', async () => {

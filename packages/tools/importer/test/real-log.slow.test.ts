@@ -28,7 +28,10 @@ test('the log gives its jobs, with their rates and pauses', () => {
   expect(expected.text).toContain('observed: { jobs: 20, old_reads: 0, missing_reads: 0 }')
   expect(expected.text).toContain('{ get: secret/data/service/config, token: tok, pause: 1.5s }')
   expect(expected.text).not.toMatch(/hmac|[\da-f]{16}/)
-  expect(expected.warnings).toEqual([expect.stringContaining('the lag is a guess')])
+  expect(expected.warnings).toEqual([
+    expect.stringContaining('No entry is known to come from a standby'),
+    expect.stringContaining('the lag is a guess'),
+  ])
 })
 
 test.each<[string, () => (string | Uint8Array)[]]>([

@@ -65,6 +65,7 @@ export const hasProbedRaftLag = (dialect: DialectName, probe: SavedProbe | null)
 /** Writes a lag as its percentiles, or as a range if the probe's rate was too low to measure those. */
 function writeMeasuredLag(lag: MeasuredLag, probe: SavedProbe): Lag {
   if (probe.rough_lag !== undefined) return formatRange(lag)
+  if (lag.min === lag.max) return formatMs(lag.max)
   const keys = ['min', 'median', 'p90', 'p99', 'max'] as const
   return { dist: 'percentiles', ...Object.fromEntries(keys.map((key) => [key, formatMs(lag[key])])) }
 }
