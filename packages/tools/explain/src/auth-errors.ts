@@ -66,9 +66,16 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     status: 400,
     pattern:
       /batch tokens cannot (?:be|create|have)|'token_type' cannot be 'batch'|cannot register a lease for a batch token|only supported by "service" type tokens/,
-    meaning: 'A batch token is not stored, so it cannot be renewed or revoked, and has no children and no cubbyhole.',
+    meaning: 'A batch token is not stored, so it lacks several features of a service token.',
+    causes: [
+      'The role or user limits the uses, or has a period: set token_num_uses=0 and token_period=0.',
+      'The new token would have the root policy, which it inherits from a root token: name other policies.',
+      'The new token has num_uses, period or explicit_max_ttl: remove that field.',
+      'The request renews or revokes a batch token, or uses its cubbyhole: leave it out.',
+      'A batch token creates a child token. Terraform does that, unless skip_child_token = true.',
+    ],
     lag: ['no', 'Every node refuses this for a batch token.'],
-    retry: ['useless', 'Leave out this request, or use a service token. Terraform needs skip_child_token = true.'],
+    retry: ['useless', 'Remove the cause, or use a service token.'],
     scenario: '39-limits-of-batch-tokens',
     page: 'docs/mitigations.md#batch-tokens',
   },

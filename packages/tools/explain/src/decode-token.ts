@@ -177,18 +177,18 @@ function shortToken(token: string): DecodedToken {
   }
 }
 
+const NOT_STORED = 'It is encrypted and not stored, and contains no index.'
+const BATCH_RULES: readonly string[] = [
+  '- Without a parent token, every node accepts it immediately, in all clusters with performance replication. ' +
+    'A login creates such a token.',
+  '- With a parent, a standby that has not applied the parent yet returns 403, not 412. ' +
+    'Another cluster always returns 403. auth/token/create sets a parent, unless the request has "no_parent": true.',
+]
+
 function batchToken(token: string, version: number): DecodedToken {
   return {
     fields: fieldsOf(token, { type: 'batch', format: 'batch', version }),
-    lines: [
-      title('Batch', '', namespaceOfToken(token), token),
-      'It is encrypted and not stored, and contains no index.',
-      '',
-      '- Without a parent token, every node accepts it immediately, in all clusters with performance replication. ' +
-        'A login creates such a token.',
-      '- With a parent, a standby that has not applied the parent yet returns 403, not 412. ' +
-        'Another cluster always returns 403. auth/token/create sets a parent, unless the request has "no_parent": true.',
-    ],
+    lines: [title('Batch', '', namespaceOfToken(token), token), NOT_STORED, '', ...BATCH_RULES],
   }
 }
 
@@ -210,8 +210,9 @@ function legacyToken(token: string, type: 'service' | 'batch' | 'recovery'): Dec
     lines: [
       title(`${type.slice(0, 1).toUpperCase()}${type.slice(1)}`, 'legacy', namespaceOfToken(token), token),
       'Vault before 1.10 created it, or OpenBao, or a server without server-side consistent tokens.',
-      '',
-      `${NO_INDEX} A standby of OpenBao forwards most such requests instead.`,
+      ...(type === 'batch'
+        ? [NOT_STORED, '', ...BATCH_RULES, '- A standby of OpenBao forwards the request if it lacks the parent.']
+        : ['', `${NO_INDEX} A standby of OpenBao forwards most such requests instead.`]),
     ],
   }
 }
