@@ -58,6 +58,15 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       .toEqual([printed, printed, printed])
   })
 
+  test('`vault events subscribe` follows the redirect of a standby of 1.17', async () => {
+    const { cluster, write, run } = await start('--set=version=1.17.6+ent')
+    const output = run('vault', ['events', 'subscribe', 'kv*'], {
+      VAULT_ADDR: cluster.address('n1'),
+      VAULT_TOKEN: 'root',
+    })
+    await expect.poll(() => write('red').then(output), PATIENT).toContain('"source":"vault://n0"')
+  })
+
   test.each(['--tls', '--one-port', '--tls --one-port'])(
     '`vault events subscribe` prints a write with %s',
     async (flags) => {

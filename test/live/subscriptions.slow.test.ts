@@ -2,6 +2,7 @@
 
 import { simulate } from 'fourtwelve'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -146,4 +147,17 @@ test('a subscriber that does not read is disconnected, and writes and other subs
 
   quick.socket.send('a'.repeat(1025))
   expect(await quick.closed).toMatch(/^100[69] /)
+})
+
+test.each([
+  ['ws', ['--one-port']],
+  ['wss', ['--tls']],
+])('a standby of 1.17 redirects to %s:// with %j', async (scheme, flags) => {
+  const cluster = await serve('--standbys=1', '--set=version=1.17.6+ent', ...flags)
+  const path = `/v1/sys/events/subscribe/${ALL}`
+  const ca = scheme === 'wss' ? readFileSync(cluster.caFile) : undefined
+  const socket = new WebSocket(cluster.address('n1') + path, { headers: TOKEN_HEADER, followRedirects: true, ca })
+  onTestFinished(() => socket.terminate())
+  const [[location]] = await Promise.all([once(socket, 'redirect'), once(socket, 'open')])
+  expect(decodeURIComponent(location)).toBe(cluster.address('n0').replace(/^\w+/, scheme) + path)
 })

@@ -8,6 +8,7 @@
 
 import type { Backend, ProxyOptions } from './proxy.ts'
 import type { HttpResponse } from './server/http-response.ts'
+import { toWebSocketUrl } from './server/web-socket.ts'
 
 type Handle = ProxyOptions['handle']
 
@@ -70,7 +71,8 @@ function pairAddresses(backends: readonly Backend[], headers: readonly string[])
  */
 function relocate(location: string, prefix: string, addresses: readonly Change[]): string {
   if (location.startsWith('/')) return prefix + location
-  const [inner = '', outer = ''] = addresses.find(([from]) => location.startsWith(`${from}/`)) ?? []
+  const pairs = location.startsWith('ws') ? addresses.map((pair) => pair.map(toWebSocketUrl)) : addresses
+  const [inner = '', outer = ''] = pairs.find(([from]) => location.startsWith(`${from}/`)) ?? []
   return outer + location.slice(inner.length)
 }
 

@@ -29,7 +29,7 @@ import { API_PREFIX, locationOf, readTarget, type Target } from './request-targe
 import { packSnapshot, readSnapshot, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 import { REDIRECT_HEADER, debugHeaders } from '../wire/debug-headers.ts'
 import type { VaultServerOptions } from './options.ts'
-import { isWebSocketRequest, WebSocketSubscriber } from './web-socket.ts'
+import { isWebSocketRequest, toWebSocketUrl, WebSocketSubscriber } from './web-socket.ts'
 
 type BodyKind = 'none' | 'json' | 'any'
 
@@ -103,7 +103,9 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       const debug = options.hasDebugHeaders ? debugHeaders(served) : []
       if (isAccepted && subscriber !== undefined)
         return respond({ status: 101, headers: debug, body: null, takeOver: subscriber.open.bind(subscriber) })
-      const location = (): string => locationOf(`${API_PREFIX}${target.path}`, target.rawQuery)
+      const location = (address: string): string =>
+        (isWebSocket && target.path.startsWith(SUBSCRIBE_PREFIX) ? toWebSocketUrl(address) : address) +
+        locationOf(`${API_PREFIX}${target.path}`, target.rawQuery)
       const response = toHttp(reply, debug, location, options)
       if (reply.text?.type !== SNAPSHOT_TYPE) return respond(response, served.servedBy)
       packSnapshot(reply.text.body).then(
@@ -118,6 +120,9 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
 /** Returns the response to a request that takes longer than `max_request_duration`. */
 export const timedOut: HttpServerOptions['timedOut'] = ({ headers }) =>
   withNamespace(readVaultHeaders(headers), TIMED_OUT)
+
+/** Vault redirects to `ws://` only for this prefix, and so not if the URL begins with a namespace. */
+const SUBSCRIBE_PREFIX = 'sys/events/subscribe/'
 
 const withNamespace = ({ namespace }: VaultHeaders, response: HttpResponse): HttpResponse =>
   namespace === null ? response : { ...response, headers: [...response.headers, 'X-Vault-Namespace', namespace] }
@@ -169,18 +174,18 @@ function rejectPatchType(contentType: string): HttpResponse | null {
     : errorResponse(415, `PATCH requires Content-Type of ${MERGE_PATCH}, provided ${type}`)
 }
 
-/** Converts a node's reply to an HTTP response. `location` returns the request's path and query, for a redirect. */
+/** Converts a node's reply to an HTTP response. `location` returns the request's URL at an address, for a redirect. */
 function toHttp(
   reply: VaultReply,
   debug: readonly string[],
-  location: () => string,
+  location: (address: string) => string,
   { addressOf }: VaultServerOptions,
 ): HttpResponse {
   if (reply.redirectTo !== undefined) {
     const address = addressOf(reply.redirectTo)
     if (address === null) return errorResponse(503, 'no active Vault instance found')
     return redirectToActive(
-      `${address}${location()}`,
+      location(address),
       debug.length === 0 ? debug : [...debug, REDIRECT_HEADER, reply.redirectTo],
     )
   }

@@ -111,3 +111,6 @@ export class WebSocketSubscriber implements Subscriber {
 
 const toPairs = (headers: readonly string[]): (readonly [string, string])[] =>
   headers.flatMap((name, at) => (at % 2 === 0 ? [[name, headers[at + 1] ?? ''] as const] : []))
+
+/** Replaces `http` with `ws`, and `https` with `wss`. */
+export const toWebSocketUrl = (url: string): string => url.replace(/^http/, 'ws')

@@ -4,9 +4,10 @@
  */
 
 import type { VaultRequest } from '@fourtwelve/protocol'
-import type { Catalog, OperationSpec as Operation, PathSpec as Path } from '@fourtwelve/vault-sdk'
+import type { OperationSpec as Operation, PathSpec as Path } from '@fourtwelve/vault-sdk'
 import type { Outcome } from '../messages/outcome.ts'
 import type { PathTraits } from '../messages/resolved-request.ts'
+import type { NodeState } from '../state/node-state.ts'
 import type { RequestContext } from './context.ts'
 
 export type OperationSpec = Operation<RequestContext, Outcome>
@@ -16,5 +17,5 @@ export type PathSpec = Path<RequestContext, Outcome> &
      * Returns the name of a feature that the request needs but that is not simulated, or null if the request is fully
      * supported.
      */
-    readonly findUnsupported?: (catalog: Catalog, http: VaultRequest, params: RequestContext['params']) => string | null
+    readonly findUnsupported?: (node: NodeState, http: VaultRequest, params: RequestContext['params']) => string | null
   }

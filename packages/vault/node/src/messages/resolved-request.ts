@@ -132,6 +132,8 @@ export interface PathTraits extends InputTraits {
   readonly triedFirst?: true
   /** A standby forwards every request for this path without checking the token. */
   readonly alwaysForward?: true
+  /** Servers older than this version treat the path as `alwaysForward`. */
+  readonly onStandbysSince?: readonly [major: number, minor: number]
   /** A standby redirects the client to the active node instead of forwarding the request. */
   readonly redirects?: true
   /**

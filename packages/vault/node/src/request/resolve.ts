@@ -68,7 +68,7 @@ function nameUnsupported(node: NodeState, http: VaultRequest, to: Route | null, 
   if (to?.spec == null) return unsupportedPath(node.catalog, node, http.path, to?.mount ?? null)
   const { enables, findUnsupported } = to.spec
   if (enables !== undefined) return unsupportedPlugin(node.catalog, enables, given['type'])
-  return findUnsupported?.(node.catalog, http, to.params) ?? null
+  return findUnsupported?.(node, http, to.params) ?? null
 }
 
 /** A write has parameters in its body only, all else in its query only. */

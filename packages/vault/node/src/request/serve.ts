@@ -43,6 +43,7 @@ import {
 import type { NodeState } from '../state/node-state.ts'
 import { ReadOnlyStorage, WriteOnStandby, type Turn } from '../state/turn.ts'
 import { isUpgrading, WAITING_FOR_UPGRADE } from '../state/upgrading-mounts.ts'
+import { isVersionAtLeast } from '../state/version.ts'
 import { MOUNT_PREFIX } from '../storage/keys.ts'
 import { startRevocation } from '../tokens/revoke-tree.ts'
 import { readWrapTtl, wrapSecondsOf } from '../wrapping/wrap-ttl.ts'
@@ -99,7 +100,7 @@ export function serve(turn: Turn, request: RoutedRequest): void {
     checkCondition(node, request) ?? // sealed: 503; in a DR secondary: 400
     forwardFromStandby(node, request, readsHeaders) ?? // by header, or from a plain standby
     checkSyntax(request) ?? // 400
-    (spec?.alwaysForward === true && node.role !== 'active' ? ALWAYS_FORWARDED : null) ??
+    (node.role !== 'active' && needsActiveNode(node, spec) ? ALWAYS_FORWARDED : null) ??
     (callsActive ? null : forwardWrapped(node, request)) ??
     (request.isStateMissing ? MISSING_STATE : null) ?? // X-Vault-Index: 412
     (isOpen ? checkTokenOfLogin(turn, request) : null)
@@ -117,6 +118,11 @@ function needsNoToken({ config }: NodeState, spec: PathSpec | null | undefined):
   if (spec?.openBefore2 === undefined) return spec?.unauthenticated === true
   return Number.parseInt(config.version, 10) < 2 || config.enable_unauthenticated_access.includes(spec.openBefore2)
 }
+
+const needsActiveNode = ({ config }: NodeState, spec: PathSpec | null | undefined): boolean =>
+  spec?.onStandbysSince === undefined
+    ? spec?.alwaysForward === true
+    : !isVersionAtLeast(config, ...spec.onStandbysSince)
 
 function serveAuthenticated(turn: Turn, request: RoutedRequest, token: PresentedToken): void {
   const permission =

@@ -12,9 +12,10 @@ export const isEnterprise = ({ dialect, switches }: ServerConfig): boolean =>
 /** Returns the version without its edition, such as `1.18.5`. */
 export const bareVersion = ({ version }: ServerConfig): string => version.replace(/\+.*/, '')
 
-export function isVersionAtLeast({ version }: ServerConfig, major: number, minor: number): boolean {
-  const [ownMajor = 0, ownMinor = 0] = version.split('.').map((number) => Number.parseInt(number, 10))
-  return ownMajor > major || (ownMajor === major && ownMinor >= minor)
+export function isVersionAtLeast({ version }: ServerConfig, major: number, minor: number, patch = 0): boolean {
+  const [ownMajor = 0, ownMinor = 0, ownPatch = 0] = version.split('.').map((number) => Number.parseInt(number, 10))
+  if (ownMajor !== major) return ownMajor > major
+  return ownMinor === minor ? ownPatch >= patch : ownMinor > minor
 }
 
 /** Returns the version that a built-in plugin reports. */

@@ -5,11 +5,14 @@
 
 import type { VaultRequest } from '@fourtwelve/protocol'
 import { matchesGlob, weakBool } from '@fourtwelve/vault-sdk/formats'
-import { errorOutcome, type Catalog } from '@fourtwelve/vault-sdk'
+import { errorOutcome } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { subscribe } from '../events/subscriptions.ts'
 import type { Outcome } from '../messages/outcome.ts'
+import { isSecondary } from '../records/replication-role.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { isVersionAtLeast } from '../state/version.ts'
 
 /** The maximum number of subscribers on one node. Further subscriptions get a 503. */
 const SUBSCRIBERS_MAX = 1_000
@@ -28,6 +31,7 @@ export const EVENTS_SUBSCRIBE: PathSpec = {
   enterpriseOnly: true,
   // A standby that cannot serve this path redirects to the active node, because a WebSocket cannot be forwarded.
   redirects: true,
+  onStandbysSince: [1, 18],
   findUnsupported,
   operations: { read: { on: 'any', handle: beginSubscription } },
 }
@@ -37,6 +41,7 @@ function beginSubscription({ turn, request, mount, params }: RequestContext): Ou
   const [json = ''] = queryValues(http, 'json')
   if (json !== '' && 'error' in weakBool('', json)) return errorOutcome(400, `invalid parameter for JSON: ${json}`)
   if (http.isWebSocket !== true) return errorOutcome(426, NO_WEBSOCKET)
+  if (needsEventsOfPrimary(turn.node)) return errorOutcome(400, 'subscribe on a node of the primary cluster')
   if (request.unsupported !== null)
     return errorOutcome(400, 'subscribe to an event type of KV, such as "kv*", with json=true and without a filter')
   const below = queryValues(http, 'namespaces').map(trimSlashes)
@@ -49,15 +54,19 @@ function beginSubscription({ turn, request, mount, params }: RequestContext): Ou
   return { kind: 'later' }
 }
 
-function findUnsupported(catalog: Catalog, http: VaultRequest, params: RequestContext['params']): string | null {
+function findUnsupported(node: NodeState, http: VaultRequest, params: RequestContext['params']): string | null {
   if (http.isWebSocket !== true) return 'sys/events without a WebSocket'
+  if (needsEventsOfPrimary(node)) return 'sys/events on a performance secondary since Vault 1.21.5'
   const pattern = typePatternOf(params)
-  const types = catalog.secret.flatMap(({ eventTypes = [] }) => eventTypes)
+  const types = node.catalog.secret.flatMap(({ eventTypes = [] }) => eventTypes)
   if (!types.some((type) => matchesGlob([pattern], type))) return 'sys/events of other types than those of KV'
   if (queryValues(http, 'filter').some((filter) => filter.trim() !== '')) return 'sys/events with a filter'
   const isJson = weakBool('', queryValues(http, 'json')[0] ?? '')
   return 'error' in isJson || isJson.value ? null : 'sys/events in the protobuf format (without json=true)'
 }
+
+/** Since 1.21.5, Vault forwards the events of a primary to its secondaries, which is not simulated. */
+const needsEventsOfPrimary = (node: NodeState): boolean => isSecondary(node) && isVersionAtLeast(node.config, 1, 21, 5)
 
 const typePatternOf = (params: RequestContext['params']): string => (params['type'] ?? '').trim()
 

@@ -40,7 +40,7 @@ import { createTestCrypto } from '../test-crypto.ts'
 const EAST: ClusterName = clusterName('east')
 const WEST: ClusterName = clusterName('west')
 
-export interface Ask {
+export interface Ask extends Partial<Pick<VaultRequest, 'query' | 'isWebSocket'>> {
   readonly body?: JsonObject
   readonly token?: string | null
   readonly index?: readonly string[]
@@ -113,9 +113,9 @@ export class TwoClusters {
   }
 
   /** As `send`, but the nodes do nothing before the next call. */
-  enqueue(id: string, method: Method, path: string, { body, token = this.rootToken, index = [] }: Ask = {}): number {
+  enqueue(id: string, method: Method, path: string, { body, token = this.rootToken, ...rest }: Ask = {}): number {
     const request = this.#nextRequest++
-    const options = { token, index, ...(body === undefined ? {} : { body: { kind: 'json', value: body } as const }) }
+    const options = { token, ...rest, ...(body === undefined ? {} : { body: { kind: 'json', value: body } as const }) }
     const event = { kind: 'request', id: request, request: vaultRequest(method, path, options) } as const
     this.#queue.push({ to: id as NodeId, event })
     return request

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { errorsIn, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
+import { TwoClusters } from '../replication/two-clusters.ts'
 
 const WEBSOCKET = { isWebSocket: true, query: { json: 'true' } } as const
 const PATH = 'sys/events/subscribe/kv*'
@@ -43,4 +44,25 @@ test('a node limits its subscribers, and the namespaces of each', () => {
   expect([subscribe(101), subscribe(100)]).toEqual([400, 101])
   expect(new Set(Array.from({ length: 999 }, () => subscribe(0)))).toEqual(new Set([101]))
   expect(subscribe(0)).toBe(503)
+})
+
+test.each([
+  ['1.16.3+ent', 307],
+  ['1.17.6+ent', 307],
+  ['1.18.5+ent', 101],
+  ['2.0.1+ent', 101],
+])('a performance standby of %s answers a subscription with %i', (version, status) => {
+  const group = new NodeGroup({ config: withConfig({}, {}, { version }) })
+  expect([0, 1].map((node) => group.ask(node, 'GET', PATH, WEBSOCKET).reply.status)).toEqual([101, status])
+})
+
+test.each([
+  ['1.21.4+ent', 101],
+  ['1.21.5+ent', 400],
+  ['2.0.1+ent', 400],
+])('a secondary of %s answers a subscription with %i', (version, status) => {
+  const clusters = new TwoClusters([], withConfig({}, {}, { version }))
+  expect(clusters.ask('east/n0', 'GET', PATH, WEBSOCKET).reply.status).toBe(101)
+  const { reply, served } = clusters.ask('west/n0', 'GET', PATH, WEBSOCKET)
+  expect([reply.status, served.unsupported !== undefined]).toEqual([status, status === 400])
 })
