@@ -69,6 +69,21 @@ export const namespaces: Area = {
     [2, inside(fc.constant(step('POST', 'auth/token/lookup-accessor', { accessor: '${member_accessor}' })))],
     [2, inside(TOKEN.map((token) => step('POST', 'sys/capabilities-self', { path: 'kv/x' }, { token })))],
     [2, inside(fc.constantFrom('sys/mounts', 'sys/auth', 'sys/policies/acl/all').map((path) => step('GET', path)))],
+    // These requests move into the namespace of the token.
+    [
+      6,
+      fc
+        .tuple(
+          fc.constantFrom('', `${OTHER}/`),
+          fc.constantFrom('lookup', 'lookup', 'renew', 'renew', 'revoke'),
+          fc.boolean(),
+        )
+        .map(([at, action, isSelf]) =>
+          step('POST', `${at}auth/token/${action}${isSelf ? '-self' : ''}`, isSelf ? {} : { token: '${member}' }, {
+            token: 'member',
+          }),
+        ),
+    ],
     // From the namespace above.
     [
       3,

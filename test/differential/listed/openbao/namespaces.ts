@@ -76,12 +76,4 @@ export const NAMESPACES_ROWS: readonly ListedDifference[] = [
     ours: (text) => text.replace('/"', '"').replace(/ name$/, ''),
     reason: 'https://developer.hashicorp.com/vault/docs/enterprise/namespaces#namespace-naming-restrictions',
   },
-  {
-    name: 'a token is of use in its namespace and below, not above',
-    request: /^GET (?:.*\/)?auth\/token\/lookup-self$/,
-    at: 'answer',
-    real: '200',
-    ours: String.raw`403 1 error occurred:\n\t* permission denied`,
-    reason: 'https://developer.hashicorp.com/vault/docs/enterprise/namespaces#architecture',
-  },
 ]

@@ -118,6 +118,11 @@ export interface PathTraits extends InputTraits {
    */
   readonly subject?: 'token' | 'accessor' | 'lease' | 'lease-prefix'
   /**
+   * Vault moves the request into the namespace of the caller's token, or of its `subject`, before it checks policies.
+   * `subject-or-caller` takes the caller's if the request has no field `token`.
+   */
+  readonly movesTo?: 'caller' | 'subject' | 'subject-or-caller'
+  /**
    * The path acts on a wrapping token, which is in the body or is the request's own token. If that token is invalid,
    * the request gets a 400 before permissions are checked (docs/vault/secrets.md#unwrap).
    */

@@ -15,7 +15,7 @@ import type { Turn } from '../state/turn.ts'
 import { wrapTtlOf } from '../wrapping/wrap-ttl.ts'
 import { isWrappingToken } from '../wrapping/wrapping-token.ts'
 import type { RoutedRequest } from './resolve.ts'
-import { findSubjectNamespace } from './subject.ts'
+import { findSubjectNamespace, findTargetNamespace } from './subject.ts'
 
 /** `sudo`: whether the token has it on the path. */
 export type Permission = { readonly kind: 'granted'; readonly sudo: boolean } | Decision
@@ -32,23 +32,24 @@ export function authorize(turn: Turn, request: RoutedRequest, token: PresentedTo
   const acl = aclOf(turn.node, token.entry)
   const capability = capabilityFor(turn, request, token)
   if (capability === null && !acl.isRoot) return DENIED
-  let { allowed, sudo } = decide(acl, capability ?? 'read', authorizedPath(request, token), given, wrapTtlOf(http))
-  const namespace = findSubjectNamespace(turn, request)
-  if (route !== null && namespace !== undefined && namespace !== route.mount.namespace) {
-    const path = namespace + pathWithin(route.mount.namespace, requestedPath(request))
-    const there = decide(acl, capability ?? 'read', path, given, wrapTtlOf(http))
+  const isUnwrapping = route?.spec?.wrappingToken === true && isWrappingToken(token.entry)
+  // A wrapping token works in every namespace, as if the request was sent to the token's own.
+  const target = isUnwrapping ? token.entry.namespace : findTargetNamespace(turn, request, token.entry)
+  let { allowed, sudo } = decide(acl, capability ?? 'read', movePath(request, target), given, wrapTtlOf(http))
+  const owner = findSubjectNamespace(turn, request)
+  if (owner !== undefined && owner !== (target ?? route?.mount.namespace)) {
+    const there = decide(acl, capability ?? 'read', movePath(request, owner), given, wrapTtlOf(http))
     allowed &&= there.allowed
     sudo &&= there.sudo
   }
   return allowed && (sudo || route?.spec?.sudo !== true) ? { kind: 'granted', sudo } : DENIED
 }
 
-/** The whole path, as policies name it. A wrapping token opens in every namespace, as if that was its own. */
-function authorizedPath(request: RoutedRequest, { entry }: PresentedToken): string {
+/** Returns the full path that the request would have in `namespace`, which defaults to the request's own. */
+function movePath(request: RoutedRequest, namespace: string | undefined): string {
   const { route } = request
-  return route?.spec?.wrappingToken === true && isWrappingToken(entry)
-    ? entry.namespace + pathWithin(route.mount.namespace, request.http.path)
-    : requestedPath(request)
+  const path = requestedPath(request)
+  return route === null || namespace === undefined ? path : namespace + pathWithin(route.mount.namespace, path)
 }
 
 /** Vault reads the fields of a write when it looks whether there is something to update: before it checks policies. */

@@ -79,10 +79,15 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
 
 export const LEASES_PATHS: readonly PathSpec[] = [
   ...RENEW_AND_REVOKE,
-  ...RENEW_AND_REVOKE.map((spec) => ({ ...spec, path: `leases/${spec.path}` })),
+  ...RENEW_AND_REVOKE.map((spec): PathSpec => ({
+    ...spec,
+    path: `leases/${spec.path}`,
+    ...(spec.subject === 'lease' ? { movesTo: 'subject' } : {}),
+  })),
   {
     path: 'leases/lookup',
     subject: 'lease',
+    movesTo: 'subject',
     fields: { lease_id: readString },
     operations: { write: { on: 'any', handle: lookUp }, list: { on: 'any', handle: list } },
   },

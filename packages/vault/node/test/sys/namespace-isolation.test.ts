@@ -83,3 +83,21 @@ test.each(['entity', 'group'])('the accessor of a mount in another namespace nam
     node.ask('POST', `${at}identity/lookup/${kind}`, { alias_name: 'ann', alias_mount_accessor: mount_accessor }).status
   expect([create('a/'), create('ab/'), find('a/'), find('ab/')]).toEqual([403, 200, 204, 200])
 })
+
+test.each(NAMESPACES)('the paths of a token itself work from the namespace "%s"', (at) => {
+  const { token } = createToken('a/', 'default')
+  const ask = (method: 'GET' | 'POST', action: string) =>
+    node.ask(method, `${at}auth/token/${action}-self`, {}, token).status
+  expect([ask('GET', 'lookup'), ask('POST', 'renew'), ask('POST', 'revoke'), ask('GET', 'lookup')]).toEqual([
+    200, 200, 204, 403,
+  ])
+})
+
+test.each(['', 'ab/'])('a request to "%s" moves into the namespace of its token or lease', (at) => {
+  const { token } = createToken('a/', 'own')
+  const body = { ...createToken('a/', 'default'), lease_id: createLease('a/'), paths: ['a'] }
+  const ask = (path: string) => node.ask('POST', at + path, body, token).status
+  expect(['auth/token/lookup-accessor', 'sys/capabilities', 'sys/renew'].map(ask)).toEqual([403, 403, 403])
+  for (const mount of ['auth/token/', 'sys/leases/'])
+    expect(['lookup', 'renew', 'revoke', 'revoke'].map((action) => ask(mount + action))).toEqual([200, 200, 204, 204])
+})

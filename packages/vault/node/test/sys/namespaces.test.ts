@@ -170,7 +170,7 @@ describe('in a namespace', () => {
       path: 'auth/userpass/login/ann',
       display_name: 'userpass-ann',
     })
-    expect(node.ask('GET', 'auth/token/lookup-self', undefined, token).status).toBe(403)
+    expect(node.ask('POST', 'sys/capabilities-self', { path: 'a' }, token).status).toBe(403)
     expect(node.ask('POST', 'team/auth/token/renew-self', {}, token).status).toBe(200)
     expect(node.ask('LIST', 'team/auth/token/accessors').body).toMatchObject({ data: { keys: [auth.accessor] } })
   })

@@ -43,10 +43,12 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
     fields: { token: readString },
     bodyToken: 'token',
     subject: 'token',
+    movesTo: 'subject-or-caller',
     operations: { read: { on: 'any', handle: lookUp }, write: { on: 'any', handle: lookUp } },
   },
   {
     path: 'lookup-self',
+    movesTo: 'caller',
     fields: SELF_FIELDS,
     operations: { read: { on: 'any', handle: lookUpSelf }, write: { on: 'any', handle: lookUpSelf } },
   },

@@ -37,10 +37,12 @@ export const RENEW_PATHS: readonly PathSpec[] = [
     fields: RENEW_FIELDS,
     bodyToken: 'token',
     subject: 'token',
+    movesTo: 'subject',
     operations: { write: { on: 'active', handle: renewNamed } },
   },
   {
     path: 'renew-self',
+    movesTo: 'caller',
     fields: { ...RENEW_FIELDS, ...SELF_FIELDS },
     operations: { write: { on: 'active', handle: renewSelf } },
   },
