@@ -4,19 +4,17 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { IS_LONG, runs } from '../random-runs.ts'
 import { lacks } from '../skip.ts'
 import { AREAS } from './areas/all-areas.ts'
-import { startPeer } from './peer.ts'
-import { play, type Servers } from './play.ts'
+import { play } from './play.ts'
 import { findReferee } from './referees.ts'
 import { operationsOf } from './registry.ts'
 import { comparisonText, playedText } from './report.ts'
 import { search } from './search.ts'
 import { parseSequence } from './sequence.ts'
-import { startFourtwelve, startReal } from './server.ts'
+import { useServers } from './start-servers.ts'
 
 const { DIFFERENTIAL_AREA, DIFFERENTIAL_REQUESTS, DIFFERENTIAL_SEED, DIFFERENTIAL_SEQUENCE, DIFFERENTIAL_SERVER } =
   process.env
@@ -31,35 +29,23 @@ const names = DIFFERENTIAL_AREA?.split(',')
 const areas = AREAS.filter(({ name }) => !referee.lacks.includes(name) && (names?.includes(name) ?? true))
 
 describe.skipIf(lacks(referee.program, 'version'))(`compared with ${referee.name}`, { timeout: 3_600_000 }, () => {
-  const started: { stop(): Promise<void> }[] = []
-  let servers: Servers
-  beforeAll(async () => {
-    const [peer, real] = [await startPeer(), await startReal(referee)]
-    started.push(peer, real)
-    const ours = await startFourtwelve(referee, real.version)
-    started.push(ours)
-    // Some times are in whole seconds, so the first request waits for the next one.
-    const startedAt = Math.ceil(Date.now() / 1_000) * 1_000
-    await sleep(startedAt + 1 - Date.now())
-    servers = { referee, peer: peer.host, real, ours, startedAt }
-  })
-  afterAll(() => Promise.all(started.map((server) => server.stop())))
+  const getServers = useServers(referee)
 
   if (DIFFERENTIAL_SEQUENCE !== undefined)
     test('a given sequence gets the same answers', async () => {
-      const played = await play(servers, parseSequence(readFileSync(DIFFERENTIAL_SEQUENCE, 'utf8')))
+      const played = await play(getServers(), parseSequence(readFileSync(DIFFERENTIAL_SEQUENCE, 'utf8')))
       console.info(playedText(played))
       expect(played.filter(({ differences }) => differences.length > 0).length).toBe(0)
     })
   else
     test('random requests get the same answers', async () => {
       expect(areas, `DIFFERENTIAL_AREA is one of ${AREAS.map(({ name }) => name).join(', ')}`).not.toEqual([])
-      const found = await search(servers, { areas, seed, requests })
+      const found = await search(getServers(), { areas, seed, requests })
       const variables = Object.entries({ DIFFERENTIAL_SERVER, DIFFERENTIAL_AREA, DIFFERENTIAL_SEED: seed })
         .filter(([, value]) => value !== undefined)
         .map(([name, value]) => `${name}=${value}`)
       const repeat = `${variables.join(' ')} DIFFERENTIAL_REQUESTS=${requests} npx vitest run test/differential/differential`
-      console.info(comparisonText(found, { ...referee, name: `${referee.name} ${servers.real.version}` }, repeat))
+      console.info(comparisonText(found, { ...referee, name: `${referee.name} ${getServers().real.version}` }, repeat))
       expect([...found.kinds.keys()], 'differences that no row in listed/ explains').toEqual([])
       if ((DIFFERENTIAL_REQUESTS ?? DIFFERENTIAL_AREA ?? DIFFERENTIAL_SERVER) !== undefined) return
       expect(found.total.succeeded / found.total.requests, 'both succeed').toBeGreaterThan(0.5)

@@ -9,19 +9,32 @@ export interface Referee {
   readonly program: string
   readonly rows: readonly ListedDifference[]
   /** What fourtwelve plays beside it. */
-  readonly edition: 'community' | 'enterprise'
-  /** The names of the areas that it does not have. */
+  readonly edition: 'community' | 'enterprise' | 'openbao'
+  /** The names of the areas that are not compared. */
   readonly lacks: readonly string[]
 }
 
 const REFEREES: Readonly<Record<string, Referee>> = {
-  vault: { name: 'Vault', program: 'vault', rows: VAULT_ROWS, edition: 'community', lacks: ['namespaces'] },
+  vault: {
+    name: 'Vault',
+    program: 'vault',
+    rows: VAULT_ROWS,
+    edition: 'community',
+    lacks: ['namespaces', 'inline-auth'],
+  },
   openbao: {
     name: 'OpenBao',
     program: process.env['BAO'] ?? 'bao',
     rows: OPENBAO_ROWS,
     edition: 'enterprise',
-    // Its transit engine has changed too much since Vault 1.14.
+    // Its transit engine has changed too much since Vault 1.14, and Vault's dialect has no inline authentication.
+    lacks: ['transit', 'inline-auth'],
+  },
+  'openbao-dialect': {
+    name: 'OpenBao',
+    program: process.env['BAO'] ?? 'bao',
+    rows: OPENBAO_ROWS,
+    edition: 'openbao',
     lacks: ['transit'],
   },
 }

@@ -55,7 +55,10 @@ export async function startReal({ program }: Referee): Promise<Server> {
 
 export async function startFourtwelve({ edition }: Referee, version: string): Promise<Server> {
   const port = await freePort()
-  const settings = [`--set=switches.edition=${edition}`, `--set=version=${version}`]
+  const settings = [
+    edition === 'openbao' ? '--dialect=openbao' : `--set=switches.edition=${edition}`,
+    `--set=version=${version}`,
+  ]
   const options = ['--uninitialized', '--standbys=0', '--storage=memory', '--no-history', ...settings]
   const ports = [`--port=${port}`, `--control-port=${await freePort()}`]
   return start(process.execPath, [LAUNCH, 'serve', ...options, ...ports], newFolder(), `http://127.0.0.1:${port}`)

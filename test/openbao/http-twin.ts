@@ -18,6 +18,13 @@ function send(address: string, rootToken: string, request: Request): Promise<Rep
     'X-Vault-Forward': request.forward,
     'X-Vault-No-Request-Forwarding': request.noForwarding,
     'X-Vault-Wrap-TTL': request.wrapTtl,
+    'X-Vault-Inline-Auth-Path': request.login?.path,
+    ...Object.fromEntries(
+      Object.entries(request.login?.body ?? {}).map(([key, value]) => [
+        `X-Vault-Inline-Auth-Parameter-${key}`,
+        Buffer.from(JSON.stringify({ key, value })).toString('base64url'),
+      ]),
+    ),
     'Content-Type': method === 'PATCH' ? 'application/merge-patch+json' : null,
   })
   return new Promise((resolve, reject) => {

@@ -36,6 +36,14 @@ function toVaultRequest(request: Request, rootToken: string): VaultRequest {
     forward,
     wrapTtl,
     noForwarding: request.noForwarding === true,
+    ...(request.login && {
+      inlineAuth: {
+        method: 'POST',
+        path: request.login.path,
+        headerNamespace: '',
+        body: { kind: 'json', value: request.login.body as never },
+      },
+    }),
     ...inconsistentFields(inconsistent),
     ...(body === undefined ? {} : { body: { kind: 'json', value: body as never } }),
   })

@@ -790,6 +790,61 @@ const OPTIONS: readonly Rule[] = [
   ]),
 ]
 
+/** Creates a role, and returns what a request needs to log in to it inline. */
+async function createInlineLogin(stage: Stage, fields: object = {}): Promise<More> {
+  return { token: null, login: { path: 'auth/role/login', body: await (await createRole(stage, fields))() } }
+}
+
+/** Sends a request with an inline login to a standby that knows the role's entity, but lacks the secret's last write. */
+const inline =
+  (fields: object, line?: string, more: More = {}): Rule['play'] =>
+  async (stage) => {
+    const login = await createInlineLogin(stage, fields)
+    await stage.active(SHARED, login)
+    await stage.fallBehind()
+    return stage.standby(line ?? `GET ${stage.secret}`, { ...login, ...more })
+  }
+
+const INLINE: readonly Rule[] = [
+  rule('an inline login for a service token', STALE, inline({})),
+  rule('an inline login for a batch token', STALE, inline({ token_type: 'batch' })),
+  rule('an inline login that uses up a secret ID', FORWARDED, inline({ secret_id_num_uses: 2 })),
+  rule('an inline login with a write', BY_ACTIVE, inline({}, 'POST kv/data/inline', { body: { data: {} } })),
+  rule(
+    'an inline login with a write to the cubbyhole',
+    { status: 204, by: 'active' },
+    inline({}, 'POST cubbyhole/a', { body: { a: 'b' } }),
+  ),
+  rule('an inline login with a wrapped response', BY_ACTIVE, inline({}, SHARED, { wrapTtl: '60' })),
+  rule('an inline login with lookup-self', refused(403, 'bad token'), inline({}, 'GET auth/token/lookup-self')),
+  rule('an inline login with revoke-self', { status: 204, by: 'standby' }, inline({}, 'POST auth/token/revoke-self')),
+  rule('an inline login for a limited token', refused(500, listed('internal error')), inline({ token_num_uses: 2 })),
+  rule('a first inline login', FORWARDED, async (stage) => {
+    const login = await createInlineLogin(stage)
+    await stage.fallBehind()
+    return stage.standby(`GET ${stage.secret}`, login)
+  }),
+  rule('an inline login with an index that is ahead', BEHIND, async (stage) =>
+    ahead(SHARED, await createInlineLogin(stage))(stage),
+  ),
+  rule('an inline login of a new role', refused(400, 'invalid role or secret ID'), async (stage) => {
+    await stage.twin.hold()
+    return stage.standby(SHARED, await createInlineLogin(stage))
+  }),
+  rule(
+    'an inline login after five wrong passwords',
+    refused(403, 'failed to perform inline authentication: permission denied'),
+    async (stage) => {
+      await createUser(stage)
+      await stage.twin.hold()
+      const send = (password: string) =>
+        stage.standby(SHARED, { token: null, login: { path: `auth/pass/login/${stage.name}`, body: { password } } })
+      for (let failures = 0; failures < 5; failures++) await send('wrong')
+      return send('first')
+    },
+  ),
+]
+
 /** They come last, because the cluster does not recover. */
 const ALONE: readonly Rule[] = [
   rule('a read without other nodes', { ...BY_STANDBY, value: 'shared' }, async (stage) => {
@@ -807,4 +862,4 @@ const ALONE: readonly Rule[] = [
 /** The rules in which a standby can return an error only because it lags. */
 export const LAG_RULES: readonly Rule[] = [...SECRETS, ...TOKENS, ...LOGINS, ...LOCKOUT, ...TRANSIT]
 
-export const RULES: readonly Rule[] = [...OPTIONS, ...HEADERS, ...LAG_RULES, ...STATUS, ...ALONE]
+export const RULES: readonly Rule[] = [...OPTIONS, ...HEADERS, ...LAG_RULES, ...INLINE, ...STATUS, ...ALONE]

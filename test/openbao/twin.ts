@@ -15,6 +15,8 @@ export interface Request {
   readonly forward?: string
   readonly noForwarding?: true
   readonly wrapTtl?: string
+  /** A login to send in the headers of inline authentication. */
+  readonly login?: { readonly path: string; readonly body: object }
   /** The hold ends while this request waits. */
   readonly releases?: true
 }

@@ -7,6 +7,7 @@ import { kubernetes } from './kubernetes.ts'
 import { database } from './database.ts'
 import { identity } from './identity.ts'
 import { identityTokens } from './identity-tokens.ts'
+import { inlineAuth } from './inline-auth.ts'
 import { cubbyhole, kv1, kv2 } from './kv.ts'
 import { leases } from './leases.ts'
 import { mountTables } from './mounts.ts'
@@ -43,4 +44,5 @@ export const AREAS: readonly Area[] = [
   oddRequests,
   identityTokens,
   transit,
+  inlineAuth,
 ]

@@ -77,6 +77,24 @@ describe.concurrent('keys at a URL', { timeout: 120_000 }, () => {
     expect(await cluster.logIn(second.jwt, 'n1')).toBe('ok')
   })
 
+  test('are fetched by a standby for an inline login', async () => {
+    const { jwk, jwt } = createSigner('a')
+    const { url, documents } = await startKeyServer()
+    documents.set('/keys', { keys: [jwk] })
+    await using cluster = await start({ dialect: 'openbao' }, { jwks_url: `${url}/keys` })
+    const headers = new Headers({ 'X-Vault-Inline-Auth-Path': 'auth/jwt/login' })
+    for (const [key, value] of Object.entries({ role: 'job', jwt }))
+      headers.set(
+        `X-Vault-Inline-Auth-Parameter-${key}`,
+        Buffer.from(JSON.stringify({ key, value })).toString('base64url'),
+      )
+    const send = () =>
+      fetch(`${cluster.address('n1')}/v1/sys/tools/hash`, { method: 'POST', headers, body: '{"input":"YQ=="}' })
+    expect((await send()).status).toBe(200)
+    headers.delete('X-Vault-Inline-Auth-Parameter-role')
+    expect((await send()).headers.get('X-Vault-Inline-Auth-Failed')).toBe('true')
+  })
+
   test('are found by discovery over TLS, also if `given` names them before they exist', async () => {
     const { jwk, jwt } = createSigner('a')
     const tls = await createCertificate('localhost')

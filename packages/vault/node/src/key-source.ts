@@ -22,12 +22,14 @@ export function findKeySource(
   crypto: CryptoPort,
   isAuthorized: boolean,
 ): KeySource | null {
-  const { method, path, body } = request
+  const { inlineAuth } = request
+  const { method, path, body } = inlineAuth === undefined || 'error' in inlineAuth ? request : inlineAuth
   if ((method !== 'POST' && method !== 'PUT') || body.kind !== 'json') return null
   const found = route(node, path)
   if (found?.spec?.keySource === undefined) return null
   const storage = viewMount(node.store, found.mount)
   const source = found.spec.keySource({ storage, now, params: found.params, body: body.value }, crypto)
   if (source === null || keysPublishedAt(node, source.url, now) !== null) return null
-  return found.spec.unauthenticated === true || isAuthorized || isPermitted(node, request, now, crypto) ? source : null
+  if (found.spec.unauthenticated === true) return source
+  return inlineAuth === undefined && (isAuthorized || isPermitted(node, request, now, crypto)) ? source : null
 }

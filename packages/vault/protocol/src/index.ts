@@ -112,6 +112,7 @@ export {
   inconsistentValues,
   NO_BODY,
   vaultRequest,
+  type InlineAuth,
   type Method,
   type RequestBody,
   type UnpackedSnapshot,

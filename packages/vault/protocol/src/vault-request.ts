@@ -39,8 +39,13 @@ export interface VaultRequest {
   readonly acceptsPrometheus?: true
   /** The client asks for a WebSocket, and the runtime can provide one. */
   readonly isWebSocket?: true
+  /** The login in the `X-Vault-Inline-Auth-*` headers. It is set only in OpenBao's dialect. */
+  readonly inlineAuth?: InlineAuth
   readonly body: RequestBody
 }
+
+/** The login request that OpenBao performs before the request itself, or the reason why its headers are invalid. */
+export type InlineAuth = Pick<VaultRequest, 'method' | 'path' | 'headerNamespace' | 'body'> | { readonly error: string }
 
 /** `bad` is anything but a JSON object: Vault returns 400 `error parsing JSON`. */
 export type RequestBody =

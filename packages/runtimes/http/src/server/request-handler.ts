@@ -29,6 +29,7 @@ import { API_PREFIX, locationOf, readTarget, type Target } from './request-targe
 import { packSnapshot, readSnapshot, SNAPSHOT_PATHS } from './snapshot-archive.ts'
 import { REDIRECT_HEADER, debugHeaders } from '../wire/debug-headers.ts'
 import type { VaultServerOptions } from './options.ts'
+import { readInlineAuth } from './inline-auth-headers.ts'
 import { isWebSocketRequest, toWebSocketUrl, WebSocketSubscriber } from './web-socket.ts'
 
 type BodyKind = 'none' | 'json' | 'any'
@@ -75,6 +76,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
     const { token, index, inconsistent, forward, noForwarding, wrapTtl } = headers
     const isWebSocket = options.carriesWebSockets === true && isWebSocketRequest(request)
     const subscriber = isWebSocket ? new WebSocketSubscriber(request) : undefined
+    const inlineAuth = options.dialect === 'openbao' ? readInlineAuth(request.headers, headers) : null
     const vaultRequest: VaultRequest = {
       method: known.method,
       path,
@@ -93,6 +95,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
       ...(inconsistent.length === 0 || options.dialect !== 'openbao' ? null : inconsistentFields(inconsistent)),
       ...(headers.wrapFormat === 'jwt' ? { wrapsAsJwt: true } : {}),
       ...(headers.acceptsPrometheus ? { acceptsPrometheus: true } : null),
+      ...(inlineAuth === null ? null : { inlineAuth }),
       ...(isWebSocket ? { isWebSocket } : null),
     }
     const onResult = (result: SendResult): void => {

@@ -6,6 +6,7 @@
 
 import { dialectOf } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
+import { errorList } from '@fourtwelve/vault-sdk/formats'
 import { invalidToken, reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
 import { entityOf } from '../records/entity.ts'
@@ -44,6 +45,14 @@ export function authenticate(turn: Turn, request: ResolvedRequest): Authenticati
     case 'absent':
       return forwardUnknown(node, request) ?? rejectAfterLookup(403, invalidToken(node.config))
   }
+}
+
+/** Checks the token of an inline login. A limit on its uses is an error, because there is no stored count to lower. */
+export function checkInlineToken(turn: Turn, request: ResolvedRequest, { entry }: PresentedToken): Decision | null {
+  const ofWrapping = checkWrappingToken(turn, request)
+  if (ofWrapping !== null) return ofWrapping
+  if (!isUsableFrom(entry, request.http.remoteAddress)) return forwardUnknown(turn.node, request) ?? WRONG_ADDRESS
+  return entry.numUses > 0 ? rejectAfterLookup(500, errorList('internal error')) : null
 }
 
 /** An OpenBao standby forwards a caller that it does not know, but not in the preflight of `bao kv`. */

@@ -10,6 +10,7 @@ import {
   normalizePolicyNames,
   ROOT_POLICY_NAME,
   wrappedErrorOutcome,
+  type ErrorResult,
   type Login,
   type TokenParameters,
 } from '@fourtwelve/vault-sdk'
@@ -34,7 +35,7 @@ import type { NewToken, TokenType } from '../records/token-entry.ts'
 import { forgetFailures } from '../state/forget-failures.ts'
 import { write, type Turn } from '../state/turn.ts'
 import { aliasKey, entityKey, lockedUserKey } from '../storage/keys.ts'
-import { grantToken } from '../tokens/mint-token.ts'
+import { grantToken, grantUnstoredToken, type UnstoredToken } from '../tokens/mint-token.ts'
 import { calculateTtl, limitsOf, NEGATIVE_MAX_TTL } from '../tokens/ttl.ts'
 import { refreshExternalGroups } from './external-groups.ts'
 
@@ -77,7 +78,7 @@ export const sealLogin = (turn: Turn, draft: LoginDraft, entityId: string): Acti
   rejectPolicies(draft) ?? grantLogin(turn, NO_REQUEST, draft, entityId)
 
 /** No login gives these policies, whatever its user or role says. */
-function rejectPolicies(draft: LoginDraft): ActiveResult | null {
+function rejectPolicies(draft: LoginDraft): ErrorResult | null {
   const policies = policiesOf(draft)
   if (policies.includes(ROOT_POLICY_NAME)) return errorOutcome(400, 'auth methods cannot create root tokens')
   const reserved = policies.find((name) => NON_ASSIGNABLE_POLICIES.has(name))
@@ -88,7 +89,23 @@ const policiesOf = ({ parameters }: LoginDraft): readonly string[] =>
   normalizePolicyNames(parameters.policies, !parameters.noDefaultPolicy)
 
 function grantLogin(turn: Turn, request: RequestId, draft: LoginDraft, entityId: string): ActiveResult {
-  const { node, now } = turn
+  const plan = planLogin(turn, draft, entityId)
+  return plan.kind === 'error' ? plan : grantToken(turn, request, plan.token, plan.warnings)
+}
+
+/** Creates the token of an inline login without storing it. Throws WriteOnStandby if a standby's identity data is outdated. */
+export function grantInlineLogin(turn: Turn, request: RequestId, draft: LoginDraft): UnstoredToken | ErrorResult {
+  const plan = rejectPolicies(draft) ?? planLogin(turn, draft, refreshIdentity(turn, request, draft))
+  return plan.kind === 'error' ? plan : grantUnstoredToken(turn, plan.token)
+}
+
+interface LoginPlan {
+  readonly kind: 'planned'
+  readonly token: NewToken
+  readonly warnings: readonly string[]
+}
+
+function planLogin({ node, now }: Turn, draft: LoginDraft, entityId: string): LoginPlan | ErrorResult {
   if (entityOf(node, entityId)?.disabled === true) return errorOutcome(403, 'permission denied')
   const { type, namespace, path, displayName, meta, parameters, alias } = draft
   const { ttl, period, explicitMaxTtl, maxTtl, numUses } = parameters
@@ -116,7 +133,7 @@ function grantLogin(turn: Turn, request: RequestId, draft: LoginDraft, entityId:
     boundCidrs: parameters.boundCidrs,
     role: '',
   }
-  return grantToken(turn, request, token, grant.warnings)
+  return { kind: 'planned', token, warnings: grant.warnings }
 }
 
 /** The entity of a login, for a standby that seals the token. Only on the active node. */

@@ -22,6 +22,8 @@ import { leaseIdOf } from './lease-id.ts'
 
 /** Asks the active node to store the lease of a new secret. The calling operation must be declared `on: 'shared'`. */
 export function issueSecret(context: RequestContext, { data, internal, ttl, maxTtl }: CreatedSecret): Outcome {
+  if (context.request.http.inlineAuth !== undefined)
+    return errorOutcome(500, 'requests with inline authentication cannot generate leases')
   const { entry } = tokenOf(context)
   const isBatch = entry.type === 'batch'
   const secret: NewSecret = {

@@ -7,7 +7,7 @@
  * - Each request gets one response.
  */
 
-import { dialectOf, type JsonObject, type VaultRequest } from '@fourtwelve/protocol'
+import { dialectOf, type InlineAuth, type JsonObject, type VaultRequest } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import {
   errorOutcome,
@@ -17,7 +17,7 @@ import {
   type ErrorResult,
 } from '@fourtwelve/vault-sdk'
 import { auditRequest } from '../audit/audit-log.ts'
-import { authenticate, checkBodyToken, checkEntity, checkTokenOfLogin } from '../auth/authenticate.ts'
+import { authenticate, checkBodyToken, checkEntity, checkInlineToken, checkTokenOfLogin } from '../auth/authenticate.ts'
 import { isIndexRejection, MISSING_STATE } from '../auth/index-checks.ts'
 import { isLockoutEnabled } from '../auth/lockout.ts'
 import type { OperationSpec, PathSpec } from '../backend/path-spec.ts'
@@ -41,7 +41,7 @@ import {
   VAULT_IS_SEALED,
 } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { ReadOnlyStorage, WriteOnStandby, type Turn } from '../state/turn.ts'
+import type { Turn } from '../state/turn.ts'
 import { isUpgrading, WAITING_FOR_UPGRADE } from '../state/upgrading-mounts.ts'
 import { isVersionAtLeast } from '../state/version.ts'
 import { MOUNT_PREFIX } from '../storage/keys.ts'
@@ -50,10 +50,12 @@ import { readWrapTtl, wrapSecondsOf } from '../wrapping/wrap-ttl.ts'
 import { authorize, isCreating } from './authorize.ts'
 import { awaitIndex, fallBack } from './await-state.ts'
 import { checkConsistencyHeaders } from './consistency-headers.ts'
+import { logInInline } from './inline-login.ts'
 import { pathHelp } from './path-help.ts'
 import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
 import { validateStruct } from './struct-fields.ts'
+import { unlessReadOnly, unlessWriting } from './try-handler.ts'
 
 /** Of a client of this node. Its rate limit comes before everything else. */
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
@@ -105,6 +107,7 @@ export function serve(turn: Turn, request: RoutedRequest): void {
     (request.isStateMissing ? MISSING_STATE : null) ?? // X-Vault-Index: 412
     (isOpen ? checkTokenOfLogin(turn, request) : null)
   if (decision !== null) return carryOut(turn, request, decision)
+  if (request.http.inlineAuth !== undefined) return serveInline(turn, request, request.http.inlineAuth, isOpen)
   if (isOpen) return handle(turn, request, null, false)
 
   const who = authenticate(turn, request) // 403; index in the token: 412, or forward
@@ -112,6 +115,17 @@ export function serve(turn: Turn, request: RoutedRequest): void {
   serveAuthenticated(turn, request, who.token)
   const { numUses, saltedId } = who.token.entry
   if (numUses === REVOCATION_PENDING) startRevocation(turn, { saltedId, orphanChildren: false, request: null })
+}
+
+/** Performs the login in the headers of a request, and serves the request as if it had sent the new token. */
+function serveInline(turn: Turn, received: RoutedRequest, login: InlineAuth, isOpen: boolean): void {
+  const token = logInInline(turn, received, login)
+  if (token === null) return
+  const request = { ...received, http: { ...received.http, token: token.presented } }
+  if (isOpen) return handle(turn, request, null, false)
+  const decision = checkInlineToken(turn, request, token)
+  if (decision === null) serveAuthenticated(turn, request, token)
+  else carryOut(turn, auditRejection(turn, request, token, decision), decision)
 }
 
 function needsNoToken({ config }: NodeState, spec: PathSpec | null | undefined): boolean {
@@ -264,26 +278,6 @@ const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spe
   dialectOf(node.config).writes === 'tried-first' &&
   (spec.triedFirst === true || !mount.type.endsWith('system')) &&
   findNewRsaBits(node, http, now) === 0
-
-/** Null: it has come to a write. */
-function unlessWriting(run: () => Outcome): Outcome | null {
-  try {
-    return run()
-  } catch (error) {
-    if (error instanceof WriteOnStandby) return null
-    throw error
-  }
-}
-
-/** Null: this cluster is a secondary, and only its primary may write this. */
-function unlessReadOnly(run: () => Outcome): Outcome | null {
-  try {
-    return run()
-  } catch (error) {
-    if (error instanceof ReadOnlyStorage) return null
-    throw error
-  }
-}
 
 /** As errors name it. */
 const pathInNamespace = (node: NodeState, request: ResolvedRequest): string =>

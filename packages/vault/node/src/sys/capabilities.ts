@@ -4,13 +4,12 @@
  */
 
 import { errorOutcome, fieldsOf, readString, readStringList, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
-import { SELF_FIELDS } from '../auth/token/lookup.ts'
-import { tokenOf, type RequestContext } from '../backend/context.ts'
+import { findOwnToken, SELF_FIELDS } from '../auth/token/lookup.ts'
+import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { aclOf } from '../policy/acl-cache.ts'
 import { capabilities } from '../policy/acl.ts'
-import { REVOCATION_PENDING } from '../records/token-entry.ts'
 import { findByAccessor, findToken, type TokenLookup } from '../tokens/find-token.ts'
 
 const PATHS_FIELDS = { path: readStringList, paths: readStringList } as const
@@ -40,12 +39,9 @@ export const CAPABILITIES_PATHS: readonly PathSpec[] = [
     const found = findByAccessor(node, now, accessor)
     return found === null ? wrappedErrorOutcome(400, 'invalid accessor') : capabilitiesOf(context, found)
   }),
-  capabilitiesPath({ path: 'capabilities-self', fields: { ...TOKEN_FIELDS, ...SELF_FIELDS } }, (context) => {
-    const token = tokenOf(context)
-    // Vault looks the token up again, and does not find it if this request was its last use.
-    const isPending = token.entry.numUses === REVOCATION_PENDING
-    return capabilitiesOf(context, isPending ? { kind: 'absent' } : { kind: 'found', token })
-  }),
+  capabilitiesPath({ path: 'capabilities-self', fields: { ...TOKEN_FIELDS, ...SELF_FIELDS } }, (context) =>
+    capabilitiesOf(context, findOwnToken(context)),
+  ),
 ]
 
 /** One list per path. A single path has its list under `capabilities`, too. `path` is the older name of `paths`. */

@@ -6,6 +6,7 @@
 
 import { wholeSeconds, type JsonObject } from '@fourtwelve/protocol'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
+import { hasUnstoredToken } from '../auth/token/lookup.ts'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import { invalidToken, type Outcome } from '../messages/outcome.ts'
@@ -141,6 +142,7 @@ const listed = (context: RequestContext, table: MountTable): JsonObject =>
 
 function readOne(context: RequestContext): Outcome {
   const { node } = context.turn
+  if (hasUnstoredToken(context)) return errorOutcome(403, invalidToken(node.config))
   const path = sanitizePath(context.params['path'] ?? '')
   const { namespace } = context.mount
   const mount = mountOver(node, namespace + path)

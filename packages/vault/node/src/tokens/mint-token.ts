@@ -23,7 +23,13 @@ import { idSuffix, namespaceIdOf } from '../namespaces/namespace.ts'
 import { epochOf, tokenCrypto } from '../records/consistent-token.ts'
 import { identityPolicies, withoutDuplicates } from '../records/group.ts'
 import type { Lease } from '../records/lease.ts'
-import { CHILD_ENTRY, type AccessorEntry, type NewToken, type TokenEntry } from '../records/token-entry.ts'
+import {
+  CHILD_ENTRY,
+  type AccessorEntry,
+  type NewToken,
+  type PresentedToken,
+  type TokenEntry,
+} from '../records/token-entry.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { write, writeBatch, type Turn } from '../state/turn.ts'
 import { accessorKey, childPrefix, cubbyholePrefix, TOKEN_PREFIX, tokenKey, tokenLeaseKey } from '../storage/keys.ts'
@@ -56,10 +62,7 @@ export function mintToken(
 ): MintedToken {
   const { crypto, node } = turn
   const consistent = node.config.switches.consistent_tokens === 'on'
-  const prefix = consistent ? SERVICE_PREFIX : LEGACY_SERVICE_PREFIX
-  const suffix = idSuffix(node, token.namespace)
-  const inner = token.customId ?? prefix + randomBase62(crypto, ID_LENGTH) + suffix
-  const entry = entryOf(turn, token, crypto.saltedId(inner), randomBase62(crypto, ID_LENGTH) + suffix)
+  const { presented: inner, entry } = drawServiceToken(turn, token)
   const lease = token.leased ? leaseOf(entry, token) : null
   const index = store(turn, request, entry, lease, cubbyhole)
   // Operators type root tokens, so Vault keeps them short. A custom id is never changed.
@@ -69,6 +72,15 @@ export function mintToken(
     ? inner
     : dialectOf(node.config).encodeToken(tokenCrypto(node, crypto), inner, carried, epochOf(node))
   return { presented, entry, lease, index }
+}
+
+/** Draws the id and the accessor of a service token. `presented` is the id alone, without an index. */
+function drawServiceToken(turn: Turn, token: NewToken): Pick<MintedToken, 'presented' | 'entry'> {
+  const { crypto, node } = turn
+  const prefix = node.config.switches.consistent_tokens === 'on' ? SERVICE_PREFIX : LEGACY_SERVICE_PREFIX
+  const suffix = idSuffix(node, token.namespace)
+  const id = token.customId ?? prefix + randomBase62(crypto, ID_LENGTH) + suffix
+  return { presented: id, entry: entryOf(turn, token, crypto.saltedId(id), randomBase62(crypto, ID_LENGTH) + suffix) }
 }
 
 const EMPTY: ReadonlyMap<string, StoredValue> = new Map()
@@ -160,6 +172,18 @@ export function grantToken(turn: Turn, request: RequestId, token: NewToken, warn
   const { ttl, renewable, numUses } = token
   const auth = authBlock(turn.node, { presented, entry, leaseDuration: ttl, renewable, numUses })
   return { kind: 'auth', auth, displayName: entry.displayName, warnings }
+}
+
+export interface UnstoredToken extends GrantedToken {
+  readonly token: PresentedToken
+}
+
+/** Creates a token for a single request. Nothing is written, so a standby can create even a service token. */
+export function grantUnstoredToken(turn: Turn, token: NewToken): UnstoredToken {
+  const { presented, entry } = token.type === 'service' ? drawServiceToken(turn, token) : sealToken(turn, token)
+  const { ttl, renewable, numUses, displayName } = token
+  const auth = authBlock(turn.node, { presented, entry, leaseDuration: ttl, renewable, numUses })
+  return { kind: 'auth', auth, displayName, warnings: [], token: { presented, entry, lease: null } }
 }
 
 interface AuthGrant {

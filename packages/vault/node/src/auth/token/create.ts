@@ -29,6 +29,7 @@ import { grantToken, type GrantedToken } from '../../tokens/mint-token.ts'
 import { limitsOf } from '../../tokens/ttl.ts'
 import { ensureEntity } from '../login.ts'
 import { CREATE_FIELDS } from './create-request.ts'
+import { hasUnstoredToken } from './lookup.ts'
 import { planToken, type Planned, type TokenPlan } from './plan-token.ts'
 import { findTokenRole } from './token-roles.ts'
 
@@ -62,7 +63,10 @@ export const CREATE_PATHS: readonly PathSpec[] = [
 
 type CreateCall = Extract<ActiveCall, { readonly kind: 'create-token' }>
 
+const NO_PARENT = errorOutcome(400, 'parent token lookup failed: no parent found')
+
 function create(context: RequestContext, { orphan = false, role = '' }: Partial<CreateCall>): Outcome {
+  if (hasUnstoredToken(context)) return NO_PARENT
   const { turn, request, mount, path, sudo, data } = context
   const { namespace } = mount
   const parent = tokenOf(context).entry
@@ -103,7 +107,7 @@ function grantTo(
 /** On the active node, for a standby. */
 export function createToken(turn: Turn, request: RequestId, call: CreateCall): ActiveResult {
   const parent = findBySaltedId(turn.node, turn.now, call.parent)
-  if (parent.kind !== 'found') return errorOutcome(400, 'parent token lookup failed: no parent found')
+  if (parent.kind !== 'found') return NO_PARENT
   const mount = mountAt(turn.node, `${call.namespace}auth/token/`)
   if (mount === undefined) return errorOutcome(400, 'auth token mount accessor not found')
   const plan = planCall(turn, parent.token.entry, mount, call)

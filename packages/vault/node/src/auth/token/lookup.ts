@@ -20,7 +20,7 @@ import type { Outcome } from '../../messages/outcome.ts'
 import { pathWithin } from '../../mounts/mount.ts'
 import { idSuffix } from '../../namespaces/namespace.ts'
 import { identityPolicies } from '../../records/group.ts'
-import { expireTimeOf, type PresentedToken, type TokenEntry } from '../../records/token-entry.ts'
+import { expireTimeOf, REVOCATION_PENDING, type PresentedToken, type TokenEntry } from '../../records/token-entry.ts'
 import type { NodeState } from '../../state/node-state.ts'
 import type { Turn } from '../../state/turn.ts'
 import { ACCESSOR_PREFIX } from '../../storage/keys.ts'
@@ -89,7 +89,21 @@ function lookUp(context: RequestContext): Outcome {
 }
 
 function lookUpSelf(context: RequestContext): Outcome {
-  return lookupOutcome(context, { kind: 'found', token: tokenOf(context) })
+  return lookupOutcome(
+    context,
+    hasUnstoredToken(context) ? { kind: 'absent' } : { kind: 'found', token: tokenOf(context) },
+  )
+}
+
+/** Whether the caller has the service token of an inline login. OpenBao does not find it when it looks it up again. */
+export const hasUnstoredToken = ({ request, token }: RequestContext): boolean =>
+  request.http.inlineAuth !== undefined && token?.entry.type === 'service'
+
+/** Looks up the caller's token again, as some of Vault's handlers do. They miss a token after its last use. */
+export function findOwnToken(context: RequestContext): TokenLookup {
+  const token = tokenOf(context)
+  const isGone = token.entry.numUses === REVOCATION_PENDING || hasUnstoredToken(context)
+  return isGone ? { kind: 'absent' } : { kind: 'found', token }
 }
 
 function lookupOutcome({ turn }: RequestContext, lookup: TokenLookup): Outcome {

@@ -14,19 +14,19 @@ import {
   wrappedErrorOutcome,
   type RenewalTerms,
 } from '@fourtwelve/vault-sdk'
-import { put, tokenOf, type RequestContext } from '../../backend/context.ts'
+import { put, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import { viewMount } from '../../backend/storage-view.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import { mountOver } from '../../mounts/mount.ts'
 import type { Lease } from '../../records/lease.ts'
-import { REVOCATION_PENDING, type PresentedToken, type TokenEntry } from '../../records/token-entry.ts'
+import type { PresentedToken, TokenEntry } from '../../records/token-entry.ts'
 import type { NodeState } from '../../state/node-state.ts'
 import { tokenLeaseKey } from '../../storage/keys.ts'
 import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
 import { authBlock } from '../../tokens/mint-token.ts'
 import { calculateTtl, limitsOf } from '../../tokens/ttl.ts'
-import { ACCESSOR_FIELDS, forNamedAccessor, SELF_FIELDS, withoutReason } from './lookup.ts'
+import { ACCESSOR_FIELDS, findOwnToken, forNamedAccessor, SELF_FIELDS, withoutReason } from './lookup.ts'
 import { findTokenRole } from './token-roles.ts'
 
 const RENEW_FIELDS = { token: readString, increment: readSeconds } as const
@@ -63,10 +63,7 @@ function renewNamed(context: RequestContext): Outcome {
 
 function renewSelf(context: RequestContext): Outcome {
   const { increment } = fieldsOf(context.data, { increment: readSeconds })
-  const token = tokenOf(context)
-  // This request was its last use, and Vault looks it up again.
-  const isPending = token.entry.numUses === REVOCATION_PENDING
-  return renewFound(context, isPending ? { kind: 'absent' } : { kind: 'found', token }, increment)
+  return renewFound(context, findOwnToken(context), increment)
 }
 
 function renewByAccessor(context: RequestContext): Outcome {

@@ -11,7 +11,7 @@ import type { TokenEntry } from '../../records/token-entry.ts'
 import { canRevoke, TOO_MANY_REVOCATIONS } from '../../state/revoke-job.ts'
 import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
 import { startRevocation } from '../../tokens/revoke-tree.ts'
-import { ACCESSOR_FIELDS, forNamedAccessor } from './lookup.ts'
+import { ACCESSOR_FIELDS, forNamedAccessor, hasUnstoredToken } from './lookup.ts'
 
 const TOKEN_FIELDS = { token: readString } as const
 
@@ -30,7 +30,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
     movesTo: 'caller',
     fields: {},
     revokes: true,
-    operations: { write: { on: 'active', handle: (context) => revoke(context, tokenOf(context).entry) } },
+    operations: { write: { on: 'active', handle: revokeSelf } },
   },
   {
     path: 'revoke-accessor',
@@ -55,6 +55,10 @@ function revokeNamed(context: RequestContext): Outcome {
   return forNamedToken(context, (lookup) =>
     lookup.kind === 'found' ? revoke(context, lookup.token.entry) : { kind: 'done' },
   )
+}
+
+function revokeSelf(context: RequestContext): Outcome {
+  return hasUnstoredToken(context) ? { kind: 'done' } : revoke(context, tokenOf(context).entry)
 }
 
 function revokeByAccessor(context: RequestContext): Outcome {

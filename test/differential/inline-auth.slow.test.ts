@@ -1,0 +1,24 @@
+/** Requests with inline authentication get the same answers from a real OpenBao and from OpenBao's dialect. */
+
+import { describe, expect, test } from 'vitest'
+import { runs } from '../random-runs.ts'
+import { lacks } from '../skip.ts'
+import { inlineAuth } from './areas/inline-auth.ts'
+import { findReferee } from './referees.ts'
+import { comparisonText } from './report.ts'
+import { search } from './search.ts'
+import { useServers } from './start-servers.ts'
+
+const referee = findReferee('openbao-dialect')
+const requests = runs(150, 1_000)
+const REPEAT = `DIFFERENTIAL_SERVER=openbao-dialect DIFFERENTIAL_AREA=inline-auth DIFFERENTIAL_SEED=1 DIFFERENTIAL_REQUESTS=${requests} npx vitest run test/differential/differential`
+
+describe.skipIf(lacks(referee.program, 'version'))('compared with OpenBao', { timeout: 600_000 }, () => {
+  const getServers = useServers(referee)
+
+  test('random requests with inline logins get the same answers', async () => {
+    const found = await search(getServers(), { areas: [inlineAuth], seed: 1, requests })
+    expect([...found.kinds.keys()], comparisonText(found, referee, REPEAT)).toEqual([])
+    expect(found.total.requests).toBeGreaterThanOrEqual(requests)
+  })
+})
