@@ -19,7 +19,7 @@ import { findToken, LEASE_MISSING, type TokenLookup } from '../tokens/find-token
 import { checkWrappingToken } from '../wrapping/wrapping-token.ts'
 import { checkTokenIndex, MISSING_STATE } from './index-checks.ts'
 
-/** With its last use, a token is pending revocation. */
+/** If the request was the token's last use, the accepted token's `numUses` is `REVOCATION_PENDING`. */
 export type Authentication = { readonly kind: 'accepted'; readonly token: PresentedToken } | Decision
 
 export function authenticate(turn: Turn, request: ResolvedRequest): Authentication {
@@ -32,7 +32,7 @@ export function authenticate(turn: Turn, request: ResolvedRequest): Authenticati
   const found = findToken(node, crypto, now, token)
   const ofUses = checkLimitedUse(node, found)
   if (ofUses !== null) return ofUses
-  // Not for one that lacks its lease: that is an error of its own.
+  // A missing lease has its own error, which takes precedence over the check of a wrapping token.
   const ofWrapping = found.kind === 'lease-missing' ? null : checkWrappingToken(turn, request)
   if (ofWrapping !== null) return ofWrapping
   switch (found.kind) {
@@ -61,18 +61,21 @@ const forwardUnknown = (node: NodeState, { route }: ResolvedRequest): Decision |
     ? { kind: 'forward', cause: 'unknown-token' }
     : null
 
-/** To Vault, the preflight of `vault kv` is a path that needs no token (docs/vault/requests.md#kv-preflight). */
+/**
+ * Whether to skip the check of the token's index. Vault treats the preflight request of `vault kv` as a path that needs
+ * no token, so a new token gets a 403 there instead of a 412 (docs/vault/requests.md#kv-preflight).
+ */
 const skipsTokenIndex = ({ config }: NodeState, { route }: ResolvedRequest): boolean =>
   route?.spec?.kvPreflight === true &&
   config.switches.kv_preflight === '403' &&
   config.replication.allow_forwarding_via_token !== 'new_token'
 
-/** It costs no use. */
+/** Rejects a token that is used from outside its bound CIDRs. Such a request does not count as a use. */
 const WRONG_ADDRESS: Decision = rejectAfterLookup(403, 'permission denied')
 
 const MISSING_LEASE: Decision = rejectAfterLookup(500, `error performing token check: ${LEASE_MISSING}`)
 
-/** Only the active node counts uses. */
+/** A standby forwards a request with a limited-use token, because only the active node can count the use. */
 const checkLimitedUse = ({ role }: NodeState, found: TokenLookup): Decision | null =>
   role !== 'active' && found.kind === 'found' && found.token.entry.numUses > 0 ? FORWARD_LIMITED_USE : null
 
@@ -108,7 +111,7 @@ function checkSentToken({ node, crypto, now }: Turn, request: ResolvedRequest): 
 }
 
 /**
- * A token in the body of `auth/token/lookup` and similar gets the same index check
+ * Checks the index of a token in the body of a request such as `auth/token/lookup`
  * (docs/vault/requests.md#tokens-in-bodies).
  */
 export function checkBodyToken({ node, crypto }: Turn, { route, data }: ResolvedRequest): Decision | null {
@@ -116,7 +119,7 @@ export function checkBodyToken({ node, crypto }: Turn, { route, data }: Resolved
   const token = field === undefined ? undefined : data[field]
   if (typeof token !== 'string' || token === '') return null
   const decision = checkTokenIndex(node, crypto, token)
-  // The request's own token was looked up.
+  // The 403 waits for a commit, because the caller's own token has already been read from storage.
   return decision?.kind === 'reject' && decision !== MISSING_STATE ? rejectAfterLookup(403, 'bad token') : decision
 }
 

@@ -13,8 +13,8 @@ interface GroupLogin {
 }
 
 /**
- * Puts an entity into the external groups that its login named, and takes it out of the others of this mount. Only on
- * the active node.
+ * Adds an entity to the external groups that its login named, and removes it from the mount's other groups. On a
+ * standby, such a change throws.
  */
 export function refreshExternalGroups(turn: Turn, request: RequestId, login: GroupLogin): void {
   for (const group of planExternalGroups(turn, login))

@@ -1,7 +1,7 @@
 /**
- * The two index checks: has this node applied what X-Vault-Index requires, and what the token itself requires?
- * (docs/vault/requests.md#index-check)
- * Invariant: nothing here waits for an index. The order of the token's checks is Vault's.
+ * Decides on a 412, by checking whether this node has applied the index in X-Vault-Index and the index in a token
+ * (docs/vault/requests.md#index-check).
+ * Invariant: nothing here waits for an index. A token is checked in the same order as in Vault.
  */
 
 import {
@@ -24,7 +24,7 @@ export const MISSING_STATE: Decision = reject(412, 'required index state not pre
 /** OpenBao's answer to a token whose index the standby lacks. */
 const DENIED_NEW_TOKEN: Decision = reject(403, 'permission denied')
 
-/** Whether an index is the reason. Such a request is not audited. */
+/** Whether a request was rejected because the node has not applied an index. Such a request is not audited. */
 export const isIndexRejection = (decision: Decision): boolean =>
   decision === MISSING_STATE || decision === DENIED_NEW_TOKEN
 
@@ -53,8 +53,8 @@ function requiredByOpenBao({ cluster }: NodeState, value: string): RequiredState
 const NO_STATES: readonly (RequiredState | null)[] = []
 
 /**
- * A secondary has what its primary wrote as its own replicated index
- * (docs/vault/replication.md#performance-replication).
+ * Translates an index header into this node's indexes. On a secondary, a local index of the primary becomes a
+ * replicated index. Returns null for a foreign cluster (docs/vault/replication.md#performance-replication).
  */
 function requiredHere(node: NodeState, state: IndexState): RequiredState | null {
   if (state.clusterId === node.cluster) return state
@@ -64,20 +64,23 @@ function requiredHere(node: NodeState, state: IndexState): RequiredState | null 
     : null
 }
 
-/** Whether the node lacks what the values of X-Vault-Index require, unless its dialect has checked that first. */
+/**
+ * Whether the node lacks the state that X-Vault-Index requires. Returns false in OpenBao's dialect, where
+ * `checkConsistencyHeaders` has checked the header already.
+ */
 export function isStateMissing(node: NodeState, states: readonly (RequiredState | null)[]): boolean {
   if (states.length === 0 || dialectOf(node.config).indexCheck === 'first') return false
   const { invalid_index, multiple_indexes } = node.config.switches
   const counted = invalid_index === 'ignore' ? states.filter((state) => state !== null) : states
   if (counted.length === 0) return false
-  // The log of a primary has both what it replicates to other clusters and what it does not.
+  // A primary keeps replicated and local writes in one log, so its local index also covers a replicated index.
   const replicated = isSecondary(node) ? primaryIndex(node) : Math.max(node.localIndex, primaryIndex(node))
   const isMet = (state: RequiredState | null): boolean =>
     state !== null && state.localIndex <= node.localIndex && state.replicatedIndex <= replicated
   return !(multiple_indexes === 'all' ? counted.every(isMet) : counted.some(isMet))
 }
 
-/** The index that a token requires here, whether or not it is applied; 0 for none. */
+/** Returns the index that a token requires on this node, applied or not, or 0 if the token requires none. */
 export function requiredByToken(node: NodeState, crypto: CryptoPort, token: string | null): number {
   const { switches } = node.config
   if (token === null || !isConsistentToken(token) || switches.edition === 'community') return 0
@@ -87,7 +90,10 @@ export function requiredByToken(node: NodeState, crypto: CryptoPort, token: stri
   return decoded.indexEpoch < epochOf(node) && switches.old_epoch === 'ignored' ? 0 : Number(decoded.localIndex)
 }
 
-/** Checks the index in a token, its own or one in a body. Null: the token may be looked up. */
+/**
+ * Checks the signature and the index of a token. Returns null if the token may be looked up. If the node has not
+ * applied the index, Vault returns 412, unless `allow_forwarding_via_token` lets a standby forward the request.
+ */
 export function checkTokenIndex(node: NodeState, crypto: CryptoPort, token: string): Decision | null {
   if (!isConsistentToken(token)) return null
   const { decoded, isSigned } = decodeToken(node.tokenCache, tokenCrypto(node, crypto), token)
@@ -115,6 +121,9 @@ export function checkTokenIndex(node: NodeState, crypto: CryptoPort, token: stri
 
 const FORWARD_NEW_TOKEN: Decision = { kind: 'forward', cause: 'new-token' }
 
-/** Some versions printed the token. */
+/**
+ * Rejects an invalid token. Some versions of Vault return a 500 with `dump`, which can contain the token, instead of a
+ * 403.
+ */
 const badToken = (node: NodeState, dump: string): Decision =>
   node.config.switches.invalid_token === '500' ? reject(500, dump) : reject(403, invalidToken(node.config))

@@ -18,12 +18,15 @@ import type { NodeState } from '../state/node-state.ts'
 import { write, type Turn } from '../state/turn.ts'
 import { lockedUserKey } from '../storage/keys.ts'
 
-/** Users whose failures are counted; beyond, the one that failed longest ago is dropped. */
+/** A node counts the failures of at most this many users, and forgets the user whose last failure is oldest. */
 export const FAILURES_KEPT = 10_000
 
 const keyOf = ({ mountAccessor, name }: LoginAlias): string => lockedUserKey(mountAccessor, name)
 
-/** Vault must know whose login it is before it calls the method, so a missing name is an error of its own. */
+/**
+ * With the lockout enabled, Vault reads the user's name before it calls the auth method, so a missing name gets another
+ * error.
+ */
 export const isLockoutEnabled = ({ turn, mount }: Pick<RequestContext, 'turn' | 'mount'>): boolean =>
   turn.node.config.switches.user_lockout === 'on' && mount.lockout?.isDisabled !== true
 
@@ -38,7 +41,7 @@ export function isLocked(context: RequestContext, name: string): boolean {
   return (own !== undefined && locks(own)) || (stored !== undefined && locks(readFailures(stored)))
 }
 
-/** The outcome of a failed login that counts. One failure too many locks the user through the active node. */
+/** Counts a failed login. At the mount's threshold, the outcome also asks the active node to lock the user. */
 export function failedLogin(context: RequestContext, name: string, response: Content): Outcome {
   if (!isLockoutEnabled(context)) return response
   const { turn, mount } = context
@@ -59,7 +62,7 @@ export function countFailure(
   const key = keyOf(user)
   const before = loginFailures.get(key)
   const failures = { count: before === undefined || now > before.last + counterReset ? 1 : before.count + 1, last: now }
-  // Deleted first, so that the map stays in the order of the last failures.
+  // Deleting the key first keeps the map in the order of the last failures.
   loginFailures.delete(key)
   loginFailures.set(key, failures)
   const oldest = loginFailures.size > FAILURES_KEPT ? loginFailures.keys().next().value : undefined
@@ -67,7 +70,7 @@ export function countFailure(
   return failures
 }
 
-/** Stores a lock, for the node that counted the failures. Only on the active node. */
+/** Stores a lock on the active node, with the failures that any node has counted. */
 export function lockUser(
   turn: Turn,
   request: RequestId,

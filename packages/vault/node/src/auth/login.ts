@@ -1,6 +1,6 @@
 /**
- * From a successful login to its token (docs/vault/auth.md#login). A service token is created on the active node, also
- * for the clients of standbys; a batch token is sealed on the node that handled the login.
+ * Creates the token of a successful login (docs/vault/auth.md#login). Only the active node stores a service token, also
+ * for the clients of standbys. A batch token is sealed on the node that handled the login.
  * Invariant: the token has no parent, belongs to an entity, and is never a root token.
  */
 
@@ -39,13 +39,12 @@ import { grantToken, grantUnstoredToken, type UnstoredToken } from '../tokens/mi
 import { calculateTtl, limitsOf, NEGATIVE_MAX_TTL } from '../tokens/ttl.ts'
 import { refreshExternalGroups } from './external-groups.ts'
 
-/** The outcome of a successful login. */
 export function loginOutcome({ turn, mount, path }: RequestContext, login: Login): Outcome {
   const { meta, parameters } = login
   const alias = { mountAccessor: mount.accessor, name: login.alias }
   forgetFailures(turn.node, lockedUserKey(alias.mountAccessor, alias.name))
   const type = loginTokenType(mount, parameters)
-  // `userpass-ann`, `corp-users-ann`, `approle`.
+  // Examples of display names are `userpass-ann`, `corp-users-ann` and `approle`.
   const displayName = (nameIn('auth', mount).replaceAll('/', '-') + login.displayName).replace(/-$/, '')
   const { groups = null, aliasMetadata: metadata = null } = login
   return {
@@ -54,7 +53,10 @@ export function loginOutcome({ turn, mount, path }: RequestContext, login: Login
   }
 }
 
-/** Some mounts decide, the others leave it to the user's own parameter (docs/vault/auth.md#login-token-type). */
+/**
+ * A mount's `token_type` either forces a type, or is a default that the user or role can override
+ * (docs/vault/auth.md#login-token-type).
+ */
 function loginTokenType({ tokenType }: Mount, { type }: TokenParameters): TokenType {
   switch (tokenType) {
     case 'service':
@@ -67,7 +69,7 @@ function loginTokenType({ tokenType }: Mount, { type }: TokenParameters): TokenT
   }
 }
 
-/** Stores the token of a login, and the user's entity when that is new. Only on the active node. */
+/** Creates the token of a login on the active node, and stores the user's entity if that is new. */
 export const registerLogin = (turn: Turn, request: RequestId, draft: LoginDraft): ActiveResult =>
   rejectPolicies(draft) ??
   rejectMount(turn, draft) ??
@@ -77,7 +79,7 @@ export const registerLogin = (turn: Turn, request: RequestId, draft: LoginDraft)
 export const sealLogin = (turn: Turn, draft: LoginDraft, entityId: string): ActiveResult =>
   rejectPolicies(draft) ?? grantLogin(turn, NO_REQUEST, draft, entityId)
 
-/** No login gives these policies, whatever its user or role says. */
+/** Rejects a login whose user or role has the root policy, or a policy that cannot be assigned. */
 function rejectPolicies(draft: LoginDraft): ErrorResult | null {
   const policies = policiesOf(draft)
   if (policies.includes(ROOT_POLICY_NAME)) return errorOutcome(400, 'auth methods cannot create root tokens')
@@ -136,17 +138,20 @@ function planLogin({ node, now }: Turn, draft: LoginDraft, entityId: string): Lo
   return { kind: 'planned', token, warnings: grant.warnings }
 }
 
-/** The entity of a login, for a standby that seals the token. Only on the active node. */
+/** Creates or updates the entity of a login on the active node, so that the caller can then create the token. */
 export const ensureIdentity = (turn: Turn, request: RequestId, login: LoginIdentity): ActiveResult =>
   rejectMount(turn, login) ?? { kind: 'entity', entityId: refreshIdentity(turn, request, login) }
 
-/** A standby accepts logins until it knows that their mount is disabled (docs/vault/auth.md#disabled-mount). */
+/**
+ * Rejects a login whose mount is disabled, which a lagging standby may not know yet
+ * (docs/vault/auth.md#disabled-mount).
+ */
 const rejectMount = ({ node }: Turn, { alias: { mountAccessor } }: LoginIdentity): ActiveResult | null =>
   mountWithAccessor(node, mountAccessor) === undefined
     ? wrappedErrorOutcome(500, `invalid mount accessor ${goQuote(mountAccessor)}`)
     : null
 
-/** The id of the entity of a login, with its external groups up to date. */
+/** Creates or updates the entity of a login and its memberships in external groups, and returns the entity's id. */
 function refreshIdentity(turn: Turn, request: RequestId, { alias, metadata, groups }: LoginIdentity): string {
   const entityId = ensureEntity(turn, request, alias, metadata)
   if (groups !== null) refreshExternalGroups(turn, request, { entityId, mountAccessor: alias.mountAccessor, groups })
@@ -154,8 +159,8 @@ function refreshIdentity(turn: Turn, request: RequestId, { alias, metadata, grou
 }
 
 /**
- * The id of an alias's entity. The first login writes entity and alias, and a later one writes the entity if the
- * metadata differs (docs/vault/auth.md#alias-metadata). Only on the active node.
+ * Returns the id of an alias's entity. The first login writes the entity and the alias, and a later one writes the
+ * entity if the metadata differs (docs/vault/auth.md#alias-metadata). On a standby, such a write throws.
  */
 export function ensureEntity(turn: Turn, request: RequestId, alias: LoginAlias, metadata: Metadata | null): string {
   const { node, crypto, now } = turn

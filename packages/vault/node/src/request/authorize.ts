@@ -17,7 +17,7 @@ import { isWrappingToken } from '../wrapping/wrapping-token.ts'
 import type { RoutedRequest } from './resolve.ts'
 import { findSubjectNamespace, findTargetNamespace } from './subject.ts'
 
-/** `sudo`: whether the token has it on the path. */
+/** The result of the policy check. `sudo` says whether the token has that capability on the path. */
 export type Permission = { readonly kind: 'granted'; readonly sudo: boolean } | Decision
 
 /** The handler of a path with `ownPolicy` checks policies itself. */
@@ -52,7 +52,9 @@ function movePath(request: RoutedRequest, namespace: string | undefined): string
   return route === null || namespace === undefined ? path : namespace + pathWithin(route.mount.namespace, path)
 }
 
-/** Vault reads the fields of a write when it looks whether there is something to update: before it checks policies. */
+/**
+ * Validates the fields of a write to a path with an existence check, because Vault runs that check before the policies.
+ */
 const fieldErrorOfWrite = ({ route, operation, data }: RoutedRequest): string | null =>
   operation === 'write' && route?.spec?.exists !== undefined ? validateFields(route.spec.fields ?? {}, data) : null
 
@@ -60,8 +62,9 @@ export const isCreating = (turn: Turn, request: RoutedRequest, token: PresentedT
   token !== null && capabilityFor(turn, request, token) === 'create'
 
 /**
- * A write creates or updates; without an existence check it updates, as in Vault. Null for HEAD and OPTIONS, which only
- * root may (docs/vault/http.md#methods).
+ * Returns the capability that a request needs. A write needs `create` if the path's existence check finds nothing, and
+ * `update` otherwise. Returns null for methods such as HEAD and OPTIONS, which only a root token may use
+ * (docs/vault/http.md#methods).
  */
 function capabilityFor(turn: Turn, request: RoutedRequest, token: PresentedToken): AclOperation | null {
   const { route, operation, http, data } = request

@@ -21,13 +21,15 @@ export function awaitIndex(turn: Turn, request: ResolvedRequest, { index }: Miss
   waiting.states.add({ id: request.id, request: request.http, index, deadline, headers: request.headers })
 }
 
-/** The request does not wait, or its wait has timed out. */
+/** Rejects or forwards a request whose index is missing, either at once or after its wait. */
 export function fallBack(turn: Turn, request: ResolvedRequest, { fallback }: MissingIndex): void {
   if (fallback === 'fail') respond(turn, request, dialectOf(turn.node.config).behind, 'nothing')
   else forward(turn, request, 'inconsistent-header')
 }
 
-/** A request whose wait has ended goes on in a turn of its own, because the node may be active by then. */
+/**
+ * Queues the requests whose waits have ended. Each continues in its own turn, because the node may be active by then.
+ */
 export function endWaits({ node, monotonicNow }: Turn): void {
   const applied = effectiveRole(node) === 'performance-standby' ? node.localIndex : Infinity
   for (const { id, request, headers } of node.waiting.states.takeEnded(applied, monotonicNow))

@@ -1,5 +1,5 @@
 /**
- * What OpenBao makes of X-Vault-Index and X-Vault-Inconsistent, before it looks at a request
+ * Checks X-Vault-Index and X-Vault-Inconsistent as OpenBao does, before it serves a request
  * (docs/openbao-reference.md#headers).
  * Invariant: every node refuses malformed headers, and only a standby that serves reads compares the index.
  */
@@ -14,7 +14,7 @@ import {
 import { reject, type Decision } from '../messages/outcome.ts'
 import type { NodeState, Role } from '../state/node-state.ts'
 
-/** The node lacks `index`. If it `waits`, the fallback comes after that. */
+/** The node has not applied `index`. If `waits` is true, the request waits for that index before `fallback` applies. */
 export interface MissingIndex {
   readonly kind: 'missing-index'
   readonly index: number
@@ -40,7 +40,7 @@ export function checkConsistencyHeaders(
     return isForwarded ? { kind: 'forward', cause: 'missing-header' } : null
   }
   const waits = values[0] === AWAIT_STATE
-  // OpenBao takes an index that it cannot read for one that it has, but it never ends a wait for it.
+  // OpenBao treats an unreadable index as applied, except under `await-state`, where the wait for it times out.
   const index = header === 'unreadable' ? (waits ? Infinity : 0) : header
   if (role !== 'performance-standby' || index <= node.localIndex) return null
   const fallback = values.find(isFallback) ?? (waits ? listener.consistency_fallback_behavior : 'fail')
@@ -51,7 +51,6 @@ const AWAIT_STATE = 'await-state'
 
 const isFallback = (value: string): value is FallbackBehavior => FALLBACK_BEHAVIORS.some((known) => known === value)
 
-/** Returns the error, or null. */
 function validateInconsistent(values: readonly string[]): string | null {
   const [first, second] = values
   if (first === undefined) return null

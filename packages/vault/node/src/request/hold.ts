@@ -1,6 +1,6 @@
 /**
- * Requests of clients wait while their node sets up or tears down (docs/vault/failover.md#failover-timeline).
- * Invariant: they are handled in the order of their arrival, each in a turn of its own.
+ * Queues the requests of clients while their node changes its role (docs/vault/failover.md#failover-timeline).
+ * Invariant: the requests are handled in the order of their arrival, each in its own turn.
  */
 
 import type { VaultRequest } from '@fourtwelve/protocol'
@@ -16,7 +16,7 @@ export function receiveOrHold(turn: Turn, id: RequestId, request: VaultRequest):
   const { transition, held } = turn.node.failover
   if (transition === null && held.length === 0) return receiveRequest(turn, id, request)
   if (transition === null) {
-    // One leaves for each that arrives, so the queue gets shorter under any load.
+    // Each new request releases a queued one, so that new requests cannot keep the queue from draining.
     held.push({ id, request })
     return releaseHeld(turn)
   }
@@ -28,7 +28,7 @@ export function receiveOrHold(turn: Turn, id: RequestId, request: VaultRequest):
 export const canReleaseHeld = ({ failover: { transition, held } }: NodeState): boolean =>
   transition === null && held.length > 0
 
-/** Handles the oldest one. */
+/** Handles the request that has waited longest. */
 export function releaseHeld(turn: Turn): void {
   const next = turn.node.failover.held.take()
   if (next === undefined) return

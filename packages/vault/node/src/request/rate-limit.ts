@@ -11,16 +11,16 @@ import { settingsOf } from '../records/settings.ts'
 import { isSealed } from '../state/node-condition.ts'
 import type { Turn } from '../state/turn.ts'
 
-/** Beyond, the client that was seen first is forgotten. */
+/** A node counts for at most this many pairs of quota and client, and forgets the oldest pair to make room. */
 const CLIENTS_MAX = 10_000
 
 export interface RateLimit {
   readonly isAllowed: boolean
-  /** Null unless the configuration enables them. */
+  /** The rate limit headers of the response, or null unless `enable_rate_limit_response_headers` is set. */
   readonly headers: Readonly<Record<string, string>> | null
 }
 
-/** Null if no quota applies. */
+/** Counts a request toward its quota. Returns null if no quota applies. */
 export function checkRateLimit(
   { node, monotonicNow: now }: Turn,
   { path, remoteAddress }: VaultRequest,
@@ -37,7 +37,7 @@ export function checkRateLimit(
   return { isAllowed, headers: quotaConfig.enable_rate_limit_response_headers ? headers : null }
 }
 
-/** Paths are exempt in each namespace, and absolute ones as a whole. */
+/** An exempt path is relative to the request's namespace, whereas an absolute exempt path includes the namespace. */
 const isExempt = (config: QuotaConfig, namespace: string, path: string): boolean =>
   config.rate_limit_exempt_paths.some((start) => pathWithin(namespace, path).startsWith(start)) ||
   (config.absolute_rate_limit_exempt_paths ?? []).some((start) => path.startsWith(start))
@@ -52,14 +52,17 @@ function quotaFor(quotas: readonly RateLimitQuota[], path: string): RateLimitQuo
   return best
 }
 
-/** Exact paths come first, then paths that end in `*`, then mounts and namespaces. Negative if it does not apply. */
+/**
+ * Ranks how specifically a quota's path matches: an exact path ranks highest, then a path that ends in `*`, then a
+ * mount or a namespace. Returns -1 if the quota does not apply.
+ */
 function rankOf(limited: string, path: string): number {
   if (limited.endsWith('*')) return path.startsWith(limited.slice(0, -1)) ? PATTERN_RANK + limited.length : -1
   if (limited === '' || limited.endsWith('/')) return `${path}/`.startsWith(limited) ? limited.length : -1
   return limited === path ? Infinity : -1
 }
 
-/** More than the length of a path. */
+/** This rank exceeds the length of any path, so that a pattern outranks every mount and namespace. */
 const PATTERN_RANK = 1e9
 
 function usageOf(limits: RateLimits, quota: RateLimitQuota, client: string, now: Micros): Usage {
@@ -99,5 +102,5 @@ function take(usage: Usage, now: Micros): { readonly isAllowed: boolean; readonl
   return { isAllowed, headers: isAllowed ? headers : { 'Retry-After': retryAfter, ...headers } }
 }
 
-/** Rounded down, as in Vault. */
+/** Vault rounds the seconds in these headers down. */
 const secondsUntil = (time: number, now: Micros): string => String(Math.floor((time - now) / MICROS_PER_SECOND))

@@ -1,7 +1,7 @@
 /**
- * What a request asks for, worked out once: when it arrives at a node.
- * Invariant: nothing is decided here. A forwarded request is resolved again, by the mounts and the index of the active
- * node.
+ * Finds the route, the operation, the parameters and the required index of a request when it arrives at a node.
+ * Invariant: nothing is decided here. The active node resolves a forwarded request again, with its own mounts and
+ * index.
  */
 
 import { walIndex, type JsonObject, type Method, type VaultRequest } from '@fourtwelve/protocol'
@@ -20,7 +20,7 @@ import { route, type Route } from '../router/router.ts'
 import type { NodeState } from '../state/node-state.ts'
 import type { Turn } from '../state/turn.ts'
 
-/** With what the path does, not only what it declares. */
+/** A resolved request whose route includes the handlers of its path. */
 export interface RoutedRequest extends ResolvedRequest {
   readonly route: Route | null
 }
@@ -71,7 +71,7 @@ function nameUnsupported(node: NodeState, http: VaultRequest, to: Route | null, 
   return findUnsupported?.(node, http, to.params) ?? null
 }
 
-/** A write has parameters in its body only, all else in its query only. */
+/** Returns the parameters of a request: the body for POST, PUT and PATCH, and the query for other methods. */
 function givenIn({ method, body, query }: VaultRequest): JsonObject {
   if (method === 'POST' || method === 'PUT' || method === 'PATCH') return body.kind === 'json' ? body.value : NO_DATA
   if (method !== 'GET' || readOrList(query['list']) !== 'list') return query
@@ -81,7 +81,7 @@ function givenIn({ method, body, query }: VaultRequest): JsonObject {
 
 const NO_DATA: JsonObject = {}
 
-/** From method and query (docs/vault/http.md#methods). */
+/** Maps the HTTP method and the query to Vault's operation (docs/vault/http.md#methods). */
 function operationOf({ method, query }: VaultRequest): RequestedOperation {
   switch (method) {
     case 'GET':
@@ -117,11 +117,14 @@ function readOrList(list: string | readonly string[] | undefined): RequestedOper
 
 const CHANGES: ReadonlySet<RequestedOperation> = new Set(['write', 'delete', 'patch'])
 
-/** What kind of work a request is, for a runtime that simulates how long each kind takes. A login checks a password. */
+/**
+ * Classifies a request, so that the simulation can choose its service time. Logins are a kind of their own, because
+ * they check credentials.
+ */
 export function workKind(node: NodeState, http: VaultRequest): 'read' | 'write' | 'login' {
   if (!CHANGES.has(operationOf(http))) return 'read'
   const spec = route(node, http.path)?.spec
-  // Such an operation, like encrypting, rarely writes.
+  // An operation with `writesIf`, such as encrypting, rarely writes.
   if (spec?.operations.write?.writesIf !== undefined) return 'read'
   return spec?.unauthenticated === true ? 'login' : 'write'
 }

@@ -1,6 +1,9 @@
 /**
- * The lifecycle of a request on a node: checks in Vault's order, then the handler of its path. The first check that
- * applies decides (docs/vault/requests.md#request-order).
+ * Serves a request on one node: runs Vault's checks in their order, and then the handler of the request's path
+ * (docs/vault/requests.md#request-order). Start reading at `serve`.
+ *
+ * A lagging standby returns 412 if it has not applied the index in `X-Vault-Index` (`isStateMissing`), or the index in
+ * a token (`checkTokenIndex`). Both checks are in auth/index-checks.ts.
  *
  * Invariants:
  * - The order is the same on every node. Only `serveAuthenticated` and `handle` run after the token's use was counted.
@@ -57,7 +60,7 @@ import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
 import { validateStruct } from './struct-fields.ts'
 import { unlessReadOnly, unlessWriting } from './try-handler.ts'
 
-/** Of a client of this node. Its rate limit comes before everything else. */
+/** Handles a request that a client sent directly to this node. Vault checks the rate limit before anything else. */
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
   const request = resolveRequest(turn, id, http, FROM_CLIENT)
   const limit = checkRateLimit(turn, http)
@@ -68,7 +71,10 @@ export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): v
   respond(turn, limited, errorReply(429, error), 'nothing')
 }
 
-/** After its wait for an index. It is resolved again, because the node has applied more, but not counted again. */
+/**
+ * Continues a request that has waited for an index. The request is resolved again, because the node may have applied
+ * more entries, but it does not count toward the rate limit again.
+ */
 export function resumeRequest(
   turn: Turn,
   id: RequestId,
@@ -79,7 +85,7 @@ export function resumeRequest(
   admit(turn, headers === undefined ? request : { ...request, headers }, false)
 }
 
-/** OpenBao decides about the consistency headers before it serves a request. */
+/** Passes a request on to `serve`. In OpenBao's dialect, the consistency headers are checked first. */
 function admit(turn: Turn, request: RoutedRequest, mayWait: boolean): void {
   if (dialectOf(turn.node.config).indexCheck !== 'first') return serve(turn, request)
   const decision = checkConsistencyHeaders(turn.node, effectiveRole(turn.node), request.http)
@@ -90,6 +96,10 @@ function admit(turn: Turn, request: RoutedRequest, mayWait: boolean): void {
   carryOut(turn, request, sealed ? reject(VAULT_IS_SEALED.status, VAULT_IS_SEALED.error) : decision)
 }
 
+/**
+ * Checks and handles a request of a client, or one that a standby has forwarded. A check returns null to let the
+ * request pass, so the first decision to reject or forward the request ends the chain.
+ */
 export function serve(turn: Turn, request: RoutedRequest): void {
   const { node } = turn
   const spec = request.route?.spec
@@ -98,19 +108,21 @@ export function serve(turn: Turn, request: RoutedRequest): void {
   const { indexCheck, callsActive } = dialectOf(node.config)
   const readsHeaders = indexCheck === 'after-forwarding'
   const decision =
-    (readsHeaders ? checkForwardingHeaders(node, request) : null) ?? // not allowed: 400
-    checkCondition(node, request) ?? // sealed: 503; in a DR secondary: 400
-    forwardFromStandby(node, request, readsHeaders) ?? // by header, or from a plain standby
-    checkSyntax(request) ?? // 400
+    (readsHeaders ? checkForwardingHeaders(node, request) : null) ??
+    checkCondition(node, request) ??
+    forwardFromStandby(node, request, readsHeaders) ??
+    checkSyntax(request) ??
     (node.role !== 'active' && needsActiveNode(node, spec) ? ALWAYS_FORWARDED : null) ??
     (callsActive ? null : forwardWrapped(node, request)) ??
-    (request.isStateMissing ? MISSING_STATE : null) ?? // X-Vault-Index: 412
+    // The request gets a 412 here if this node has not applied the index in its X-Vault-Index.
+    (request.isStateMissing ? MISSING_STATE : null) ??
     (isOpen ? checkTokenOfLogin(turn, request) : null)
   if (decision !== null) return carryOut(turn, request, decision)
   if (request.http.inlineAuth !== undefined) return serveInline(turn, request, request.http.inlineAuth, isOpen)
   if (isOpen) return handle(turn, request, null, false)
 
-  const who = authenticate(turn, request) // 403; index in the token: 412, or forward
+  // The request gets a 412 here, or is forwarded, if this node has not applied the index in its token.
+  const who = authenticate(turn, request)
   if (who.kind !== 'accepted') return carryOut(turn, auditRejection(turn, request, null, who), who)
   serveAuthenticated(turn, request, who.token)
   const { numUses, saltedId } = who.token.entry
@@ -139,15 +151,12 @@ const needsActiveNode = ({ config }: NodeState, spec: PathSpec | null | undefine
     : !isVersionAtLeast(config, ...spec.onStandbysSince)
 
 function serveAuthenticated(turn: Turn, request: RoutedRequest, token: PresentedToken): void {
-  const permission =
-    checkBodyToken(turn, request) ?? // its index: 412, or forward
-    checkEntity(turn.node, token) ?? // unknown here: forward
-    authorize(turn, request, token) // 403
+  const permission = checkBodyToken(turn, request) ?? checkEntity(turn.node, token) ?? authorize(turn, request, token)
   if (permission.kind === 'granted') handle(turn, request, token, permission.sudo)
   else carryOut(turn, auditRejection(turn, request, token, permission), permission)
 }
 
-/** Vault checks indexes before it logs. */
+/** Writes a rejection to the audit log, unless a missing index is its reason: Vault checks indexes before it logs. */
 const auditRejection = (
   turn: Turn,
   request: ResolvedRequest,
@@ -160,7 +169,7 @@ const auditRejection = (
 
 const ALWAYS_FORWARDED: Decision = { kind: 'forward', cause: 'always' }
 
-/** Only the active node stores a wrapped response. */
+/** Forwards a request for a wrapped response from a standby, because only the active node can store that response. */
 const forwardWrapped = ({ role }: NodeState, { http }: ResolvedRequest): Decision | null =>
   role !== 'active' && wrapSecondsOf(http) > 0 ? ALWAYS_FORWARDED : null
 
@@ -186,13 +195,13 @@ const FORWARD_IF_BEHIND = 'forward-active-node'
 const allowsForwardingHeaders = ({ config: { replication, switches } }: NodeState): boolean =>
   replication.allow_forwarding_via_header && switches.edition === 'enterprise'
 
-/** A sealed node and one in a DR secondary serve almost nothing. */
+/** Rejects the requests that a sealed node, or a node of a DR secondary, does not serve. */
 function checkCondition(node: NodeState, { route }: ResolvedRequest): Decision | null {
   const error = conditionError(node, route?.spec ?? null)
   return error === null ? null : reject(error.status, error.error)
 }
 
-/** On request of the client, or because a plain standby handles nothing itself. */
+/** Forwards a request if its headers ask for that, or if this node is a plain standby, which serves no reads. */
 function forwardFromStandby(
   node: NodeState,
   { http, route, isStateMissing }: ResolvedRequest,
@@ -217,7 +226,10 @@ function checkSyntax({ operation, http }: ResolvedRequest): Decision | null {
   return isWrite && http.path.endsWith('/') ? reject(400, "cannot write to a path ending in '/'") : null
 }
 
-/** The handler of the path, unless there is none (404, 405), or it writes and this node is a standby (forward). */
+/**
+ * Runs the handler of the request's path, and responds with its outcome. A request without a handler gets a 404 or 405.
+ * A standby forwards an operation that needs the active node, and a secondary sends replicated writes to its primary.
+ */
 export function handle(turn: Turn, received: RoutedRequest, token: PresentedToken | null, sudo: boolean): void {
   const { node } = turn
   const request = auditRequest(turn, received, token, { isCreating: () => isCreating(turn, received, token) })
@@ -270,16 +282,16 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
 }
 
 /**
- * Whether a standby runs a handler that may write, so that an error or a success without a write is final
- * (docs/openbao-reference.md#without-headers). Most handlers of `sys/` change more than storage. A request that would
- * generate an RSA key is forwarded at once, because it has to write that key, and generating it takes long.
+ * Whether a standby tries a handler that may write, as OpenBao does. If the handler ends without a write, its result is
+ * final (docs/openbao-reference.md#without-headers). Most handlers of `sys/` are not tried, because they change more
+ * than storage. Neither is a request that would generate an RSA key, which takes long and always has to be written.
  */
 const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spec: PathSpec): boolean =>
   dialectOf(node.config).writes === 'tried-first' &&
   (spec.triedFirst === true || !mount.type.endsWith('system')) &&
   findNewRsaBits(node, http, now) === 0
 
-/** As errors name it. */
+/** Returns the request's path without its namespace, which is how Vault's errors quote it. */
 const pathInNamespace = (node: NodeState, request: ResolvedRequest): string =>
   pathWithin(namespaceOver(node, request.http.path), requestedPath(request))
 
@@ -288,7 +300,10 @@ const operationSpec = ({ operations }: PathSpec, { operation }: ResolvedRequest)
     ? undefined
     : operations[operation]
 
-/** On a login path, Vault first asks whose login it is, to see whether that user is locked. */
+/**
+ * Returns the error for an operation that the path does not have. On a login path, Vault first looks for the user's
+ * name to check the lockout, so a missing name is a 500 instead of a 405.
+ */
 function rejectOperation(turn: Turn, mount: Mount, spec: PathSpec, data: JsonObject): ErrorResult {
   if (spec.nodeLocal === true) return errorOutcome(405, '')
   if (spec.unauthenticated !== true) return wrappedErrorOutcome(405, 'unsupported operation')

@@ -10,7 +10,7 @@ const GO_TYPES: ReadonlyMap<unknown, string> = new Map<unknown, string>([
   [readStringList, '[]string'],
 ])
 
-/** Their fields have no JSON names, so errors show Go's. */
+/** The fields of these structs have no JSON tags, so errors show their capitalized Go names. */
 const UNTAGGED: ReadonlySet<string> = new Set(['UnsealRequest', 'GenerateRootUpdateRequest', 'RekeyUpdateRequest'])
 
 /** Returns the error of the first field that has the wrong type, or null. */

@@ -10,7 +10,6 @@ import type { TokenRole } from './token-roles.ts'
 interface PolicyOptions {
   readonly namespace: string
   readonly sudo: boolean
-  /** Null without a role. */
   readonly role: TokenRole | null
 }
 
@@ -23,14 +22,14 @@ export function choosePolicies(
   const wanted =
     role !== null && hasPolicies(role) ? policiesByRole(parent, request, role) : wantedPolicies(parent, request, sudo)
   if ('error' in wanted) return wanted
-  // Also if the request names it, or the parent has it.
+  // `no_default_policy` removes `default` even if the request names it or the parent has it.
   const policies = request.noDefaultPolicy ? wanted.value.filter((name) => name !== 'default') : wanted.value
   const reserved = policies.find((name) => NON_ASSIGNABLE_POLICIES.has(name))
   if (reserved !== undefined) return { error: `cannot assign policy "${reserved}"` }
   if (policies.includes('root')) {
     if (namespace !== parent.namespace) return { error: 'root tokens may not be created from a parent namespace' }
     if (!isRoot(parent)) return { error: 'root tokens may not be created without parent token being root' }
-    // It could never be revoked.
+    // A batch token with the root policy could never be revoked.
     if (type === 'batch') return { error: 'batch tokens cannot be root tokens' }
   }
   return { value: policies }
@@ -46,7 +45,7 @@ function wantedPolicies(parent: TokenEntry, request: CreateRequest, sudo: boolea
   return { value: normalizePolicyNames(request.policies, !request.noDefaultPolicy && held.includes('default')) }
 }
 
-/** A role that names policies decides alone, also for policies that the parent does not have. */
+/** If a role allows or disallows policies, its lists replace the rule that a child has only policies of its parent. */
 const hasPolicies = (role: TokenRole): boolean => isLimited(role) || isDisallowing(role)
 
 const isLimited = ({ allowedPolicies, allowedPoliciesGlob }: TokenRole): boolean =>

@@ -10,7 +10,7 @@ import type { TokenRole } from './token-roles.ts'
 
 export interface Ttls {
   readonly ttl: number
-  /** Of the request alone: the role's are read again at each renewal. */
+  /** `explicitMaxTtl` and `period` come from the request only, because the role's values are read at each renewal. */
   readonly explicitMaxTtl: number
   readonly period: number
   readonly warnings: readonly string[]
@@ -20,7 +20,6 @@ interface TtlOptions {
   readonly sudo: boolean
   readonly now: Micros
   readonly limits: TtlLimits
-  /** Null without a role. */
   readonly role: TokenRole | null
 }
 
@@ -42,7 +41,7 @@ export function chooseTtls(
   const ttls = (length: number, warnings: readonly string[]): Result<Ttls> => ({
     value: { ttl: length, explicitMaxTtl: explicitMax.value, period: period.value, warnings },
   })
-  // A batch role has none.
+  // A role's period and explicit maximum TTL do not apply to batch tokens.
   const ofRole = type === 'batch' ? null : role
   const max = lesser('Explicit max TTL', explicitMax.value, ofRole?.explicitMaxTtl ?? 0)
   const every = lesser('Period', period.value, ofRole?.period ?? 0)
@@ -58,7 +57,7 @@ export function chooseTtls(
   return ttls(grant.ttl, [...before, ...grant.warnings])
 }
 
-/** Of a request's and a role's value, each 0 for none. */
+/** Returns the lesser of the request's value and the role's, with a warning if both are set. 0 means not set. */
 function lesser(
   what: string,
   own: number,

@@ -42,7 +42,7 @@ const FIELDS = {
 
 export const CREATE_FIELDS: FieldTable = FIELDS
 
-/** Of a request whose fields are validated. */
+/** Fills in the defaults of a body whose fields have already been validated. */
 export function createRequestOf(data: JsonObject): CreateRequest {
   const given = fieldsOf(data, FIELDS)
   return {

@@ -33,7 +33,7 @@ import { hasUnstoredToken } from './lookup.ts'
 import { planToken, type Planned, type TokenPlan } from './plan-token.ts'
 import { findTokenRole } from './token-roles.ts'
 
-/** The path of `create-orphan` is its protection: it needs no sudo. */
+/** `create-orphan` needs no sudo, because a policy must grant that path separately. */
 export const CREATE_PATHS: readonly PathSpec[] = [
   {
     path: 'create',
@@ -86,7 +86,7 @@ function create(context: RequestContext, { orphan = false, role = '' }: Partial<
 
 const aliasOn = ({ accessor }: Mount, name: string): LoginAlias => ({ mountAccessor: accessor, name })
 
-/** Only on the active node, because the entity may be new. */
+/** Creates a planned token. This must run on the active node, because the token's entity may be new. */
 function grantPlanned(turn: Turn, request: RequestId, plan: Planned, mount: Mount): GrantedToken | ErrorResult {
   const entityId =
     plan.alias === null ? plan.token.entityId : ensureEntity(turn, request, aliasOn(mount, plan.alias), null)
@@ -104,7 +104,7 @@ function grantTo(
     : grantToken(turn, request, entityId === token.entityId ? token : { ...token, entityId }, warnings)
 }
 
-/** On the active node, for a standby. */
+/** Creates a token for a call to the active node, and repeats the checks on that node's own state. */
 export function createToken(turn: Turn, request: RequestId, call: CreateCall): ActiveResult {
   const parent = findBySaltedId(turn.node, turn.now, call.parent)
   if (parent.kind !== 'found') return NO_PARENT

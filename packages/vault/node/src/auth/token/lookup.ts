@@ -73,7 +73,7 @@ export const LOOKUP_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Of the tokens in this namespace: an accessor names it, unless it is the root namespace. */
+/** Lists the accessors of the mount's namespace. Outside the root namespace, an accessor ends in its namespace's id. */
 function listAccessors({ turn: { node }, mount }: RequestContext): Outcome {
   const suffix = idSuffix(node, mount.namespace)
   const all = node.store.list(ACCESSOR_PREFIX)
@@ -156,7 +156,7 @@ function lookupData({ node, now }: Turn, { presented, entry, lease: stored }: Pr
   return data
 }
 
-/** Those of the token's entity and its groups: of the token's namespace, and of others. */
+/** Adds the policies of the token's entity and its groups. Policies of other namespaces get their own field. */
 function addIdentityPolicies(node: NodeState, entry: TokenEntry, data: Record<string, JsonValue>): void {
   const all = identityPolicies(node, entry)
   if (all.size === 0) return
@@ -194,7 +194,7 @@ export function forNamedAccessor(
   return lookup === null ? unknown : handle(lookup)
 }
 
-/** By accessor, Vault drops the text of an error and prints only its kind. */
+/** Replaces an error with a generic one, as Vault does when a request names a token by its accessor. */
 export function withoutReason(outcome: Outcome): Outcome {
   if (outcome.kind !== 'error' || outcome.wrapped === true) return outcome
   return wrappedErrorOutcome(outcome.status, outcome.status === 403 ? 'permission denied' : 'invalid request')

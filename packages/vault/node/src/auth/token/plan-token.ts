@@ -19,15 +19,15 @@ export interface CreateOptions {
   readonly namespace: string
   /** The whole path of the request: it becomes the token's `path`. */
   readonly path: string
-  /** Of `create-orphan`, whatever `no_parent` says. */
+  /** True for `create-orphan`, which creates an orphan regardless of `no_parent`. */
   readonly orphan: boolean
-  /** Whether the parent has sudo on the path; root has. */
+  /** Whether the parent has sudo on the path, as a root token always does. */
   readonly sudo: boolean
   readonly now: Micros
   readonly limits: TtlLimits
   readonly policyExists: (name: string) => boolean
   readonly idTaken: (id: string) => boolean
-  /** Of `create/:role_name`; null without one. */
+  /** The role in `create/:role_name`, or null on the other paths. */
   readonly role: TokenRole | null
 }
 
@@ -35,9 +35,9 @@ export type TokenPlan = Planned | ErrorResult
 
 export interface Planned {
   readonly kind: 'planned'
-  /** Its entity is that of its parent; `alias` may name another one. */
+  /** The token has its parent's entity, or none if it is an orphan. `alias` overrides that entity. */
   readonly token: NewToken
-  /** A name on the token store whose entity the token gets, in place of its parent's; null for none. */
+  /** The request's `entity_alias`, whose entity the token gets, or null if the request has none. */
   readonly alias: string | null
   readonly warnings: readonly string[]
 }
@@ -109,17 +109,17 @@ function assemble(
   return { kind: 'planned', token, alias, warnings: [...warnings, ...ofId, ...ofPolicies] }
 }
 
-/** 0 is no limit. */
+/** Returns the lower of two limits, where 0 means unlimited. */
 const lesserOf = (a: number, b: number): number => (a === 0 ? b : b === 0 ? a : Math.min(a, b))
 
 const CUSTOM_ID_WARNING =
   'Supplying a custom ID for the token uses the weaker SHA1 hashing instead of the more secure SHA2-256 HMAC for token obfuscation. SHA1 hashed tokens on the wire leads to less secure lookups.'
 
 function parentError(parent: TokenEntry): string | null {
-  // This request was its last use, and Vault looks it up again.
+  // This request was the parent's last use, so Vault misses the parent when it looks it up again.
   if (parent.numUses === REVOCATION_PENDING) return 'parent token lookup failed: no parent found'
   if (parent.type === 'batch') return 'batch tokens cannot create more tokens'
-  // A child could be used more often.
+  // A child token would evade the parent's limit on uses.
   if (parent.numUses > 0) return 'restricted use token cannot generate child tokens'
   return null
 }
@@ -132,13 +132,13 @@ function chooseType(request: CreateRequest, role: TokenRole | null): Result<Toke
   return error === null ? { value: 'batch' } : { error }
 }
 
-/** Vault checks only the first of them that is given. */
+/** Rejects the fields that a batch token cannot have. Vault checks only the first one that is set. */
 function batchError({ explicitMaxTtl, numUses, period }: CreateRequest): string | null {
   if (explicitMaxTtl !== '') return lengthError('explicit_max_ttl', explicitMaxTtl)
   return numUses === 0 ? lengthError('period', period) : 'batch tokens cannot have "num_uses" set'
 }
 
-/** Some roles decide, the others leave it to the request. */
+/** A role's `token_type` either forces a type, or is a default that the request can override. */
 function typeByRole(requested: string, role: TokenRole | null): string {
   if (role?.type === 'service' || role?.type === 'batch') return role.type
   return requested === '' && role?.type === 'default-batch' ? 'batch' : requested
@@ -166,7 +166,7 @@ function aliasError(alias: string, role: TokenRole | null): string | null {
   return allowed.includes(alias) || matchesGlob(allowed, alias) ? null : "invalid 'entity_alias' value"
 }
 
-/** Vault checks these last, when it stores the token. */
+/** Validates a custom token id. Vault does this last, when it stores the token. */
 function idError(id: string, options: CreateOptions): string | null {
   if (id.startsWith('hvs.')) return "custom token ID cannot have the 'hvs.' prefix"
   if (id.startsWith('s.')) return "custom token ID cannot have the 's.' prefix"

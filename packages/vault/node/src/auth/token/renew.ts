@@ -1,7 +1,7 @@
 /**
- * `auth/token/renew`, by token, accessor or the request's own token (docs/vault/tokens.md#token-ttl).
- * Invariant: one write, of the lease. An increment replaces the time that is left. The token's text and its index stay
- * the same.
+ * Renews a named token, the token of an accessor, or the caller's own token (docs/vault/tokens.md#token-ttl).
+ * Invariant: a renewal writes only the lease, so the token's text and its index stay the same. An increment replaces
+ * the time that is left.
  */
 
 import { micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
@@ -71,7 +71,7 @@ function renewByAccessor(context: RequestContext): Outcome {
   return forNamedAccessor(context, {}, (lookup) => withoutReason(renewFound(context, lookup, increment)))
 }
 
-/** `increment` in seconds; 0 grants what the last grant gave. */
+/** `increment` is in seconds. With 0, the token gets the TTL of its auth method, or else the TTL of its last grant. */
 function renewFound(context: RequestContext, lookup: TokenLookup, increment = 0): Outcome {
   if (lookup.kind !== 'found') return errorOutcome(400, 'token not found')
   if (lookup.token.entry.type === 'batch') return errorOutcome(400, 'batch tokens cannot be renewed')
@@ -82,7 +82,7 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
   const { node, now } = context.turn
   if (lease === null) return errorOutcome(400, 'invalid lease ID')
   if (lease.expireTime === null || !lease.renewable) return errorOutcome(400, 'lease is not renewable')
-  // None when it is disabled.
+  // The mount is null if the token's auth method has been disabled.
   const mount = mountOver(node, entry.path) ?? null
   const method = mount === null ? undefined : node.catalog.auth.find(({ type }) => type === mount.type)
   const terms =
@@ -113,8 +113,8 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
 }
 
 /**
- * Of a token that no login issued, or whose auth method is disabled. Period and maximum of a token role are read again
- * (docs/vault/tokens.md#token-roles).
+ * Returns the renewal terms of a token that no login issued, or whose auth method is disabled. The period and the
+ * maximum TTL of a token role are read again (docs/vault/tokens.md#token-roles).
  */
 function ownTerms(node: NodeState, entry: TokenEntry, lease: Lease): RenewalTerms | Outcome {
   const limits = entry.role === '' ? entry : findTokenRole(node, entry.namespace, entry.role)

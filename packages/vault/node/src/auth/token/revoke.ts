@@ -68,7 +68,7 @@ function revokeByAccessor(context: RequestContext): Outcome {
   )
 }
 
-/** The children stay, as orphans. */
+/** Revokes a token, and leaves its children as orphans. */
 function revokeAlone(context: RequestContext): Outcome {
   return forNamedToken(context, (lookup) => {
     if (!context.sudo) return errorOutcome(400, 'root or sudo privileges required to revoke and orphan')

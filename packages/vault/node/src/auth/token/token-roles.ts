@@ -31,17 +31,17 @@ export interface TokenRole {
   readonly allowedPoliciesGlob: readonly string[]
   readonly disallowedPolicies: readonly string[]
   readonly disallowedPoliciesGlob: readonly string[]
-  /** In lower case, perhaps with `*`; null when never given. */
+  /** The aliases are in lowercase and may contain `*`. The list is null if it was never set. */
   readonly allowedEntityAliases: readonly string[] | null
   readonly orphan: boolean
   readonly renewable: boolean
-  /** Added to the path of its tokens. */
+  /** The suffix is appended to the `path` of the role's tokens. */
   readonly pathSuffix: string
   readonly type: 'service' | 'batch' | 'default-service' | 'default-batch'
   readonly noDefaultPolicy: boolean
-  /** 0 for no limit. */
+  /** A value of 0 allows any number of uses. */
   readonly numUses: number
-  /** Seconds; 0 for none. */
+  /** `period` and `explicitMaxTtl` are in seconds, and 0 means not set. */
   readonly period: number
   readonly explicitMaxTtl: number
   readonly boundCidrs: readonly string[]
@@ -71,7 +71,7 @@ const NEW_ROLE: Omit<TokenRole, 'name'> = {
   older: { period: null, explicitMaxTtl: null, boundCidrs: null },
 }
 
-/** Their names keep their case. */
+/** The names of token roles are case-sensitive. */
 const ROLES: NamedEntries<TokenRole> = namedEntries(({ namespace }) => tokenRolePrefix(namespace))
 
 export const findTokenRole = ({ store }: NodeState, namespace: string, name: string): TokenRole | undefined =>
@@ -200,7 +200,10 @@ function changedRole(data: JsonObject, given: Given, before: TokenRole): Result<
 const isType = (text: string): text is TokenRole['type'] =>
   ['service', 'batch', 'default-service', 'default-batch'].includes(text)
 
-/** The older name counts, and is shown again, when the newer is not given (unlike in the roles of auth methods). */
+/**
+ * Chooses between a field and its deprecated name, such as `token_period` and `period`. Unlike in the roles of auth
+ * methods, the deprecated name applies, and is shown again, whenever the request has only that name.
+ */
 function upgraded<T>(data: JsonObject, newer: string, given: T | undefined, older: T | null, current: T) {
   const isNew = data[newer] !== undefined && data[newer] !== null
   if (isNew) return { older: null, current }
