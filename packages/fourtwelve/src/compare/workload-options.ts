@@ -1,7 +1,7 @@
 /** The options that `compare` and `sweep` share, and the command that repeats them. */
 
 import { PROGRAM_NAMES } from '@fourtwelve/client'
-import { MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
+import { DEFAULT_CORES, MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
 import { closestMatch, PARTS } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
@@ -32,6 +32,7 @@ export function addWorkloadOptions(command: Command): void {
     .addOption(platformOption())
     .option('--balancing <unit>', 'whether the load balancer picks a node for each request or each connection')
     .option('--active-busy <share>', 'share of its time that the active node spends on other traffic, such as 60%')
+    .option('--cores <n>', `CPU cores of each of your servers (default: ${DEFAULT_CORES})`)
     .option('--standbys <n>', 'number of standbys that serve reads')
     .option('--rate <rate>', 'how often each client starts a job: 20/s')
     .addOption(

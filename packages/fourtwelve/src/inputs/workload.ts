@@ -30,6 +30,7 @@ export interface WorkloadOptions extends DialectFlag {
   readonly platform?: string
   readonly balancing?: string
   readonly activeBusy?: string
+  readonly cores?: string
   readonly seed?: number
   readonly set?: readonly Setting[]
 }
@@ -52,6 +53,7 @@ export const listFlags = ({
   platform,
   balancing,
   activeBusy,
+  cores,
 }: WorkloadOptions): readonly Setting[] =>
   Object.entries({
     dialect,
@@ -63,6 +65,7 @@ export const listFlags = ({
     platform,
     balancing,
     active_busy: activeBusy,
+    cores,
   }).flatMap(([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]))
 
 /** Throws UserError. Flags override the file. */
@@ -101,7 +104,7 @@ function unwrap(read: { readonly scenario: Workload } | { readonly problems: rea
 /** The user wrote `--lag 5`, not `--set lag=5`. */
 const nameFlag = (problem: string): string =>
   problem.replace(
-    /^--set (dialect|lag|standbys|rate|client|can_change|platform|balancing|active_busy)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
+    /^--set (dialect|lag|standbys|rate|client|can_change|platform|balancing|active_busy|cores)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
     (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
   )
 

@@ -31,6 +31,8 @@ const row = z.object({
   writes_per_job: z.number().min(0),
   change: z.string(),
   active_busy: z.number().min(0).exactOptional(),
+  standby_busy: z.number().min(0).exactOptional(),
+  max_jobs_per_second: z.number().min(0).nullable().exactOptional(),
   parts: z.array(z.enum(PARTS)).exactOptional(),
 })
 
@@ -64,7 +66,7 @@ const sweep: z.ZodType<SweepPart> = z.object({
     z.object({
       ...place,
       mitigation: z.string(),
-      kind: z.enum(['stops-being-enough', 'never-enough', 'half-of-jobs-fail', 'old-values']),
+      kind: z.enum(['stops-being-enough', 'never-enough', 'half-of-jobs-fail', 'old-values', 'node-full']),
       text: z.string(),
     }),
   ),

@@ -10,6 +10,8 @@ export interface CurvePoint {
   readonly failedShare: number
   /** With the jobs that missed a hand-over. */
   readonly oldValueShare: number
+  /** Whether a node has more work than it can do. */
+  readonly isFull?: boolean
 }
 
 export interface Range {
@@ -86,8 +88,9 @@ function roundStep(least: number, precision: number): number {
  * `never-enough`: jobs fail at the lowest value already.
  * `half-of-jobs-fail`: interpolated between two neighbors.
  * `old-values`: the lowest value at which jobs were seen to read an old value.
+ * `node-full`: the lowest value at which a node was seen to have more work than it can do.
  */
-export type BreakPointKind = 'stops-being-enough' | 'never-enough' | 'half-of-jobs-fail' | 'old-values'
+export type BreakPointKind = 'stops-being-enough' | 'never-enough' | 'half-of-jobs-fail' | 'old-values' | 'node-full'
 
 export interface BreakPoint {
   readonly kind: BreakPointKind
@@ -98,7 +101,12 @@ export interface BreakPoint {
 export function breakPoints(points: readonly CurvePoint[]): readonly BreakPoint[] {
   const sorted = points.toSorted((a, b) => a.x - b.x)
   const old = sorted.find(({ oldValueShare }) => oldValueShare > 0)
-  return [...failurePoints(sorted), ...(old === undefined ? [] : [{ kind: 'old-values', x: old.x } as const])]
+  const full = sorted.find(({ isFull }) => isFull === true)
+  return [
+    ...failurePoints(sorted),
+    ...(old === undefined ? [] : [{ kind: 'old-values', x: old.x } as const]),
+    ...(full === undefined ? [] : [{ kind: 'node-full', x: full.x } as const]),
+  ]
 }
 
 function failurePoints(sorted: readonly CurvePoint[]): readonly BreakPoint[] {

@@ -25,7 +25,6 @@ export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.t
 export {
   addEffort,
   BUSY_MAX,
-  estimateBusy,
   isLoading,
   judge,
   recommend,
@@ -49,7 +48,7 @@ export { findWorstLag } from './worst-lag.ts'
 export { fitJobs, RATE_MAX } from './fit-jobs.ts'
 export { getSituation, getStatedLag, rateOf, type Workload } from './workload.ts'
 export { findPlatform, listPrograms } from './situation.ts'
-export { ASSUMED_CORES, hasOwnServiceTimes } from './active-load.ts'
+export { estimateBusy, estimateCapacity, isOverloaded } from './node-load.ts'
 export type { Snippet } from './lines/index.ts'
 export { breakPoints, isSampleTooSmall, nextValues, type BreakPointKind, type CurvePoint, type Range } from './curve.ts'
 export {
@@ -84,7 +83,6 @@ export {
   type Interval,
   type JobTotals,
 } from './results.ts'
-export { scaleServiceTimes } from './active-load.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 export { hasStep, rehearse } from './rehearsal.ts'
 export {
@@ -94,7 +92,15 @@ export {
   writeSidecarLines,
   writeWalWaitLines,
 } from './lines/index.ts'
-export { SERVICE_TIMES } from './service-times.ts'
+export {
+  CLUSTER_COSTS,
+  DEFAULT_CORES,
+  getCores,
+  hasOwnServiceTimes,
+  scaleServiceTimes,
+  SERVICE_TIMES,
+  type ClusterCosts,
+} from './service-times.ts'
 export { findDependencies } from './dependencies.ts'
 export { checkLagErrors, type LagErrorCheck } from './lag-error-check.ts'
 export { findGaps, type Gap } from './evidence.ts'

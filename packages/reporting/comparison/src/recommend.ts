@@ -17,11 +17,12 @@ import {
   listPlatformObstacles,
   listParts,
 } from './mitigation.ts'
+import { estimateBusy, isOverloaded } from './node-load.ts'
 import { needsOwnCode } from './own-code.ts'
 import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, countOutdated, failedShare, jobTime, outdatedShare } from './results.ts'
 import { leavesReadsToStandbys } from './standby-reads.ts'
-import { getSituation, type Workload } from './workload.ts'
+import type { Workload } from './workload.ts'
 
 export interface ComparedMitigation extends MitigationResult {
   /** Up to this lag no job fails, and none reads an old value unless some did in the sample. Null if some failed. */
@@ -34,7 +35,8 @@ export interface ComparedMitigation extends MitigationResult {
 }
 
 /**
- * From best to worst. `safe`: it holds well above the worst lag. `no-margin`: it holds at that lag, but not far above.
+ * From best to worst. `safe`: it holds well above the worst lag. `no-margin`: it holds at that lag, but not far above,
+ * or a node cannot keep up with the jobs.
  * `unconfirmed`: it holds for the played jobs, but the audit log shows that they are not all.
  * `by-luck`: no job of the sample went wrong, but an unlucky one would. `not-enough`: some went wrong.
  */
@@ -79,13 +81,16 @@ const TOLERANCE = { busy: 0.05, share: 1.1, time: 1.1 }
 
 type Results = readonly ComparedMitigation[]
 
-export const estimateBusy = ({ totals }: MitigationResult, workload: Workload): number =>
-  getSituation(workload).activeBusy + totals.activeLoad
-
 /** Whether the active node has to carry nearly everything. */
 export const isLoading = ({ totals }: MitigationResult): boolean => activeShare(totals) > ACTIVE_SHARE_MAX
 
-export function judge({ mitigation, totals, limit, isUnconfirmed }: ComparedMitigation, workload: Workload): Verdict {
+export function judge(result: ComparedMitigation, workload: Workload): Verdict {
+  const verdict = judgeLag(result, workload)
+  return verdict === 'safe' && isOverloaded(result, workload) ? 'no-margin' : verdict
+}
+
+/** Returns the verdict that a result would get on servers that are large enough. */
+function judgeLag({ mitigation, totals, limit, isUnconfirmed }: ComparedMitigation, workload: Workload): Verdict {
   if (limit === null || totals.failed + countOutdated(totals) > 0) return 'not-enough'
   const worst = findWorstLag(workload)
   if (limit !== 'any' && limit < worst) return 'by-luck'
@@ -181,23 +186,21 @@ function choose(results: Results, workload: Workload): Results {
 }
 
 function keepCorrect(results: Results, workload: Workload): Results {
-  // A margin of lag is worth nothing on a node that cannot keep up.
-  const grade = (result: ComparedMitigation): number =>
-    Math.max(
-      VERDICTS.indexOf(judge(result, workload)),
-      estimateBusy(result, workload) > 1 && isLoading(result) ? VERDICTS.indexOf('by-luck') : 0,
-    )
-  const graded = keepLowest(results, grade)
+  const graded = keepLowest(results, (result) => VERDICTS.indexOf(judge(result, workload)))
   const reliable = keepLowest(graded, ({ totals }) => failedShare(totals), TOLERANCE.share)
   // Where jobs read old values whatever is done, a few more or fewer are chance. That no job fails is what counts.
   const lasting = reliable.filter(
-    (result) => judge({ ...result, totals: { ...result.totals, oldValue: 0, missedHandOver: 0 } }, workload) === 'safe',
+    (result) =>
+      judgeLag({ ...result, totals: { ...result.totals, oldValue: 0, missedHandOver: 0 } }, workload) === 'safe',
   )
-  return keepLowest(
+  const fresh = keepLowest(
     lasting.length > 0 && reliable.every(({ totals }) => countOutdated(totals) > 0) ? lasting : reliable,
     ({ totals }) => outdatedShare(totals),
     MARGIN,
   )
+  // A margin of lag is worth nothing on a node that cannot keep up.
+  const keepingUp = fresh.filter((result) => !isOverloaded(result, workload))
+  return keepingUp.length > 0 ? keepingUp : keepLowest(fresh, (result) => VERDICTS.indexOf(judgeLag(result, workload)))
 }
 
 /** Keeps what leaves the active node room. If nothing does, it keeps what burdens the node least. */

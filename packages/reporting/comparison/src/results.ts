@@ -3,12 +3,12 @@
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { micros, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, CountName, ScenarioRun } from '@fourtwelve/scenario'
-import { estimateActiveLoad } from './active-load.ts'
 import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from './logged-requests.ts'
-import { rateOf, type Workload } from './workload.ts'
+import { estimateLoad, type Load } from './node-load.ts'
+import type { Workload } from './workload.ts'
 
 /** Plain data: it crosses threads, and partial results are files. */
-export interface JobTotals {
+export interface JobTotals extends Load {
   readonly jobs: number
   readonly failed: number
   readonly oldValue: number
@@ -21,8 +21,6 @@ export interface JobTotals {
   readonly missedSecretReads: number
   /** The reads that lacked a write which their job depends on, even where the value happened to be the same. */
   readonly missedWrites: number
-  /** The share of its time that the active node needs for these jobs, at the rate that the user stated. */
-  readonly activeLoad: number
   /** The same counts for each client, by its name. */
   readonly clients: Readonly<Record<string, JobCounts>>
   /** With rare stalls, shares and times come from runs with and without stalls, each by its weight. */
@@ -66,6 +64,8 @@ export const NO_JOBS: JobTotals = {
   missedSecretReads: 0,
   missedWrites: 0,
   activeLoad: 0,
+  standbyLoad: 0,
+  jobRate: 0,
   clients: {},
   times: [],
   operations: 0,
@@ -108,7 +108,7 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
   return {
     ...Object.values(ofClients).reduce(addCounts, NO_JOBS),
     missedWrites: measurements.missedWrites(),
-    activeLoad: (estimateActiveLoad(measurements, workload) * (rateOf(workload) ?? 1)) / (rateOf({ clients }) ?? 1),
+    ...estimateLoad(measurements, workload),
     clients: ofClients,
     times: [...measurements.jobTimes().sorted()].map(micros),
     operations: counts.operations,
@@ -129,10 +129,13 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
 export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
   const rejections: Record<string, number> = { ...a.rejections }
   for (const [reason, count] of Object.entries(b.rejections)) rejections[reason] = (rejections[reason] ?? 0) + count
+  const average = (name: keyof Load): number => share(a[name] * a.jobs + b[name] * b.jobs, a.jobs + b.jobs)
   return {
     ...addCounts(a, b),
     missedWrites: a.missedWrites + b.missedWrites,
-    activeLoad: share(a.activeLoad * a.jobs + b.activeLoad * b.jobs, a.jobs + b.jobs),
+    activeLoad: average('activeLoad'),
+    standbyLoad: average('standbyLoad'),
+    jobRate: average('jobRate'),
     clients: Object.fromEntries(
       Object.entries(b.clients).map(([name, counts]) => [
         name,
@@ -168,8 +171,9 @@ const addCounts = (a: JobCounts, b: JobCounts): JobCounts => ({
 /** Joins a run with frequent stalls, which stands for the share `weight` of the time, and a run without any. */
 export const weighTotals = (stalled: JobTotals, calm: JobTotals, weight: number): JobTotals => ({
   ...addTotals(stalled, calm),
-  // The active node must have room during a stall, too.
+  // Each node must have room during a stall, too.
   activeLoad: Math.max(stalled.activeLoad, calm.activeLoad),
+  standbyLoad: Math.max(stalled.standbyLoad, calm.standbyLoad),
   lags: calm.lags,
   strata: [
     { weight, totals: stalled },

@@ -1,8 +1,10 @@
 /**
- * The CPU time that Vault 1.19.0 spends on one request. The method is in docs/performance.md#service-times-of-vault.
+ * The CPU time that a real server spends on one request. The method is in docs/performance.md#service-times-of-vault.
  */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { micros, type DialectName, type Micros } from '@fourtwelve/protocol'
+import type { Scenario, ServiceTimes } from '@fourtwelve/scenario'
+import type { JobStep } from './job-steps.ts'
 
 type LoginTimes = Readonly<Record<'userpass' | 'approle' | 'jwt', Micros>>
 
@@ -13,9 +15,79 @@ interface MeasuredTimes {
   readonly batchLogin: LoginTimes
 }
 
+/** These times are those of a single server of Vault 1.19.0. */
 export const SERVICE_TIMES: MeasuredTimes = {
   read: micros(1400),
   write: micros(3600),
   login: { userpass: micros(87_000), approle: micros(3600), jwt: micros(4300) },
   batchLogin: { userpass: micros(85_000), approle: micros(750), jwt: micros(710) },
+}
+
+/**
+ * What a cluster adds to the work of a single server. Each cost is a multiple of a read or a write in the same
+ * measurement, so it does not depend on the speed of the machine.
+ */
+export interface ClusterCosts {
+  /** The reads that a standby could answer in the time in which it forwards one request. */
+  readonly forward: number
+  /** The active node's extra work for a request that was forwarded, in reads. */
+  readonly receive: number
+  /** A node's work to refuse a request because the node is behind, in reads. */
+  readonly refuse: number
+  /** A standby's work to store and apply a write or a new token, in writes. */
+  readonly applyWrite: number
+  readonly applyToken: number
+}
+
+/** `npm run bench:cluster-times` prints these figures. A test compares them with its stored measurements. */
+export const CLUSTER_COSTS: Readonly<Record<DialectName, ClusterCosts>> = {
+  vault: { forward: 0.68, receive: 0.55, refuse: 0.15, applyWrite: 0.33, applyToken: 0.49 },
+  openbao: { forward: 0.51, receive: 0.4, refuse: 0.15, applyWrite: 0.14, applyToken: 0.42 },
+}
+
+export const DEFAULT_CORES = 2
+
+export const getCores = ({ situation }: Scenario): number => situation?.cores ?? DEFAULT_CORES
+
+const MACHINE_LOGINS = ['approle', 'jwt'] as const
+type MachineLogin = (typeof MACHINE_LOGINS)[number]
+
+/** Returns the measured times as a simulated node takes them: it has one queue, and one time for all logins. */
+export function scaleServiceTimes(login: MachineLogin, cores: number = DEFAULT_CORES): ServiceTimes {
+  const scale = (time: number): Micros => micros(Math.round(time / cores))
+  return {
+    read: scale(SERVICE_TIMES.read),
+    write: scale(SERVICE_TIMES.write),
+    login: scale(SERVICE_TIMES.login[login]),
+  }
+}
+
+/** Returns the auth method for which `scaleServiceTimes` returns these times, as in a built-in workload. */
+const findScaledLogin = (times: ServiceTimes, cores: number): MachineLogin | undefined =>
+  MACHINE_LOGINS.find((method) => {
+    const { read, write, login } = scaleServiceTimes(method, cores)
+    return read === times.read && write === times.write && login === times.login
+  })
+
+/** Scales the times of a built-in workload to the user's cores, so that jobs queue as they would on those servers. */
+export function fitToCores<Written extends Scenario>(scenario: Written): Written {
+  const login = findScaledLogin(scenario.serviceTime, DEFAULT_CORES)
+  return login === undefined ? scenario : { ...scenario, serviceTime: scaleServiceTimes(login, getCores(scenario)) }
+}
+
+/** Returns whether the user has replaced the measured times. */
+export function hasOwnServiceTimes(scenario: Scenario): boolean {
+  const { read, write, login } = scenario.serviceTime
+  return read + write + login > 0 && findScaledLogin(scenario.serviceTime, getCores(scenario)) === undefined
+}
+
+/** Returns the time in microseconds for which a step of a job keeps all cores of a single server busy. */
+export function findServiceTime(step: JobStep, scenario: Scenario): number {
+  const kind = step.kind === 'read' ? 'read' : 'write'
+  if (hasOwnServiceTimes(scenario)) return scenario.serviceTime[step.kind === 'login' ? 'login' : kind]
+  const cores = getCores(scenario)
+  if (step.kind !== 'login') return SERVICE_TIMES[kind] / cores
+  const type = findScaledLogin(scenario.serviceTime, cores) ?? step.role?.type ?? 'approle'
+  const times = step.isBatch ? SERVICE_TIMES.batchLogin : SERVICE_TIMES.login
+  return times[type === 'userpass' || type === 'approle' ? type : 'jwt'] / cores
 }

@@ -3,10 +3,10 @@
 import type { Spikes } from '@fourtwelve/runtime-contract'
 import type { DialectName } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
-import { scaleServiceTimes } from './active-load.ts'
 import { playClaimsOfJobs } from './alias-changes.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from './fit-jobs.ts'
+import { fitToCores, hasOwnServiceTimes, scaleServiceTimes } from './service-times.ts'
 import { applySituation } from './situation.ts'
 import { fitToVersion } from './versions.ts'
 import { addStalls } from './stalls.ts'
@@ -190,8 +190,10 @@ export function prepareWorkload(written: Workload, settings: readonly Setting[],
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
   const isStated = settings.some(([path]) => path === 'server.switches.alias_metadata')
   const situated = fitToVersion(
-    applySituation({ ...(isStated ? written : playClaimsOfJobs(written)), lag, crypto: 'fake' }),
+    applySituation(fitToCores({ ...(isStated ? written : playClaimsOfJobs(written)), lag, crypto: 'fake' })),
   )
+  if (situated.situation?.cores !== undefined && hasOwnServiceTimes(situated))
+    return { problems: ['cores and server.service_time both say how fast a node is: remove one'] }
   const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(situated))
   const scenario = isFitted ? fitJobs(situated) : thinJobs(situated)
   const problem = checkSize(scenario)

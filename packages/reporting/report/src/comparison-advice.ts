@@ -14,6 +14,7 @@ import {
   getStatedLag,
   INDEX_FROM_EVENTS,
   isBaseline,
+  isOverloaded,
   jobTime,
   judge,
   listParts,
@@ -37,6 +38,7 @@ import { describeFailover, describeScope, summarizeFailover } from './advice-lim
 import { explainChoice, listAlternatives } from './advice-reasons.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
+import { describeCapacity } from './load-text.ts'
 import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { describeDoubt } from './own-clients.ts'
 import { listServerWarnings } from './server-warnings.ts'
@@ -133,13 +135,16 @@ export function writeAdvice(report: ComparisonReport): Advice {
   }
 }
 
-function writeHeadline({ results }: ComparisonReport, { best: { mitigation }, verdict }: Recommendation): string {
+function writeHeadline({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): string {
+  const { mitigation } = best
   const isAlone = results.length === 1
   if (isBaseline(mitigation) && verdict === 'safe') return 'Recommended: no change'
   if (isBaseline(mitigation))
     return `Not ${verdict === 'unconfirmed' ? 'confirmed' : 'safe'} as it is${isAlone ? '' : ', and nothing that you may change helps'}`
   if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
-  return `${isAlone ? HEADLINES[verdict].replace(', but the best here', '') : HEADLINES[verdict]}: ${mitigation.name}`
+  const headline =
+    verdict === 'no-margin' && isOverloaded(best, scenario) ? 'Overloaded, but the best here' : HEADLINES[verdict]
+  return `${isAlone ? headline.replace(', but the best here', '') : headline}: ${mitigation.name}`
 }
 
 function listReasons(report: ComparisonReport, recommendation: Recommendation): Advice['reasons'] {
@@ -152,7 +157,7 @@ function listReasons(report: ComparisonReport, recommendation: Recommendation): 
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
     ...mitigation.changes.map(({ price }) => price(scenario)),
-    `The active node is ${percent(estimateBusy(best, scenario))} busy.`,
+    describeCapacity(best, scenario),
     summarizeFailover(report),
   )
   const rows: Advice['reasons'] = [
@@ -222,6 +227,7 @@ function explainChange({ results, scenario }: ComparisonReport, { best }: Recomm
   const limit = formatDuration(today.limit)
   if (verdict === 'by-luck')
     return `Without a change, the simulated jobs work, too, but with unlucky timing a job fails or reads a stale value above a lag of ${limit}.`
+  if (verdict === 'no-margin' && isOverloaded(today, scenario)) return 'Without a change, the jobs overload a node.'
   return verdict === 'no-margin' ? `Without a change, they work only up to a lag of ${limit}.` : ''
 }
 
@@ -234,7 +240,8 @@ function describePrice(report: ComparisonReport, recommendation: Recommendation)
   return [
     ...best.mitigation.changes.map(({ price }) => price(scenario)),
     best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
-    `The active node is ${percent(estimateBusy(best, scenario))} busy.${whenBusy === null ? '' : ` If yours is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`}`,
+    describeCapacity(best, scenario),
+    whenBusy === null ? '' : `If your active node is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`,
     describeFailover(report, recommendation),
     needsRepair(scenario)
       ? 'If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.'
@@ -276,8 +283,8 @@ function listWarnings(
     losesSecretIds
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'
       : '',
-    busy > 1
-      ? 'The active node is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.'
+    isOverloaded(best, scenario)
+      ? `${busy > 1 ? 'The active node' : 'A standby'} is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.`
       : '',
     busy > BUSY_MAX && busy <= 1
       ? `The active node is over ${percent(BUSY_MAX)} busy, so mitigations that send it every request are ranked last.`

@@ -3,10 +3,10 @@
 import { nameProgram, PROGRAMS } from '@fourtwelve/client'
 import { describeLag, statedLag, type LagModel } from '@fourtwelve/runtime-contract'
 import {
-  ASSUMED_CORES,
   countRunsInRound,
   findPlatform,
   findVersion,
+  getCores,
   getSituation,
   getStatedLag,
   hasOwnServiceTimes,
@@ -145,15 +145,15 @@ function describeServers(scenario: Workload, dialect: Dialect): readonly string[
 
 /** Each assumption ends with the flag that changes it. */
 export function listAssumptions(scenario: Workload): readonly string[] {
-  const { clients, network, serviceTime } = scenario
+  const { clients, network } = scenario
   const { canChange, activeBusy } = getSituation(scenario)
   const join = (texts: readonly string[]): string => [...new Set(texts)].join(' and ')
   const delay =
     network.client.dist === 'constant' ? formatDuration(network.client.value) : `a ${network.client.dist} delay`
   const dialect = dialectOf(scenario.server)
-  const cores = `${ASSUMED_CORES} cores${dialect.name === 'vault' ? '' : ", as fast as Vault's,"}`
+  const cores = `${count(getCores(scenario), 'core')}${dialect.name === 'vault' ? '' : ", as fast as Vault's,"}`
   const platform = findPlatform(scenario)
-  const speed = hasOwnServiceTimes(serviceTime) ? 'your service times' : cores
+  const speed = hasOwnServiceTimes(scenario) ? 'your service times' : cores
   return [
     ...describeServers(scenario, dialect),
     `${describeClients(clients, dialect)} (--client)`,

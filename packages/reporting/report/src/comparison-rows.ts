@@ -8,6 +8,7 @@ import {
   lineOf,
   oldValueShare,
   estimateBusy,
+  estimateCapacity,
   failedInterval,
   findObstacle,
   judge,
@@ -55,10 +56,14 @@ export interface FigureRow {
   readonly change: string
 }
 
-/** The parts that sweeps saved in format 1 lack these figures. */
+/** Saved sweeps of format 1 lack these figures, and those before format 5 have only `active_busy` and `parts`. */
 export interface SituationFigures {
   /** The share of its time that the active node is busy, with other traffic. Above 1, it is overloaded. */
   readonly active_busy: number
+  /** The share of its time that the busiest standby is busy. */
+  readonly standby_busy: number
+  /** The rate of jobs at which the first node is full. Null if the jobs caused no work. */
+  readonly max_jobs_per_second: number | null
   /** Every part that has to change. */
   readonly parts: readonly Part[]
 }
@@ -138,7 +143,9 @@ export function figureRow(
     active_share: rounded(activeShare(totals)),
     writes_per_job: rounded(writesPerJob(totals)),
     change: lineOf(mitigation, workload),
-    active_busy: rounded(estimateBusy({ mitigation, totals }, workload)),
+    active_busy: rounded(estimateBusy({ totals }, workload)),
+    standby_busy: rounded(totals.standbyLoad),
+    max_jobs_per_second: estimateCapacity({ totals }, workload)?.jobsPerSecond ?? null,
     parts: listParts(mitigation),
   }
 }

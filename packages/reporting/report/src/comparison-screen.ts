@@ -33,6 +33,7 @@ import { formatLimit, listFigures, writeLegend } from './comparison-columns.ts'
 import { acrossClustersText, describeShortSample, summarizeJobs, type ComparisonReport } from './comparison-report.ts'
 import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
+import { listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
 
 export interface ComparisonView {
@@ -175,7 +176,10 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
   const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): string => {
     const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))
     const table = shown.length === 0 ? [] : (isFull ? writeFullTable : writeShortTable)(report, shown, style)
-    const exclusions = isFull || view.rows === 'named' ? listExclusions(report, shown) : listLacks(report)
+    const exclusions =
+      isFull || view.rows === 'named'
+        ? listExclusions(report, shown)
+        : [...listLacks(report), ...listOverloads(shown, report.scenario)]
     const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
     return formatScreen(
       {

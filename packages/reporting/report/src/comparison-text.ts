@@ -16,6 +16,7 @@ import {
 } from './comparison-report.ts'
 import { comparisonRow } from './comparison-rows.ts'
 import { escapeMarkdown, formatCodeSpan } from './escape.ts'
+import { listOverloads } from './load-text.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 
 /**
@@ -50,7 +51,7 @@ export function groupByReason(
 
 /**
  * Returns sentences that list the mitigations that do not apply to the scenario, and the shown mitigations that the
- * user cannot adopt, with the reasons.
+ * user cannot adopt or that overload a node, with the reasons.
  */
 export function listExclusions(
   { notApplicable, scenario, recommendation }: ComparisonReport,
@@ -68,7 +69,11 @@ export function listExclusions(
       ? []
       : [{ mitigation: mitigation.name, reason }]
   })
-  return [...groupByReason('Not applicable', plain), ...groupByReason('Not recommended', blocked)]
+  return [
+    ...groupByReason('Not applicable', plain),
+    ...groupByReason('Not recommended', blocked),
+    ...listOverloads(shown, scenario),
+  ]
 }
 
 export function nameRow(report: ComparisonReport, { mitigation }: ComparedMitigation): string {

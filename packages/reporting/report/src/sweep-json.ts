@@ -14,6 +14,7 @@ export interface SweepJson {
   /**
    * Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. Format 3 adds hand-overs.
    * Format 4 adds `earlier_digests`. Format 5 adds `release`, and leaves the release and all prose out of `digest`.
+   * Its rows have `standby_busy` and `max_jobs_per_second`, unless an earlier release has simulated them.
    */
   readonly version: 1 | 2 | 3 | 4 | 5
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
@@ -54,8 +55,16 @@ export interface SweepPoint {
   readonly standbys: number
   /** Null if the clients have no rate. */
   readonly jobs_per_second: number | null
-  readonly rows: readonly (FigureRow & Partial<SituationFigures>)[]
+  readonly rows: readonly SweepRow[]
 }
+
+export type SweepRow = FigureRow & Partial<SituationFigures>
+
+/** Returns whether release 1.3.0 or older has simulated the row. Their model of load left out forwarding and standbys. */
+export const hasOlderLoad = (row: SweepRow): boolean => row.standby_busy === undefined
+
+export const hasFullNode = (row: SweepRow): boolean =>
+  !hasOlderLoad(row) && Math.max(row.active_busy ?? 0, row.standby_busy ?? 0) > 1
 
 interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {
   readonly mitigation: string
@@ -97,7 +106,7 @@ export function curvesOf(
   { axis, mitigations }: Pick<SweepHead, 'axis' | 'mitigations'>,
   points: readonly SweepPoint[],
 ): readonly SweepCurve[] {
-  const curves = new Map<string, SweepCurve & { readonly points: (SweepPoint & { readonly row: FigureRow })[] }>()
+  const curves = new Map<string, SweepCurve & { readonly points: (SweepPoint & { readonly row: SweepRow })[] }>()
   for (const point of points) {
     for (const row of point.rows) {
       const others = { ...point, [AXIS_KEYS[axis]]: null }
@@ -118,7 +127,7 @@ export function curvesOf(
 export interface SweepCurve {
   readonly mitigation: string
   /** At least one, in the order of the axis. */
-  readonly points: readonly (SweepPoint & { readonly row: FigureRow })[]
+  readonly points: readonly (SweepPoint & { readonly row: SweepRow })[]
 }
 
 function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly SweepBreakPoint[] {
@@ -130,6 +139,7 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
       x: point[key] ?? 0,
       failedShare: point.row.failed_share,
       oldValueShare: addOutdatedShares(point.row),
+      isFull: hasFullNode(point.row),
     }))
     return breakPoints(measured).map(({ kind, x }): SweepBreakPoint => {
       // There is no half of a standby.
@@ -141,11 +151,43 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
         standbys: first.standbys,
         jobs_per_second: first.jobs_per_second,
         [key]: value,
-        text: describeBreakPoint(kind, value, measured, head.axis, nameOutdated(curve.map(({ row }) => row))),
+        text:
+          kind === 'node-full'
+            ? describeFullNode(curve, head.axis)
+            : describeBreakPoint(kind, value, measured, head.axis, nameOutdated(curve.map(({ row }) => row))),
       }
     })
   })
 }
+
+/** Returns the parts of the axis in which a node is full. A point stands for the values that are nearest to it. */
+export function listFullSpans({ points }: SweepCurve, axis: AxisName): readonly { from: number; to: number }[] {
+  const values = points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
+  const spans: { from: number; to: number }[] = []
+  for (const [at, { row }] of points.entries()) {
+    if (!hasFullNode(row)) continue
+    const value = values[at] ?? 0
+    const [before, after] = [values[at - 1] ?? value, values[at + 1] ?? value]
+    const [from, to] = [(before + value) / 2, (value + after) / 2]
+    const last = spans.at(-1)
+    if (last?.to === from) last.to = to
+    // The load grows in proportion to the rate, so the model knows where between two rates the node gets full.
+    else spans.push({ from: axis === 'rate' ? Math.max(before, row.max_jobs_per_second ?? 0) : from, to })
+  }
+  return spans
+}
+
+/** Says where a node is full. More standbys lower the load, so a curve can also be full at its beginning only. */
+function describeFullNode(curve: SweepCurve['points'], axis: AxisName): string {
+  const full = curve.filter(({ row }) => hasFullNode(row))
+  const { active_busy: active = 0, standby_busy: standby = 0, max_jobs_per_second: rate } = full[0]?.row ?? {}
+  const node = active >= standby ? 'the active node' : 'a standby'
+  if (axis === 'rate') return `${node} is full above ${AXIS_TEXTS.rate(rate ?? 0)}`
+  const [first, ...later] = full.map((point) => AXIS_TEXTS[axis](point[AXIS_KEYS[axis]] ?? 0))
+  return `${node} is full ${later.length === 0 ? `at ${first}` : `from ${first} to ${later.at(-1)}`}`
+}
+
+type JobBreakKind = Exclude<BreakPointKind, 'node-full'>
 
 /** Says what the jobs of these rows did that succeeded with stale data. JSON keeps this wording of the releases. */
 export function nameOutdated(rows: readonly FigureRow[]): string {
@@ -157,7 +199,7 @@ export function nameOutdated(rows: readonly FigureRow[]): string {
 const WIDE_GAP = 1.25
 
 function describeBreakPoint(
-  kind: BreakPointKind,
+  kind: JobBreakKind,
   value: number,
   points: readonly { readonly x: number }[],
   axis: AxisName,
@@ -172,7 +214,7 @@ function describeBreakPoint(
   return kind === 'half-of-jobs-fail' && value > below ? `${text} (interpolated)` : text
 }
 
-const BREAK_POINT_TEXTS: Readonly<Record<BreakPointKind, (value: string, outdated: string) => string>> = {
+const BREAK_POINT_TEXTS: Readonly<Record<JobBreakKind, (value: string, outdated: string) => string>> = {
   'stops-being-enough': (value) => `jobs fail above ${value}`,
   'never-enough': (value) => `jobs fail at ${value} already`,
   'half-of-jobs-fail': (value) => `half of them fail at ${value}`,

@@ -5,9 +5,20 @@ import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, typ
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
 import { jobText } from './comparison-report.ts'
 import { groupByReason } from './comparison-text.ts'
-import { addOutdatedShares, formatLagMs, percent, type FigureRow } from './comparison-rows.ts'
+import { addOutdatedShares, formatLagMs, percent } from './comparison-rows.ts'
 import { applyCurrentWording } from './released-wording.ts'
-import { AXIS_KEYS, curvesOf, nameOutdated, type SweepCurve, type SweepJson, type SweepPoint } from './sweep-json.ts'
+import {
+  AXIS_KEYS,
+  curvesOf,
+  hasFullNode,
+  hasOlderLoad,
+  listFullSpans,
+  nameOutdated,
+  type SweepCurve,
+  type SweepJson,
+  type SweepPoint,
+  type SweepRow,
+} from './sweep-json.ts'
 
 const CHART_WIDTH_MAX = 60
 /** Has room for the first and the last value. */
@@ -16,6 +27,8 @@ const CHART_WIDTH_MIN = 12
 const BARS = '▁▂▃▄▅▆▇█'
 const RIGHT = '·'
 const OLD_VALUE = '░'
+const FULL = '!'
+const OLDER_LOAD = '?'
 /** Columns of the table. */
 const VALUES_MAX = 9
 
@@ -43,10 +56,19 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
   const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
   const outdated = applyCurrentWording(nameOutdated(points.flatMap(({ rows }) => rows)))
   const assumed = sweep.assumptions === undefined ? '' : ` Assumed: ${sweep.assumptions.join('; ')}.`
+  const allRows = points.flatMap(({ rows }) => rows)
+  const isAnyFull = allRows.some(hasFullNode)
+  const legend = [
+    `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,
+    ...(isAnyFull ? [`${FULL} no job fails, but a node is full (--cores sets the size of the servers)`] : []),
+    ...(allRows.some((row) => cellOf(row) === OLDER_LOAD)
+      ? [`${OLDER_LOAD} all jobs work, but it is unknown whether a node is full`]
+      : []),
+  ]
   const verdict =
     right.length === 0
-      ? 'With each of these mitigations, jobs fail or read a stale value in this range.'
-      : `No job failed or read a stale value in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
+      ? `With each of these mitigations, ${isAnyFull ? 'a node is full, or ' : ''}jobs fail or read a stale value in this range.`
+      : `No job failed or read a stale value${isAnyFull ? ', and no node was full,' : ''} in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
   return formatScreen(
     {
       subject: wrap(jobText(sweep.workload)),
@@ -55,7 +77,7 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
           [place, ...chart(curvesOf(sweep, group), axis, range, style)],
           isVerbose ? table(curvesOf(sweep, group), axis, style) : [],
         ]),
-        [style.dim(`${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`)],
+        legend.map((line) => style.dim(line)),
         formatLabeled([...breakPointTexts(sweep)], style),
         isVerbose ? wrap(JOB_TERMS + assumed) : [],
       ],
@@ -78,15 +100,27 @@ function describeNone({ points }: SweepJson, mitigations: readonly string[]): st
   return `(at least ${samples.reduce((a, b) => Math.min(a, b))} jobs at each point)`
 }
 
-function listNotes({ points, left_out: leftOut = {} }: SweepJson): readonly string[] {
-  const busy = new Set(
-    points.flatMap(({ rows }) => rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : []))),
-  )
+/** Returns a sentence about the points whose load comes from the model of an earlier release, if there are any. */
+export function describeOlderLoad({ points }: SweepJson): readonly string[] {
+  const older = points.flatMap(({ rows }) => rows.filter(hasOlderLoad)).length
+  return older === 0
+    ? []
+    : [
+        `The load of ${count(older, 'point')} comes from an older model. To see where a node is full, run the sweep with a new file.`,
+      ]
+}
+
+function listNotes(sweep: SweepJson): readonly string[] {
+  const { points, left_out: leftOut = {} } = sweep
+  const rows = points.flatMap((point) => point.rows)
+  const busy = new Set(rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : [])))
+  for (const { mitigation } of rows.filter(hasFullNode)) busy.delete(mitigation)
   const reasons = Object.entries(leftOut).map(([mitigation, reason]) => ({ mitigation, reason }))
   return [
     ...(busy.size === 0
       ? []
       : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
+    ...describeOlderLoad(sweep),
     ...groupByReason('Left out', reasons),
   ]
 }
@@ -144,11 +178,14 @@ function chart(
   const width = Math.max(...curves.map(({ mitigation }) => mitigation.length)) + 2
   const cells = Math.max(CHART_WIDTH_MIN, Math.min(CHART_WIDTH_MAX, style.columns - width))
   const key = AXIS_KEYS[axis]
-  const cellAt = ({ points }: SweepCurve, cell: number): string => {
+  const cellAt = (curve: SweepCurve, cell: number): string => {
     const value = from + ((cell + 0.5) / cells) * (to - from)
     const distance = (point: SweepPoint): number => Math.abs((point[key] ?? 0) - value)
-    const nearest = points.reduce((best, point) => (distance(point) < distance(best) ? point : best))
-    return cellOf(nearest.row)
+    const nearest = curve.points.reduce((best, point) => (distance(point) < distance(best) ? point : best))
+    return cellOf(
+      nearest.row,
+      listFullSpans(curve, axis).some((span) => span.from <= value && value <= span.to),
+    )
   }
   const [first, last] = [AXIS_VALUES[axis](from), AXIS_VALUES[axis](to)]
   return [
@@ -160,10 +197,12 @@ function chart(
   ]
 }
 
-function cellOf(row: FigureRow): string {
+function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): string {
   const { failed_share: failed } = row
-  if (failed === 0) return addOutdatedShares(row) === 0 ? RIGHT : OLD_VALUE
-  return BARS[Math.min(BARS.length - 1, Math.floor(failed * BARS.length))] ?? ''
+  if (failed > 0) return BARS[Math.min(BARS.length - 1, Math.floor(failed * BARS.length))] ?? ''
+  if (isFull) return FULL
+  if (addOutdatedShares(row) > 0) return OLD_VALUE
+  return hasOlderLoad(row) ? OLDER_LOAD : RIGHT
 }
 
 /** Failed jobs at the values that all curves have. A narrow terminal gets fewer values of the same range. */

@@ -1,19 +1,36 @@
 /** Records what each request of a flow did in a run, so that nobody has to guess it from the request's path. */
 
-import { isBehind } from '@fourtwelve/protocol'
+import { clusterOf, isBehind, type ClusterName, type NodeId } from '@fourtwelve/protocol'
 import type { Exchange } from './judge-read.ts'
+
+/** Counts the attempts for which one node did each kind of work. */
+export interface NodeWork {
+  /** The node handled the attempt from start to end. */
+  handled: number
+  /** The node refused the attempt because it was behind, or redirected it. */
+  refused: number
+  /** The node handled the attempt up to its first write, which it left to an active node. */
+  begun: number
+  /** The node forwarded the attempt, or a part of it. */
+  forwarded: number
+  /** The node received the attempt, or a part of it, from another node. */
+  received: number
+  /** The node stored only the token or the lease, for a standby that did the rest. */
+  stored: number
+  /** The node committed a write, which each of its standbys has to apply. */
+  committed: number
+}
+
+const NO_WORK: NodeWork = { handled: 0, refused: 0, begun: 0, forwarded: 0, received: 0, stored: 0, committed: 0 }
+const REDIRECT = 307
 
 export interface FlowStep {
   /** The first successful attempt. Null if there was none. */
   example: Exchange | null
-  /** The attempts that the active node handled from start to end. */
-  onActive: number
-  /** The attempts that an active node refused for their index, before any work. That of a secondary does so. */
-  refused: number
-  /** The attempts that a standby handled, with the active node storing only the token or the lease. */
-  calls: number
-  /** The attempts that wrote, on any node. */
-  writes: number
+  /** The work of whichever node was active in each cluster. */
+  readonly onActive: Map<ClusterName, NodeWork>
+  /** The work of each node while it was a standby. */
+  readonly onStandby: Map<NodeId, NodeWork>
   /** The attempts that were stale reads. */
   stale: number
   /** Those of them that lacked a write which their job depends on. */
@@ -22,18 +39,35 @@ export interface FlowStep {
   readonly statuses: Map<number, number>
 }
 
+function findWork<Key>(works: Map<Key, NodeWork>, key: Key): NodeWork {
+  const work = works.get(key) ?? { ...NO_WORK }
+  works.set(key, work)
+  return work
+}
+
+function recordWork(step: FlowStep, { reply, served }: Exchange, isActive: (node: NodeId) => boolean): void {
+  const { node, servedBy, forwarded, lastWritten } = served
+  const workOf = (one: NodeId): NodeWork =>
+    isActive(one) ? findWork(step.onActive, clusterOf(one)) : findWork(step.onStandby, one)
+  const active = findWork(step.onActive, clusterOf(servedBy))
+  if (lastWritten > 0) active.committed += 1
+  if (forwarded !== null) workOf(node).forwarded += 1
+  if (forwarded === 'rpc' || forwarded === 'write') workOf(node).begun += 1
+  if (forwarded === 'rpc' || servedBy !== node) active.received += 1
+  if (forwarded === 'rpc') active.stored += 1
+  else if (isBehind(reply) || reply.status === REDIRECT) workOf(servedBy).refused += 1
+  else workOf(servedBy).handled += 1
+}
+
 export class FlowSteps {
   readonly #steps = new Map<string, FlowStep[]>()
 
-  record(client: string, position: number, exchange: Exchange, isOnActive: boolean): void {
+  record(client: string, position: number, exchange: Exchange, isActive: (node: NodeId) => boolean): void {
     const step = this.find(client, position)
     if (exchange.reply.status < 300) step.example ??= exchange
     const { status } = exchange.reply
     if (!isBehind(exchange.reply)) step.statuses.set(status, (step.statuses.get(status) ?? 0) + 1)
-    if (exchange.served.lastWritten > 0) step.writes += 1
-    if (exchange.served.forwarded === 'rpc') step.calls += 1
-    else if (isOnActive && isBehind(exchange.reply)) step.refused += 1
-    else if (isOnActive) step.onActive += 1
+    recordWork(step, exchange, isActive)
   }
 
   recordStale(client: string, position: number, isMissed: boolean): void {
@@ -47,10 +81,8 @@ export class FlowSteps {
     this.#steps.set(client, steps)
     return (steps[position] ??= {
       example: null,
-      onActive: 0,
-      refused: 0,
-      calls: 0,
-      writes: 0,
+      onActive: new Map(),
+      onStandby: new Map(),
       stale: 0,
       missed: 0,
       statuses: new Map(),

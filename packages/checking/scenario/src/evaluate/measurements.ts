@@ -101,7 +101,7 @@ export class Measurements {
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
-        this.flowSteps.record(client, position, { request, reply, served }, this.#isActive(served.servedBy))
+        this.flowSteps.record(client, position, { request, reply, served }, (node) => this.#isActive(node))
         if (isStale)
           this.flowSteps.recordStale(
             client,

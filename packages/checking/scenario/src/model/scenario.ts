@@ -106,6 +106,8 @@ export interface Situation {
   /** `server.version`, if the file states it. The default version says nothing about the user's servers. */
   readonly version?: string
   readonly guessed?: readonly Guess[]
+  /** The number of CPU cores of each server. */
+  readonly cores?: number
 }
 
 export interface NetworkDelays {

@@ -120,6 +120,7 @@ steps:
 #guessed: [edition, storage]
 #balancing: request
 #active_busy: 20%
+#cores: 4 # in place of server.service_time
 #observed: { requests: 50000, http_412: 120 }
 #lag_errors: [{ client: ci, request: GET pki/cert/*, errors: 8, requests: 27 }]
 #unsimulated_reads: [{ client: ci, request: GET sys/mounts, after: POST sys/mounts/*, pause: 20ms }]

@@ -35,11 +35,14 @@ const share = z.union([z.string(), z.number()]).transform((written, zod): number
   return value <= 1 ? value : addIssue(zod, written, 'must be a share from 0% to 100%, such as 60%')
 })
 
+export const CORES_MAX = 256
+
 interface WrittenSituation {
   readonly client?: readonly ProgramName[] | undefined
   readonly can_change?: readonly Part[] | undefined
   readonly balancing?: 'request' | 'connection' | undefined
   readonly active_busy?: number | undefined
+  readonly cores?: number | undefined
   readonly platform?: Platform | undefined
   readonly active_address?: string | undefined
   readonly guessed?: readonly Guess[] | undefined
@@ -67,6 +70,12 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .describe(
       'For compare and sweep: the share of its time that the active node spends on other traffic, such as 60%.',
     ),
+  cores: z
+    .int()
+    .min(1)
+    .max(CORES_MAX)
+    .optional()
+    .describe('For compare and sweep: the number of CPU cores of each server. Default: 2.'),
   platform: z
     .enum(PLATFORMS)
     .optional()
@@ -103,9 +112,10 @@ export function readSituation(
   written: WrittenSituation,
   version: string | undefined,
 ): { readonly situation?: Situation } {
-  const { client, can_change, balancing, active_busy, platform, active_address, guessed } = written
+  const { client, can_change, balancing, active_busy, cores, platform, active_address, guessed } = written
   if (
-    (client ?? can_change ?? balancing ?? active_busy ?? platform ?? active_address ?? guessed ?? version) === undefined
+    (client ?? can_change ?? balancing ?? active_busy ?? cores ?? platform ?? active_address ?? guessed ?? version) ===
+    undefined
   )
     return {}
   return {
@@ -120,6 +130,7 @@ export function readSituation(
       ...(active_address === undefined ? {} : { activeAddress: active_address }),
       ...(version === undefined ? {} : { version }),
       ...(guessed === undefined ? {} : { guessed }),
+      ...(cores === undefined ? {} : { cores }),
     },
   }
 }

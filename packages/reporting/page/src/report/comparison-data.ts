@@ -89,6 +89,8 @@ export interface ComparedRow extends RowFigures {
   /** One and the same job in every row. Null in a sweep, and in a folded row. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]
+  /** The parts of a sweep's range in which a node is full. */
+  readonly fullSpans?: readonly Pick<Range, 'from' | 'to'>[]
 }
 
 export interface RowPicture {

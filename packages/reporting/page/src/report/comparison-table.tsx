@@ -174,6 +174,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
           <td class="axis">
             <Curve
               points={curve}
+              fullSpans={row.fullSpans}
               range={range}
               name={mitigation}
               width={width}
@@ -247,9 +248,11 @@ function SmallPicture({ row, state }: Omit<RowProps, 'width'>): JSX.Element | nu
 }
 
 const CURVE_HEIGHT = 44
+const FULL_LABEL_WIDTH = 90
 
 interface CurveProps {
   readonly points: readonly CurvePoint[]
+  readonly fullSpans: ComparedRow['fullSpans']
   readonly range: Range
   readonly name: string
   readonly width: number
@@ -257,7 +260,7 @@ interface CurveProps {
   readonly onOpen: ((at: number) => void) | null
 }
 
-function Curve({ points, range, name, width, onOpen }: CurveProps): JSX.Element {
+function Curve({ points, fullSpans = [], range, name, width, onOpen }: CurveProps): JSX.Element {
   const openNearest = (x: number): void => {
     const distance = ({ at }: CurvePoint): number => Math.abs(placeOn(range, at, width) - x)
     const [nearest] = points.toSorted((a, b) => distance(a) - distance(b))
@@ -278,6 +281,17 @@ function Curve({ points, range, name, width, onOpen }: CurveProps): JSX.Element 
         top={0}
         height={CURVE_HEIGHT}
       />
+      {fullSpans.map(({ from, to }) => {
+        const [left, right] = [placeOn(range, from, width), placeOn(range, to, width)]
+        return (
+          <g key={from} fill="var(--ink)">
+            <rect x={left} width={right - left} height={CURVE_HEIGHT} opacity="0.18" />
+            <text x={Math.min(left + 6, width - FULL_LABEL_WIDTH)} y="15" font-size="12">
+              a node is full
+            </text>
+          </g>
+        )
+      })}
     </svg>
   )
 }

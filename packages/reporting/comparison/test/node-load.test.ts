@@ -1,0 +1,72 @@
+import { CHANGES, estimateCapacity, judge, NO_JOBS, parseMitigation, recommend } from '@fourtwelve/comparison'
+import { expect, it } from 'vitest'
+import { acrossClusters, jobs, load, LOGIN, READ, run, WRITE } from './play.ts'
+
+const FEW = { duration: '1s' }
+const asRoot = ({ token: _, ...request }) => request
+
+/** Returns the CPU time in microseconds that one job costs the active node and the busiest standby. */
+async function measure(workload) {
+  const { activeLoad, standbyLoad, jobRate } = await run(workload)
+  return [activeLoad, standbyLoad].map((share) => Math.round((share * 2e6) / jobRate))
+}
+
+it.each([
+  ['a read on the active node', asRoot(READ), 'n0', {}, [1400, 0]],
+  ['a read on a standby', asRoot(READ), 'n1', {}, [0, 1400]],
+  ['a forwarded read', asRoot(READ), 'n1', { disable_performance_standby: true }, [1400 + 770, 952]],
+  ['a write, which each standby applies', asRoot(WRITE), 'n0', {}, [3600, 1188]],
+  ['a login whose password a standby checks', LOGIN, 'n1', {}, [3600 + 770, 85_000 + 952 + 1764]],
+])('charges each node for %s', async (_, request, routing, server, micros) => {
+  expect(await measure(load(jobs([], { client: { flow: [request], routing }, server }), FEW))).toEqual(micros)
+})
+
+it('charges a batch login of a built-in workload its own time', async () => {
+  const [active] = await measure(CHANGES.batch.apply(load('jwt', { ...FEW, standbys: '0' })))
+  expect(active).toBe(710 + 2 * 1400)
+})
+
+it("charges a secondary for the primary's writes", async () => {
+  const file = acrossClusters(WRITE, READ)
+  file.topology.clusters.east.standbys = 0
+  file.clients[0].flow = [asRoot(WRITE)]
+  expect(await measure(load(file, FEW))).toEqual([3600, 1188])
+})
+
+it('scales the highest rate with the cores and the room that other traffic leaves', async () => {
+  const findRate = async (flags) => {
+    const workload = CHANGES['active-only'].apply(load('job', { ...FEW, ...flags }))
+    return estimateCapacity({ totals: await run(workload) }, workload)?.jobsPerSecond
+  }
+  const flags = [{}, { cores: '7' }, { active_busy: '60%' }, { rate: '20/s' }]
+  expect(await Promise.all(flags.map(findRate))).toEqual([200, 700, 80, 200])
+  expect(load('job', { cores: '7' }).serviceTime.read).toBe(200)
+})
+
+it("refuses cores that are no count, or that contradict the user's service times", () => {
+  for (const cores of ['0', '1.5', 'many', '257']) expect(() => load('job', { cores })).toThrow('cores: must be')
+  expect(() => load('job', { cores: '4', 'server.service_time.read': '1ms' })).toThrow('remove one')
+})
+
+const WORKLOAD = load('job', { lag: '1s' })
+const row = (name, limit, loads) => ({
+  mitigation: parseMitigation(name),
+  limit,
+  totals: { ...NO_JOBS, jobs: 1, times: [1], operations: 1, onActive: 1, ...loads },
+})
+
+it.each(['activeLoad', 'standbyLoad'])(
+  'ranks a row with %s above 1 below those that work, and above the rest',
+  (node) => {
+    const rows = [
+      row('fast-retry', 'any', { [node]: 1 }),
+      row('read-your-writes', 1_500_000, { [node]: 0.9 }),
+      row('disable-performance-standby', 'any', { [node]: 2 }),
+      row('sticky', 1_500_000, { [node]: 2 }),
+      row('go', 500_000, {}),
+    ]
+    expect(rows.map((one) => judge(one, WORKLOAD))).toEqual(['safe', 'no-margin', 'no-margin', 'no-margin', 'by-luck'])
+    expect(recommend(rows.toReversed(), WORKLOAD)?.order).toEqual(rows)
+    expect(recommend(rows.slice(1), WORKLOAD)?.outOfReach).toBeNull()
+  },
+)
