@@ -14,7 +14,7 @@ import {
   type DistributionParameter,
   type FaultName,
 } from '@fourtwelve/runtime-contract'
-import { SERVICE_TIMES } from '@fourtwelve/comparison'
+import { CLUSTER_COSTS, SERVICE_TIMES } from '@fourtwelve/comparison'
 import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
 import { wrapLines } from '@fourtwelve/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
@@ -25,12 +25,14 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import {
   drawChart,
+  formatCapacity,
   formatFirstRead,
   formatJobTime,
   formatOneRequest,
   formatTokenTypes,
   type Forwarding,
 } from '@fourtwelve/benchmark'
+import { formatLoadCheck } from '../bench/dist/load-table.js'
 import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../bench/dist/twin-table.js'
@@ -240,6 +242,8 @@ const LISTS: Readonly<Record<string, string>> = {
   'first read': `${measuredOn('forwarding')}\n\n${fence(formatFirstRead(FORWARDING.firstRead))}`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
+  capacity: fence(formatCapacity(FORWARDING.capacity)),
+  'load check': `${measuredOn('load')}\n\n${fence(formatLoadCheck(readResult('load')))}`,
   start: resultText('start'),
   live: resultText('live'),
   tokens: resultText('tokens'),
@@ -265,6 +269,18 @@ const TABLES: Readonly<Record<string, Table>> = {
       `${type} login`,
       ...[SERVICE_TIMES.login, SERVICE_TIMES.batchLogin].map((times) => `${times[type] / 1000} ms`),
     ]),
+  ],
+  'cluster costs': [
+    ['Work', 'Vault', 'OpenBao'],
+    ...(
+      [
+        ['A standby forwards a request.', 'forward', 'reads'],
+        ['The active node receives a forwarded request, before it handles that request.', 'receive', 'reads'],
+        ['A node refuses a request because it is behind.', 'refuse', 'reads'],
+        ['A standby applies a write.', 'applyWrite', 'writes'],
+        ['A standby applies a new service token.', 'applyToken', 'writes'],
+      ] as const
+    ).map(([work, key, unit]) => [work, ...Object.values(CLUSTER_COSTS).map((costs) => `${costs[key]} ${unit}`)]),
   ],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
@@ -360,7 +376,7 @@ test.each(PAGES.filter((file) => readPage(file).includes('<!-- generated: ')))(
 
 test('the chart of the forwarding benchmark shows the stored result', async () => {
   const message = `docs/forwarding.svg is out of date. To draw it again: ${REWRITE}`
-  await expect(drawChart(FORWARDING.firstRead), message).toMatchFileSnapshot(join(ROOT, 'docs/forwarding.svg'))
+  await expect(drawChart(FORWARDING), message).toMatchFileSnapshot(join(ROOT, 'docs/forwarding.svg'))
 })
 
 function code(text: string): string {

@@ -29,7 +29,9 @@ import { measureStartUp } from './start-up.ts'
 import { installOwn, ROOT, type Version } from './versions.ts'
 
 /** The manual describes the defaults. */
-const NOT_FOR_THE_MANUAL = 'only rounds lags rate jobs standbys tokenStandbys tokens earlier against'.split(' ')
+const NOT_FOR_THE_MANUAL = 'only rounds lags rate jobs standbys tokenStandbys reads cores tokens earlier against'.split(
+  ' ',
+)
 
 interface Flags extends ForwardingOptions {
   readonly tokens: number
@@ -44,7 +46,7 @@ interface Flags extends ForwardingOptions {
 interface Measured {
   readonly result: object
   readonly text: string
-  readonly chart?: string
+  readonly chart?: string | null
   /** The flags of this part with their values, so that a reader can repeat the measurement. */
   readonly usedFlags: readonly string[]
 }
@@ -67,7 +69,7 @@ const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Measured>>> = {
       result,
       usedFlags: listUsedFlags(flags, result),
       text: [formatTables(result, findWidth()), ...missing.map((line) => `${line}\n`)].join('\n'),
-      ...(result.firstRead && { chart: drawChart(result.firstRead) }),
+      chart: drawChart(result),
     }
   },
   start: async ({ rounds }) => showSections(await measureStartUp(getOwn(), rounds), `--rounds ${rounds}`),
@@ -87,7 +89,7 @@ function report(name: string, { result, text, chart, usedFlags }: Measured, flag
   if (usedFlags.length > 0) console.log(`npm run bench -- --part ${name} ${usedFlags.join(' ')}\n`)
   console.log(text)
   const files = [writeOut(flags, `${name}.json`, formatResult(result))]
-  if (chart !== undefined) files.push(writeOut(flags, `${name}.svg`, chart))
+  if (typeof chart === 'string') files.push(writeOut(flags, `${name}.svg`, chart))
   console.log(`Wrote ${files.join(' and ')}\n`)
 }
 
@@ -96,7 +98,7 @@ function defineFlags(command: Command): Command {
     .description('Takes about six minutes, of which the part "forwarding" takes under three.')
     .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
     .option('--only <text>', `only the tables or rows with this in their name, such as ${TABLE_NAMES.join(', ')}`, '')
-    .option('--rounds <n>', 'rounds of each row, except in the table first-read', count, DEFAULT_ROUNDS)
+    .option('--rounds <n>', 'rounds of each row, except in first-read and capacity', count, DEFAULT_ROUNDS)
     .addOption(
       new Option('--out <dir>', 'directory for JSON and the chart; earlier ones there are replaced').default(
         join(ROOT, 'tmp/bench'),

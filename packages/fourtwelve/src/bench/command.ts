@@ -31,8 +31,9 @@ const HELP = `
 Examples:
   $ fourtwelve bench
   $ fourtwelve bench --only first-read --lags 50ms,3s --rate 100 --jobs 200
+  $ fourtwelve bench --only capacity --reads 3 --cores 8
 
-It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux.
+It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
 `
 
 interface BenchFlags extends ForwardingOptions {
@@ -44,11 +45,11 @@ export function addBenchCommand(program: Command, { io }: CommandContext): void 
   const command = program
     .command('bench')
     .description(
-      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve. It takes under three minutes, and writes a chart.',
+      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. It takes under three minutes, and writes a chart.',
     )
     .option('--only <text>', `only the tables with this in their name: ${TABLE_NAMES.join(', ')}`, '')
   addForwardingOptions(command)
-    .option('--rounds <n>', 'rounds of each row, except in the table first-read', count, DEFAULT_ROUNDS)
+    .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
     .option(
       '--out <dir>',
       'directory for the chart, the tables and JSON; earlier ones are replaced',
@@ -73,7 +74,8 @@ async function bench(flags: BenchFlags, io: Io): Promise<void> {
   }
   write('forwarding.json', formatResult(result))
   const tables = write('forwarding.txt', `${repeat}\n\n${formatTables(result)}`)
-  const chart = result.firstRead && write('forwarding.svg', drawChart(result.firstRead))
+  const svg = drawChart(result)
+  const chart = svg === null ? undefined : write('forwarding.svg', svg)
   const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
   const hints = [
     ...(showsRivals ? listMissingRivals() : []),

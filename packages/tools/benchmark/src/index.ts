@@ -3,6 +3,7 @@
  * directly.
  */
 
+export { formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
 export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions } from './forwarding/measure.ts'
 export { addForwardingOptions, DEFAULT_ROUNDS } from './forwarding/options.ts'

@@ -64,9 +64,9 @@ test.each([
 test.each([false, true])('the chart says how it was measured, and warns if isOverloaded is %s', (isOverloaded) => {
   const figures = { ...job(1, 0), p99Ms: 1, failed: 0, forwarded: 0, activeCpuMicros: 1, simulated: job(1, 0) }
   const rows = [{ ...figures, mitigation: 'batch tokens', lagMs: 0, isOverloaded }]
-  const chart = drawChart({ standbys: 1, rate: 300, jobs: 2, rows })
+  const chart = drawChart({ firstRead: { standbys: 1, rate: 300, jobs: 2, rows } })
   expect(chart).toContain('2 jobs, at 300 a second, with 1 standby.')
-  expect(chart.includes('overloaded')).toBe(isOverloaded)
+  expect(chart?.includes('overloaded')).toBe(isOverloaded)
 })
 
 const STORED = readFileSync(new URL('../../../../bench/results/forwarding.json', import.meta.url), 'utf8')
@@ -80,21 +80,25 @@ const show = (result: Forwarding, isVerbose = false): string => {
   return formatScreen({ ...summarizeForwarding(result, isVerbose, style), hints: ['chart', 'compare'] }, style)
 }
 
-test('the summary has every lag on one screen, even if all jobs of a cell fail', () => {
+test('the summary has every lag, and its last screen has the whole trade-off, even if all jobs of a cell fail', () => {
   const text = show(changeStored(/^failed$/, 1))
   expect(text).toMatch(/^mitigation +lag 0 +lag 10ms +lag 100ms +lag 1s +CPU\/job$/m)
-  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(23)
+  expect(text.slice(text.indexOf('Model with')).split('\n').length).toBeLessThanOrEqual(23)
+  expect(show({ firstRead: changeStored(/^failed$/, 1).firstRead }).split('\n').length).toBeLessThanOrEqual(23)
+  expect(text).not.toContain('new tokens')
 })
 
 test('the verdict quotes no figure of an overloaded machine', () => {
-  expect(show(changeStored(/^isOverloaded$/, false))).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
+  const result = changeStored(/^isOverloaded$/, false)
+  expect(show(result)).toMatch(/\n\nRetries cost time: a job takes [^]*\d\/s\swith\sforwarding\.\n$/)
+  expect(show({ firstRead: result.firstRead })).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
 })
 
 test('without CPU times, the tables and the chart leave out their columns', () => {
   expect(watchCpu({ pid: process.pid, thread: 'missing' })()).toBeNull()
   const result = changeStored(/CpuMicros$/, null)
-  for (const text of [show(result), show(result, true), drawChart(result.firstRead)])
+  for (const text of [show(result), show(result, true), drawChart(result)])
     expect(text).not.toMatch(/µs|CPU\/job|active CPU|full at|NaN|null/)
   expect(show(result)).toContain('warning: CPU times are left out')
 })

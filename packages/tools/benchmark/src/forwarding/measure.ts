@@ -2,20 +2,21 @@
 
 import { shellQuote, UserError } from '@fourtwelve/text'
 import { stopProcesses } from '../servers/processes.ts'
+import { computeCapacity, type CapacityOptions } from './capacity.ts'
 import { measureFirstRead, type FirstReadOptions } from './first-read.ts'
 import type { Host } from './host.ts'
 import { measureOneRequest } from './one-request.ts'
 import type { Forwarding } from './result.ts'
 import { measureTokenTypes } from './token-types.ts'
 
-export interface ForwardingOptions extends FirstReadOptions {
+export interface ForwardingOptions extends FirstReadOptions, CapacityOptions {
   readonly tokenStandbys: readonly number[]
   readonly rounds: number
   /** Selects the tables whose name in TABLE_NAMES contains this text. The empty string selects all. */
   readonly only: string
 }
 
-export const TABLE_NAMES = ['first-read', 'one-request', 'token-types'] as const
+export const TABLE_NAMES = ['first-read', 'one-request', 'token-types', 'capacity'] as const
 
 const isChosen = (table: (typeof TABLE_NAMES)[number], { only }: ForwardingOptions): boolean =>
   table.includes(only.toLowerCase())
@@ -25,7 +26,8 @@ function countStages(options: ForwardingOptions): number {
   const stages =
     (isChosen('first-read', options) ? options.lags.length + 2 : 0) +
     (isChosen('one-request', options) ? 2 : 0) +
-    (isChosen('token-types', options) ? options.tokenStandbys.length : 0)
+    (isChosen('token-types', options) ? options.tokenStandbys.length : 0) +
+    (isChosen('capacity', options) ? 1 : 0)
   if (stages === 0) throw new UserError(`--only "${options.only}" matches no table: use ${TABLE_NAMES.join(', ')}`)
   return stages
 }
@@ -43,7 +45,13 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
     const oneRequest = isChosen('one-request', options) && (await measureOneRequest(rounds, host))
     await stopProcesses('SIGKILL')
     const tokenTypes = isChosen('token-types', options) && (await measureTokenTypes(tokenStandbys, rounds, host))
-    return { ...(firstRead && { firstRead }), ...(oneRequest && { oneRequest }), ...(tokenTypes && { tokenTypes }) }
+    const capacity = isChosen('capacity', options) && (await computeCapacity(options, host))
+    return {
+      ...(firstRead && { firstRead }),
+      ...(oneRequest && { oneRequest }),
+      ...(tokenTypes && { tokenTypes }),
+      ...(capacity && { capacity }),
+    }
   } finally {
     await stopProcesses('SIGKILL')
   }
@@ -51,12 +59,13 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
 
 /** Returns the command-line flags that affected a result, including those left at their defaults. */
 export function listUsedFlags(options: ForwardingOptions, result: Forwarding): readonly string[] {
-  const { lags, rate, jobs, standbys, tokenStandbys, rounds, only } = options
+  const { lags, rate, jobs, standbys, tokenStandbys, rounds, reads, cores, only } = options
   const lagList = lags.map((ms) => `${ms}ms`).join(',')
   return [
     ...(only === '' ? [] : [`--only ${shellQuote(only)}`]),
     ...(result.firstRead ? [`--lags ${lagList}`, `--rate ${rate}`, `--jobs ${jobs}`, `--standbys ${standbys}`] : []),
     ...(result.tokenTypes ? [`--token-standbys ${tokenStandbys.join(',')}`] : []),
     ...(result.oneRequest || result.tokenTypes ? [`--rounds ${rounds}`] : []),
+    ...(result.capacity ? [`--reads ${reads}`, `--cores ${cores}`] : []),
   ]
 }

@@ -26,6 +26,16 @@ export const MITIGATIONS: readonly Mitigation[] = [
   { name: 'active node only', preset: 'none', reader: 'n0' },
 ]
 
+/** The mitigations of the table `capacity`, by their names in `compare`. */
+export const CAPACITY_LABELS: Readonly<Record<string, string>> = {
+  go: "the Go client's retries",
+  'fast-retry': 'quick retries',
+  'new-token-forwarding': 'allow_forwarding_via_token',
+  'disable-performance-standby': 'forward every request',
+  'active-only': 'active node only',
+  batch: 'batch tokens',
+}
+
 export const CREATE_PATH = 'auth/token/create'
 export const SECRET_PATH = 'secret/data/app'
 

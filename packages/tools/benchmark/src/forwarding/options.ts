@@ -1,11 +1,13 @@
 /** Defines the flags of the forwarding benchmark, which `fourtwelve bench` and `npm run bench` share. */
 
-import { STANDBYS_MAX } from '@fourtwelve/scenario'
+import { DEFAULT_CORES } from '@fourtwelve/comparison'
+import { CORES_MAX, STANDBYS_MAX } from '@fourtwelve/scenario'
 import { Option, type Command } from 'commander'
 import { between, duration, listOf } from '../measuring/flag-values.ts'
 
 const RATE_MAX = 10_000
 const JOBS_MAX = 100_000
+const READS_MAX = 50
 const LAG_MS_MAX = 60_000
 
 export const DEFAULT_ROUNDS = 5
@@ -30,3 +32,5 @@ export const addForwardingOptions = (command: Command): Command =>
         .argParser(listOf(between(0, STANDBYS_MAX)))
         .default([0, 1, 3, 5], '0,1,3,5'),
     )
+    .option('--reads <n>', 'reads of a job in capacity, after its login', between(1, READS_MAX), 10)
+    .option('--cores <n>', 'CPU cores of each server in capacity', between(1, CORES_MAX), DEFAULT_CORES)

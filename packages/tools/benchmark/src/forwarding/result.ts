@@ -71,9 +71,33 @@ export interface TokenRow {
   readonly perSecond: number
 }
 
+export interface CapacityRow {
+  /** The name of the mitigation in `compare`. */
+  readonly mitigation: string
+  readonly standbys: number
+  /** The rate of jobs at which the first node is busy all the time. */
+  readonly jobsPerSecond: number
+  /** `both` means that the active node and a standby are full at about the same rate. */
+  readonly fullFirst: 'active' | 'standby' | 'both'
+  /** The time within which 95% of the jobs finish, at a rate far below the highest. */
+  readonly p95Ms: number
+}
+
+export interface CapacityTable {
+  /** This table is computed by the model of load, and not measured on this machine. */
+  readonly source: 'model'
+  /** The number of reads in a job. */
+  readonly reads: number
+  /** The number of CPU cores of each node. */
+  readonly cores: number
+  readonly lagMs: number
+  readonly rows: readonly CapacityRow[]
+}
+
 /** The tables of the forwarding benchmark. A table is absent if `--only` did not select it. */
 export interface Forwarding {
   readonly firstRead?: FirstRead
   readonly oneRequest?: readonly RequestRow[]
   readonly tokenTypes?: readonly TokenRow[]
+  readonly capacity?: CapacityTable
 }

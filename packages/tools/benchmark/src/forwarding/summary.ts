@@ -13,8 +13,9 @@ import {
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
 import { OVERLOAD_WARNING } from '../measuring/overload.ts'
 import { rounded } from '../measuring/row.ts'
+import { stateTradeOff, tabulateCapacity } from './capacity-text.ts'
 import { OWN_NAME } from './one-request.ts'
-import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 import { formatJobTime, formatLag, formatMs, formatShare, formatTables, formatWholeMicros } from './tables.ts'
 
 /**
@@ -32,23 +33,29 @@ const QUOTED: Readonly<Record<string, string>> = {
  * set or the first-read table was not measured.
  */
 export function summarizeForwarding(result: Forwarding, isVerbose: boolean, style: TextStyle): Screen {
-  const { firstRead, oneRequest = [], tokenTypes = [] } = result
+  const { firstRead, capacity, oneRequest = [], tokenTypes = [] } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const rows = firstRead?.rows ?? []
   const isOverloaded = rows.some((row) => row.isOverloaded)
   const lacksCpu = [...rows, ...oneRequest, ...tokenTypes].some(({ activeCpuMicros }) => activeCpuMicros === null)
   const others = [...summarizeRequests(oneRequest), ...summarizeTokens(tokenTypes)]
+  const hasLiveTable = rows.length + others.length > 0
   const subject =
     firstRead === undefined || isVerbose
       ? ["Live clusters of fourtwelve on this machine; these are not Vault's figures."]
       : describeJobs(firstRead, lacksCpu)
-  const answer = firstRead === undefined ? formatLabeled(others, style) : wrap(quoteLongestLag(firstRead))
+  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : stateTradeOff(capacity)
+  const answer = sentence === undefined ? formatLabeled(others, style) : wrap(sentence)
+  const second =
+    capacity === undefined
+      ? formatLabeled(others, style)
+      : [...describeModel(capacity).flatMap(wrap), ...tabulateCapacity(capacity, style)]
   return {
-    subject: subject.flatMap(wrap),
+    subject: (hasLiveTable ? subject : ['No live cluster was measured.']).flatMap(wrap),
     results:
       firstRead === undefined || isVerbose
         ? [formatTables(result, textWidth(style)).trimEnd().split('\n')]
-        : [tabulateLags(firstRead, style), formatLabeled(others, style)],
+        : [tabulateLags(firstRead, style), second],
     warnings: lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : [],
     verdict: isOverloaded ? formatVerdict('unknown', OVERLOAD_WARNING, style) : answer,
   }
@@ -57,6 +64,11 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
 const describeJobs = ({ jobs, rate, standbys }: FirstRead, lacksCpu: boolean): Section => [
   `Live fourtwelve (not Vault): ${count(standbys, 'standby')}, ${count(jobs, 'job')} a cell, ${rounded(rate)} a second`,
   `Median time of a job (create a token, read with it)${lacksCpu ? '' : ", and the active node's CPU"}`,
+]
+
+const describeModel = ({ reads, cores, lagMs }: CapacityTable): Section => [
+  `Model with Vault's CPU times: ${count(cores, 'core')}, lag ${formatLag(lagMs)}, a login and ${count(reads, 'read')} a job`,
+  'Time of a job, the most jobs a second, and which node is full first',
 ]
 
 /** Returns a table with a row for each mitigation, and a column for each lag. */
@@ -98,10 +110,10 @@ function summarizeRequests(rows: readonly RequestRow[]): Labeled {
 function summarizeTokens(rows: readonly TokenRow[]): Labeled {
   const standbys = rows.at(-1)?.standbys
   if (standbys === undefined) return []
-  const rates = rows
+  const costs = rows
     .filter((row) => row.standbys === standbys)
-    .map(({ type, perSecond }) => `${type} ${rounded(perSecond)}/s`)
-  return [['new tokens', `${rates.join(', ')}, with ${count(standbys, 'standby')}`]]
+    .map(({ type, entries }) => `${Math.round(entries)} for a ${type} token`)
+  return [['log entries', costs.join(', ')]]
 }
 
 function quoteLongestLag({ rows }: FirstRead): string {

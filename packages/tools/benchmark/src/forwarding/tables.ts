@@ -1,10 +1,11 @@
-/** Formats the three tables of the forwarding benchmark as text, for the terminal and for the manual. */
+/** Formats the tables of the forwarding benchmark as text, for the terminal and for the manual. */
 
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
 import { OVERLOAD_WARNING } from '../measuring/overload.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
+import { formatCapacity } from './capacity-text.ts'
 import { explainGap } from './gaps.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
@@ -149,9 +150,13 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
 }
 
 /** Formats every table that was measured. */
-export const formatTables = ({ firstRead, oneRequest, tokenTypes }: Forwarding, width: number = WIDTH): string =>
+export const formatTables = (
+  { firstRead, oneRequest, tokenTypes, capacity }: Forwarding,
+  width: number = WIDTH,
+): string =>
   [
     ...(firstRead ? [formatFirstRead(firstRead, width)] : []),
     ...(oneRequest ? [formatOneRequest(oneRequest, width)] : []),
     ...(tokenTypes ? [formatTokenTypes(tokenTypes, width)] : []),
+    ...(capacity ? [formatCapacity(capacity, width)] : []),
   ].join('\n')
