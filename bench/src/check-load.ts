@@ -13,7 +13,7 @@ import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatLoadCheck, type LoadCheck } from './load-table.ts'
 import { createCpuMeter, prepareCluster, readToken, send, type CpuMeter } from './real-load.ts'
-import { showProgress, writeResult } from './result.ts'
+import { readResult, showProgress, writeResult } from './result.ts'
 
 const ROUNDS = 7
 const JOBS_IN_ROUND = 50
@@ -119,4 +119,4 @@ const check: LoadCheck = {
   })),
 }
 writeResult('load', check)
-process.stdout.write(formatLoadCheck(check))
+process.stdout.write(formatLoadCheck(readResult('load')))

@@ -1,6 +1,6 @@
 /** Formats the result of `npm run bench:load`, for the terminal and for the manual. */
 
-import { median } from '@fourtwelve/benchmark/measuring/result'
+import { median, type Machine } from '@fourtwelve/benchmark/measuring/result'
 import { PLAIN } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
 
@@ -21,7 +21,7 @@ export interface LoadCheck {
 const ERROR_PERCENT_MAX = 15
 const TITLES = ['', 'real', 'model', 'real ratio', 'model ratio', 'error']
 
-export function formatLoadCheck({ server, rows }: LoadCheck): string {
+export function formatLoadCheck({ server, rows, machine }: LoadCheck & { readonly machine: Machine }): string {
   const compared = rows.map((row) => {
     const none = rows.find(({ workload, mitigation }) => workload === row.workload && mitigation === 'none') ?? row
     const real = median(row.measuredMicros) / median(none.measuredMicros)
@@ -42,6 +42,7 @@ export function formatLoadCheck({ server, rows }: LoadCheck): string {
   return [
     head,
     ...rows.flatMap(({ workload }, at) => (workload === rows[at - 1]?.workload ? [lines[at]] : [workload, lines[at]])),
-    `\nOn ${server}, ${hits} of ${errors.length} predicted ratios are within the target of ${ERROR_PERCENT_MAX}%.\n`,
+    `\nOn ${server}, ${hits} of ${errors.length} predicted ratios are within the target of ${ERROR_PERCENT_MAX}%.`,
+    `The machine's load average was ${machine.load.toFixed(1)}${machine.load > 2 * machine.cores ? ', so other work has distorted the real figures' : ''}.\n`,
   ].join('\n')
 }
