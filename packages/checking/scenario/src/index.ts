@@ -1,4 +1,4 @@
-/** Scenario files: schema, parser, runner and evaluation. Pure: the cluster is an argument. */
+/** This package parses, runs and evaluates scenario files. It does no I/O, because the caller supplies the cluster. */
 
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
 export {

@@ -31,9 +31,9 @@ export interface FlowStep {
   readonly onActive: Map<ClusterName, NodeWork>
   /** The work of each node while it was a standby. */
   readonly onStandby: Map<NodeId, NodeWork>
-  /** The attempts that were stale reads. */
+  /** The number of attempts that were stale reads. */
   stale: number
-  /** Those of them that lacked a write which their job depends on. */
+  /** The number of stale reads that lacked a write which their job depends on. */
   missed: number
   /** The number of attempts for each status, without those that a node refused because it is behind. */
   readonly statuses: Map<number, number>

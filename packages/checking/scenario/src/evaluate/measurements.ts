@@ -38,7 +38,7 @@ const noCounts = (): Counts => Object.fromEntries(COUNTED.map((name) => [name, 0
 interface Tally {
   readonly counts: Counts
   readonly latencies: Latencies
-  /** Of jobs that did not fail. */
+  /** The durations of the jobs that did not fail. */
   readonly jobTimes: Latencies
 }
 
@@ -56,7 +56,10 @@ export interface Rejection {
   count: number
 }
 
-/** Reasons that are counted for each client. Some contain ids, so that there may be any number. */
+/**
+ * The maximum number of distinct rejection reasons for each client. Some reasons contain ids, so there can be any
+ * number.
+ */
 const REASONS_MAX = 100
 
 const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
@@ -71,7 +74,7 @@ const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
 export class Measurements {
   readonly #all: Tally = newTally()
   readonly #clients = new Map<string, Tally>()
-  /** Of each client, by status and reason. */
+  /** The rejections by client, and then by status and reason. */
   readonly #rejections = new Map<string, Map<string, Rejection>>()
   readonly #outages: WriteOutages
   readonly replicationLag: ReplicationLag = new ReplicationLag()
@@ -79,12 +82,12 @@ export class Measurements {
   readonly #staleReads = new StaleReads()
   #missedWrites = 0
   readonly #unsupported = new Set<string>()
-  /** Of each cluster. */
+  /** The active node of each cluster. */
   readonly #active = new Map<ClusterName, NodeId>()
-  /** The primary writes what clusters share, so a write outage is one of its own. */
+  /** Write outages are measured only in the primary, because it writes the data that all clusters share. */
   readonly #primary: ClusterName
 
-  /** The active node of each cluster at the start, that of the primary first. */
+  /** `active` lists each cluster's active node at the start, beginning with the primary's. */
   constructor(active: readonly NodeId[]) {
     const [first = null] = active
     this.#outages = new WriteOutages(first)
@@ -92,7 +95,7 @@ export class Measurements {
     for (const node of active) this.#active.set(clusterOf(node), node)
   }
 
-  /** An attempt of an operation has ended. `inFlow` is absent for a step. */
+  /** Counts a finished attempt of an operation. `inFlow` is omitted if the request belongs to a step. */
   attempt(client: string, { result, cause, began, ended }: Attempt, inFlow?: FlowPlace): void {
     let isStale = false
     if (result.kind === 'reply') {
@@ -133,7 +136,7 @@ export class Measurements {
     return this.#missedWrites
   }
 
-  /** An operation has ended. */
+  /** Counts a finished operation. */
   operation(client: string, end: OperationEnd, isExpected: boolean): void {
     const served = end.last?.kind === 'reply' ? end.last.value : null
     const status = served?.reply.status ?? 0
@@ -148,7 +151,7 @@ export class Measurements {
     }
   }
 
-  /** A flow has ended. */
+  /** Counts a finished job. */
   job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
     for (const { counts, jobTimes } of this.#tallies(client)) {
@@ -161,7 +164,7 @@ export class Measurements {
     }
   }
 
-  /** A fault is injected. `isEnding`: it ends another one. */
+  /** Counts an injected fault. `isEnding` is true if it only ends an earlier fault. */
   fault({ kind }: Pick<Fault, 'kind'>, isEnding: boolean): void {
     const { counts } = this.#all
     if (!isEnding) counts.faults += 1
@@ -186,7 +189,7 @@ export class Measurements {
     counts.storage_writes += record.keys
   }
 
-  /** What requests needed that is not simulated: `pki`, `auth/ldap`. */
+  /** Returns the features that requests needed but that are not simulated, such as `pki` or `auth/ldap`. */
   unsupported(): readonly string[] {
     return [...this.#unsupported].sort()
   }
@@ -196,7 +199,7 @@ export class Measurements {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
   }
 
-  /** The longest one. */
+  /** Returns the duration of the longest write outage. */
   writeOutage(): Micros {
     return this.#outages.longest()
   }
@@ -209,12 +212,12 @@ export class Measurements {
     return this.#all.latencies
   }
 
-  /** Of all jobs that did not fail. */
+  /** Returns the durations of all jobs that did not fail. */
   jobTimes(): Latencies {
     return this.#all.jobTimes
   }
 
-  /** 0 for a client without requests. */
+  /** Returns a metric's value. It is 0 for a client that has sent no request. */
   value(metric: MetricReference, aggregate: Aggregate): number {
     const { counts, latencies } = metric.client === null ? this.#all : (this.#clients.get(metric.client) ?? newTally())
     if (metric.name === 'latency') return latencies.value(aggregate)
@@ -253,7 +256,10 @@ export class Measurements {
   }
 }
 
-/** What a node has done. Calls are not: a write that another cluster forwards is one of the primary, too. */
+/**
+ * Returns whether a record belongs to its node's cluster alone. A call does not, because a secondary may forward the
+ * write to the primary.
+ */
 const isOfNode = (
   record: HistoryRecord,
 ): record is Extract<HistoryRecord, { readonly kind: 'entry' | 'commit' | 'lead' | 'resign' }> =>

@@ -25,7 +25,7 @@ export interface Scenario {
   readonly disk: { readonly flush: Distribution }
   readonly server: ServerConfig
   readonly serviceTime: ServiceTimes
-  /** `simulation`: it needs exact times, which a live cluster does not have. */
+  /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
   readonly runtime: 'any' | 'simulation'
   readonly crypto: 'fake' | 'real'
   readonly given: Given
@@ -33,10 +33,12 @@ export interface Scenario {
   readonly values: Readonly<Record<string, string>>
   readonly steps: readonly Step[]
   readonly clients: readonly ClientLoad[]
-  /** In the order of the file, not by time. */
+  /** The faults are in the file's order, which need not be the order of their times. */
   readonly faults: readonly FaultRow[]
   readonly expect: Expectation
-  /** Absent if the file does not describe one. Only `compare` and `sweep` read it. */
+  /**
+   * The user's programs, platform and constraints, if the file describes them. Only `compare` and `sweep` read this.
+   */
   readonly situation?: Situation
   /** What the access log of a real cluster shows. Only `compare` reads it. */
   readonly observed?: { readonly requests: number; readonly http412: number }
@@ -73,7 +75,7 @@ export interface LoggedLagError {
   readonly isCertain: boolean
   /** True if standbys accepted the requests, but may have lost them or returned stale data. */
   readonly isSilent: boolean
-  /** The requests of flows that stand for those of the log. */
+  /** The requests in the scenario's flows that simulate the logged request. */
   readonly simulatedAs: readonly { readonly client: string; readonly request: string }[]
 }
 
@@ -92,14 +94,19 @@ export const GUESSES = ['edition', 'storage', 'nodes'] as const
 export type Guess = (typeof GUESSES)[number]
 
 export interface Situation {
-  /** The programs that run the flows which name none. Empty if they are not known. */
+  /** The programs to assume for clients that do not name their own. The list is empty if they are unknown. */
   readonly programs: readonly ProgramName[]
   readonly canChange: readonly Part[]
-  /** For what the load balancer picks a node. Null leaves the routing of each client as it is. */
+  /**
+   * Whether the load balancer picks a node per request or per connection. With null, each client keeps its own routing.
+   */
   readonly balancing: 'request' | 'connection' | null
   /** The share of its time that the active node spends on other traffic. */
   readonly activeBusy: number
-  /** Absent unless it is stated, so that the digests in saved parts stay the same. */
+  /**
+   * The platform is omitted unless the file states it, so that the scenario's digest still matches saved partial
+   * results.
+   */
   readonly platform?: Platform
   /** The address of the Kubernetes Service for the active node. */
   readonly activeAddress?: string
@@ -111,11 +118,11 @@ export interface Situation {
 }
 
 export interface NetworkDelays {
-  /** One way, client to node. */
+  /** The one-way delay between a client and a node. */
   readonly client: Distribution
-  /** One way, active node to standby, for log entries. */
+  /** The one-way delay of log entries between nodes. */
   readonly replication: Distribution
-  /** One way, standby to active node, for forwarded requests and RPC. */
+  /** The one-way delay of forwarded requests and RPCs between nodes. */
   readonly forwarding: Distribution
 }
 
@@ -132,11 +139,14 @@ export interface Given {
   /** `fields` is the body of the request to `auth/userpass/users/<name>`. */
   readonly users: readonly (GivenRow & { readonly name: string; readonly fields: JsonObject })[]
   readonly secrets: readonly (GivenRow & { readonly path: string; readonly fields: JsonObject })[]
-  /** Other writes, in order. */
+  /** Further write requests, which are sent in order after the policies, users and secrets. */
   readonly requests: readonly (GivenRow & { readonly path: string; readonly body: JsonObject })[]
 }
 
-/** Only a node can validate a row, so a row has its place for the error message. */
+/**
+ * An entry of `given` keeps its location in the file for error messages, because only a node can validate it, after
+ * parsing.
+ */
 interface GivenRow {
   /** `file:line:column`, or `--set a.b=c` if the row comes from there. */
   readonly place: string
@@ -147,16 +157,16 @@ export type Step =
   | {
       readonly kind: 'request'
       readonly client: string
-      /** A role is resolved for each attempt. */
+      /** A role, such as `active`, is resolved to a node again for each attempt. */
       readonly node: NodeId | LeaderRole
       readonly request: RequestTemplate
       readonly mitigation: ClientPreset
       readonly note: string | null
     }
   | { readonly kind: 'wait'; readonly for: Micros; readonly note: string | null }
-  /** Until the node has applied everything that was committed when the step started. */
+  /** Waits until the node has applied everything that was committed when the step started. */
   | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
-  /** Until this node is active. Null: any node. */
+  /** Waits until this node is active, or any node if `node` is null. */
   | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
   /** The next step starts immediately, even if the fault lasts. */
   | {
@@ -173,26 +183,29 @@ export interface ClientLoad {
   readonly name: string
   /** A copy of a client names its sessions after the original, because paths may contain `${session}`. */
   readonly sessionName?: string
-  /** Null: a new session for each flow. */
+  /** The number of sessions, or null for a new session for each job. */
   readonly sessions: number | null
   readonly arrival: Arrival
-  /** No flow starts after so many. Null: no limit but the duration. */
+  /** The maximum number of jobs to start, or null if only the duration limits them. */
   readonly flowsMax: number | null
-  /** Where it sends requests, unless one names another. */
+  /** The cluster that receives the client's requests, unless a request names another. */
   readonly cluster: ClusterName
-  /** Within a cluster. */
+  /** How the client chooses a node within a cluster. */
   readonly routing: Routing
   /** The program that runs the flow. Absent if it is not known. */
   readonly program?: ProgramName
   readonly mitigation: ClientPreset
-  /** Overrides of the preset. */
+  /** Overrides the retry settings of the preset in `mitigation`. */
   readonly retry: RetryOverride
-  /** At least one. */
+  /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]
   readonly observed?: Observed | undefined
 }
 
-/** What the audit log of a real cluster shows of the reads of KV version 2 in so many jobs of a client. */
+/**
+ * Counts from a real cluster's audit log: a client's jobs, and their KV version 2 reads that returned a stale version
+ * or missed an existing secret.
+ */
 export interface Observed {
   readonly jobs: number
   readonly oldReads: number
@@ -200,18 +213,20 @@ export interface Observed {
 }
 
 /**
- * When a flow starts.
- * `constant-rate`: `count` flows in each `per`, at even intervals, whether or not earlier flows have ended.
- * `poisson`: the same on average, at random times.
- * `closed`: each session starts its next flow when the last has ended.
- * `per-hand-over`: `count` flows for each job of the writer that the flow waits for, one of `ahead` before that job.
+ * Determines when a client's jobs start.
+ * - `constant-rate` starts `count` jobs in each period `per`, evenly spaced, even if earlier jobs have not ended.
+ * - `poisson` has the same average rate, at random times.
+ * - `closed` starts a session's next job when its previous job has ended and `think` has passed.
+ * - `once` starts one job in each session.
+ * - `per-hand-over` starts `count` jobs for each job of the writer, earlier than that job by one of the times in
+ *   `ahead`.
  */
 export type Arrival =
   | {
       readonly kind: 'constant-rate' | 'poisson'
       readonly count: number
       readonly per: Micros
-      /** So many flows start together. The rate stays the same. */
+      /** The number of jobs that start together. The overall rate stays the same. */
       readonly burst?: number
     }
   | { readonly kind: 'closed'; readonly think: Micros }
@@ -222,21 +237,23 @@ export type Routing =
   | { readonly kind: 'sticky' | 'round-robin' | 'random' | 'active-only' }
   | { readonly kind: 'node'; readonly node: NodeId }
 
-/** Null: as in the preset. */
+/** A field that is null keeps the preset's value. */
 export interface RetryOverride {
-  /** Retries of a request. */
+  /** The maximum number of retries of a request. */
   readonly max: number | null
-  /** Shortest wait before a retry. */
+  /** The shortest wait before a retry. */
   readonly min: Micros | null
-  /** Longest wait before a retry. */
   readonly maxWait: Micros | null
 }
 
-/** `standby`: the first running node that is not active. */
+/** The roles that a step can name instead of a node. `standby` is the first running node that is not active. */
 export const LEADER_ROLES: readonly ['active', 'standby'] = ['active', 'standby']
 export type LeaderRole = RoleIn<(typeof LEADER_ROLES)[number]>
 
-/** `random`: any running node. `random-standby`: any running node that is not active. */
+/**
+ * The roles that a fault can target. `random` is any running node, and `random-standby` any running node that is not
+ * active.
+ */
 export const NODE_ROLES: readonly ['active', 'standby', 'random', 'random-standby'] = [
   ...LEADER_ROLES,
   'random',
@@ -249,7 +266,7 @@ export type RoleIn<Role extends string> = Role | `${string}/${Role}`
 
 export type NodeTarget = NodeId | NodeRole
 
-/** Between two nodes, or the name of the link between two clusters. */
+/** A link between two nodes or roles, or the name of a link between two clusters. */
 export type LinkTarget = { readonly from: NodeTarget; readonly to: NodeTarget } | LinkId
 
 /** A fault whose target may be a role, which is resolved when the fault is injected. */
@@ -276,29 +293,28 @@ export const lastingOf = (planned: Pick<TimedFault, 'for' | 'forever'>): Lasting
 /** Random faults, one at a time. */
 export interface RepeatedFault {
   readonly kind: 'repeated'
-  /** Mean interval between their starts. Each interval is between half of it and one and a half. */
+  /** The mean interval between the starts of two faults. Each interval is drawn from 0.5 to 1.5 times this value. */
   readonly every: Micros
-  /** The first starts one interval after this. */
+  /** The first fault starts one interval after this time. */
   readonly from: Micros
-  /** None starts at this time or later. Null: until the duration of the run. */
+  /** No fault starts at or after this time. With null, faults continue for the whole run. */
   readonly until: Micros | null
-  /** How long each lasts. Null if none of them lasts. */
+  /** The range of each fault's duration, or null if all are one-time actions. */
   readonly for: { readonly min: Micros; readonly max: Micros } | null
-  /** One of these is chosen each time. At least one. */
+  /** One of these faults is chosen each time. The list is never empty. */
   readonly faults: readonly PlannedFault[]
   /** Never kill or pause more than a minority of the nodes at once. */
   readonly keepsQuorum: boolean
 }
 
 export interface Expectation {
-  /** Names of invariants that this scenario may violate. */
   readonly ignoredInvariants: readonly string[]
   readonly thresholds: readonly Threshold[]
-  /** Thresholds of a live run. Null: the same. */
+  /** The thresholds for a live run, or null to use `thresholds`. */
   readonly liveThresholds: readonly Threshold[] | null
   /** If one of these does not hold, the run is inconclusive. */
   readonly mustHappen: readonly CountCondition[]
 }
 
-/** It is not beside its schema, because the script of a page would then contain zod. */
+/** This default is not defined beside its schema, because importing it would then pull zod into the web pages. */
 export const USUAL_SITUATION: Situation = { programs: [], canChange: PARTS, balancing: null, activeBusy: 0 }
