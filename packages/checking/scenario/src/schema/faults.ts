@@ -66,7 +66,9 @@ export function faultFields(context: SchemaContext): readonly FaultFields[] {
   })
 }
 
-/** Returns the error for a `for` on a fault that ends another, as `restart` ends `kill`, or null for any other fault. */
+/**
+ * Returns the error for a `for` on a fault that ends another, as `restart` ends `kill`, or null for any other fault.
+ */
 function refuseLength(name: unknown, write: (fault: FaultName) => string): UnionError | null {
   const ended = FAULT_NAMES.find((other) => faultSpec(other).endedBy === name)
   const ending = FAULT_NAMES.find((known) => known === name && faultSpec(known).endedBy === null)
