@@ -80,7 +80,8 @@ async function runJob({ steps, mitigation }: Case, { cluster, token }: Servers):
     }[step]()
     if (reply.status !== 200) throw new Error(`with ${mitigation}, a ${step} returned ${reply.status}: ${reply.body}`)
     if (step === 'login') headers['X-Vault-Token'] = readToken(reply)
-    if (mitigation === 'index-forward' && step !== 'read' && reply.index !== undefined)
+    // The client of this mitigation also remembers the index of a read.
+    if (mitigation === 'index-forward' && reply.index !== undefined)
       Object.assign(headers, { 'X-Vault-Index': reply.index, 'X-Vault-Inconsistent': 'forward-active-node' })
   }
 }

@@ -33,6 +33,8 @@ import {
   describeSetup,
   comparisonJson,
   curvesOf,
+  describeOlderLoad,
+  listFullSpans,
   nameCurves,
   jobText,
   type ComparisonReport,
@@ -204,7 +206,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     advice: null,
     clients: null,
     main: [],
-    exclusions: [],
+    exclusions: describeOlderLoad(sweep),
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),
@@ -228,6 +230,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         price: '',
         limit: null,
         picture: null,
+        fullSpans: listFullSpans({ mitigation, points }, axis),
         curve: points.map((point) => ({
           at: point[AXIS_KEYS[axis]] ?? 0,
           failed: point.row.failed_share,

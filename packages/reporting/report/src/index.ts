@@ -10,13 +10,14 @@ export type { ComparisonRow } from './comparison-rows.ts'
 export {
   AXIS_KEYS,
   curvesOf,
+  listFullSpans,
   sweepJson,
   type Shard,
   type SweepHead,
   type SweepJson,
   type SweepPoint,
 } from './sweep-json.ts'
-export { breakPointTexts, nameCurves, sweepText } from './sweep-text.ts'
+export { breakPointTexts, describeOlderLoad, nameCurves, sweepText } from './sweep-text.ts'
 export { figureRow, type FigureRow } from './comparison-rows.ts'
 export { createUncheckedCase, junitXml, type Case, type JunitSuite } from './junit.ts'
 export { compareCommand, fuzzCommand, reproCommand } from './repro-command.ts'
