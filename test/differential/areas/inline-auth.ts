@@ -44,6 +44,7 @@ const ODD_LOGIN = fc
   .map((odd) => ({ ...logInAs('service'), ...odd }))
 
 const READ = step('GET', `${KV}/a`)
+const LEASING = database.opening.filter(({ request }) => request.path.includes('/creds/'))
 const REQUEST = fc.constantFrom(
   READ,
   step('LIST', KV),
@@ -54,7 +55,7 @@ const REQUEST = fc.constantFrom(
   step('POST', 'sys/capabilities-self', { path: `${KV}/a` }),
   step('GET', `sys/internal/ui/mounts/${KV}`),
   step('POST', 'sys/wrapping/unwrap', {}),
-  ...database.opening.filter(({ request }) => request.path.includes('/creds/')),
+  ...LEASING,
 )
 
 function addLogin({ request }: Step, login: Headers, token: string | null = null): Step {
@@ -79,6 +80,7 @@ export const inlineAuth: Area = {
     step('POST', `sys/${ROLES}`, { type: 'approle' }),
     step('POST', `${ROLES}/role/app`, { ...ALL, role_id: 'app', secret_id_num_uses: 2 }),
     step('POST', `${ROLES}/role/app/custom-secret-id`, { secret_id: 'twice' }),
+    ...LEASING.map((request) => addLogin(request, logInAs('service'))),
   ],
   steps: oneOf(
     [20, fc.tuple(REQUEST, LOGIN).map(([request, login]) => addLogin(request, login))],

@@ -137,4 +137,12 @@ export const SYS_ROWS: readonly ListedDifference[] = [
     ours: [],
     reason: 'https://developer.hashicorp.com/vault/api-docs/system/quotas-config',
   },
+  {
+    name: 'the preflight of KV shows the TTLs that a mount inherits',
+    request: /^GET sys\/internal\/ui\/mounts\//,
+    at: /^data\.config\.(?:default|max)_lease_ttl$/,
+    real: /^0$/,
+    ours: /^2764800$/,
+    reason: 'Vault 1.19 shows the inherited TTLs, and OpenBao shows 0',
+  },
 ]

@@ -52,7 +52,8 @@ export function checkInlineToken(turn: Turn, request: ResolvedRequest, { entry }
   const ofWrapping = checkWrappingToken(turn, request)
   if (ofWrapping !== null) return ofWrapping
   if (!isUsableFrom(entry, request.http.remoteAddress)) return forwardUnknown(turn.node, request) ?? WRONG_ADDRESS
-  return entry.numUses > 0 ? rejectAfterLookup(500, errorList('internal error')) : null
+  const countsUse = entry.numUses > 0 && request.route?.spec?.kvPreflight !== true
+  return countsUse ? rejectAfterLookup(500, errorList('internal error')) : null
 }
 
 /** An OpenBao standby forwards a caller that it does not know, but not in the preflight of `bao kv`. */
