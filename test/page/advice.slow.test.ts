@@ -46,7 +46,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       { workload: ['hvac.yaml'], marked: [] },
     ]),
   )('of the playground is that of compare $workload', async ({ workload, marked }) => {
-    const { out } = await command(['compare', ...workload, '--verbose'], { files: FILES })
+    const { out } = await command(['compare', ...workload, '--runs', '1', '--verbose'], { files: FILES })
     const { page, problems } = await open('playground', ...workload, '--out', PAGE)
     await page
       .locator('.answer > code')

@@ -2,7 +2,7 @@
 
 import { checkLagErrors, type LagErrorCheck } from './lag-error-check.ts'
 import { checkAgainstLog, type LogCheck } from './log-check.ts'
-import type { Mitigation } from './mitigation.ts'
+import type { ComparedMitigation } from './recommend.ts'
 import { NO_JOBS } from './results.ts'
 import type { Samples } from './simulate-candidates.ts'
 import { hasStandbyReads, mayReadOnStandbys } from './standby-reads.ts'
@@ -27,7 +27,7 @@ const GAPS = ['missing-log', 'lag-errors', 'stale-reads', 'unsimulated-reads'] a
 /** A gap is a reason why the simulation cannot show what standbys do to the jobs of an audit log. */
 export type Gap = (typeof GAPS)[number]
 
-/** Returns the gaps that the audit log leaves. Nothing else can make a mitigation `unconfirmed`. */
+/** Returns the gaps that the audit log leaves. */
 export function findGaps(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Gap[] {
   const isOpen: Readonly<Record<Gap, boolean>> = {
     'missing-log': getSituation(workload).guessed?.includes('nodes') === true && hasStandbyReads(workload),
@@ -38,5 +38,9 @@ export function findGaps(workload: Workload, { logChecks, lagErrorChecks }: Evid
   return GAPS.filter((gap) => isOpen[gap])
 }
 
-export const isUnconfirmed = (mitigation: Mitigation, workload: Workload, evidence: Evidence): boolean =>
-  findGaps(workload, evidence).length > 0 && mayReadOnStandbys(mitigation, workload)
+export const isUnconfirmed = (
+  { mitigation, isLimitUnknown }: ComparedMitigation,
+  workload: Workload,
+  evidence: Evidence,
+): boolean =>
+  isLimitUnknown === true || (findGaps(workload, evidence).length > 0 && mayReadOnStandbys(mitigation, workload))

@@ -32,7 +32,8 @@ export async function findLimits(
     const totals = await samples.getTotals(candidate)
     const allowsStale = countOutdated(totals) > 0
     const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
-    return { mitigation, totals, ...found, isUnconfirmed: isUnconfirmed(mitigation, workload, evidence) }
+    const row = { mitigation, totals, ...found }
+    return { ...row, isUnconfirmed: isUnconfirmed(row, workload, evidence) }
   }
   if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
   const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>

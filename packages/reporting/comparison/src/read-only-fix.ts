@@ -68,6 +68,7 @@ export async function findReadOnlyFix(
     const search = { jobTime: rehearse(workload).time, run }
     if (!isSafe(await findLimitOfOneJob(changed, search, isSafe))) continue
     const found = await findLagLimit(changed, search)
+    if (found.isLimitUnknown === true || !isSafe(found.limit)) continue
     results.push({ mitigation, ...found, totals: await playRun(thinSample(changed, JOBS_MIN), 0, run) })
   }
   const recommendation = recommend(rank(results), workload)

@@ -5,7 +5,7 @@
 
 import { seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
-import type { LagLimit } from './lag-limit.ts'
+import type { FoundLimit, LagLimit } from './lag-limit.ts'
 import { findWorstLag } from './worst-lag.ts'
 import {
   EFFORT,
@@ -24,20 +24,17 @@ import { activeShare, countOutdated, failedShare, jobTime, outdatedShare } from 
 import { leavesReadsToStandbys } from './standby-reads.ts'
 import type { Workload } from './workload.ts'
 
-export interface ComparedMitigation extends MitigationResult {
+export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag no job fails, and none reads an old value unless some did in the sample. Null if some failed. */
   readonly limit: LagLimit | null
-  /**
-   * Whether the mitigation leaves reads to standbys while the audit log has stale reads or lag errors that the
-   * simulation lacks.
-   */
+  /** Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in evidence.ts decides this. */
   readonly isUnconfirmed?: boolean
 }
 
 /**
  * From best to worst. `safe`: it holds well above the worst lag. `no-margin`: it holds at that lag, but not far above,
  * or a node cannot keep up with the jobs.
- * `unconfirmed`: it holds for the played jobs, but the audit log shows that they are not all.
+ * `unconfirmed`: it holds for the played jobs, but the audit log leaves a gap, or the limit is unknown.
  * `by-luck`: no job of the sample went wrong, but an unlucky one would. `not-enough`: some went wrong.
  */
 const VERDICTS = ['safe', 'no-margin', 'unconfirmed', 'by-luck', 'not-enough'] as const
@@ -90,10 +87,14 @@ export function judge(result: ComparedMitigation, workload: Workload): Verdict {
 }
 
 /** Returns the verdict that a result would get on servers that are large enough. */
-function judgeLag({ mitigation, totals, limit, isUnconfirmed }: ComparedMitigation, workload: Workload): Verdict {
+function judgeLag(
+  { mitigation, totals, limit, weakness, isUnconfirmed }: ComparedMitigation,
+  workload: Workload,
+): Verdict {
   if (limit === null || totals.failed + countOutdated(totals) > 0) return 'not-enough'
   const worst = findWorstLag(workload)
-  if (limit !== 'any' && limit < worst) return 'by-luck'
+  const failsWithoutLag = limit === 0 && weakness === 'outage'
+  if (failsWithoutLag || (limit !== 'any' && limit < worst)) return 'by-luck'
   if (isUnconfirmed === true) return 'unconfirmed'
   const hasMargin = limit === 'any' || (limit > MARGIN * worst && (isBaseline(mitigation) || limit > STALL))
   return hasMargin ? 'safe' : 'no-margin'

@@ -28,11 +28,11 @@ function findUsedFeature(client: ClientLoad, steps: readonly JobStep[], workload
   const withoutHeaders = { ...server, listener: { ...server.listener, consistency_missing_header_forward: false } }
   if (!readsOnStandbys({ ...client, mitigation: 'none' }, { ...workload, server: withoutHeaders })) return null
   const { index, retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
-  if (index.kind === 'remember' || !readsOnStandbys(client, workload)) return 'index'
+  const sendsHeaders = index.kind === 'remember' || client.flow.some((one) => one.index.length > 0 || one.forward)
+  if (sendsHeaders || !readsOnStandbys(client, workload)) return 'index'
   const hasNewToken =
     steps.some((step) => step.kind === 'child' || (step.kind === 'login' && !step.isBatch)) ||
     client.flow.some(({ token, after }) => token.kind === 'saved' && after !== undefined && steps[0]?.kind !== 'login')
   const handles412 = retry.kind !== 'none' || server.replication.allow_forwarding_via_token === 'new_token'
-  if (dialectOf(server).name === 'vault' && hasNewToken && handles412) return 'token-index'
-  return client.flow.some((request) => request.index.length > 0 || request.forward) ? 'index' : null
+  return dialectOf(server).name === 'vault' && hasNewToken && handles412 ? 'token-index' : null
 }

@@ -41,6 +41,7 @@ import { formatJobTime, percent } from './comparison-rows.ts'
 import { describeCapacity } from './load-text.ts'
 import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { describeDoubt } from './own-clients.ts'
+import { describeCondition, UNKNOWN_LIMIT } from './row-reasons.ts'
 import { listServerWarnings } from './server-warnings.ts'
 
 export interface Advice {
@@ -143,7 +144,11 @@ function writeHeadline({ results, scenario }: ComparisonReport, { best, verdict 
     return `Not ${verdict === 'unconfirmed' ? 'confirmed' : 'safe'} as it is${isAlone ? '' : ', and nothing that you may change helps'}`
   if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
   const headline =
-    verdict === 'no-margin' && isOverloaded(best, scenario) ? 'Overloaded, but the best here' : HEADLINES[verdict]
+    verdict === 'no-margin' && isOverloaded(best, scenario)
+      ? 'Overloaded, but the best here'
+      : verdict === 'unconfirmed' && best.isLimitUnknown === true
+        ? 'Not confirmed, but the best here'
+        : HEADLINES[verdict]
   return `${isAlone ? headline.replace(', but the best here', '') : headline}: ${mitigation.name}`
 }
 
@@ -160,8 +165,10 @@ function listReasons(report: ComparisonReport, recommendation: Recommendation): 
     describeCapacity(best, scenario),
     summarizeFailover(report),
   )
+  const reliance =
+    isBaseline(mitigation) && requirement !== null && verdict !== 'not-enough' ? `This relies on ${requirement}.` : ''
   const rows: Advice['reasons'] = [
-    ['Why', join(explainChoice(report, recommendation), ...caveats, explainChange(report, recommendation))],
+    ['Why', join(explainChoice(report, recommendation), reliance, ...caveats, explainChange(report, recommendation))],
     ['Cost', isBaseline(mitigation) ? '' : cost],
     ['Else', ...listAlternatives(report, recommendation)],
     ['Scope', verdict === 'not-enough' ? '' : describeScope(report, recommendation, true)],
@@ -201,14 +208,18 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
           `Apart from any ${dialectOf(workload.server).behind.status}, the most frequent error is ${findMainError(totals)}.`,
         ]
   const isStranding = strandsClients(applyMitigation(mitigation, workload) ?? workload)
+  if (verdict === 'unconfirmed' && best.isLimitUnknown === true)
+    return [`But ${UNKNOWN_LIMIT}, so no lag is known to be safe.`]
   if (verdict === 'unconfirmed')
     return isStranding ? ['But after a step-down, a job that has kept its connection reads on a standby again.'] : []
-  if (isStranding && limit !== 'any')
+  if (best.weakness === 'step-down' && limit !== 'any')
     return [
       `But after a step-down, a job that has kept its connection can fail or read a stale value ${limit === 0 ? 'at any lag' : `above a lag of ${formatDuration(limit)}`}.`,
     ]
   if (verdict === 'by-luck' && limit !== 'any')
-    return [`But with unlucky timing, a job can fail or read a stale value above a lag of ${formatDuration(limit)}.`]
+    return [
+      `But ${describeCondition(best)}, a job can fail or read a stale value above a lag of ${formatDuration(limit)}.`,
+    ]
   const lag =
     limit === 'any'
       ? 'at any lag'
@@ -226,7 +237,7 @@ function explainChange({ results, scenario }: ComparisonReport, { best }: Recomm
   const verdict = judge(today, scenario)
   const limit = formatDuration(today.limit)
   if (verdict === 'by-luck')
-    return `Without a change, the simulated jobs work, too, but with unlucky timing a job fails or reads a stale value above a lag of ${limit}.`
+    return `Without a change, the simulated jobs work, too, but ${describeCondition(today)} a job fails or reads a stale value above a lag of ${limit}.`
   if (verdict === 'no-margin' && isOverloaded(today, scenario)) return 'Without a change, the jobs overload a node.'
   return verdict === 'no-margin' ? `Without a change, they work only up to a lag of ${limit}.` : ''
 }

@@ -35,6 +35,7 @@ import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
 import { listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
+import { listRowReasons } from './row-reasons.ts'
 
 export interface ComparisonView {
   /**
@@ -179,7 +180,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
     const exclusions =
       isFull || view.rows === 'named'
         ? listExclusions(report, shown)
-        : [...listLacks(report), ...listOverloads(shown, report.scenario)]
+        : [...listLacks(report), ...listOverloads(shown, report.scenario), ...listRowReasons(shown, report.scenario)]
     const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
     return formatScreen(
       {

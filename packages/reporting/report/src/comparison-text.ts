@@ -18,6 +18,7 @@ import { comparisonRow } from './comparison-rows.ts'
 import { escapeMarkdown, formatCodeSpan } from './escape.ts'
 import { listOverloads } from './load-text.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
+import { listRowReasons } from './row-reasons.ts'
 
 /**
  * Returns the caption of a code snippet, such as `haproxy.cfg (tested with HAProxy 2.6):`. The caller puts "In" before
@@ -51,7 +52,7 @@ export function groupByReason(
 
 /**
  * Returns sentences that list the mitigations that do not apply to the scenario, and the shown mitigations that the
- * user cannot adopt or that overload a node, with the reasons.
+ * user cannot adopt or that lack a tick despite a flawless sample, with the reasons.
  */
 export function listExclusions(
   { notApplicable, scenario, recommendation }: ComparisonReport,
@@ -73,6 +74,7 @@ export function listExclusions(
     ...groupByReason('Not applicable', plain),
     ...groupByReason('Not recommended', blocked),
     ...listOverloads(shown, scenario),
+    ...listRowReasons(shown, scenario),
   ]
 }
 

@@ -56,7 +56,7 @@ export function Strip(props: StripProps): JSX.Element {
 
 export function describeLimit(limit: Limit, claim: Claim): string {
   if (limit === null) return ''
-  if (limit === 'unconfirmed') return 'not confirmed by the audit log'
+  if (limit === 'unconfirmed') return 'safe lag unknown'
   if (limit === 0) return 'unsafe at any lag'
   const upTo =
     limit === 'any'

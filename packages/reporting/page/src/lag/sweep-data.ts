@@ -25,7 +25,7 @@ export interface SweepData {
 
 /**
  * The lag in milliseconds up to which the unluckiest jobs of `compare` hold. Null if there is none to name, and
- * `unconfirmed` if the user's audit log has failures that the simulation lacks.
+ * `unconfirmed` if the simulation cannot show up to which lag the jobs are safe.
  */
 export type Limit = number | 'any' | 'unconfirmed' | null
 

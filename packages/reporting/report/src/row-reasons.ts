@@ -1,0 +1,37 @@
+/** Says why a row of the table has no tick, although no job in its sample failed or read a stale value. */
+
+import { judge, type ComparedMitigation, type Weakness, type Workload } from '@fourtwelve/comparison'
+import { joinWords } from '@fourtwelve/text'
+
+/** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
+const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly condition: string }>> = {
+  timing: { reason: 'an unlucky job can fail or read a stale value', condition: 'with unlucky timing' },
+  'step-down': { reason: 'open connections stay on a former active node', condition: 'after a step-down' },
+  'first-login': {
+    reason: "a standby can lack what a user's first login stores",
+    condition: "after a user's first login",
+  },
+  'shared-data': { reason: "a standby can lack another job's write", condition: "after another job's write" },
+  outage: { reason: 'an outage in the file can fail a job', condition: 'during an outage in the file' },
+}
+
+export const UNKNOWN_LIMIT = 'jobs that share data may fail each other'
+
+/** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
+export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].condition
+
+function findReason(result: ComparedMitigation, workload: Workload): string | null {
+  const verdict = judge(result, workload)
+  if (verdict === 'by-luck') return WEAKNESSES[result.weakness ?? 'timing'].reason
+  return verdict === 'unconfirmed' && result.isLimitUnknown === true ? UNKNOWN_LIMIT : null
+}
+
+/** Returns one sentence for each reason, which names all rows that have it. */
+export function listRowReasons(shown: readonly ComparedMitigation[], workload: Workload): readonly string[] {
+  const names = new Map<string, readonly string[]>()
+  for (const result of shown) {
+    const reason = findReason(result, workload)
+    if (reason !== null) names.set(reason, [...(names.get(reason) ?? []), result.mitigation.name])
+  }
+  return Array.from(names, ([reason, rows]) => `${joinWords(rows)}: ${reason}.`)
+}

@@ -1,0 +1,45 @@
+import { comparisonMarkdown, comparisonText } from '@fourtwelve/report'
+import { PLAIN } from '@fourtwelve/text'
+import { expect, test } from 'vitest'
+import { compare, jobs, READ } from '../../comparison/test/play.ts'
+
+/** Returns the output for the terminal and the Markdown, each as one line. */
+async function print(source, flags): Promise<readonly string[]> {
+  const { workload: scenario, ...comparison } = await compare(source, { only: 'none', duration: '2s', ...flags })
+  const report = { ...comparison, scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' }
+  const texts = [comparisonText(report, PLAIN, { rows: 'named', isVerbose: false }), comparisonMarkdown(report)]
+  return texts.map((text) => text.replaceAll(/\s+/g, ' '))
+}
+
+test('a cross without a failed job has a reason', async () => {
+  for (const text of await print('write-and-read', {
+    dialect: 'openbao',
+    client: 'operator',
+    only: 'none,active-only',
+  }))
+    expect(text).toContain('active-only: open connections stay on a former active node.')
+})
+
+test('an outage that the sample missed is a reason, even without lag', async () => {
+  const client = { arrival: 'once' }
+  const faults = [{ at: '1s', for: '500ms', do: 'kill', target: 'n2' }]
+  const [text] = await print(jobs([READ], { client, faults, lag: '0s' }))
+  expect(text).toMatch(/none: an outage in the file can fail a job.*Not safe as it is.*But during an outage/)
+})
+
+test('an unknown limit is not called safe, and is not blamed on a log', async () => {
+  const flow = [
+    { get: 'secret/data/db', save: { v: 'data.metadata.version' } },
+    { put: 'secret/data/db', body: { options: { cas: '${v}' }, data: {} } },
+  ]
+  const [text] = await print(jobs([], { client: { flow, arrival: { rate: '1/s' } } }), { only: 'go' })
+  expect(text).toMatch(/unknown.*Not confirmed: go.*jobs that share data may fail each other/)
+})
+
+test.each([
+  ['openbao', 'OpenBao 2.7 or later'],
+  ['vault', 'Vault Enterprise 1.7 or later'],
+])('"no change" names the version of %s that it relies on', async (dialect, version) => {
+  for (const text of await print('write-and-read', { dialect, client: 'terraform', lag: '100ms' }))
+    expect(text).toMatch(new RegExp(`Recommended: no change.*${version}`))
+})
