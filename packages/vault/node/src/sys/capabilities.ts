@@ -44,7 +44,10 @@ export const CAPABILITIES_PATHS: readonly PathSpec[] = [
   ),
 ]
 
-/** One list per path. A single path has its list under `capabilities`, too. `path` is the older name of `paths`. */
+/**
+ * Returns the capabilities for each path. With a single path, they also appear under `capabilities`. `path` is the
+ * older name of `paths`.
+ */
 function capabilitiesOf({ turn, mount, data }: RequestContext, lookup: TokenLookup): Outcome {
   const { paths = [], path = [] } = fieldsOf(data, PATHS_FIELDS)
   const asked = paths.length === 0 ? path : paths

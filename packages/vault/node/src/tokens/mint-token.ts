@@ -37,7 +37,7 @@ import { keyTermOf } from '../records/keyring.ts'
 import { sealEntry } from './batch-entry.ts'
 
 export interface MintedToken {
-  /** The text for the client. */
+  /** The token as the client receives it. */
   readonly presented: string
   readonly entry: TokenEntry
   /** Null for a batch token, and for the first root token. */
