@@ -18,7 +18,6 @@ export class HistoryOrder {
   #hasDropped = false
   #unmatchedReplies = 0
 
-  /** Replies without a call. */
   get unmatchedReplies(): number {
     return this.#unmatchedReplies
   }

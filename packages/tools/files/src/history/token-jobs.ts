@@ -38,7 +38,6 @@ interface TokenJob {
 
 export interface TokenJobs {
   observe(record: HistoryRecord): void
-  /** In the order of their start. */
   jobs(): readonly FinishedJob[]
 }
 

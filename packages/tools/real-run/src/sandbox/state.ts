@@ -45,7 +45,6 @@ export interface ScenarioRequest extends ScopedPath {
   readonly request: VaultRequest
   readonly body: JsonObject
   readonly isWrite: boolean
-  /** Whether it is a row of `given`. */
   readonly isGiven: boolean
 }
 
