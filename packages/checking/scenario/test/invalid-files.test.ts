@@ -125,7 +125,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   [
     'duration: 1s\nclients:\n  - { name: a, sessions: 1, arrival: { rate: 5/day }, flow: [{ wait: 1s }] }\n  - { sessions: 1, flow: [{ get: x }] }',
     'f.yaml:8:46: clients.0.arrival.rate: must be a rate such as 200/s, 10/min or 30/h, not "5/day"',
-    'f.yaml:8:62: clients.0.flow.0: must have one of get, list, post, put, patch, delete',
+    'f.yaml:8:62: clients.0.flow.0: a flow has no `wait`: add `pause` to the request that should wait, as in { get: PATH, pause: 2s }',
     'f.yaml:9:5: clients.1.name: missing',
     'f.yaml:9:5: clients.1.arrival: missing',
   ],
@@ -165,7 +165,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'faults:\n  - { at: 1s, do: hld, target: n0->n1 }\n  - { at: 1s, do: lag, target: n0->n1 }\n  - { at: 1s, do: release, for: 1s, target: n0->n1 }',
     'f.yaml:7:5: faults.0: unknown `do` "hld" (did you mean "hold"?)',
     'f.yaml:8:5: faults.1.lag: missing',
-    'f.yaml:9:28: faults.2: unknown key "for": use at, do, target',
+    'f.yaml:9:5: faults.2: `release` has no `for`: write `do: hold`, which is undone after that time',
   ],
   [
     'duration: 5s\ncooldown: 1s\nfaults: [{ at: 6s, do: hold, target: n0->n1 }]',

@@ -74,7 +74,7 @@ function refuseLength(name: unknown, write: (fault: FaultName) => string): Union
   const ending = FAULT_NAMES.find((known) => known === name && faultSpec(known).endedBy === null)
   if (ended === undefined || ending === undefined) return null
   return {
-    error: `\`${ending}\` has no \`for\`: write \`${write(ended)}\`, which ends with a ${ending} after that time`,
+    error: `\`${ending}\` has no \`for\`: write \`${write(ended)}\`, which is undone after that time`,
   }
 }
 
