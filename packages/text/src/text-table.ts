@@ -21,6 +21,7 @@ export interface Cell {
 }
 
 export interface Row {
+  /** One for each column. */
   readonly cells: readonly Cell[]
   /** Paragraphs below the row. */
   readonly below?: readonly Cell[]
@@ -74,6 +75,7 @@ function fittedWidths(columns: readonly Column[], rows: readonly Row[], style: T
   return widths
 }
 
+/** The columns that `textTable` prints. */
 export function shownColumns<Kind extends Column>(
   columns: readonly Kind[],
   rows: readonly Row[],

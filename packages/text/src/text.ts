@@ -26,6 +26,7 @@ export const PLAIN: TextStyle = {
 
 /** Longer lines are hard to read. */
 const TEXT_WIDTH_MAX = 100
+/** Shorter lines are, too. */
 const TEXT_WIDTH_MIN = 40
 
 /** The width for paragraphs, after an indentation. */

@@ -61,6 +61,7 @@ export function readConnectionSettings(given: readonly string[], env: Environmen
   return { addresses: distinct, tls: readTls(env) }
 }
 
+/** An error repeats only a host with a port, because any other word may be a token or contain a password. */
 function readAddress(text: string, place: string): string {
   if (/^[\w.-]+:\d+$/.test(text)) throw new UserError(`${place} has no scheme: write https://${text} or http://${text}`)
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text))

@@ -18,6 +18,7 @@ export class HistoryOrder {
   #hasDropped = false
   #unmatchedReplies = 0
 
+  /** Replies without a call. */
   get unmatchedReplies(): number {
     return this.#unmatchedReplies
   }

@@ -38,6 +38,7 @@ interface TokenJob {
 
 export interface TokenJobs {
   observe(record: HistoryRecord): void
+  /** In the order of their start. */
   jobs(): readonly FinishedJob[]
 }
 

@@ -45,6 +45,7 @@ export interface ScenarioRequest extends ScopedPath {
   readonly request: VaultRequest
   readonly body: JsonObject
   readonly isWrite: boolean
+  /** Whether it is a row of `given`. */
   readonly isGiven: boolean
 }
 

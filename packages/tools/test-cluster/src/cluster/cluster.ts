@@ -86,6 +86,7 @@ export interface RunningCluster {
 
 /** Throws UserError, DataDirError or GivenError for a port, a data directory or `given` data that cannot be used. */
 export async function serveCluster(options: ServeOptions): Promise<RunningCluster> {
+  // The command checks the version itself, but `startCluster` runs in the user's process.
   if (!Object.hasOwn(zlib, 'crc32'))
     throw new UserError(`Node.js ${process.versions.node} is too old for fourtwelve: use 20.19+, 22.2+ or 24`)
   for (let attempt = 1; ; attempt++) {

@@ -10,8 +10,10 @@ import { UserError } from '@fourtwelve/text'
 import type { BalancerMode } from './validation.ts'
 
 export interface WantedPort {
+  /** What will listen there, for messages. */
   readonly for: string
   readonly host: string
+  /** 0: any free port. */
   readonly port: number
 }
 
