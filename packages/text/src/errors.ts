@@ -17,7 +17,7 @@ const SYSTEM_ERRORS: Readonly<Record<string, string>> = {
   ENAMETOOLONG: 'file name too long',
 }
 
-/** An error of the file system, without its path. */
+/** Describes an error of the file system. For common error codes, the text leaves out the path. */
 export function systemError(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : ''
   return SYSTEM_ERRORS[code] ?? (error instanceof Error ? error.message : String(error))

@@ -21,7 +21,6 @@ export interface Cell {
 }
 
 export interface Row {
-  /** One for each column. */
   readonly cells: readonly Cell[]
   /** Paragraphs below the row. */
   readonly below?: readonly Cell[]
@@ -34,10 +33,10 @@ export interface TableOptions {
 }
 
 const GAP = '  '
-/** Widest paragraph below a row. */
+/** The maximum width of a paragraph below a row. */
 const BELOW_WIDTH = 80
 const BELOW_WIDTH_MIN = 40
-/** A cell that is cut to less says nothing. */
+/** Cells are not cut below this width, because they would become unreadable. */
 const CUT_WIDTH_MIN = 12
 
 /** Control characters are replaced before a cell is measured, because their replacements take room. */
@@ -61,7 +60,7 @@ const isWithin = (widths: readonly number[], { columns }: TextStyle): boolean =>
 export const fits = (columns: readonly Column[], rows: readonly Row[], style: TextStyle): boolean =>
   isWithin(widthsOf(columns, rows), style)
 
-/** 0 for columns that are not shown. */
+/** Returns column widths that fit the terminal. A column that is not shown has the width 0. */
 function fittedWidths(columns: readonly Column[], rows: readonly Row[], style: TextStyle): readonly number[] {
   const widths = [...widthsOf(columns, rows)]
   const optional = columns.flatMap(({ importance }, at) => (importance === undefined ? [] : [{ importance, at }]))
@@ -75,7 +74,6 @@ function fittedWidths(columns: readonly Column[], rows: readonly Row[], style: T
   return widths
 }
 
-/** The columns that `textTable` prints. */
 export function shownColumns<Kind extends Column>(
   columns: readonly Kind[],
   rows: readonly Row[],
@@ -85,7 +83,7 @@ export function shownColumns<Kind extends Column>(
   return columns.filter((_, at) => widths[at] !== 0)
 }
 
-/** The first line has the titles. */
+/** Returns the lines of a table, beginning with the column titles. */
 export function textTable(
   columns: readonly Column[],
   rows: readonly Row[],

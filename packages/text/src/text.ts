@@ -14,7 +14,7 @@ export interface TextStyle {
 
 const unchanged: Paint = (text) => text
 
-/** Without colors, and with tables of any width. */
+/** A style without colors and without a limit on the width of tables. */
 export const PLAIN: TextStyle = {
   columns: Number.POSITIVE_INFINITY,
   bold: unchanged,
@@ -24,16 +24,15 @@ export const PLAIN: TextStyle = {
   yellow: unchanged,
 }
 
-/** Longer lines are hard to read. */
+/** Paragraphs stay between these two widths, because longer or shorter lines are hard to read. */
 const TEXT_WIDTH_MAX = 100
-/** Shorter lines are, too. */
 const TEXT_WIDTH_MIN = 40
 
 /** The width for paragraphs, after an indentation. */
 export const textWidth = ({ columns }: Pick<TextStyle, 'columns'>, indent: number = 0): number =>
   Math.max(TEXT_WIDTH_MIN, Math.min(TEXT_WIDTH_MAX, columns) - indent)
 
-/** Lines of at most `width` characters. A longer word has a line for itself. */
+/** Wraps a text into lines of at most `width` characters. A longer word gets a line of its own. */
 export function wrapText(text: string, width: number): string[] {
   const lines: string[] = []
   let line = ''
@@ -72,17 +71,17 @@ export const wrapLines = (text: string, width: number): string =>
     })
     .join('\n')
 
-/** Errors from Vault contain newlines and tabs. */
+/** Collapses whitespace, such as the newlines and tabs in Vault's errors, into single spaces. */
 export const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim()
 
-/** `1 step`, `2,000 steps` */
+/** Formats a number with its noun, as in `1 step` or `2,000 steps`. */
 export const count = (number: number, noun: string): string =>
   `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`
 
-/** At most `length` characters, the last an ellipsis if the text is longer. */
+/** Shortens a text to at most `length` characters. A shortened text ends in an ellipsis. */
 export const truncate = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length - 1)}…`
 
-/** `a`, `a and b`, `a, b and c` */
+/** Joins words as in `a and b` or `a, b and c`. */
 export const joinWords = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`

@@ -8,7 +8,8 @@ import { dirname, join, resolve } from 'node:path'
 export const createDir = (path: string, mode: number): string | null => createLevels(path, mode).error
 
 /**
- * Whether files can be created in a directory, which is created for the test if it is missing. Returns as `createDir`.
+ * Checks that files can be created in a directory, which is created temporarily if it is missing. Returns null, or an
+ * error text to print after the path.
  */
 export function dirError(path: string): string | null {
   const { created, error } = createLevels(path, 0o777)
@@ -19,14 +20,14 @@ export function dirError(path: string): string | null {
       try {
         rmdirSync(directory)
       } catch {
-        // Another process has written into it.
+        // Another process has written into the directory, so it stays.
         break
       }
     }
   }
 }
 
-/** Creates a file, because permissions do not tell: root has all of them on a read-only file system. */
+/** Tries to create a file. Checking permissions is not enough, because root has them on a read-only file system. */
 function createFileError(directory: string): string | null {
   const file = join(directory, `.fourtwelve-${process.pid}`)
   try {
@@ -44,7 +45,7 @@ interface Levels {
   readonly error: string | null
 }
 
-/** One level at a time: `mkdirSync` with `recursive` never returns in /proc. */
+/** Creates missing directories one at a time, because `mkdirSync` with `recursive` never returns in /proc. */
 function createLevels(path: string, mode: number): Levels {
   const missing: string[] = []
   const created: string[] = []
@@ -70,7 +71,7 @@ function createLevels(path: string, mode: number): Levels {
   return { created, error: null }
 }
 
-/** The parent exists, so ENOENT means that the file system has no new files, as in /proc. */
+/** The parent directory exists, so ENOENT means that the file system does not allow new files, as in /proc. */
 const creationError = (error: unknown): string =>
   error instanceof Error && 'code' in error && error.code === 'ENOENT'
     ? 'its file system does not allow new files'
@@ -84,7 +85,10 @@ function kindOf(path: string): 'directory' | 'file' | 'missing' {
   }
 }
 
-/** Replaces a file at once, so that no reader and no crash meets half of it. Throws an error of the file system. */
+/**
+ * Replaces a file atomically, so that a reader never sees half of it, even if this process crashes. Throws the file
+ * system's errors.
+ */
 export function replaceFile(path: string, text: string, mode: number): void {
   const replacement = `${path}.${process.pid}.tmp`
   try {

@@ -9,9 +9,9 @@ import { RecordSplitter } from './log-records.ts'
 
 export type FileKind = 'audit-log' | 'server-config' | 'agent-config' | 'probe' | 'health'
 
-/** A file is recognized by as many bytes at its start. */
+/** Only this many bytes at the start of a file are used to recognize it. */
 const HEAD_BYTES = 1 << 18
-/** Deflate shrinks a text to a thousandth at most, so these unpack to 16 MiB or less. */
+/** Only this many compressed bytes are unpacked. Deflate expands at most a thousandfold, which gives 16 MiB. */
 const GZIP_HEAD_BYTES = 1 << 14
 
 /** These keys of Vault's configuration are in no file of ours. */
@@ -29,7 +29,7 @@ const STORAGE_HCL = matchHclKeys('storage')
 
 export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b
 
-/** Returns null for anything else, such as a scenario. */
+/** Returns the kind of Vault file that a text is, or null for any other text, such as a scenario. */
 export function recognizeText(text: string): FileKind | null {
   const head = text.slice(0, HEAD_BYTES)
   if (hasAuditEntry(head)) return 'audit-log'
@@ -49,15 +49,21 @@ function hasAuditEntry(text: string): boolean {
   return found
 }
 
-/** A key begins its line, or is inside a value that does. A line of a log has a time or a message before it. */
+/**
+ * Matches what may precede a YAML or JSON key on its line: indentation, or the start of an enclosing value. A log line
+ * does not match, because it has a time or a message before the key.
+ */
 const BEFORE_KEY = String.raw`^(?:[^\S\n\r]|-)*(?:(?:"?[\w./-]+"?: *)?(?:\[ *)?[{"](?:.*[\s{,"])?)?"?`
 const hasKey = (text: string, key: string, value: string = ''): boolean =>
   new RegExp(`${BEFORE_KEY}${key}"?:${value}`, 'm').test(text)
 
-/** The controllers of Kubernetes quote a resource in a field of their structured logs. */
+/** Matches a line of a JSON log. Kubernetes controllers quote resources in such lines, which are not manifests. */
 const JSON_LOG_LINE = /^[ \t]*\{[^{\n]*"(?:@?level|severity|msg|@?message|log)" ?:.*/gm
 
-/** Tells manifests and Helm values, in YAML or JSON, by their keys. A comment in HCL may quote such keys. */
+/**
+ * Recognizes manifests and Helm values, in YAML or JSON, by their keys. Ignores comments, since those in HCL may quote
+ * such keys.
+ */
 export function isKubernetesFile(whole: string): boolean {
   const lines = whole.replaceAll(JSON_LOG_LINE, '')
   const text = lines.trimStart().startsWith('{') ? lines : lines.replaceAll(/(?:^|\s)(?:#|\/\/).*/g, '')
@@ -76,7 +82,7 @@ function recognizeJson(json: JsonObject): FileKind | null {
   return SERVER_KEYS.some(has) ? 'server-config' : null
 }
 
-/** The bytes are the start of a file, which may be compressed. */
+/** Recognizes a file by its first bytes, which may be compressed with gzip. */
 export function recognizeBytes(bytes: Buffer): FileKind | null {
   let head = bytes
   try {
@@ -118,13 +124,15 @@ export function describeFileKind(kind: FileKind, path: string): string {
   }
 }
 
-/** For a text that a command could not read. Returns null unless it comes from a real Vault. */
+/** Explains what to do with a file from a real Vault that a command could not read. Returns null for other files. */
 export function explainMistake(path: string, text: string): string | null {
   const kind = recognizeText(text)
   return kind === null ? null : `${path} ${describeFileKind(kind, path === 'standard input' ? 'FILE' : path)}`
 }
 
-/** Passes on what `read` makes of the chunks. If it refuses a file that comes from a real Vault, the error says so. */
+/**
+ * Yields the results of `read`. If `read` refuses a file from a real Vault, the error says what to do with the file.
+ */
 export function* explainMistakeIn<T>(
   path: string,
   chunks: Iterable<Uint8Array>,

@@ -6,13 +6,16 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { decodeText } from './decode-text.ts'
 import { describeFileKind, isGzip, recognizeBytes } from './file-kind.ts'
 
-/** No more is read of a scenario, a configuration, a trace or standard input. */
+/** The size limit for a scenario, a configuration, a trace or standard input. */
 export const INPUT_BYTES_MAX: number = 64 * 2 ** 20
 
-/** Node has no strings of 512 MiB. */
+/** Node.js cannot create a string of 512 MiB. */
 const TEXT_BYTES_MAX = 511 * 2 ** 20
 
-/** After a `stat` of a pipe without this, Node's next import resolves no links, and loads our packages twice. */
+/**
+ * Works around a bug in Node.js: after a `stat` of a pipe without `bigint`, the next import does not resolve symbolic
+ * links, and loads our packages twice.
+ */
 export const STAT_OPTIONS = { bigint: true } as const
 
 export const describeExcess = (bytesMax: number): string => `is larger than the limit of ${bytesMax / 2 ** 20} MiB`
@@ -35,7 +38,9 @@ export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
   }
 }
 
-/** A file that is huge or compressed is often an audit log. */
+/**
+ * Says what to do with a huge or compressed file, which is often an audit log. Returns null if it is not recognized.
+ */
 function describeUnreadable(path: string, head: Buffer | undefined): string | null {
   const kind = head === undefined ? null : recognizeBytes(head)
   return kind === null ? null : describeFileKind(kind, path)

@@ -8,7 +8,7 @@ import { isGzip } from './file-kind.ts'
 
 export type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 
-/** A longer entry is skipped. It is a huge response, and its request has an entry of its own. */
+/** An audit entry above this length is skipped. Such an entry is a huge response, and its request has its own entry. */
 export const LINE_LENGTH_MAX: number = 8 * 2 ** 20
 const MAGIC_BYTES = 4
 const GUNZIP_CHUNK_BYTES = 1 << 16
@@ -20,7 +20,7 @@ const OTHER_ARCHIVES: readonly (readonly [magic: string, command: string])[] = [
   ['425a68', 'bzcat'],
 ]
 
-/** Reads at least `length` from the start, and returns it with a stream that starts there again. */
+/** Reads pieces until they add up to `length`. Returns them as `head`, and the whole stream from its start as `all`. */
 export async function peek<Piece extends { readonly length: number }>(
   pieces: Iterable<Piece> | AsyncIterable<Piece>,
   length: number,
@@ -70,7 +70,7 @@ export async function* decodeChunks(
   for await (const chunk of all) yield decoder.decode(chunk, { stream: true })
 }
 
-/** A file that is cut off or damaged gives what it has up to there. */
+/** Unpacks gzip. If the file is cut off or damaged, this yields the data before that point. */
 async function* gunzip(name: string, chunks: Chunks, warn: (text: string) => void): AsyncIterable<Uint8Array> {
   const unpacker = createGunzip({ finishFlush: constants.Z_SYNC_FLUSH, chunkSize: GUNZIP_CHUNK_BYTES })
   try {
@@ -82,7 +82,7 @@ async function* gunzip(name: string, chunks: Chunks, warn: (text: string) => voi
   }
 }
 
-/** A line that exceeds the limit comes in several pieces. */
+/** Calls `onLine` for each line. A line longer than LINE_LENGTH_MAX may arrive in several pieces. */
 export async function forEachLine(texts: AsyncIterable<string>, onLine: (line: string) => void): Promise<void> {
   let rest = ''
   for await (const text of texts) {

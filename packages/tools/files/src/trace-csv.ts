@@ -5,14 +5,14 @@ import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, type Micr
 import type { Trace } from '@fourtwelve/scenario'
 import { CsvError, parse, type Options } from 'csv-parse/sync'
 
-/** A day at more than ten a second. */
+/** This limit allows a whole day of more than ten values a second. */
 export const MAX_TRACE_VALUES = 1_000_000
 const LINE_LENGTH_MAX = 1_000_000
-/** An export may have a title and comments above its header. */
+/** The header is searched for in this many lines, because an export may have a title and comments above it. */
 const HEADER_LINES_MAX = 20
 const SHOWN_CHARACTERS = 40
 const SHOWN_COLUMNS = 20
-/** A header with one column fits the first of these, which leaves a decimal comma in its field. */
+/** The tab comes first: a header with one column matches the first delimiter, which must not split a decimal comma. */
 const DELIMITERS: readonly string[] = ['\t', ',', ';', '|']
 
 /** Microseconds in a unit, by the end of a column's name. */
@@ -39,7 +39,7 @@ interface Header {
   readonly offset: number
   readonly delimiter: string
   readonly columns: number
-  /** Where the requested column is. */
+  /** The index of the requested column. */
   readonly at: number
 }
 
@@ -134,7 +134,7 @@ const CSV_OPTIONS = {
   skip_records_with_empty_values: true,
 } satisfies Options
 
-/** Throws unless all rows are as long as the header. The fields do not know their lines. */
+/** Reads the column quickly, without line numbers. Throws unless every row has as many fields as the header. */
 function readRegularColumn(text: string, { offset, delimiter, columns, at }: Header): readonly Located[] {
   const names = Array.from({ length: columns }, (_, column) => (column === at ? 'text' : false))
   const rows = parse<{ text: string }>(text.slice(offset), { ...CSV_OPTIONS, delimiter, columns: names })

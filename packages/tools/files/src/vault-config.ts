@@ -25,23 +25,23 @@ export interface VaultConfig {
   readonly dialect: DialectName
   /** Keys of `server` in a scenario. The file of `serve` has them at its top level. */
   readonly server: JsonObject
-  /** The type, such as `raft`. */
+  /** The type of the storage backend, such as `raft`. */
   readonly storage: string | null
   /** The files do not settle which storage is used. `server` then has integrated storage, on which lag does harm. */
   readonly isStorageGuessed: boolean
   /** The servers' container image, if a file for Kubernetes shows one of Vault or OpenBao. */
   readonly image: ServerImage | null
-  /** By the number of replicas, or else what the `retry_join` blocks suggest. */
+  /** The number of standbys, derived from the number of replicas, or else from the `retry_join` blocks. */
   readonly standbys: number | null
   /** The number of pods, if a file for Kubernetes tells it. */
   readonly replicas: number | null
   readonly platform: 'kubernetes' | 'aws' | null
   /** The servers run in Kubernetes, but their configuration does not let them label the active pod. */
   readonly lacksRegistration: boolean
-  /** That of the Service for the active node, if a manifest has it. */
+  /** The address of the Kubernetes Service for the active node, if a manifest has one. */
   readonly activeAddress: string | null
   readonly ignored: readonly string[]
-  /** Each is a sentence about a setting that bears on standbys, but is not simulated as it is. */
+  /** Sentences about what was assumed, and about settings that affect standbys but are not simulated as configured. */
   readonly warnings: readonly string[]
 }
 
@@ -66,7 +66,7 @@ const mapValue =
   }
 const toLimit = mapValue(toDuration, (time) => (time === '0s' ? undefined : time))
 
-/** By the server's name: how the value is read, and our name where it differs. */
+/** Maps the name of a server setting to its converter, and to its name in a scenario if that differs. */
 type Settings = Readonly<Record<string, readonly [Convert, string?]>>
 
 const OF_VAULT: Settings = {
@@ -106,11 +106,14 @@ const SETTINGS: Readonly<Record<DialectName, Settings>> = {
   openbao: { ...OF_BOTH, ...OF_OPENBAO },
 }
 
-/** Without the type of a listener: all have the same options, and the last one that sets an option counts. */
+/**
+ * Returns the normalized name of a setting. Consistency options lose their listener's type, because all simulated
+ * listeners share their options, and the last value wins.
+ */
 const nameOf = ({ path }: Setting): string =>
   path.replace(/^backend\./, 'storage.').replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 
-/** Returns what shows that a setting is OpenBao's. Vault has no blocks for audit devices or for its initialization. */
+/** Returns the name of the setting or block if only OpenBao has it. Vault has no `audit` or `initialize` blocks. */
 const findSign = (name: string): string | undefined =>
   Object.hasOwn(OF_OPENBAO, name) ? name : /^(audit|initialize)\./.exec(name)?.[1]
 
@@ -213,7 +216,9 @@ export function readVaultConfig(
 const isRegistered = (settings: readonly Setting[]): boolean =>
   settings.some(({ path }) => path.startsWith('service_registration.kubernetes'))
 
-/** Only the ways in which nodes find each other tell where they run. A seal or a storage may be anywhere. */
+/**
+ * Infers the platform from how nodes find each other. The seal and the storage are ignored, as they may be elsewhere.
+ */
 function findPlatform(settings: readonly Setting[]): VaultConfig['platform'] {
   const joinsBy = (provider: string): boolean =>
     settings.some(

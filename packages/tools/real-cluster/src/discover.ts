@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Endpoint } from './endpoint.ts'
 import { OWN_ANSWER, readServer, readStatus, type Server, type Target } from './status.ts'
 
-/** A load balancer shows within this many new connections that several nodes are behind it. */
+/** The number of new connections that is taken to be enough to reach the different nodes behind a load balancer. */
 export const LOOKS = 24
 /** A failover changes the role behind an address once, or twice if the node is elected again. */
 const ROLE_CHANGES_OF_NODE_MAX = 2
@@ -69,7 +69,7 @@ export async function sampleRoles(
   const roles: boolean[] = []
   const end = performance.now() + msMax
   while (roles.length < LOOKS && performance.now() < end) {
-    // Two bursts that are a second apart can fall into one interval of a quota.
+    // The requests are spread evenly, because two bursts a second apart can fall into one interval of a quota.
     await sleep(1000 / target.endpoint.readRate())
     const status = await readStatus(target, server, signal)
     if ('error' in status) return { roles, error: status.error }

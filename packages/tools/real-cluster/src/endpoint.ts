@@ -22,24 +22,27 @@ export const NOT_SENT = 'it was not sent'
 
 export interface Request {
   readonly method: Exclude<Method, 'LIST'>
-  /** Below `/v1/`, and encoded. */
+  /** The URL-encoded path after `/v1/`. */
   readonly path: string
-  /** A list is sent as several lines. */
+  /** A list of values is sent as one header line for each value. */
   readonly headers?: Readonly<Record<string, string | string[]>>
   readonly body?: object
   readonly credentials?: Credentials
-  /** A load balancer for TCP keeps a connection on one node. */
+  /** Opens a new connection for the request, because a TCP load balancer keeps each connection on one node. */
   readonly isNewConnection?: boolean
   readonly signal?: AbortSignal | undefined
   readonly timeoutMs?: number
   readonly responseBytesMax?: number
-  /** If it says so when the request's turn comes, the request is not sent. Unlike `signal`, it cuts none short. */
+  /**
+   * If this returns true when the rate limit lets the request go, it is not sent. Unlike `signal`, this never aborts a
+   * request that is in flight.
+   */
   readonly isObsolete?: () => boolean
-  /** Called if the rate has kept the request waiting. */
+  /** Is called if the rate limit has delayed the request. */
   readonly onDelay?: () => void
 }
 
-/** The server has answered at some time between these two, which are from `performance.now`. */
+/** The times, from `performance.now`, between which the server handled a request. */
 export interface Timed {
   readonly sentAt: number
   readonly receivedAt: number
@@ -47,7 +50,7 @@ export interface Timed {
 
 export interface Reply extends Timed {
   readonly status: number
-  /** Empty unless it is a JSON object. */
+  /** The parsed body, or an empty object if the body is not a JSON object. */
   readonly body: JsonObject
   /** The header `X-Vault-Index`. */
   readonly index: string | null
@@ -63,7 +66,7 @@ export interface Failure {
 
 export interface Endpoint {
   readonly address: string
-  /** Never rejects. */
+  /** Sends a request. The promise never rejects: a network error is returned as a Failure. */
   send(request: Request): Promise<Reply | Failure>
   countRequests(): number
   readRate(): number
@@ -145,7 +148,7 @@ async function exchange(address: string, agent: Agent, request: Request): Promis
   }
   let sentAt = performance.now()
   const outgoing = (isTls ? requestHttps : requestHttp)(`${address}/v1/${path}`, { method, agent, headers, signal })
-  // The time of a handshake says nothing about when the server has looked at its state.
+  // `sentAt` leaves out the handshake, because the server reads its state only after that.
   outgoing.once('socket', (socket) => {
     if (socket.connecting)
       socket.prependOnceListener(isTls ? 'secureConnect' : 'connect', () => (sentAt = performance.now()))
@@ -194,7 +197,7 @@ async function readBody(response: IncomingMessage, bytesMax: number): Promise<st
   return text
 }
 
-/** A load balancer answers with HTML or with nothing, and then the status says enough. */
+/** Parses a response, and removes the token from its errors. A load balancer's HTML or empty body becomes `{}`. */
 function parseBody(text: string, token: string | undefined): JsonObject {
   const body = asObject(parseJson(text))
   if (!Array.isArray(body['errors'])) return body
@@ -208,7 +211,7 @@ function readErrorText(error: JsonValue): string {
   return [error, message, detail].find((text) => typeof text === 'string') ?? JSON.stringify(error)
 }
 
-/** `403 permission denied` */
+/** Describes a reply in one line, such as `403 permission denied`. */
 export function describeReply(reply: Reply | Failure): string {
   if ('error' in reply) return reply.error
   const { status, body } = reply

@@ -19,7 +19,7 @@ export interface TlsSettings {
 }
 
 export interface ConnectionSettings {
-  /** Without a slash at the end. */
+  /** The base URLs, without a trailing slash. */
   readonly addresses: readonly string[]
   readonly tls: TlsSettings
 }
@@ -43,7 +43,7 @@ const findVariable = (env: Environment, key: string, prefixes: readonly string[]
     .map((prefix) => ({ name: `${prefix}_${key}`, value: env[`${prefix}_${key}`]?.trim() ?? '' }))
     .find(({ value }) => value !== '')
 
-/** Reads no token. Throws UserError. */
+/** Reads the addresses and the TLS settings, but no token. Throws UserError if they are invalid. */
 export function readConnectionSettings(given: readonly string[], env: Environment): ConnectionSettings {
   const words = given.flatMap((word) => word.split(/[\s,]+/)).filter((word) => word !== '')
   const variable = findVariable(env, 'ADDR')
@@ -61,14 +61,14 @@ export function readConnectionSettings(given: readonly string[], env: Environmen
   return { addresses: distinct, tls: readTls(env) }
 }
 
-/** An error repeats only a host with a port, because any other word may be a token or contain a password. */
+/** Parses an address. Errors quote it only if it is `host:port`, because other text may contain a token or password. */
 function readAddress(text: string, place: string): string {
   if (/^[\w.-]+:\d+$/.test(text)) throw new UserError(`${place} has no scheme: write https://${text} or http://${text}`)
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text))
     throw new UserError(`${place} is not a URL such as https://vault.example.com:8200`)
   const { origin, pathname, username, password } = new URL(text)
   if (username !== '' || password !== '') throw new UserError(`${place} contains a user or a password: remove it`)
-  // People copy addresses from the browser and from curl.
+  // A path from `/v1` or `/ui` on is removed, because people copy addresses from curl and from the browser.
   return origin + pathname.replace(/\/(?:v1|ui)(?:\/.*)?$/, '').replace(/\/+$/, '')
 }
 
@@ -94,7 +94,10 @@ function readTls(env: Environment): TlsSettings {
   }
 }
 
-/** Null for the authorities that Node.js trusts. A file wins over bytes, and those win over a directory. */
+/**
+ * Returns the CA certificates from CACERT, CACERT_BYTES or CAPATH, whichever is set first in this order. Returns null
+ * to use the authorities that Node.js trusts.
+ */
 function readAuthorities(env: Environment): string | null {
   const variable = findVariable(env, 'CACERT') ?? findVariable(env, 'CACERT_BYTES') ?? findVariable(env, 'CAPATH')
   if (variable === undefined) return null
@@ -116,7 +119,7 @@ function readDirectory({ name, value }: Variable): string {
 }
 
 function readFile({ name, value }: Variable): string {
-  // The error below would print a private key.
+  // PEM content is refused first, because the error below quotes the value, which could be a private key.
   if (value.includes('-----BEGIN')) throw new UserError(`${name} must be the path of a file, not its content`)
   const file = readTextFile(value, FILE_BYTES_MAX)
   if ('error' in file) throw new UserError(`${name}: ${value} cannot be read: ${file.error}`)

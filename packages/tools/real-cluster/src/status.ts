@@ -7,7 +7,7 @@ import { isQuotaRefusal } from './quota.ts'
 
 export type Product = 'vault' | 'openbao'
 
-/** Without it, an OpenBao standby with `consistency_missing_header_forward` lets the active node answer. */
+/** Without this header, an OpenBao standby with `consistency_missing_header_forward` lets the active node answer. */
 export const OWN_ANSWER = { 'X-Vault-Inconsistent': 'fail' } as const
 
 const HEALTH = 'sys/health?standbyok=true&perfstandbyok=true'
@@ -17,7 +17,7 @@ export interface Server {
   readonly product: Product
   readonly version: string
   readonly isEnterprise: boolean
-  /** Null while it is sealed. */
+  /** The cluster's ID, or null while the server is sealed. */
   readonly clusterId: string | null
 }
 
@@ -26,9 +26,9 @@ export interface Status extends Timed {
   readonly isPerformanceStandby: boolean
   /** The address of the active node, as the cluster knows it. */
   readonly activeAddress: string | null
-  /** Differs after every election. */
+  /** A text that changes with every election: the active node's address and `active_time`. */
   readonly term: string
-  /** How far its log is. Null if it does not say. */
+  /** The node's WAL index on Vault Enterprise, or else its applied Raft index. It is null if the node reports none. */
   readonly position: number | null
   /** The index that Raft has committed. */
   readonly committed: number | null
@@ -38,7 +38,7 @@ export interface Target {
   readonly endpoint: Endpoint
   /** Whether the address may be a load balancer's, so that each answer may be from another node. */
   readonly isShared: boolean
-  /** False if `sys/leader` is blocked there, which leaves `sys/health` for the role. */
+  /** This is false if `sys/leader` is blocked at the address. The role is then read from `sys/health`. */
   readonly hasLeaderPath: boolean
 }
 
@@ -54,7 +54,7 @@ export async function readServer(endpoint: Endpoint, signal: AbortSignal): Promi
   if ('error' in reply) return reply
   const { body, status } = reply
   if (isQuotaRefusal(reply)) return { error: `a quota refuses sys/health (${describeReply(reply)})` }
-  // A listener with redact_version leaves it empty.
+  // The version is empty if the listener has `redact_version`.
   const version = readText(body['version']) ?? ''
   if (typeof body['initialized'] !== 'boolean' || typeof body['sealed'] !== 'boolean') {
     const hint = status === 400 && endpoint.address.startsWith('http:') ? ': try https://' : ''
@@ -92,7 +92,10 @@ export async function readStatus(target: Target, server: Server, signal: AbortSi
   }
 }
 
-/** That a performance standby serves what its WAL position says is inferred: docs/vault/system.md#leader. */
+/**
+ * Returns the field of `sys/leader` that has a node's log position. We only infer that a performance standby serves the
+ * state at its WAL position: docs/vault/system.md#leader.
+ */
 function namePosition({ isEnterprise }: Server, isActive: boolean): string {
   if (!isEnterprise) return 'raft_applied_index'
   return isActive ? 'last_wal' : 'performance_standby_last_remote_wal'
@@ -103,7 +106,10 @@ function isAtLeast({ version }: Server, major: number, minor: number): boolean {
   return first > major || (first === major && second >= minor)
 }
 
-/** OpenBao's standbys serve reads since 2.5. No status path tells whether that is disabled, so only `--write` does. */
+/**
+ * Whether a standby is expected to serve reads. OpenBao's do since 2.5. No status endpoint shows whether that is
+ * disabled, so only `probe --write` can find out.
+ */
 export const expectReads = (server: Server, status: Status): boolean =>
   server.product === 'openbao' ? isAtLeast(server, 2, 5) : status.isPerformanceStandby
 

@@ -1,4 +1,4 @@
-/** Plays a scenario on a real Vault or OpenBao, below a prefix of its own, and removes all that it created. */
+/** Runs a scenario on a real Vault or OpenBao, below a prefix of its own, and removes all that it created. */
 
 export { prepareCleanup, type Cleanup, type LeftRun } from './cleanup.ts'
 export { checkScenario } from './plan/check-scenario.ts'

@@ -32,15 +32,15 @@ export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | '
 
 export interface PreparedRun {
   describePlan(width: number): string
-  /** Throws UserError. Null if the signal has ended it. */
+  /** Sets up, runs and cleans up. Returns null if the signal aborted the run, and can throw UserError. */
   perform(onProgress: (progress: Progress) => void): Promise<AgainstResult | null>
   /** Returns the first jobs that failed or read a stale value during `perform`, with their requests. */
   listWrongJobs(): readonly WrongJob[]
-  /** With the commands that remove it. Null if nothing is on the cluster now. */
+  /** Describes what the run has left on the cluster, with commands to remove it. Returns null if nothing is left. */
   describeRemains(): string | null
 }
 
-/** Plays the scenario of `simulated`. Until `perform`, it writes nothing. Throws UserError. */
+/** Prepares a real run of the scenario in `simulated`. Nothing is written before `perform`. Throws UserError. */
 export async function prepareRealRun(
   simulated: RunReport,
   connection: Connection,
@@ -72,7 +72,7 @@ export async function prepareRealRun(
         onProgress('setting up')
         stopAfterQuota(connection)
         connection.useFullRate()
-        // The question, or the files before this one, may have used up the token's time.
+        // The token is checked again, because the confirmation prompt or earlier files may have used up its TTL.
         await checkToken(operator, plan, signal)
         const senders = await setUp(context, signal)
         // The requests of the setup count for the rate during one second, and must not delay those of the scenario.

@@ -1,4 +1,4 @@
-/** The scenario that is simulated beside a real server, and played on it. */
+/** Adapts a scenario to a real server, so that the same scenario can be simulated and run on that server. */
 
 import { findLack, getSituation, listParts, tryChanges, type Mitigation } from '@fourtwelve/comparison'
 import { DIALECTS } from '@fourtwelve/protocol'
@@ -8,21 +8,24 @@ import { UserError } from '@fourtwelve/text'
 
 export interface Twin {
   readonly scenario: Scenario
-  /** What the file was loaded with. */
+  /** The overrides with which the scenario file was loaded. */
   readonly set: readonly Setting[]
   readonly notes: readonly string[]
 }
 
 export interface TwinSource {
-  /** As the user has loaded it. */
+  /** The scenario with only the user's own overrides. */
   readonly scenario: Scenario
   readonly set: readonly Setting[]
-  /** Loads the same file with other settings. Null if it is invalid then. */
+  /** Loads the same file with other overrides. Returns null if they make it invalid. */
   readonly load: (set: readonly Setting[]) => Scenario | null
   readonly mitigation: Mitigation | null
 }
 
-/** The user's own settings win over those that fit the server. Throws UserError. */
+/**
+ * Adapts a scenario to the server's product and edition, unless the user has set either, and applies the mitigation.
+ * Throws UserError if the mitigation does not apply.
+ */
 export function createTwin(source: TwinSource, server: Server): Twin {
   const twin = fitServer(source, server)
   const { mitigation } = source

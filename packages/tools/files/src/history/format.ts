@@ -23,7 +23,7 @@ const OTHER_FORMATS: readonly { readonly bytes: readonly number[]; readonly erro
 const JSON_LIST = 'it is a JSON list: use one line for each record, without brackets and commas'
 const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or see docs/histories.md'
 
-/** `start`: at least the first byte of the file. `error`: why it is not a history. */
+/** Returns the format of a history, or why the file is not a history. `start` must have at least the first byte. */
 export function historyFormat(start: Uint8Array): HistoryFormat | { readonly error: string } {
   const first = start.find((byte) => !WHITESPACE.has(byte))
   if (first === OPENING_BRACE || first === undefined) return 'ndjson'
@@ -34,6 +34,6 @@ export function historyFormat(start: Uint8Array): HistoryFormat | { readonly err
 
 export const isBlank = (line: Uint8Array): boolean => line.every((byte) => WHITESPACE.has(byte))
 
-/** The type bytes of maps in MessagePack. Undefined: the file is cut off. */
+/** Whether a byte starts a MessagePack map. A missing byte is accepted, because the file may be cut off. */
 const startsMap = (byte: number | undefined): boolean =>
   byte === undefined || (byte >= 0x80 && byte <= 0x8f) || byte === 0xde || byte === 0xdf

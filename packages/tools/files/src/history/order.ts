@@ -18,12 +18,12 @@ export class HistoryOrder {
   #hasDropped = false
   #unmatchedReplies = 0
 
-  /** Replies without a call. */
+  /** The number of replies whose call was not found. */
   get unmatchedReplies(): number {
     return this.#unmatchedReplies
   }
 
-  /** Whether calls were dropped from memory, so that the calls of these replies may exist. */
+  /** Whether calls were dropped from memory, in which case an unmatched reply may have a call after all. */
   get hasDropped(): boolean {
     return this.#hasDropped
   }
@@ -59,7 +59,7 @@ export class HistoryOrder {
     return this.#recent.get(id) ?? this.#older.get(id)
   }
 
-  /** Two generations, because it is cheap to drop a whole one. */
+  /** Stores the state of a call. States are kept in two maps, because dropping the whole older map is cheap. */
   #set(id: number, state: State): void {
     if (this.#recent.size >= CALLS_TRACKED) {
       this.#hasDropped ||= this.#older.size > 0

@@ -13,7 +13,7 @@ import { validateRecord } from './validate-record.ts'
 import { isObject } from './record-checks.ts'
 import { convertToUtf8 } from './encoding.ts'
 
-/** The bootstrap entries of a log can be large. */
+/** The size limit of a record is high, because the bootstrap entries of a log can be large. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
 const NEWLINE = 0x0a

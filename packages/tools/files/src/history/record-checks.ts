@@ -4,13 +4,15 @@
  */
 
 interface FieldError {
-  /** Below the checked value: `facts[0].what`. Empty for the value itself. */
+  /**
+   * The path of the invalid field within the checked value, such as `facts[0].what`. It is empty for the value itself.
+   */
   readonly path: string
-  /** Follows "must be". */
+  /** The text that follows "must be" in the error message. */
   readonly expected: string
 }
 
-/** Null if the value is valid. */
+/** A check returns null if the value is valid. */
 export type Check = (value: unknown) => FieldError | null
 
 export function check(expected: string, isValid: (value: unknown) => boolean): Check {
@@ -35,7 +37,7 @@ export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Che
 
 export const INTEGER: Check = check('an integer', Number.isSafeInteger)
 
-/** May be above 2^53-1, and then is rounded. */
+/** Accepts a non-negative integer, including one above 2^53-1 that has been rounded. */
 export const ROUNDED: Check = check(
   'an integer of at least 0',
   (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0,
@@ -103,7 +105,7 @@ export function objectOf(fields: Fields): Check {
   }
 }
 
-/** An object without other fields. `expected` is for the error of an unknown field. */
+/** Like `objectOf`, but rejects an unknown field with the error text `expected`. */
 export function strictObjectOf(fields: Fields, expected: string): Check {
   const known = objectOf(fields)
   return (value) => {
@@ -114,7 +116,7 @@ export function strictObjectOf(fields: Fields, expected: string): Check {
   }
 }
 
-/** Objects whose fields depend on the value of one of them. */
+/** Checks a tagged union. The value of the field `tag` selects the row of checks for the other fields. */
 export function byTag(tag: string, rows: Readonly<Record<string, Fields>>): Check {
   const known = oneOf(Object.keys(rows))
   const checks = new Map<unknown, Check>(Object.entries(rows).map(([word, fields]) => [word, objectOf(fields)]))

@@ -9,7 +9,6 @@ import type { HistoryRecord, RunRecord } from '@fourtwelve/protocol'
 const FORMAT = 'fourtwelve-registers'
 const VERSION = 1
 
-/** An exported run. */
 export interface RegisterRun extends RegisterSummary {
   readonly scenario: string
   readonly seed: number

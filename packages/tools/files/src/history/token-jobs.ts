@@ -16,20 +16,20 @@ import {
 } from '@fourtwelve/protocol'
 import type { FinishedJob } from '@fourtwelve/scenario'
 
-/** Of a longer history, the last ones. */
+/** Only this many of the newest jobs are tracked. */
 const JOBS_MAX = 10_000
-/** Of the jobs before those, so many failed ones are kept, and as many that read an old value. */
+/** Among the jobs that JOBS_MAX drops, this many failed jobs are kept, and as many that read a stale value. */
 const WRONG_JOBS_MAX = 1_000
-/** Requests without a response for so long are forgotten. */
+/** If more requests than this have no response yet, the oldest is forgotten. */
 const OPEN_MAX = 10_000
-/** Of the paths that one token has written, the newest. */
+/** A job remembers its writes to at most this many paths, and forgets the oldest path first. */
 const WRITES_MAX = 100
 
 interface TokenJob {
   readonly began: Micros
   ended: Micros
   readonly operations: Set<number>
-  /** Its last write to each path. */
+  /** The job's last write to each path. */
   readonly written: Map<string, StorageAccess>
   /** The paths whose last request failed. */
   readonly failed: Set<string>
@@ -38,7 +38,7 @@ interface TokenJob {
 
 export interface TokenJobs {
   observe(record: HistoryRecord): void
-  /** In the order of their start. */
+  /** Returns the jobs in the order in which they began. */
   jobs(): readonly FinishedJob[]
 }
 

@@ -50,7 +50,7 @@ type RowsOf<Kinds, Tag extends keyof Kinds & string> = {
   readonly [Word in Kinds[Tag] & string]: FieldsOf<Extract<Kinds, Readonly<Record<Tag, Word>>>, Tag>
 }
 
-/** All values of a union of strings. */
+/** Accepts the members of a union of strings. They are passed as a record, so that the compiler finds missing ones. */
 const valuesOf = <Value extends string>(values: Readonly<Record<Value, true>>): Check => oneOf(Object.keys(values))
 
 const FROM_0 = integer(0)
@@ -103,7 +103,7 @@ const SWITCHES_CHECK = strictObjectOf(
   `absent: it is not one of the switches ${Object.keys(SWITCHES).join(', ')}`,
 )
 
-/** 0: no response. `sys/health` returns any status that the request asks for. */
+/** The status 0 means no response. The range is wide, because `sys/health` returns any status that is asked for. */
 const STATUS = check(
   '0, or an integer from 100 to 999',
   (status) =>
@@ -204,7 +204,7 @@ const ROWS: RowsOf<HistoryRecord, 'kind'> = {
 
 const CHECKS = new Map<unknown, Check>(Object.entries(ROWS).map(([kind, fields]) => [kind, objectOf(fields)]))
 
-/** Returns an error, or null. `isFirst`: the first record of the file. */
+/** Returns what is wrong with a record, or null. `isFirst` is true for the first record of the file. */
 export function validateRecord(record: unknown, isFirst: boolean): string | null {
   if (!isObject(record)) return 'a record must be an object'
   const { kind, version } = record

@@ -1,4 +1,4 @@
-/** Decides, before any request, whether a scenario may be played on a real cluster, and what it will create there. */
+/** Decides, before any request, whether a scenario may run on a real cluster, and what it will create there. */
 
 import { formatDuration, micros, seconds, type Micros, type JsonValue, type VaultRequest } from '@fourtwelve/protocol'
 import { givenRequests } from '@fourtwelve/scenario/simulated'
@@ -22,28 +22,30 @@ import { createState, ROOT, type SandboxedRequest, type SandboxState } from '../
 import { listUnjudgedReads, type MovedTemplate, type UnjudgedReads } from './read-backs.ts'
 
 const RUN_SECONDS_MAX = 1_800
-/** A run is stopped so long after its planned end. */
+/** A run is stopped this many seconds after its planned end. */
 export const OVERTIME_SECONDS_MAX = 300
-/** Tokens last so much longer than the planned run, for its overtime and for the setup. */
+/** The run's tokens last this much longer than the planned run, to cover the setup and any overtime. */
 const TOKEN_MARGIN_SECONDS = 600
 const REFUSALS_SHOWN_MAX = 8
-/** It stands for a value that only the run knows. No name of a mount or a policy may have a tilde. */
+/** A placeholder for a saved value that is not known before the run. No name of a mount or policy may have a tilde. */
 const UNKNOWN = '~saved'
 
 export interface Plan {
   readonly scenario: Scenario
   readonly layout: Layout
-  /** What the user's token sends for the scenario. */
+  /** The scenario's requests that are sent with the user's own token. */
   readonly ofUser: readonly (SandboxedRequest & Pick<VaultRequest, 'method'>)[]
   readonly hasBatchTokens: boolean
   readonly hasWrapping: boolean
-  /** By client, the reads of a write that the job depends on, although no response tells whether they lack it. */
+  /**
+   * For each client, the reads that depend on an earlier write, but whose responses cannot show whether they are stale.
+   */
   readonly unjudgedReads: ReadonlyMap<string, UnjudgedReads>
   /** How long the run takes if every request is answered at once. */
   readonly time: Micros
 }
 
-/** Throws UserError with all that is refused. */
+/** Returns the plan of a real run. Throws a UserError that lists the parts of the scenario that are refused. */
 export function checkScenario(scenario: Scenario): Plan {
   const pauses = scenario.clients.map((client) => sumLongestPauses(client, scenario.clients))
   const time = micros(sumPlannedTime(scenario) + Math.max(0, ...pauses))
@@ -157,7 +159,10 @@ function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
       yield `faults: ${describeFaultRow(row)}: ${NO_FAULTS}`
 }
 
-/** After a refused request, its values count as tokens and the like, so that one mistake is reported once. */
+/**
+ * Saves placeholders for the values that a request would save. A refused request is treated as if it had issued a
+ * token, so that later requests do not report the same mistake again.
+ */
 function pretendToSave(
   { save }: RequestTemplate,
   moved: SandboxedRequest | null,

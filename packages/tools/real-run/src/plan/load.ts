@@ -3,16 +3,19 @@
 import { findJobRate, type Scenario } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
 
-/** Requests a second, to each address. */
+/** The default limit of requests per second to each address. */
 export const DEFAULT_RATE = 100
 export const RATE_MIN = 2
 export const RATE_MAX = 1_000
-/** Of the steps and clients of one run. It also bounds the tokens and secrets that must be removed. */
+/** The most requests that the steps and clients of a run may send. This also bounds what must be removed afterward. */
 export const REQUESTS_MAX = 20_000
-/** Requests that wait for their turn or their response. */
+/** The most requests that may wait for the rate limit or for a response at one time. */
 export const OPEN_REQUESTS_MAX = 500
 
-/** `requests` is what the simulation has sent. Throws UserError. */
+/**
+ * Throws UserError if the scenario sends too many requests, in total or per second. `requests` is the number that its
+ * simulation sent.
+ */
 export function checkLoad({ clients }: Scenario, requests: number, addresses: number, rate: number): void {
   if (requests > REQUESTS_MAX)
     throw new UserError(

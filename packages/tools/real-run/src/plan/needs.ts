@@ -5,9 +5,9 @@ import { writeRule } from '../sandbox/policy-text.ts'
 import type { Plan } from './check-scenario.ts'
 
 export interface Need {
-  /** For a policy that fits every run. */
+  /** The path as a policy pattern that fits every run. */
   readonly pattern: string
-  /** One of the paths of this run. */
+  /** A path of this run that matches the pattern, on which the token's capabilities are checked. */
   readonly path: string
   readonly capabilities: readonly string[]
 }

@@ -3,7 +3,7 @@
 import { micros } from '@fourtwelve/protocol'
 import type { MetricName, ReplyExpectation, RequestTemplate, Scenario, Step } from '@fourtwelve/scenario'
 
-/** A real server tells neither who has answered nor what it has stored. */
+/** The metrics that a real run lacks, because a real server reports neither which node answered nor what it stored. */
 const UNSEEN_METRICS: ReadonlySet<MetricName> = new Set([
   'forwarded',
   'stale_reads',
@@ -20,7 +20,9 @@ const UNSEEN_METRICS: ReadonlySet<MetricName> = new Set([
 
 export const isSeen = (name: MetricName): boolean => !UNSEEN_METRICS.has(name)
 
-/** The keys of an expectation that are not checked. The two times follow from the simulated lag. */
+/**
+ * Lists the keys of an expectation that a real run does not check. `after` and `within` depend on the simulated lag.
+ */
 export const listUnchecked = (expect: ReplyExpectation | null): readonly string[] =>
   Object.entries({
     served_by: expect?.servedBy,
@@ -46,7 +48,7 @@ const keepStep = (step: Step): Step =>
       ? { kind: 'wait', for: micros(0), note: step.note }
       : step
 
-/** The scenario has no faults but changes of the lag. */
+/** Removes the faults, and the checks that a real run cannot make. Only lag changes may be among the faults. */
 export function keepObservable(scenario: Scenario): Scenario {
   const { expect } = scenario
   const thresholds = (expect.liveThresholds ?? expect.thresholds).filter(({ metric }) => isSeen(metric.name))

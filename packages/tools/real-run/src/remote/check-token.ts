@@ -8,7 +8,7 @@ import { allowMs, isSuccess, readField, type Operator } from './operator.ts'
 
 const CHECK_MS_MAX = 10_000
 
-/** Writes nothing. Throws UserError. */
+/** Throws UserError unless the user's token has the type, TTL and capabilities that the plan needs. Writes nothing. */
 export async function checkToken(operator: Operator, plan: Plan, signal: AbortSignal): Promise<void> {
   const needs = listNeeds(plan)
   const refuse = (problem: string): UserError =>

@@ -23,7 +23,7 @@ import { DEFAULT_RATE } from '../plan/load.ts'
 
 export interface RemoteNode extends Target {
   readonly node: NodeId
-  /** At the last look. */
+  /** Whether the node was active in its latest status response. */
   isActive: boolean
 }
 
@@ -31,12 +31,12 @@ export interface Connection {
   readonly server: Server
   /** The node that was active at the start is the first. A single address may be that of a load balancer. */
   readonly nodes: readonly RemoteNode[]
-  /** Requests a second, to each address. Unless the user has given it, it holds only after `useFullRate`. */
+  /** The limit of requests per second to each address. Unless the user set it, it applies only after `useFullRate`. */
   rate: number
   readonly isRateGiven: boolean
-  /** Call it when the user has agreed to the rate. */
+  /** Raises the limit from the cautious initial rate to `rate`. Call this after the user has confirmed the plan. */
   useFullRate(): void
-  /** The first refusal of a quota. From then on, the rate is a cautious one. */
+  /** Returns the first refusal by a quota, or null. After a refusal, requests are sent at a cautious rate. */
   readonly readQuotaStop: () => QuotaStop | null
   readonly skipsVerification: boolean
   /** Updates the roles. Returns whether any address has answered. */
@@ -46,7 +46,7 @@ export interface Connection {
 
 const NEVER = new AbortController().signal
 
-/** Throws UserError. */
+/** Throws UserError if the addresses do not lead to one usable cluster, or if a quota refuses a request. */
 export async function connect(
   given: readonly string[],
   env: Environment,
@@ -99,7 +99,7 @@ export async function connect(
   }
 }
 
-/** Throws UserError. */
+/** Throws UserError if a quota has refused any request so far. */
 export function refuseAfterQuota({ readQuotaStop }: Pick<Connection, 'readQuotaStop'>): void {
   const stop = readQuotaStop()
   if (stop !== null) throw new UserError(`nothing was written, because ${describeQuotaStop(stop)}`)

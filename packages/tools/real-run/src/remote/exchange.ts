@@ -20,7 +20,7 @@ import { bodyOf, isSuccess } from './operator.ts'
 import type { Senders, RunContext } from './set-up.ts'
 import type { WriteOrder } from './write-order.ts'
 
-/** Longer than the longest wait of a standby that `compare` recommends. */
+/** This timeout exceeds the longest wait on a standby that `compare` recommends. */
 const SCENARIO_RESPONSE_MS_MAX = 15_000
 
 export interface Player extends RunContext {
@@ -32,7 +32,7 @@ export interface Player extends RunContext {
   readonly onDelay: () => void
 }
 
-/** Throws Refusal before anything is sent. */
+/** Sends a request of the scenario to a real node. If the sandbox forbids it, throws Refusal and sends nothing. */
 export function exchange(player: Player, target: RemoteNode, request: VaultRequest): Promise<SendResult> {
   const moved = moveRequest(request, player.state, false)
   if (moved === null) throw new Error('only a row of `given` needs no request')

@@ -1,6 +1,6 @@
 /**
- * Plays the steps and clients of a scenario on a real cluster.
- * Invariant: when it ends, for whatever reason, no request is open and none will follow.
+ * Runs the steps and clients of a scenario on a real cluster.
+ * Invariant: when the run ends, for whatever reason, no request is open and none will follow.
  */
 
 import type { Cluster, NodeStatus } from '@fourtwelve/runtime-contract'
@@ -21,7 +21,7 @@ import { awaitNodes, type Senders, type RunContext } from './set-up.ts'
 import { WriteOrder } from './write-order.ts'
 
 const LOOK_MS = 1_000
-/** Looks in a row at which no address answers. */
+/** The run stops after this many status checks in a row at which no address answers. */
 const SILENT_LOOKS_MAX = 3
 
 /** The run could not go on. */
@@ -161,7 +161,9 @@ export async function play(
   return { run, wrongJobs: collector.list(), ...counts }
 }
 
-/** The runner reads only the role, because `awaitApplied` does without positions. */
+/**
+ * Returns a status whose indexes are placeholders. The runner reads only the role, since `awaitApplied` uses a marker.
+ */
 const describeNode = ({ node, isActive }: RemoteNode, isAlone: boolean): NodeStatus => ({
   node,
   running: true,

@@ -17,7 +17,7 @@ import type { Inventory } from './inventory.ts'
 import { writeRunRecord } from './run-record.ts'
 
 const SETUP_REQUEST_MS_MAX = 15_000
-/** For a node to show a write. */
+/** How long a node may take until a write is readable on it. */
 const CATCH_UP_MS_MAX = 60_000
 const POLL_MS = 20
 const MARKER_PATH = 'cubbyhole/fourtwelve-marker'
@@ -33,7 +33,7 @@ export interface RunContext {
 /** The real tokens that stand for the scenario's root token. */
 export type Senders = Readonly<Record<'root' | NonNullable<SandboxedRequest['sender']>, string>>
 
-/** Throws UserError, or the reason of the signal. No request is open then. */
+/** Throws UserError if the setup fails, or the signal's reason if it is aborted. No request is in flight afterward. */
 export async function setUp(context: RunContext, signal: AbortSignal): Promise<Senders> {
   const { plan, operator, inventory, state, connection } = context
   const { layout, scenario } = plan
@@ -76,7 +76,7 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
 
   await writeFirstPolicy(null)
   await writePolicy(layout.defaultPolicy, DEFAULT_POLICY)
-  // A child of the user's token would inherit the policies of the user's entity.
+  // The run's first token is an orphan, because a child would inherit the policies of the user's entity.
   const first = {
     policies: [layout.prefix, ...[...layout.named].filter((name) => !isNamedForJob(name))],
     no_parent: true,
@@ -104,7 +104,10 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
   return senders
 }
 
-/** A proxy that forces its own token on requests would give the scenario that token's rights and cubbyhole. */
+/**
+ * Throws UserError if a proxy replaces the tokens of requests with its own, because the scenario would then have that
+ * token's rights and cubbyhole.
+ */
 async function requireOwnToken(operator: Operator, token: string, policy: string, signal: AbortSignal): Promise<void> {
   const self = await operator.send(
     { method: 'GET', path: 'auth/token/lookup-self', token, isRepeatable: true },
@@ -118,7 +121,9 @@ async function requireOwnToken(operator: Operator, token: string, policy: string
     )
 }
 
-/** Writes a marker, and reads it on the nodes, which is the same in every product. Returns null, or what went wrong. */
+/**
+ * Writes a marker, and waits until the nodes return it. This works with every product. Returns null or an error text.
+ */
 export async function awaitNodes(
   { operator, inventory }: RunContext,
   nodes: readonly RemoteNode[],

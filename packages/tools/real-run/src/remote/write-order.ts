@@ -20,16 +20,19 @@ export class WriteOrder {
   /** By path and value, the writes that are open, and when the last one was acknowledged. */
   readonly #writes = new Map<string, { open: number; acknowledged: number }>()
 
-  /** Call it before the request is sent. What it returns gives the time of the write that the answer shows. */
+  /**
+   * Notes a request before it is sent, and returns a function to call with the response. For a read, that function
+   * returns when the write of the returned value was acknowledged, or UNBOUNDED if this is unknown.
+   */
   begin(method: Method, moved: SandboxedRequest): (answer: Answer, now: number) => number {
     if (!returnsWrites(moved) || method === 'LIST' || moved.wrapTtl !== undefined) return () => UNBOUNDED
     if (method === 'GET')
       return (answer) => {
         const isAbsent = 'status' in answer && answer.status === 404
-        // A refusal shows no value, so it shows no old one.
+        // An error response has no value, so it is never stale.
         if (!isAbsent && !isSuccess(answer)) return UNBOUNDED
         const write = this.#writes.get(`${moved.path} ${isAbsent ? ABSENT : describeValue(bodyOf(answer)['data'])}`)
-        // What no request of the run has written is from `given`.
+        // A value that no request of the run has written comes from `given`, and so precedes every write.
         return write === undefined ? 0 : write.open > 0 ? UNBOUNDED : write.acknowledged
       }
     const key = `${moved.path} ${method === 'DELETE' ? ABSENT : describeValue(moved.body)}`

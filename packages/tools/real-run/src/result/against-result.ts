@@ -31,14 +31,14 @@ import type { Played } from '../remote/play.ts'
 import type { Remains } from '../remote/inventory.ts'
 import { findCaveat } from './caveat.ts'
 
-/** With more of its requests delayed by the rate limit, a run that passes shows nothing: a delay hides lag. */
+/** A passing run is inconclusive if the rate limit delayed more than this share of its requests, as delays hide lag. */
 const DELAYED_SHARE_MAX = 0.05
 
 export interface RealStep {
   readonly step: number
   readonly action: string
   readonly node: string | null
-  /** 0 without a response, null without a request. */
+  /** The HTTP status. It is 0 if no response came, and null if the step sent no request. */
   readonly status: number | null
   readonly errors: readonly string[]
   readonly warnings: readonly string[]
@@ -74,40 +74,40 @@ interface RealClient {
   readonly failed_jobs: number
   readonly old_value_jobs: number
   readonly missed_hand_over_jobs: number
-  /** Those of these two counts that may be too low, because no response tells whether a read was stale. */
+  /** The names of the two counts above that may be too low, because responses cannot show whether a read was stale. */
   readonly unjudged: readonly string[]
-  /** The most frequent first, without those of a node that is behind. */
+  /** The error responses, most frequent first, except those which say that a node is behind. */
   readonly rejections: readonly { readonly status: number; readonly reason: string; readonly count: number }[]
 }
 
-/** As printed by `--json`. */
+/** The result of `run --against`, as `--json` prints it. */
 export interface AgainstResult {
   readonly scenario: string
   readonly runtime: 'real'
-  /** Of the real cluster. */
+  /** The verdict of the real run, not of the simulation. */
   readonly verdict: Verdict
   readonly reason: string
-  /** Why a run in which no job went wrong may prove nothing. Null if there is no such doubt. */
+  /** Why a run without failed jobs or stale reads may prove nothing, or null if there is no such doubt. */
   readonly caveat: string | null
   readonly server: { readonly name: string; readonly product: string; readonly version: string }
   readonly nodes: readonly { readonly node: string; readonly address: string }[]
   readonly prefix: string
   readonly mitigation: string | null
-  /** Null if the run was stopped. */
+  /** The results on the real cluster, or null if the run was stopped. */
   readonly real: RealRun | null
   readonly simulation: RunJson
   /** The scenario's `lag_errors`. The run says nothing about those that are not `reproduced`. */
   readonly lag_errors: readonly LagErrorJson[]
   readonly notes: readonly string[]
-  /** Empty if all that the run created is removed. */
+  /** What the run created and could not remove. */
   readonly remains: readonly Remains[]
 }
 
 export interface Outcome {
   readonly simulated: RunReport
-  /** What was played on the real cluster. */
+  /** The scenario as it ran on the real cluster, without what only a simulation can do or check. */
   readonly observable: Scenario
-  /** Or why the run was stopped. */
+  /** The finished run, or the reason why it was stopped. */
   readonly played: Played | string
   readonly connection: Connection
   readonly plan: Plan
@@ -200,7 +200,7 @@ const hasChecks = ({ run, evaluation }: RunReport): boolean =>
   evaluation.thresholds.length + evaluation.mustHappen.length > 0 ||
   run.steps.some(({ verdict }) => verdict === 'pass' || verdict === 'fail')
 
-/** Why the run shows nothing, whatever its checks say. */
+/** Returns why the run is inconclusive whatever its checks say, or null. */
 function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean): string | null {
   const { requests, lost, jobs, failed_jobs: failed } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return 'no request got a response'
@@ -215,7 +215,7 @@ function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean
 
 const FAILURE_METRIC = /^(?:failed_|wrong_|unexpected|lost|http_[45])/
 
-/** Why a run that passes has not tried what its checks are about. */
+/** Returns why a passing run did not really test what its checks are about, or null. */
 function findEmptyPass({ scenario, run, evaluation }: RunReport, { unjudgedReads }: Plan): string | null {
   if (evaluation.verdict !== 'pass') return null
   const metrics = [...scenario.expect.thresholds, ...scenario.expect.mustHappen].map(({ metric }) => metric)

@@ -18,7 +18,7 @@ const TYPE_NAMES: Partial<Record<Mount['type'], string>> = {
 interface PlanFacts {
   readonly connection: Connection
   readonly namespace: string | null
-  /** What the simulation has sent. */
+  /** The number of requests that the simulation sent. */
   readonly requests: number
   readonly width: number
 }
@@ -65,7 +65,7 @@ export function describePlan({ scenario, layout, hasBatchTokens, hasWrapping, ti
   return `${wrapLines(lines.join('\n'), facts.width)}\n\n`
 }
 
-/** The lines after the first are a shell script. */
+/** Lists what remains on the cluster, as an introduction followed by a shell script that removes it. */
 export const describeRemains = (remains: readonly Remains[], why: string | null): string =>
   [
     `fourtwelve: these things remain on the cluster${why === null ? '' : ` (${why})`}.`,

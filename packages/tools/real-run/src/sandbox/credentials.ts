@@ -8,7 +8,7 @@ import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { createHmac, generateKeyPairSync, randomBytes, sign } from 'node:crypto'
 import { Refusal } from './refusal.ts'
 
-/** What a server has issued to the run. A request may name no other. */
+/** The kinds of values that a server issues. A request may use only values that were issued to this run. */
 export type IssuedKind = 'token' | 'accessor' | 'entity' | 'mount-accessor' | 'secret-id'
 
 const TOKEN_FORM = /\b(?:hv[sbr]|[sbr])\.[\w.-]{20,}/g
@@ -21,7 +21,7 @@ export class Credentials {
   readonly #keyPair = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   readonly publicKey: string = this.#keyPair.publicKey.export({ type: 'spki', format: 'pem' }).toString()
 
-  /** Returns the alias. */
+  /** Registers a value that the server has issued, and returns its alias. */
   add(kind: IssuedKind, real: string, alias: string = `${kind}-${this.#issued.size + 1}`): string {
     const known = this.#aliases.get(real)
     if (known !== undefined) return known
@@ -30,7 +30,7 @@ export class Credentials {
     return alias
   }
 
-  /** For a token that no request of the scenario may name. */
+  /** Hides a token behind an alias in responses, without letting the scenario's requests use that alias. */
   conceal(real: string, alias: string): void {
     this.#aliases.set(real, alias)
   }
@@ -41,7 +41,10 @@ export class Credentials {
     throw new Refusal(`it names no ${kind.replace('-', ' ')} of this run: save one from an earlier response`)
   }
 
-  /** A password, role ID or secret ID. Equal texts stay equal, so a wrong password stays wrong. */
+  /**
+   * Replaces a password, role ID or secret ID of the scenario with a keyed hash. Equal texts get equal hashes, so
+   * logins succeed and fail as written. The alias of an issued secret ID becomes the real one.
+   */
   scramble(value: JsonValue, start: string = ''): string {
     const text = typeof value === 'string' ? value : JSON.stringify(value)
     const issued = this.#issued.get(text)
@@ -52,7 +55,9 @@ export class Credentials {
     return real
   }
 
-  /** The same claims and `more`, with a signature of this run if the scenario's own keys accept the JWT. */
+  /**
+   * Signs a JWT's claims, plus `more`, with the run's key. The signature is made invalid if `keys` reject the original.
+   */
   signAgain(jwt: string, keys: readonly PublicKey[], more: JsonObject): string {
     const token = parseToken(jwt)
     if (token === null) return 'malformed'

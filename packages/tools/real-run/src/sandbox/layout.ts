@@ -16,14 +16,17 @@ export const NAMED_FOR_JOBS_MAX = 1_000
 /** The plan has this text in place of `${session}`. No real name has a tilde. */
 export const ANY_SESSION = '~session'
 const NAME = /^[a-z\d_][\w.@-]{0,99}$/i
-/** In a path or a pattern of userpass. A wildcard that stands alone matches the prefix, too. */
+/**
+ * Matches what precedes the user name in a userpass path or pattern, where the run's prefix is inserted. A lone
+ * wildcard is skipped, because it already matches the prefix.
+ */
 const BEFORE_USER = /^\/(?:users|login|\+)\/(?![*+]|$)/
 
 export const AUTH_TYPES = ['userpass', 'approle', 'jwt', 'oidc', 'kubernetes'] as const
 type MountType = 'kv1' | 'kv2' | 'transit' | (typeof AUTH_TYPES)[number]
 
 export interface Mount {
-  /** On the real cluster, with `auth/` for an auth method, and without a slash at the end. */
+  /** The path on the real cluster, with `auth/` for an auth method, and without a trailing slash. */
   readonly path: string
   readonly type: MountType
 }
@@ -31,7 +34,10 @@ export interface Mount {
 /** The prefix of the run that a name belongs to. */
 export const findPrefix = (name: string): string | null => PREFIX.exec(name)?.[0] ?? null
 
-/** The same for a path as `sys/mounts` and `sys/auth` list it. A run mounts only below its prefix, never at it. */
+/**
+ * Returns the run prefix of a path that `sys/mounts` or `sys/auth` lists, or null. A run mounts only below its prefix,
+ * never at it.
+ */
 export function findMountPrefix(path: string): string | null {
   const prefix = findPrefix(path)
   return prefix !== null && /^\/[^/]/.test(path.slice(prefix.length)) ? prefix : null
@@ -39,7 +45,7 @@ export function findMountPrefix(path: string): string | null {
 
 export const isAuthMount = ({ path }: Pick<Mount, 'path'>): boolean => path.startsWith('auth/')
 
-/** Below `sys/`, where it is enabled and disabled. */
+/** Returns the path below `sys/` at which a mount is enabled and disabled. */
 export const systemPathOf = (mount: Pick<Mount, 'path'>): string =>
   `sys/${isAuthMount(mount) ? '' : 'mounts/'}${mount.path}`
 
@@ -67,16 +73,20 @@ function matchesPlanned(name: string, planned: Iterable<string>): boolean {
 
 export class Layout {
   readonly prefix: string = PREFIX_START + randomBytes(5).toString('hex')
-  /** It stands for `default`, which a cluster may have extended. */
+  /** The run's replacement for the policy `default`, which the real cluster may have extended. */
   readonly defaultPolicy: string = `${this.prefix}-default`
   readonly mounts: Mount[] = []
-  /** The policies that the run writes. One has the name of the prefix: that of the token which stands for root. */
+  /**
+   * The policies that the run writes. The policy named like the prefix belongs to the token that stands in for root.
+   */
   readonly policies: Set<string> = new Set([this.prefix, this.defaultPolicy])
   /** The policies that tokens and roles get. They need not exist. */
   readonly named: Set<string> = new Set([this.defaultPolicy])
-  /** Those of the scenario. They become folders below the prefix. */
+  /** The scenario's namespaces, which become folders below the prefix. */
   readonly namespaces: string[] = []
-  /** Every simulated cluster starts with it. It is mounted only if the scenario uses it. */
+  /**
+   * The mount `secret/`, which every simulated cluster starts with. A real run mounts it only if the scenario uses it.
+   */
   readonly secret: Mount = { path: `${this.prefix}/secret`, type: 'kv2' }
   /** How long a token of the run lasts at most. */
   readonly tokenSeconds: number
@@ -129,7 +139,9 @@ export class Layout {
     return mount.path + moved.slice(mount.path.length).replace(BEFORE_USER, `$&${this.nameAlias('')}`)
   }
 
-  /** A login creates an entity, which outlives the mount. An alias with this name tells whose it is. */
+  /**
+   * Prefixes the name of an entity alias. A login's entity outlives the mount, and this name shows which run made it.
+   */
   nameAlias(name: string): string {
     return `${this.prefix}-${name}`
   }
@@ -168,7 +180,7 @@ export class Layout {
     return mount
   }
 
-  /** Returns the name on the real cluster. `into` is `policies` or `named`. */
+  /** Adds a policy to `into`, which is `policies` or `named`, and returns its name on the real cluster. */
   addPolicy(namespace: string, written: string, into: Set<string>): string {
     const name = written.trim().toLowerCase()
     if (name === 'root') throw new Refusal('the policy root reaches all data: name a policy of `given`')
@@ -186,7 +198,7 @@ export class Layout {
     return moved
   }
 
-  /** Gives the names of the scenario back to a text of the server. */
+  /** Removes the run's prefix from a text of the server, so that the text has the scenario's own names. */
   restore(text: string): string {
     if (text === this.prefix) return 'root'
     return text.includes(this.prefix) ? text.replaceAll(new RegExp(`${this.prefix}(?:\\.\\d+)?[-/]`, 'g'), '') : text

@@ -98,7 +98,7 @@ const AUTH_ROUTES: Readonly<Partial<Record<Mount['type'], readonly Route[]>>> = 
 
 const TRANSIT_PATH =
   /^(?:keys(?:\/[^/]*(?:\/(?:rotate|config|trim))?)?|(?:encrypt|decrypt|rewrap|sign|verify|hmac|datakey|restore|backup|export)\/.+)$/
-/** Such a key is in a device or a service of the cluster, and not in the mount. */
+/** Matches a managed or external transit key, which is kept in a device or service outside the mount. */
 const OUTSIDE_KEY = /"(?:managed|external)[-_]?key\w*":\s*(?!""|null)|"type":\s*"(?:managed|external)/i
 
 export function moveMountRequest(
@@ -148,7 +148,7 @@ function moveAuthRequest(
   )
   if (route.kind !== 'login' && typeof body['role_id'] === 'string') state.roleIds.set(role, body['role_id'])
   if (route.kind === 'role' && mount.type === 'approle') {
-    // The server would make up a role ID that does not name the run.
+    // The role ID is always set, because one that the server generates would lack the run's prefix.
     const id = state.roleIds.get(role) ?? state.layout.nameAlias(randomUUID())
     state.roleIds.set(role, id)
     body['role_id'] = id
@@ -158,7 +158,7 @@ function moveAuthRequest(
   return route.kind === 'login' ? moveLogin(body, rest, mount, state) : { body }
 }
 
-/** The mount limits the TTLs of its tokens, so those of a role stay as they are. */
+/** Rewrites a role for the sandbox. Its TTLs stay as they are, because the mount limits the TTLs of its tokens. */
 function moveRole(
   { body, namespace }: ScenarioRequest,
   rest: string,
@@ -224,7 +224,7 @@ function moveLogin(
     return { body: { ...body, jwt: credentials.sign(claims) }, ...named(sub) }
   }
   const jwt = typeof body['jwt'] === 'string' ? body['jwt'] : ''
-  // The user_claim of a role names one of these copies, so the claims that a role binds stay as they are.
+  // Each claim gets a prefixed copy for the role's `user_claim`, so that the bound claims can stay unchanged.
   const copies = Object.fromEntries(
     Object.entries(parseToken(jwt)?.claims ?? {}).map(([claim, value]) => [
       layout.nameAlias(claim),

@@ -29,7 +29,7 @@ const DEFAULT_RULES: ReadonlyMap<string, readonly string[]> = new Map([
 const BUILT_IN = /^(?:sys|identity|cubbyhole|auth\/token)\//
 const EVERYTHING = ['create', 'read', 'update', 'patch', 'delete', 'list']
 
-/** HCL reads `${` and escapes in its own way. */
+/** Quotes a plain value for HCL. Refuses text with `$` or escapes, which HCL reads differently from JSON. */
 function quote(value: JsonValue): string {
   if ((typeof value === 'object' && value !== null) || (typeof value === 'string' && /["\\$\p{C}]/u.test(value)))
     throw new Refusal(`a policy may not have ${JSON.stringify(value)}: use plain text without quotes, "\\" and "$"`)
@@ -48,7 +48,7 @@ export const writeRule = (path: string, capabilities: Iterable<string>, more: re
 
 export const DEFAULT_POLICY: string = Array.from(DEFAULT_RULES, (rule) => writeRule(...rule)).join('\n')
 
-/** Of the token that stands for root. */
+/** Returns the policy of the token that stands in for the scenario's root token. */
 export const writeRootPolicy = ({ prefix }: Layout): string =>
   [
     ...[`${prefix}/*`, `auth/${prefix}/*`].map((path) => writeRule(path, EVERYTHING)),
@@ -64,7 +64,7 @@ export function movePolicy(text: string, namespace: string, layout: Layout): str
     movePattern(rule, namespace, layout).map((path) => writeRule(path, rule.capabilities, writeParameters(rule))),
   )
   const ofTokens = TOKEN_PATHS.flatMap((path) => narrowWildcards(rules, path))
-  // Vault refuses an empty text.
+  // The first line is always there, because Vault refuses an empty policy.
   return ['# Written by fourtwelve for one run.', ...moved, ...ofTokens].join('\n')
 }
 
@@ -90,7 +90,7 @@ function keepBuiltIn(path: string, rule: PathRule): readonly string[] {
   throw new Refusal(`a policy may not grant ${path}, which is outside the run's own mounts: remove that rule`)
 }
 
-/** What the wildcards of a policy grant on an exact path. */
+/** Returns an exact rule for `path` if the policy grants `update` on it only through a wildcard. */
 function narrowWildcards(rules: readonly PathRule[], path: string): readonly string[] {
   if (rules.some((rule) => rule.path === path)) return []
   const [best] = rules

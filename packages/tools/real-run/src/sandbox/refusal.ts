@@ -11,7 +11,7 @@ export function readBody({ body }: VaultRequest): JsonObject {
   throw new Refusal('its body is not JSON')
 }
 
-/** Vault reads some keys in any case, so only the exact spelling passes. */
+/** Refuses every key that is not spelled exactly as in `allowed`, because Vault ignores the case of some keys. */
 export function requireKeys(object: object, allowed: readonly string[], what: string = 'field'): void {
   const other = Object.keys(object).find((key) => !allowed.includes(key))
   if (other === undefined) return
@@ -20,7 +20,7 @@ export function requireKeys(object: object, allowed: readonly string[], what: st
   )
 }
 
-/** A server or a proxy could resolve any of these to another path than the one that was checked. */
+/** Refuses a path that a server or proxy could resolve to a different path than the one that was checked. */
 export function requirePlainPath(path: string): void {
   const segments = path.replace(/\/$/, '').split('/')
   if (segments.some((segment) => /^[.\s]*(?:;|$)/.test(segment)) || /[%\\\p{C}]/u.test(path))

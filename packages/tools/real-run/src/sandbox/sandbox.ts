@@ -15,7 +15,7 @@ import { moveTokenRequest } from './token-requests.ts'
 
 const QUERY_KEYS = ['version', 'list', 'depth', 'standbyok', 'perfstandbyok', 'standbycode', 'performancestandbycode']
 
-/** Throws Refusal. Null for a row of `given` that needs no request. */
+/** Rewrites a request for the sandbox, or throws Refusal. Returns null for a row of `given` that needs no request. */
 export function moveRequest(request: VaultRequest, state: SandboxState, isGiven: boolean): SandboxedRequest | null {
   const moved = movePlainRequest(request, state, isGiven)
   if (moved === null || request.wrapTtl === '') return moved
@@ -49,7 +49,7 @@ function movePlainRequest(request: VaultRequest, state: SandboxState, isGiven: b
   return moveMountRequest(asked, moved, mount, state)
 }
 
-/** By their place in the response, the values that the server issues in reply to a request. */
+/** Maps each field of the response in which the server may issue a value to the kind of that value. */
 export function listIssued({ path, mount, wrapTtl, unwraps }: SandboxedRequest): Readonly<Record<string, IssuedKind>> {
   if (wrapTtl !== undefined)
     return { 'wrap_info.token': 'token', 'wrap_info.accessor': 'accessor', 'wrap_info.wrapped_accessor': 'accessor' }

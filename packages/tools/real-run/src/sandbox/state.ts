@@ -1,4 +1,4 @@
-/** What the sandbox knows of a run, and what it makes of a request. */
+/** The sandbox's state during a run, and the types of a request before and after the sandbox rewrites it. */
 
 import type { JsonObject, JsonValue, VaultRequest } from '@fourtwelve/protocol'
 import { parseSeconds, type PublicKey } from '@fourtwelve/vault-sdk/formats'
@@ -12,7 +12,7 @@ export const ROOT = 'root-token'
 /** An alias that a login may have given an entity, although no response has named that entity. */
 export interface Login {
   readonly mount: Mount
-  /** One of these is the name of the alias. */
+  /** The possible names of the entity alias. */
   readonly names: readonly string[]
 }
 
@@ -27,7 +27,7 @@ export interface SandboxState {
   readonly roleIds: Map<string, string>
   /** The aliases of the tokens that lack the default policy. */
   readonly withoutDefault: Set<string>
-  /** By the text that was sent, the text of the scenario's policy. */
+  /** Maps each rewritten policy text to the scenario's original text. */
   readonly policyTexts: Map<string, string>
 }
 
@@ -45,7 +45,6 @@ export interface ScenarioRequest extends ScopedPath {
   readonly request: VaultRequest
   readonly body: JsonObject
   readonly isWrite: boolean
-  /** Whether it is a row of `given`. */
   readonly isGiven: boolean
 }
 
@@ -58,7 +57,7 @@ export interface SandboxedRequest {
    */
   readonly sender?: 'parent' | 'user'
   readonly mount?: Mount
-  /** What must be removed once this has been sent. */
+  /** The mount or policy that the request creates, and that the run must remove. */
   readonly creates?: { readonly mount: Mount } | { readonly policy: string }
   readonly login?: Login
   /** The value of X-Vault-Wrap-TTL. */
@@ -69,7 +68,7 @@ export interface SandboxedRequest {
   readonly alias?: string
 }
 
-/** A list, or a text with commas. */
+/** Returns the real names of policies, which are given as a list or as comma-separated text. */
 export function movePolicyNames(value: JsonValue, namespace: string, layout: Layout): readonly string[] {
   const items: readonly JsonValue[] = Array.isArray(value) ? value : value === null ? [] : [value]
   return items
@@ -86,13 +85,13 @@ export function readFlag(body: JsonObject, key: string): boolean {
   throw new Refusal(`${key} must be true or false`)
 }
 
-/** No TTL, or a longer one, becomes that of the run's tokens. */
+/** Caps a TTL at that of the run's tokens, which also replaces a missing or zero TTL. */
 export function limitTtl(value: JsonValue | undefined, { tokenSeconds }: Layout): string {
   const parsed = parseSeconds(value ?? 0)
   if ('error' in parsed) throw new Refusal(`${JSON.stringify(value)} is not a TTL`)
   return `${parsed.value > 0 ? Math.min(parsed.value, tokenSeconds) : tokenSeconds}s`
 }
 
-/** A role ID is the name of its alias. */
+/** Scrambles a role ID and adds the run's prefix, because AppRole uses the role ID as the name of the entity alias. */
 export const moveRoleId = (value: JsonValue, { credentials, layout }: SandboxState): string =>
   credentials.scramble(value, layout.nameAlias(''))

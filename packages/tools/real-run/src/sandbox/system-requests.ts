@@ -17,7 +17,7 @@ import {
 } from './state.ts'
 import { Refusal, requireKeys } from './refusal.ts'
 
-/** These exist only in the root namespace. */
+/** Matches the status endpoints, which exist only in the root namespace. */
 export const STATUS_PATH: RegExp = /^sys\/(?:health|leader|seal-status)$/
 const TTL_FIELDS = ['default_lease_ttl', 'max_lease_ttl']
 const TUNING_FIELDS = [...TTL_FIELDS, 'token_type', 'description', 'user_lockout_config']

@@ -45,7 +45,7 @@ export function moveTokenRequest(asked: ScenarioRequest, state: SandboxState): S
   return key === 'accessor' && request.token === ROOT ? { ...moved, sender: 'user' } : moved
 }
 
-/** Zero asks for the TTL that the token has begun with. */
+/** Caps the increment of a renewal. Zero is kept, because it asks for the token's original TTL. */
 const limitIncrement = (increment: JsonValue, { layout }: SandboxState): JsonValue =>
   increment === 0 ? 0 : limitTtl(increment, layout)
 
@@ -81,7 +81,7 @@ function moveCreation(
   }
   if (hasJobPolicy) return { path: 'auth/token/create', body: { ...limited, no_parent: true }, sender: 'user' }
   return {
-    // `no_parent` needs sudo, and this path does not.
+    // `create-orphan` is used because, unlike `no_parent`, it needs no sudo.
     path: isOrphan && isRoot ? 'auth/token/create-orphan' : path,
     body: isOrphan && !isRoot ? { ...limited, no_parent: true } : limited,
     ...(isRoot ? { sender: 'parent' } : {}),

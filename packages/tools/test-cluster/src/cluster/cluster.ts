@@ -35,7 +35,7 @@ import type { TlsFiles } from './self-signed-certificate.ts'
 
 export interface ServeOptions extends Listening {
   readonly served: ServeConfig
-  /** Of random lags. Default 1, as in scenarios. */
+  /** The seed of random lags. The default is 1, as in scenarios. */
   readonly seed?: number
   readonly tls: TlsFiles | null
   /** The root token that the cluster must have, even if it comes from a data directory. Null allows any token. */
@@ -43,7 +43,7 @@ export interface ServeOptions extends Listening {
   /** The root token of a new cluster if `rootToken` is null. Default: a random token. */
   readonly defaultRootToken?: string | undefined
   readonly storage: StorageMode
-  /** The data directory. Null: a temporary one, or none with the storage `memory`. */
+  /** The data directory. With null, a temporary directory is used, or none if the storage is `memory`. */
   readonly data: string | null
   /** If it is given, audit logs are written only below this directory. */
   readonly auditDirectory?: string | undefined
@@ -77,7 +77,9 @@ export interface RunningCluster {
   readonly balancerAddress: string | null
   /** For VAULT_ADDR: the load balancer, or the first active node. */
   readonly vaultAddress: string
-  /** Null if unknown: the cluster waits for `sys/init`, or the data directory has only its hash. */
+  /**
+   * Returns null if the token is unknown: the cluster waits for `sys/init`, or the data directory has only its hash.
+   */
   rootToken(): string | null
   /** Whether the data directory already contained the cluster. `given` was not applied then. */
   readonly isExisting: boolean
@@ -102,7 +104,7 @@ export async function serveCluster(options: ServeOptions): Promise<RunningCluste
   }
 }
 
-/** Another process can take a free port between the search and the start. */
+/** A start is tried this many times, because another process can take a free port before the cluster listens on it. */
 const STARTS_MAX = 3
 const isPortTaken = (error: unknown): boolean => error instanceof Error && error.message.includes('EADDRINUSE')
 
@@ -137,7 +139,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const folder = dataDirFor(options, undo)
   const cluster = await startNodes(options, { nodes, ports, addresses: inner, history, folder })
   undo.push(() => cluster.stop())
-  // Those of a cluster from a data directory begin before this.
+  // The records are collected first, because a cluster from a data directory has already made some.
   await cluster.collectRecords()
   history.begin(cluster)
 
@@ -218,7 +220,7 @@ function urlHost(host: string): string {
   return host.includes(':') ? `[${host}]` : host
 }
 
-/** Null: the cluster writes nothing to disk. */
+/** Returns the data directory, which may be a new temporary one, or null if the cluster writes nothing to disk. */
 function dataDirFor({ storage, data }: ServeOptions, undo: Undo): string | null {
   if (storage === 'memory') return null
   if (data !== null) return data
@@ -239,7 +241,10 @@ interface NodeSettings {
   readonly folder: string | null
 }
 
-/** For the cluster addresses in responses. Nothing listens there, because the nodes do not communicate over HTTP. */
+/**
+ * A node reports its API port plus this offset as its cluster address. Nothing listens there, because the nodes do not
+ * communicate over HTTP.
+ */
 const CLUSTER_PORT_OFFSET = 1_000
 
 async function startNodes(options: ServeOptions, settings: NodeSettings): Promise<LiveCluster> {

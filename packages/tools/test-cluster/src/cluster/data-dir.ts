@@ -22,7 +22,7 @@ export function createDataDir(directory: string): void {
   }
 }
 
-/** Returns the function that unlocks it. Throws UserError if it cannot be used, or another process has locked it. */
+/** Locks a data directory, and returns a function that unlocks it. Throws UserError if it is unusable or locked. */
 export function lockDataDir(directory: string): () => void {
   createDataDir(directory)
   try {
@@ -57,7 +57,7 @@ function takeLock(lock: string, directory: string): () => void {
   }
 }
 
-/** The file stays open, because that tells its holder from an unrelated process with the same id. */
+/** Creates a lock file and keeps it open, which distinguishes its holder from an unrelated process with the same ID. */
 function createLock(lock: string): () => void {
   const file = openSync(lock, 'wx', 0o600)
   try {

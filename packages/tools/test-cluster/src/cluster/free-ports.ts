@@ -13,14 +13,14 @@ export interface WantedPort {
   /** What will listen there, for messages. */
   readonly for: string
   readonly host: string
-  /** 0: any free port. */
+  /** The port, or 0 for any free port. */
   readonly port: number
 }
 
 /** Where a cluster listens. */
 export interface Listening {
   readonly host: string
-  /** Of the first node; the other nodes use the next ones. 0: any free ports. */
+  /** The port of the first node. The other nodes use the following ports. With 0, all nodes use any free ports. */
   readonly port: number
   readonly controlPort: number
   readonly balancer: { readonly port: number; readonly mode: BalancerMode } | null
@@ -30,7 +30,7 @@ export interface Listening {
 
 export const hostOfNodes = ({ host, hasOnePort }: Listening): string => (hasOnePort === true ? CONTROL_HOST : host)
 
-/** Nodes first, then the control API, then the load balancer. */
+/** Lists the ports of the nodes, the control API and the load balancer, in this order. */
 export function wantedPorts(listening: Listening, nodes: readonly NodeId[]): WantedPort[] {
   const { host, port, controlPort, balancer } = listening
   return [
@@ -44,7 +44,7 @@ export function wantedPorts(listening: Listening, nodes: readonly NodeId[]): Wan
   ]
 }
 
-/** In the order of `wanted`. Throws UserError if a port cannot be used. */
+/** Returns a free port for each item of `wanted`, in the same order. Throws UserError if a port cannot be used. */
 export async function freePorts(wanted: readonly WantedPort[]): Promise<readonly number[]> {
   const taken = new Map<number, string>()
   const held: Server[] = []

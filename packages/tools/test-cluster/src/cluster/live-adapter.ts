@@ -79,7 +79,7 @@ export function adaptLiveCluster(
   let isClosed = false
   const inject = (fault: Fault): void => {
     injected = injected.then(async () => {
-      // Recorded first, because its effects must come later in the history.
+      // The fault is recorded first, because its effects must come after it in the history.
       const record = { fault: fault.kind, target: faultTarget(fault), note: describeParameters(fault) }
       records.push({ kind: 'fault', t: cluster.clock(), ...record })
       await new Promise<void>((resolve, reject) => {
@@ -89,7 +89,7 @@ export function adaptLiveCluster(
         )
       })
       if (isClosed) return
-      // The log is renumbered.
+      // These faults renumber the log, so earlier indexes no longer apply.
       if (fault.kind === 'promote' || fault.kind === 'restore') lastWritten.clear()
       await readStatuses()
     })

@@ -61,13 +61,16 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   let active = new ActiveFaults(cluster.nodes)
   let backup: Uint8Array | null = null
 
-  /** The nodes whose threads inject the fault. For a link, those at its end. */
+  /** Returns the nodes whose threads inject the fault. For a link, these are the nodes at its receiving end. */
   const nodesOf = (fault: NodeFault): readonly NodeId[] =>
     'link' in fault ? nodesAt(linkEnds(fault.link)[1], cluster.nodes) : [fault.node]
 
   const isRunning = async (node: NodeId): Promise<boolean> => (await cluster.status(node)) !== null
 
-  /** A fault on a link or on forwarding waits for a node that is not running; one of its process is rejected. */
+  /**
+   * Sends a fault to its nodes. A stopped node gets a link or forwarding fault when it restarts, but a fault of its
+   * process is rejected.
+   */
   const injectIntoNode = async (fault: NodeFault): Promise<void> => {
     const canWait = 'link' in fault || faultSpec(fault.kind).target === 'node'
     for (const node of nodesOf(fault))
@@ -119,7 +122,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     await endFaults()
     backup = null
     await replaceCluster()
-    // n0 is active only if it starts together with the others.
+    // The cluster is replaced again, because n0 becomes active only if it starts together with the other nodes.
     if (await startStoppedNodes()) await replaceCluster()
   }
 
@@ -188,7 +191,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     }
   }
 
-  /** Never rejects, because the next command waits for it. */
+  /** Runs a command. The promise never rejects, because the next command is chained to it. */
   const execute = async (command: ControlCommand): Promise<ControlResult> => {
     const missing = command.kind === 'reset' ? null : explainMissingFault(command, dialect)
     if (missing !== null) return { kind: 'rejected', reason: missing }

@@ -17,15 +17,18 @@ import {
   type ServerConfig,
 } from '@fourtwelve/protocol'
 
-/** About a hundred megabytes. */
+/** This many records take about 100 MB. */
 export const HISTORY_RECORDS_MAX = 200_000
-/** Nodes whose records are watched send them without being asked, so they must not pile up until a reader comes. */
+/**
+ * New records are merged into the bounded history when more than this many wait. Watched nodes send records without
+ * being asked, and these must not pile up until someone reads the history.
+ */
 const ARRIVED_MAX = 50_000
-/** What a reader that follows the history gets at the start, and at a time. */
+/** The most records that one call of `after` returns, besides the `run` record. */
 const PART_RECORDS_MAX = 5_000
 
 export interface LiveHistory {
-  /** `isCut`: the node that sends them has dropped its earlier ones. */
+  /** Adds a node's records. `isCut` means that the node has dropped records before these. */
   add(records: readonly HistoryRecord[], isCut: boolean): void
   /** Starts the history of a new cluster, and deletes older records. */
   begin(cluster: LiveCluster): void
@@ -34,7 +37,7 @@ export interface LiveHistory {
   after(position: string | null): HistoryPart
 }
 
-/** What the record of a run says of its clusters. */
+/** Returns the fields of a `run` record that describe the clusters. */
 export const clusterFields = ({
   id,
   nodes,
@@ -45,11 +48,11 @@ export const clusterFields = ({
   ...(clusters.length === 1 ? {} : { clusters }),
 })
 
-/** Without `isKept`, it has only the first record. */
+/** If `isKept` is false, the history has only its `run` record. */
 export function createLiveHistory(config: ServerConfig, isKept: boolean): LiveHistory {
   let first: RunRecord | null = null
   let kept: HistoryRecord[] = []
-  /** Those since the last reader. Each node sends its own in order, so they are sorted when all have. */
+  /** The records that are not yet in `kept`. Each node sends its own in order, so they are sorted only when merged. */
   let arrived: HistoryRecord[] = []
   /** Before this time, a node has dropped records. A history may start in the middle, but has no gaps. */
   let completeSince = 0
@@ -64,12 +67,16 @@ export function createLiveHistory(config: ServerConfig, isKept: boolean): LiveHi
     dropped += surplus
     kept = surplus === 0 ? kept : kept.slice(surplus)
   }
-  /** The newest records, but none from before the log was renumbered. */
+  /**
+   * Returns the index in `kept` at which a new reader starts: near the end, and after the last renumbering of the log.
+   */
   const newest = (): number => {
     const start = Math.max(0, kept.length - PART_RECORDS_MAX)
     return Math.max(start, kept.findLastIndex(({ kind }) => kind === 'renumber') + 1)
   }
-  /** A position is the start of the run and a number of records. */
+  /**
+   * Returns the index in `kept` of a position, or null. A position consists of the run's start time and a record count.
+   */
   const find = (position: string | null): number | null => {
     const [run, count] = position?.split('-') ?? []
     const at = Number(count) - dropped

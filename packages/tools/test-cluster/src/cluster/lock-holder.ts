@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
 import { findStartTime } from './process-start.ts'
 
 interface LockHolder {
-  /** It is null until the holder has written it. */
+  /** The process ID, or null if the holder has not yet written it to the lock file. */
   readonly pid: number | null
   /** Whether the operating system has confirmed that the process uses the directory. */
   readonly isCertain: boolean
@@ -13,7 +13,7 @@ interface LockHolder {
 
 /** How long a process may take between creating its lock and writing its id. */
 const EMPTY_MS_MAX = 2000
-/** File systems round the time of a file, and the clock may have been corrected since the holder started. */
+/** The tolerance for a lock's time. File systems round times, and the clock may have been corrected in the meantime. */
 const CLOCK_ERROR_MS_MAX = 10_000
 
 export function findLockHolder(lock: string): LockHolder | 'missing' | 'stale' {
@@ -31,7 +31,7 @@ export function findLockHolder(lock: string): LockHolder | 'missing' | 'stale' {
   const files = listOpenFiles(pid)
   if (files === null)
     return pid === process.pid || hasStartedAfter(pid, writtenAt) ? 'stale' : { pid, isCertain: false }
-  // Earlier releases close their lock, but keep their disks open.
+  // Earlier releases of fourtwelve close their lock file, so an open LMDB file in the directory also counts.
   const directory = `${realpathSync(dirname(lock))}/`
   const isHolder = files.some(
     ({ link, path }) => isSameFile(link, lock) || (path.startsWith(directory) && path.endsWith('/data.mdb')),
@@ -77,7 +77,7 @@ function readOpenPath(link: string): string {
   }
 }
 
-/** Paths would not do, because a directory may be mounted in two places. */
+/** Compares devices and inodes instead of paths, because a directory may be mounted in two places. */
 function isSameFile(one: string, other: string): boolean {
   try {
     const [a, b] = [statSync(one), statSync(other)]

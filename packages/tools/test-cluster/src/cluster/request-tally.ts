@@ -1,4 +1,4 @@
-/** Counts the requests of a live cluster, and those that met a lag, from the records of its nodes. */
+/** Counts the requests of a live cluster, and those that lag affected, from the records of its nodes. */
 
 import {
   DIALECTS,
@@ -13,14 +13,17 @@ import {
 } from '@fourtwelve/protocol'
 
 export interface RequestCounts {
-  /** Without sys/health, which a load balancer asks all the time. */
+  /** The number of requests, except those to `sys/health`, which a load balancer sends all the time. */
   readonly requests: number
   /** Responses of a node that was behind: 412, or OpenBao's 429. */
   readonly rejected: number
-  /** Writes that could get such a response, for their token (OpenBao: their header), and those that got it. */
+  /**
+   * The writes that a lagging node could reject for their service token, or on OpenBao for their index header.
+   * `rejectedWrites` counts those that were rejected.
+   */
   readonly tokenWrites: number
   readonly rejectedWrites: number
-  /** Reads on a node that lacked an acknowledged write to what they consulted. */
+  /** The reads that a node served without an acknowledged write to the keys that they read. */
   readonly stale: number
   /** Requests that a standby forwarded because it lacked their index. */
   readonly forwarded: number
@@ -28,14 +31,17 @@ export interface RequestCounts {
 
 export interface RequestTally {
   add(records: readonly HistoryRecord[]): void
-  /** A new cluster has none of the earlier writes. */
+  /** Call this after a reset, because the new cluster has none of the earlier writes. */
   forgetWrites(): void
   count(): RequestCounts
 }
 
-/** Each node sends its own records, so a write can arrive after a read that followed it, by less than this. */
+/**
+ * Records wait this long before they are counted. Each node sends its own records, so a write's record can arrive after
+ * that of a later read.
+ */
 const REORDER_TIME = seconds(2)
-/** The oldest are forgotten first, which are calls that never got a response. */
+/** The most calls that are remembered until their reply. The oldest, which never got one, are forgotten first. */
 const REMEMBERED_MAX = 100_000
 const SORTED_AT_ONCE = 20_000
 
@@ -92,7 +98,7 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
   }
 }
 
-/** The active node knows a token that is new, and not one that is wrong. */
+/** Whether lag caused a forward. An unknown token counts unless the active node also returned 403 for it. */
 const isForwardedForLag = ({ forwarded, status }: ReplyRecord): boolean =>
   forwarded === 'new-token' || forwarded === 'inconsistent-header' || (forwarded === 'unknown-token' && status !== 403)
 

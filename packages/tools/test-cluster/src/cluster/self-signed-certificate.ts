@@ -2,7 +2,7 @@
 
 import { generate } from 'selfsigned'
 
-/** PEM. */
+/** A private key and its certificate, as PEM text. */
 export interface TlsFiles {
   readonly key: string
   readonly cert: string
@@ -12,7 +12,7 @@ const DAYS_VALID = 30
 const DAY_MS = 86_400_000
 const [DNS_NAME, IP_ADDRESS] = [2, 7] as const
 
-/** For localhost, the loopback addresses and `host`. Clients use the certificate as their CA. */
+/** Creates a certificate for localhost, the loopback addresses and `host`. Clients use it as their CA. */
 export async function createCertificate(host: string): Promise<TlsFiles> {
   const isAddress = /^[\d.]+$|:/.test(host)
   const created = await generate([{ name: 'commonName', value: 'fourtwelve' }], {

@@ -11,7 +11,7 @@ export interface TlsChoice {
   readonly tlsKey?: string
 }
 
-/** Null: plain HTTP. Throws UserError for invalid files, or if only one of the two is given. */
+/** Returns null for plain HTTP. Throws UserError for invalid files, or if only the key or the certificate is given. */
 export async function chooseTls(
   { tls, tlsCert, tlsKey }: TlsChoice,
   host: string,
@@ -19,7 +19,7 @@ export async function chooseTls(
 ): Promise<TlsFiles | null> {
   if (tlsCert === undefined && tlsKey === undefined) {
     if (tls === undefined) return null
-    // Loaded on demand, because it takes longer than the rest of the start.
+    // This module is imported on demand, because loading it takes longer than the rest of the start.
     const { createCertificate } = await import('./self-signed-certificate.ts')
     return createCertificate(host)
   }

@@ -6,7 +6,7 @@
 import type { StorageMode } from '@fourtwelve/live'
 import { closestMatch } from '@fourtwelve/scenario'
 
-/** `standbyok` is OpenBao's name for `perfstandbyok`. With either, the balancer sends the parameter of the dialect. */
+/** `standbyok` is OpenBao's name for `perfstandbyok`. With either, the load balancer sends the dialect's parameter. */
 export type BalancerMode = 'plain' | 'perfstandbyok' | 'standbyok' | 'worst-case'
 export const BALANCER_MODES: readonly BalancerMode[] = ['plain', 'perfstandbyok', 'standbyok', 'worst-case']
 export const STORAGE_MODES: readonly StorageMode[] = ['durable', 'nosync', 'memory']
