@@ -179,7 +179,11 @@ function* takeInTurn(results: Results, chooseBest: (among: Results) => Results):
 /** Returns the best, and those that are as good. */
 function choose(results: Results, workload: Workload): Results {
   const roomy = keepRoomy(keepCorrect(results, workload), workload)
-  const revocable = keepLowest(roomy, (result) => Number(losesRevocation(result)))
+  // Overloaded results share the verdict `no-margin`, whether or not they have a margin of lag.
+  const lasting = keepLowest(roomy, (result) =>
+    Number(isOverloaded(result, workload) && judgeLag(result, workload) !== 'safe'),
+  )
+  const revocable = keepLowest(lasting, (result) => Number(losesRevocation(result)))
   const easy = keepLowest(revocable, (result) => addEffort(result, workload))
   const time = ({ totals }: MitigationResult): number => jobTime(totals, TIME_PERCENT) ?? Infinity
   const reach = ({ limit }: ComparedMitigation): number => (limit === 'any' ? Number.MAX_VALUE : (limit ?? 0))
@@ -200,8 +204,7 @@ function keepCorrect(results: Results, workload: Workload): Results {
     MARGIN,
   )
   // A margin of lag is worth nothing on a node that cannot keep up.
-  const keepingUp = fresh.filter((result) => !isOverloaded(result, workload))
-  return keepingUp.length > 0 ? keepingUp : keepLowest(fresh, (result) => VERDICTS.indexOf(judgeLag(result, workload)))
+  return keepLowest(fresh, (result) => Number(isOverloaded(result, workload)))
 }
 
 /** Keeps what leaves the active node room. If nothing does, it keeps what burdens the node least. */

@@ -39,7 +39,7 @@ it.each(
       'job',
       { lag: '2s', client: 'terraform', can_change: 'jobs' },
     ],
-    ['a busy active node', 'sticky+longer-wal-wait', 'job', { lag: '100ms', client: 'cli', active_busy: '99%' }],
+    ['a busy active node', 'sticky+longer-wal-wait', 'job', { lag: '100ms', client: 'cli', active_busy: '90%' }],
     ['nothing but the role may change', 'batch', 'jwt', { client: 'gitlab', can_change: 'role' }],
     ['logins are the load', 'batch', 'jwt', { lag: '20ms', rate: '350/s', duration: '500ms', client: 'gitlab' }],
     [

@@ -55,6 +55,11 @@ const row = (name, limit, loads) => ({
   totals: { ...NO_JOBS, jobs: 1, times: [1], operations: 1, onActive: 1, ...loads },
 })
 
+it('recommends the least overloaded row if every row overloads the active node', () => {
+  const rows = [row('active-only', 'any', { activeLoad: 2 }), row('read-your-writes', 1_500_000, { activeLoad: 1.1 })]
+  expect(recommend(rows, WORKLOAD)?.best).toBe(rows[1])
+})
+
 it.each(['activeLoad', 'standbyLoad'])(
   'ranks a row with %s above 1 below those that work, and above the rest',
   (node) => {

@@ -26,10 +26,10 @@ export function describeCapacity(result: MitigationResult, workload: Workload): 
   return `With ${describeSize(workload)}, ${NODE_NAMES[capacity.fullFirst]} is full at ${capacity.jobsPerSecond} jobs/s.`
 }
 
-/** Returns one sentence that names the overloaded results, or none if every node can keep up. */
+/** Returns a sentence that names the overloaded results, if any. Failed jobs do less work, so their rows are left out. */
 export function listOverloads(results: readonly MitigationResult[], workload: Workload): readonly string[] {
   const names = results
-    .filter((result) => isOverloaded(result, workload))
+    .filter((result) => result.totals.failed === 0 && isOverloaded(result, workload))
     .map((result) => `${result.mitigation.name} (full at ${estimateCapacity(result, workload)?.jobsPerSecond} jobs/s)`)
   return names.length === 0 ? [] : [`Overloaded with ${describeSize(workload)}: ${names.join(', ')}.`]
 }
