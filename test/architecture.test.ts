@@ -15,7 +15,18 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   runtimes: ['contract', 'simulation', 'live', 'http'],
   checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants'],
   reporting: ['comparison', 'report', 'page'],
-  tools: ['benchmark', 'files', 'explain', 'real-cluster', 'probe', 'importer', 'real-run', 'test-cluster', 'grader'],
+  tools: [
+    'benchmark',
+    'files',
+    'explain',
+    'real-cluster',
+    'probe',
+    'importer',
+    'real-run',
+    'test-cluster',
+    'protection',
+    'grader',
+  ],
   fourtwelve: [],
 }
 /** These stand on less than their place would allow, which is what makes them independent. */

@@ -1,5 +1,6 @@
 /** `fourtwelve exec -- COMMAND` */
 
+import { planProtection } from '@fourtwelve/protection/plan'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
 import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
@@ -7,7 +8,6 @@ import type { Command } from 'commander'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { CommandContext } from '../terminal/command.ts'
-import { planProtection } from '../protection/plan-protection.ts'
 import { addClusterOptions } from '../serve/cluster-options.ts'
 import type { ServeFlags } from '../serve/options.ts'
 import { planServe } from '../serve/plan.ts'

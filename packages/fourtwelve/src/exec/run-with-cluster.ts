@@ -1,11 +1,10 @@
 /** Runs a command while a cluster is running, and protects the user's files from it. */
 
+import { inheritEnvironment, protectFiles } from '@fourtwelve/protection'
+import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { dialectOf } from '@fourtwelve/protocol'
 import { createRequestTally } from '@fourtwelve/test-cluster'
 import { textWidth, wrapText } from '@fourtwelve/text'
-import { inheritEnvironment } from '../protection/inherited-environment.ts'
-import type { ProtectionPlan } from '../protection/plan-protection.ts'
-import { protectFiles } from '../protection/protect-files.ts'
 import { listClientVariables } from '../serve/client-variables.ts'
 import type { ServePlan } from '../serve/plan.ts'
 import { withCluster } from '../serve/with-cluster.ts'

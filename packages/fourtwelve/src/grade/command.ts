@@ -1,5 +1,6 @@
 /** `fourtwelve grade -- COMMAND` */
 
+import { planProtection } from '@fourtwelve/protection/plan'
 import { PROGRAM_NAMES } from '@fourtwelve/client'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
@@ -9,7 +10,6 @@ import { closestMatch } from '@fourtwelve/scenario'
 import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import { planProtection } from '../protection/plan-protection.ts'
 import { addClusterOptions } from '../serve/cluster-options.ts'
 import { oneOf, readPort } from '../serve/options.ts'
 import type { ServePlan } from '../serve/plan.ts'

@@ -1,12 +1,11 @@
 /** Starts the cluster of `grade`, grades the command, and writes the result in every form that was asked for. */
 
+import { inheritEnvironment, protectFiles } from '@fourtwelve/protection'
+import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { gradeJunit, gradeMarkdown, gradeText, listTrials, type GradeReport } from '@fourtwelve/report'
 import { openReport, writeReport } from '../page/write-page.ts'
-import { inheritEnvironment } from '../protection/inherited-environment.ts'
-import type { ProtectionPlan } from '../protection/plan-protection.ts'
-import { protectFiles } from '../protection/protect-files.ts'
 import type { ServePlan } from '../serve/plan.ts'
 import { EXIT, exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io, TextSink } from '../terminal/io.ts'
