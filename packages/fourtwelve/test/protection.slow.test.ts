@@ -25,6 +25,8 @@ const PATIENT = { timeout: 60_000, interval: 50 }
 /** Joins the lines of messages. A path stays on its own line, because it is indented. */
 const unwrap = (err: string) => err.replaceAll(/(?<!^  .*)\n(?=\S)/gm, ' ')
 
+const findPrintedCommands = (err: string) => err.match(/^  cp .*/gm).join('\n')
+
 /** The commands run in `work`, next to `home` and `tmp`. */
 function createProject({ onTestFinished }: TestContext, files: Record<string, string> = {}) {
   const root = fs.mkdtempSync(join(tmpdir(), 'fourtwelve-protection-'))
@@ -83,9 +85,9 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const program = `${tofu} output value >> ~/seen; ${tofu} ${APPLY} value=run; ${READ}`
     const { code, err } = await run(['grade', '--only', 'step-down', '--setup', setup, '--', 'sh', '-c', program])
     context.expect([code, await digest(), read('../home/seen')]).toEqual([0, before, '"setup"\n"setup"\n"setup"\n'])
-    const kept = /state is in:\n +(.*)/.exec(err)?.[1]
+    const kept = /wrote is in:\n +(.*)/.exec(err)?.[1]
     context
-      .expect(await shell(`tofu state list -state="$(find ${kept}/discarded-4 -name terraform.tfstate)"`))
+      .expect(await shell(`tofu state list -state="$(find ${kept}/discarded-2 -name terraform.tfstate)"`))
       .toBe('terraform_data.x\n')
   })
 
@@ -97,7 +99,43 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     context.expect([failed.code, await digest()]).toEqual([4, before])
     const { err } = await run(['exec', ...ONE_NODE, '--', 'tofu', ...APPLY.split(' '), 'value=new'])
     context.expect(await shell('tofu output -raw value')).toBe('new')
-    context.expect(fs.readFileSync(/saved in:\n +(.*)/.exec(err)?.[1] ?? '', 'utf8')).toBe(mine)
+    await shell(findPrintedCommands(err))
+    context.expect(read('terraform.tfstate')).toBe(mine)
+  })
+
+  test('a state survives a setup that calls Terraform by a path, from a script or from make', async (context) => {
+    const folders = ['path', 'script', 'make', 'unseen']
+    const { shell, run, read } = createProject(context, {
+      ...Object.fromEntries(folders.map((folder) => [`${folder}/main.tf`, MAIN])),
+      'script/up.sh': `cd "$(dirname "$0")" && env TF_VAR_with-dash=test tofu ${APPLY} value=test`,
+      'script/dash.tf': 'variable "with-dash" {}',
+      Makefile: `apply:\n\ttofu -chdir=make ${APPLY} value=test\n\t$(TOFU) -chdir=unseen ${APPLY} value=test\n`,
+    })
+    await shell(`tofu -chdir=path ${APPLY} value=mine; for to in script make unseen; do cp path/*.tfstate $to; done`)
+    const mine = read('path/terraform.tfstate')
+    const listChanged = () => folders.filter((folder) => read(`${folder}/terraform.tfstate`) !== mine)
+    const TOFU = (await shell('command -v tofu')).trim()
+    const setup = `${TOFU} -chdir=path ${APPLY} value=test && sh script/up.sh && make apply`
+    const { code, err } = await run([...BASELINE, '--setup', setup, '--', 'sh', '-c', READ], { TOFU })
+    context.expect([code, listChanged()]).toEqual([0, ['unseen']])
+    await shell(findPrintedCommands(err))
+    context.expect(listChanged()).toEqual([])
+  })
+
+  test('a real apply that holds the lock keeps its state, although our command wrote that state too', async (context) => {
+    const waitInShell = (name) => `until [ -e ${name} ] || [ ! -e main.tf ]; do sleep .1; done`
+    const { shell, start, waitFor } = createProject(context, {
+      'main.tf': MAIN,
+      'slow.txt': `resource "terraform_data" "slow" {\n provisioner "local-exec" { command = "touch locked; ${waitInShell('ended')}" }\n}`,
+    })
+    const program = `tofu ${APPLY} value=test; touch applied; ${waitInShell('locked')}`
+    const { ended } = start(['exec', ...ONE_NODE, '--setup', 'true', '--', 'sh', '-c', program])
+    await waitFor('applied')
+    const realApply = shell(`mv slow.txt slow.tf; tofu ${APPLY} value=mine`)
+    const { err } = await ended
+    await Promise.all([shell('touch ended'), realApply])
+    context.expect(err).toContain('another process has locked it')
+    context.expect(await shell('tofu state list')).toContain('terraform_data.slow')
   })
 
   test('a state in an HTTP backend changes only with the flag or by a script, which gets a warning', async (context) => {
@@ -128,8 +166,9 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
 
 describe.concurrent('signals', () => {
   const FILES = { 'terraform.tfstate': 'mine', '../home/.vault-token': 'mine' }
+  const LOG_IN = `${READ.replace('sys/mounts', 'auth/token/lookup-self')}; echo root > ~/.vault-token`
   /** The child of the shell writes its state at a signal, as Terraform does. */
-  const WORK = `echo new | tee terraform.tfstate > ~/.vault-token; echo A=secret >> "\${FOURTWELVE_ENV:-/dev/null}"
+  const WORK = `tofu() { echo new > terraform.tfstate; }; tofu apply; ${LOG_IN}; echo A=secret >> "\${FOURTWELVE_ENV:-/dev/null}"
     sh -c 'trap "sleep .3; echo late > terraform.tfstate; exit" TERM HUP; echo $$ > pid.new; mv pid.new pid; while :; do sleep .1; done' 2> /dev/null & wait`
 
   test.for([
@@ -203,6 +242,24 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     const { code } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program])
     context.expect([code, read('../home/.vault-token')]).toEqual([0, 'mine'])
     await shell('test -L ~/.vault-token; test ! -e ~/helper.log')
+  })
+
+  test.for([
+    [
+      'a revoked login',
+      'vault write -field=token auth/userpass/login/ci password=pw > ~/.vault-token; vault token revoke "$(cat ~/.vault-token)"',
+      'mine',
+    ],
+    ['a login at another cluster with the same root token', `${READ}; printf root > ~/.vault-token`, 'root'],
+    [
+      'a token that this cluster has refused',
+      'VAULT_TOKEN=real vault token lookup; printf real > ~/.vault-token',
+      'real',
+    ],
+  ])('the token file after %s', async ([, program, expected], context) => {
+    const { run, read } = createProject(context, { '../home/.vault-token': 'mine' })
+    const { code } = await run(['exec', ...ONE_NODE, '--set', 'given.users.ci.password=pw', '--', 'sh', '-c', program])
+    context.expect([code, read('../home/.vault-token')]).toEqual([0, expected])
   })
 
   test('no request takes a proxy of the user', async (context) => {

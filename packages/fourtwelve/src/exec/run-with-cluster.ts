@@ -1,6 +1,6 @@
 /** Runs a command while a cluster is running, and protects the user's files from it. */
 
-import { inheritEnvironment, protectFiles } from '@fourtwelve/protection'
+import { protectFiles } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { dialectOf } from '@fourtwelve/protocol'
 import { createRequestTally } from '@fourtwelve/test-cluster'
@@ -31,22 +31,23 @@ export function runWithCluster(
   const signal = io.untilSignal()
   const dialect = dialectOf(plan.served.config)
   let tally = createRequestTally(dialect)
+  const files = protectFiles(protection, {
+    restoresState: setupCommand !== undefined,
+    env: io.env,
+    say: (...message) => say(io.stderr, ...message),
+  })
   return withCluster(plan, io, {
+    tokenLog: files.tokenLog,
     onReset: () => tally.forgetWrites(),
     watchRecords: (records) => tally.add(records),
     async use(running, caFile) {
       const early = await Promise.race([signal, Promise.resolve(null)])
       if (early !== null) return codeOfSignal(early)
-      const env = { ...inheritEnvironment(io.env), ...listClientVariables(running, caFile, plan.flags.readyFile) }
+      const env = { ...files.env, ...listClientVariables(running, caFile, plan.flags.readyFile) }
       const countRequests = async (): Promise<number> => {
         await running.cluster.collectRecords()
         return tally.count().requests
       }
-      const files = protectFiles(protection, {
-        restoresState: setupCommand !== undefined,
-        env: io.env,
-        say: (message, path) => say(io.stderr, message, path),
-      })
       let code: number
       try {
         const setup =
@@ -55,8 +56,8 @@ export function runWithCluster(
             : await (await import('./set-up.ts')).setUp(setupCommand, running, env, io, signal, countRequests)
         if (setup === null) return codeOfSignal(await signal)
         try {
+          files.endSetup()
           if (setup !== undefined) {
-            files.saveState()
             await running.cluster.collectRecords()
             tally = createRequestTally(dialect)
           }
@@ -76,5 +77,5 @@ export function runWithCluster(
       io.stderr.write(`${lines.join('\n')}\n`)
       return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
     },
-  })
+  }).finally(() => files.end())
 }

@@ -39,7 +39,7 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
     users: { ci: { password: pw, token_policies: [app] } }
     secrets: { secret/data/app: { color: blue } }
 
-Your ~/.vault-token and local Terraform state are restored afterwards, and every run starts from the state that --setup left. See docs/your-files.md.
+What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. See docs/your-files.md.
 --markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output and --json are not redacted.
 
 Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
@@ -107,7 +107,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     .addHelpText('after', HELP)
     .action(async (words: readonly [string, ...string[]], flags: GradeFlags) => {
       const protection = planProtection(
-        [flags.setup, flags.until, flags.always, words],
+        { setup: flags.setup, main: [flags.until, flags.always, words] },
         flags.allowRemoteState === true,
         io.env,
       )

@@ -1,6 +1,6 @@
 /** Starts the cluster of `grade`, grades the command, and writes the result in every form that was asked for. */
 
-import { inheritEnvironment, protectFiles } from '@fourtwelve/protection'
+import { protectFiles } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
@@ -70,11 +70,10 @@ async function gradeOnCluster(
   onSetup: GradeOptions['onSetup'],
 ): Promise<Grades | null> {
   const interrupted = io.untilSignal()
-  const inherited = inheritEnvironment(io.env)
   const files = protectFiles(protection, {
     restoresState: true,
     env: io.env,
-    say: (message, path) => say(io.stderr, message, path),
+    say: (...message) => say(io.stderr, ...message),
   })
   const progress = startProgressLine(io, 'Grading the client: it runs once or more for each trial.')
   return withServer((server) =>
@@ -90,9 +89,10 @@ async function gradeOnCluster(
       ignoredFields: flags.ignoreField ?? [],
       onSetup,
       warn: (warning) => say(io.stderr, warning),
-      saveLocalState: () => files.saveState(),
+      saveLocalState: () => files.endSetup(),
+      tokenLog: files.tokenLog,
       positionsMax: flags.positions ?? POSITIONS_DEFAULT,
-      prepareEnvironment: (address) => ({ ...inherited, ...server.listVariables(address) }),
+      prepareEnvironment: (address) => ({ ...files.env, ...server.listVariables(address) }),
       only: flags.only ?? listTrials(plan.served.config.dialect, flags.strict),
       isStrict: flags.strict === true,
       timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,

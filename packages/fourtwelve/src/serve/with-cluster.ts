@@ -22,6 +22,7 @@ import { toReady, writeReadyFile } from './ready-file.ts'
 export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void
   readonly watchRecords?: (records: readonly HistoryRecord[]) => void
+  readonly tokenLog?: string
   /** The cluster stops when it resolves. `caFile` has the CA certificate, or is null without TLS. */
   readonly use: (running: RunningCluster, caFile: string | null) => Promise<Result>
 }
@@ -29,7 +30,7 @@ export interface ClusterUse<Result> {
 export async function withCluster<Result>(
   { flags, served, listening, ownTls, defaultRootToken }: ServePlan,
   io: Io,
-  { onReset, watchRecords, use }: ClusterUse<Result>,
+  { onReset, watchRecords, tokenLog, use }: ClusterUse<Result>,
 ): Promise<Result> {
   const { host, dataDir } = flags
   const undo: (() => void | Promise<void>)[] = []
@@ -54,6 +55,7 @@ export async function withCluster<Result>(
       hasDebugHeaders: flags.debugHeaders,
       keepsHistory: flags.history,
       watchRecords,
+      tokenLog,
       onNodeExit: (node, why) =>
         io.stderr.write(
           `fourtwelve: ${node} stopped unexpectedly: ${why}. To restart it: fourtwelve ctl restart ${node}\n`,

@@ -12,6 +12,7 @@ import { Baselines } from './effects/baselines.ts'
 import type { Recording } from './effects/recording.ts'
 import { findUnrepeated, listPositions } from './gateway/positions.ts'
 import { readChanges } from './harm/changes.ts'
+import { withTokenLog } from './gateway/log-tokens.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
@@ -47,6 +48,8 @@ export interface GradeOptions extends SummaryOptions {
    * which is called before each run.
    */
   readonly saveLocalState: () => () => void
+  /** The file in which the gateway records the tokens that the commands obtain or look up. */
+  readonly tokenLog: string
   /** The trials to run in addition to `baseline`, which always runs. */
   readonly only: readonly TrialName[]
   readonly timeoutMs: number
@@ -92,10 +95,13 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     if (!request.target.startsWith('/v1/sys/health')) setupRequests += 1
     return passOn(request, forward, peer)
   }
-  const gateway = createProxy({ tls, handle: (request, forward, peer) => handle(request, forward, peer) })
+  const gateway = createProxy({
+    tls,
+    handle: withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer)),
+  })
   // The commands of `--until` and `--always` use a second proxy, so that their requests get no faults and are not
   // graded.
-  const bypass = createProxy({ tls, handle: passOn })
+  const bypass = createProxy({ tls, handle: withTokenLog(options.tokenLog, passOn) })
   const listen = async (server: typeof gateway, port: number): Promise<string> => {
     const found = await server.listen(port, HOST).catch((error: unknown) => {
       throw new UserError(`port ${port} cannot be used: ${systemError(error)}. Choose another --port.`)

@@ -5,7 +5,7 @@
 
 import { UserError } from '@fourtwelve/text'
 import * as fs from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { findKind } from './user-commands.ts'
 
 export interface SavedFile {
@@ -74,14 +74,29 @@ function readLink(path: string): string | null {
   }
 }
 
+export const readEntry = (path: string): SavedEntry | undefined => takeSnapshot([path]).get(path)
+
+/** Returns the path without symbolic links. The last parts of the path need not exist. */
+export function resolveLinks(path: string): string {
+  try {
+    return fs.realpathSync(path)
+  } catch {
+    return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
+  }
+}
+
 /** Lists the paths that differ between two snapshots. A directory comes after the files in it. */
 export const listChanges = (before: FileSnapshot, after: FileSnapshot): readonly string[] =>
   [...new Set([...before.keys(), ...after.keys()])]
     .filter((path) => !isSame(before.get(path), after.get(path)))
     .toSorted((a, b) => b.length - a.length)
 
-const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
+export const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
   typeof a === 'object' && typeof b === 'object' ? a.link === b.link && a.bytes.equals(b.bytes) : a === b
+
+/** Compares two entries without regard to symbolic links, which a saved copy does not have. */
+export const hasSameContent = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
+  typeof a === 'object' && typeof b === 'object' ? a.bytes.equals(b.bytes) : a === b
 
 /**
  * Restores the path to its entry in a snapshot. If `entry` is undefined, the path is removed, unless it is a directory

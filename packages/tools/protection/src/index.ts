@@ -1,4 +1,3 @@
 /** Protects the user's token file and Terraform state from the commands that `exec` and `grade` run. */
 
-export { inheritEnvironment } from './inherited-environment.ts'
 export { protectFiles } from './protect-files.ts'

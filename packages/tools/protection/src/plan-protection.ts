@@ -1,14 +1,30 @@
 /** Decides, before anything runs, which of the user's files a command could damage, and whether it may run at all. */
 
 import { UserError, wrapText } from '@fourtwelve/text'
-import { realpathSync } from 'node:fs'
-import { isAbsolute, relative } from 'node:path'
+import { basename, isAbsolute, relative } from 'node:path'
+import { resolveLinks } from './file-snapshot.ts'
 import { DIRECTORIES_MAX, startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
 import { readBackend } from './terraform-backend.ts'
 import { findTerraformCall, isTerraform, listStateFlagFiles, type TerraformCall } from './terraform-calls.ts'
-import { findKind, listNamedPaths, listProgramCalls, type Environment, type UserCommand } from './user-commands.ts'
+import {
+  findKind,
+  listCallsInScript,
+  listNamedPaths,
+  listProgramCalls,
+  type Environment,
+  type ProgramCall,
+  type UserCommand,
+} from './user-commands.ts'
+
+interface UserCommands {
+  readonly setup: UserCommand | undefined
+  /** The commands that run after the setup. */
+  readonly main: readonly (UserCommand | undefined)[]
+}
 
 export interface ProtectionPlan {
+  /** The calls of Terraform that are known from the text of the commands. */
+  readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
   readonly search: StateSearch
   /**
    * The Terraform directories whose resources may be changed, either by the user's command itself or by a script that
@@ -26,12 +42,16 @@ const MESSAGE_COLUMNS = 68
  * a remote backend, unless `allowsRemoteState` is set.
  */
 export function planProtection(
-  commands: readonly (UserCommand | undefined)[],
+  commands: UserCommands,
   allowsRemoteState: boolean,
   env: Environment,
   cwd: string = process.cwd(),
 ): ProtectionPlan {
-  const calls = commands.flatMap((command) => (command === undefined ? [] : listProgramCalls(command, cwd, env)))
+  const parse = (command: UserCommand | undefined): readonly ProgramCall[] =>
+    command === undefined ? [] : listProgramCalls(command, cwd, env)
+  const setupCalls = parse(commands.setup)
+  const mainCalls = commands.main.flatMap(parse)
+  const calls = [...setupCalls, ...mainCalls]
   const terraformCalls = calls.flatMap((call) => findTerraformCall(call) ?? [])
   const otherCalls = calls.filter((call) => findTerraformCall(call) === null)
   const named = [...new Set(otherCalls.flatMap((call) => listNamedPaths(call, env)))]
@@ -60,10 +80,21 @@ export function planProtection(
     ...terraformCalls.flatMap(({ changesState, directory }) => (changesState ? [directory] : [])),
     ...(runsTerraform ? configurations : []),
   ]
-  return { search, changedDirectories: [...new Set(changed.map(resolveLinks))], warnings }
+  const parsedCalls = { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) }
+  return { parsedCalls, search, changedDirectories: [...new Set(changed.map(resolveLinks))], warnings }
 }
 
-const resolveLinks = (path: string): string => (findKind(path) === 'directory' ? realpathSync(path) : path)
+/**
+ * Lists the calls of Terraform in a command, and those that its shell script makes by a path. The script's other calls
+ * are left to the wrapper on `PATH`, which sees whether they really happen.
+ */
+function listKnownCalls(call: ProgramCall): readonly TerraformCall[] {
+  const direct = findTerraformCall(call)
+  if (direct !== null) return [direct]
+  return listCallsInScript(call)
+    .flatMap((each) => findTerraformCall(each) ?? [])
+    .filter(({ program }) => basename(program) !== program)
+}
 
 /** Formats a path for a message: relative if it is inside the working directory, and unchanged otherwise. */
 export function showPath(path: string, cwd: string = process.cwd()): string {

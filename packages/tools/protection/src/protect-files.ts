@@ -1,217 +1,223 @@
 /**
  * Protects the token file and local Terraform state while the user's commands run (docs/your-files.md).
- * Invariant: a file is copied to the disk before any command starts, and no content is replaced without a copy of it.
+ * Invariants:
+ * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
+ * - A file is copied to the disk before any command starts, and no content is replaced without a copy and a message.
  */
 
-import { count, joinWords, systemError, UserError } from '@fourtwelve/text'
+import { UserError } from '@fourtwelve/text'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { listChanges, restoreEntry, takeSnapshot, type FileSnapshot, type SavedFile } from './file-snapshot.ts'
+import { Evidence } from './evidence.ts'
+import { hasSameContent, isSame, listChanges, type FileSnapshot } from './file-snapshot.ts'
+import { inheritEnvironment } from './inherited-environment.ts'
+import {
+  describeError,
+  reportKilledRun,
+  reportOutcome,
+  warnOfOutsideResources,
+  type LeftFile,
+  type Say,
+} from './messages.ts'
+import { listOtherRuns, type OtherRun } from './other-runs.ts'
 import { showPath, type ProtectionPlan } from './plan-protection.ts'
-import { locateCopy, ORIGINALS, SavedCopies, type OtherRun } from './saved-copies.ts'
-import { hasResources, listOutsideResources } from './state-resources.ts'
+import { Replacer } from './replacer.ts'
+import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
+import { installWrappers } from './terraform-wrapper.ts'
+import { setEntry, TrackedFiles } from './tracked-files.ts'
 import type { Environment } from './user-commands.ts'
 import { listTokenFiles } from './vault-files.ts'
 
-export interface Protection {
-  /** Remembers the Terraform state as it is now. Returns the function that restores it. */
-  saveState(): () => void
-  /**
-   * Restores the user's files, and prints what was restored or discarded. It also runs automatically when the process
-   * exits.
-   */
-  end(): void
-}
-
-export interface ProtectionOptions {
+interface ProtectionOptions {
   /**
    * Whether the original Terraform state is restored at the end. It is false for `exec` without `--setup`, which leaves
    * the new state in place.
    */
   readonly restoresState: boolean
   readonly env: Environment
-  /** Prints a message. A path that the user may want to copy comes separately, so that it is not wrapped. */
-  readonly say: (message: string, path?: string) => void
+  readonly say: Say
 }
-
-/** A message names at most this many files, and only counts the others. */
-const NAMED_FILES_MAX = 4
 
 /**
  * Saves copies of the token file and the local Terraform state, and returns the object that restores them. Throws
  * UserError if the files cannot be copied.
  */
-export function protectFiles(plan: ProtectionPlan, { restoresState, env, say }: ProtectionOptions): Protection {
-  const copies = new SavedCopies(env)
-  const tokenFiles = listTokenFiles(env)
-  const isRestored = (path: string): boolean => restoresState || tokenFiles.includes(path)
-  const readState = (): FileSnapshot => takeSnapshot(plan.search.listPaths())
-  const listAllPaths = (): readonly string[] => [...plan.search.listPaths(), ...tokenFiles]
+export function protectFiles(plan: ProtectionPlan, options: ProtectionOptions): Protection {
+  let copies: SavedCopies | undefined
+  try {
+    copies = new SavedCopies(options.env)
+    for (const warning of plan.warnings) options.say(warning)
+    for (const other of copies.listOtherDirectories())
+      if (readPhase(other) === 'killed') reportKilledRun(other, options.say)
+    return new Protection(plan, options, copies)
+  } catch (error) {
+    copies?.close(() => false)
+    const isSystemError = error instanceof Error && 'syscall' in error
+    if (!isSystemError) throw error
+    throw new UserError(`your files cannot be saved: ${describeError(error)}. Set XDG_STATE_HOME to another directory.`)
+  }
+}
 
-  for (const warning of plan.warnings) say(warning)
-  for (const run of copies.listOtherRuns()) if (run.phase === 'killed') reportKilledRun(run, say)
-  const original = readOriginals(listAllPaths(), copies)
-  warnOfOutsideResources(original, plan.changedDirectories, say)
-  const savedFiles = [...original].flatMap(([path, entry]) => (typeof entry === 'object' ? [path] : []))
-  copies.write(ORIGINALS, original, savedFiles)
-  copies.announce(savedFiles, savedFiles.filter(isRestored))
+class Protection {
+  /** The environment for the user's commands. */
+  readonly env: Environment
+  /** The file in which the cluster must record the tokens of the user's commands. */
+  readonly tokenLog: string
+  readonly #plan: ProtectionPlan
+  readonly #options: ProtectionOptions
+  readonly #copies: SavedCopies
+  readonly #tokenFiles: readonly string[]
+  readonly #evidence: Evidence
+  readonly #files: TrackedFiles
+  readonly #original: FileSnapshot
+  readonly #replacer: Replacer
 
-  let lastKept = original
-  let discards = 0
-  let hasDiscardedResources = false
-  let outsideResource: string | undefined
+  constructor(plan: ProtectionPlan, options: ProtectionOptions, copies: SavedCopies) {
+    const { env, say } = options
+    const { directory } = copies
+    this.#plan = plan
+    this.#options = options
+    this.#copies = copies
+    this.#tokenFiles = listTokenFiles(env)
+    this.#evidence = new Evidence(directory, this.#tokenFiles)
+    const listPaths = (): readonly string[] => [...plan.search.listPaths(), ...this.#tokenFiles]
+    const paths = listPaths()
+    this.#files = new TrackedFiles(paths, {
+      listPaths,
+      listOtherRuns: () => this.#listOtherRuns(),
+      evidence: this.#evidence,
+    })
+    this.#original = new Map(this.#files.users)
+    this.#replacer = new Replacer(this.#files.current, copies)
+    warnOfOutsideResources(this.#original, plan.changedDirectories, say)
+
+    copies.write(ORIGINALS, this.#original, this.#original.keys())
+    appendPaths(directory, RUN_FILES.saved, [...this.#original.keys()])
+    appendPaths(
+      directory,
+      RUN_FILES.protected,
+      paths.filter((path) => this.#mayRestore(path)),
+    )
+    this.#evidence.expect(plan.parsedCalls.setup)
+    const wrappers = installWrappers(join(directory, RUN_FILES.wrappers), join(directory, RUN_FILES.calls), env)
+    this.env = { ...inheritEnvironment(env), ...wrappers }
+    this.tokenLog = join(directory, RUN_FILES.tokens)
+    process.on('exit', this.end)
+  }
+
   /**
-   * Saves a copy of each file in `paths` that differs from the last saved state, so that restoring the file loses no
-   * data.
+   * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
+   * have done to the Terraform state since then.
    */
-  function keepChanges(now: FileSnapshot, paths: readonly string[]): void {
-    const changed = new Set(listChanges(lastKept, now))
-    const files = paths.filter((path) => changed.has(path) && typeof now.get(path) === 'object')
-    if (files.length > 0) copies.write(`discarded-${++discards}`, now, files)
-    hasDiscardedResources ||= files.some((path) => hasResources(now.get(path)))
-    outsideResource ??= files.flatMap((path) => listOutsideResources(now.get(path)))[0]
-  }
-
-  function restoreOriginals(): void {
-    copies.announceEnding()
-    const now = takeSnapshot(listAllPaths())
-    const changed = listChanges(original, now)
-    // If another fourtwelve process is protecting the same file, leave the restoring to the process that ends last. Its
-    // command may still be using the file.
-    const shared = new Set(copies.listOtherRuns().flatMap((run) => (run.phase === 'running' ? run.restored : [])))
-    const restored = changed.filter((path) => isRestored(path) && !shared.has(path))
-    const postponed = changed.filter((path) => isRestored(path) && shared.has(path))
-    const replaced = changed.filter((path) => !isRestored(path) && hasResources(original.get(path)))
-    keepChanges(now, changed.filter(isRestored))
-    for (const path of restored) restoreEntry(path, original.get(path))
-
-    const overwritten = restored.filter((path) => typeof original.get(path) === 'object')
-    if (overwritten.length > 0) say(`restored your ${nameFiles(overwritten)}.`)
-    if (postponed.length > 0) say(`another run of fourtwelve will restore ${nameFiles(postponed)} when it ends.`)
-    const outside =
-      outsideResource === undefined ? '' : `, which has resources outside Vault such as ${outsideResource},`
-    if (hasDiscardedResources) say(`the discarded Terraform state${outside} is in:`, copies.directory)
-    copies.close(replaced.length > 0)
-    if (replaced.length === 0) return
-    copies.removeOriginals(savedFiles.filter((path) => isRestored(path) || !changed.includes(path)))
-    const folder = join(copies.directory, ORIGINALS)
-    const place = replaced.length === 1 ? locateCopy(folder, replaced[0] ?? '') : folder
-    say(`the command has changed ${nameFiles(replaced)}. The earlier state is saved in:`, place)
-  }
-
-  function end(): void {
-    if (!process.listeners('exit').includes(end)) return
-    process.off('exit', end)
-    try {
-      restoreOriginals()
-    } catch (error) {
-      const reason = error instanceof UserError ? error.message : describeFileError(error)
-      const place = savedFiles.length === 0 ? undefined : join(copies.directory, ORIGINALS)
-      say(
-        `error: your files were not restored: ${reason}.${place === undefined ? '' : ' The originals are in:'}`,
-        place,
-      )
-      copies.close(true)
+  endSetup(): () => void {
+    const { current, ours } = this.#files
+    const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
+    if (this.#options.restoresState) this.#examine()
+    // The setup's state is copied now, because it may be the only record of resources outside Vault.
+    this.#replacer.copy([...ours].filter(isOurState))
+    this.#evidence.expect(this.#plan.parsedCalls.main)
+    const afterSetup = new Map(current)
+    return () => {
+      for (const path of this.#examine()) if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
+      const failures = this.#replacer.replace(listChanges(afterSetup, current).filter(isOurState), afterSetup)
+      for (const [path, reason] of failures)
+        throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
+      this.#evidence.expect(this.#plan.parsedCalls.main)
     }
   }
-  process.on('exit', end)
 
-  return {
-    end,
-    saveState() {
-      const saved = readState()
-      keepChanges(saved, [...saved.keys()])
-      lastKept = new Map([...original, ...saved])
-      return () => {
-        const now = readState()
-        const changed = listChanges(saved, now)
-        keepChanges(now, changed)
-        try {
-          for (const path of changed) restoreEntry(path, saved.get(path))
-        } catch (error) {
-          throw new UserError(`the Terraform state cannot be reset for the next run: ${describeFileError(error)}`)
-        }
-      }
-    },
+  /** Restores the user's files, and prints what has happened to them. It also runs when the process exits. */
+  readonly end = (): void => {
+    if (!process.listeners('exit').includes(this.end)) return
+    process.off('exit', this.end)
+    try {
+      const left = this.#restore()
+      this.#copies.close((copy) => left.some((file) => file.copy === copy))
+    } catch (error) {
+      const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`
+      this.#options.say(message, this.#copies.directory)
+      this.#copies.close(() => true)
+    }
   }
-}
 
-/**
- * Warns if the Terraform state has resources outside Vault, such as a database or a cloud resource. Restoring the state
- * file cannot undo changes to such resources.
- */
-function warnOfOutsideResources(
-  files: FileSnapshot,
-  directories: readonly string[],
-  say: ProtectionOptions['say'],
-): void {
-  for (const directory of directories) {
-    const selection = files.get(join(directory, '.terraform', 'environment'))
-    const workspace = typeof selection === 'object' ? selection.bytes.toString().trim() : 'default'
-    const folder = workspace === 'default' ? directory : join(directory, 'terraform.tfstate.d', workspace)
-    const path = join(folder, 'terraform.tfstate')
-    const resources = listOutsideResources(files.get(path))
-    if (resources.length === 0) continue
-    say(
-      `warning: ${showPath(path)} has ${count(resources.length, 'resource')} outside Vault, such as ${resources[0]}. Terraform can change such a resource for real, with values from the temporary cluster.`,
+  /** Restores what our commands have written, and returns the files that still differ from their earlier content. */
+  #restore(): readonly LeftFile[] {
+    const { users, current, ours } = this.#files
+    const { directory } = this.#copies
+    appendPaths(directory, RUN_FILES.ending, [])
+    this.#files.examine()
+    const changed = listChanges(users, current).filter((path) => ours.has(path))
+    const restorable = changed.filter((path) => this.#mayRestore(path))
+    const kept = changed.filter((path) => !this.#mayRestore(path) && users.has(path))
+    const { handedOver, disputed } = this.#handOver(restorable)
+    const failures = this.#replacer.replace(
+      restorable.filter((path) => !handedOver.includes(path)),
+      users,
     )
-  }
-}
 
-/**
- * Returns the original content of the files. If another running fourtwelve process has saved a file, its copy is used,
- * because that process's command may already have changed or removed the file.
- */
-function readOriginals(paths: readonly string[], copies: SavedCopies): FileSnapshot {
-  const wanted = new Set(paths)
-  const readFromOtherRuns = (): (readonly [string, SavedFile])[] =>
-    copies.listOtherRuns().flatMap(({ directory, phase, restored }) =>
-      (phase === 'killed' ? [] : restored).flatMap((path) => {
-        const copy = wanted.has(path) ? readCopy(directory, path) : null
-        return copy === null ? [] : [[path, copy] as const]
-      }),
+    const left = [
+      ...listChanges(this.#original, users).flatMap((path) => this.#leave(path, this.#original, null)),
+      ...kept.flatMap((path) => this.#leave(path, users, 'exec keeps the new state if there is no --setup')),
+      ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
+      ...[...failures].flatMap(([path, reason]) => this.#leave(path, users, reason)),
+    ]
+    const undone = [...this.#replacer.replaced].filter(
+      (path) => ours.has(path) && isSame(users.get(path), current.get(path)),
     )
-  // Another fourtwelve process can start or end while the snapshot is taken, so its copies are read both before and
-  // after the snapshot.
-  const earlier = readFromOtherRuns()
-  const originals = new Map(takeSnapshot(paths))
-  for (const [path, copy] of [...earlier, ...readFromOtherRuns()]) {
-    const found = originals.get(path)
-    originals.set(path, typeof found === 'object' ? { ...found, bytes: copy.bytes } : copy)
+    const outcome = {
+      restored: undone.filter((path) => users.has(path)),
+      deleted: undone.filter((path) => !users.has(path)),
+      handedOver: handedOver.filter((path) => !disputed.includes(path)),
+      hasDiscarded: this.#replacer.hasCopies(),
+      outsideResource: this.#replacer.outsideResource,
+      left,
+    }
+    reportOutcome(outcome, directory, this.#options.say)
+    return left
   }
-  return originals
-}
 
-function readCopy(directory: string, path: string): SavedFile | null {
-  return readSavedFile(locateCopy(join(directory, ORIGINALS), path))
-}
+  /**
+   * Leaves each path that another run still uses to that run. Such a path is disputed if that run would restore other
+   * content than we would, because the user has changed the file between the starts of the two runs.
+   */
+  #handOver(paths: readonly string[]): Record<'handedOver' | 'disputed', readonly string[]> {
+    const { users, current } = this.#files
+    const runs = this.#listOtherRuns()
+    const handedOver: string[] = []
+    const disputed: string[] = []
+    for (const path of paths) {
+      const takers = runs.filter((run) => run.uses(path, current.get(path)) && run.handOver(path))
+      if (takers.length > 0) handedOver.push(path)
+      if (takers.some((run) => !hasSameContent(run.readUsersEntry(path) ?? undefined, users.get(path))))
+        disputed.push(path)
+    }
+    return { handedOver, disputed }
+  }
 
-function readSavedFile(path: string): SavedFile | null {
-  const entry = takeSnapshot([path]).get(path)
-  return typeof entry === 'object' ? entry : null
-}
+  /** Describes a file that stays as it is, and makes sure that its content in `earlier` has a copy on the disk. */
+  #leave(path: string, earlier: FileSnapshot, reason: string | null): readonly LeftFile[] {
+    const entry = earlier.get(path)
+    if (typeof entry !== 'object')
+      return typeof this.#files.current.get(path) === 'object' ? [{ path, copy: null, reason }] : []
+    const folder = isSame(entry, this.#original.get(path)) ? ORIGINALS : UPDATED
+    const copy = this.#copies.locate(folder, path)
+    if (folder === UPDATED || !existsSync(copy)) this.#copies.write(folder, earlier, [path])
+    return [{ path, copy, reason }]
+  }
 
-/**
- * Warns about files that an earlier fourtwelve process did not restore because it was killed. The files are not
- * restored here, because the user may have changed them on purpose since then. The saved copies are kept even if no
- * file has changed, because that process's command may still be running.
- */
-function reportKilledRun({ directory, saved }: OtherRun, say: ProtectionOptions['say']): void {
-  const changed = saved.filter((path) => {
-    const copy = readCopy(directory, path)
-    return copy !== null && readSavedFile(path)?.bytes.equals(copy.bytes) !== true
-  })
-  if (changed.length === 0) return
-  say(
-    `warning: an earlier run was killed before it restored ${nameFiles(changed)}, and this run will not do so. Copy what you need from ${ORIGINALS}/ in this directory, and then delete the directory:`,
-    directory,
-  )
-}
+  /** Examines the files, and copies those that the user has changed, because our next command may overwrite them. */
+  #examine(): readonly string[] {
+    const changedByOthers = this.#files.examine()
+    this.#copies.write(UPDATED, this.#files.users, changedByOthers)
+    appendPaths(this.#copies.directory, RUN_FILES.updated, changedByOthers)
+    return changedByOthers
+  }
 
-function nameFiles(paths: readonly string[]): string {
-  const names = paths.map((path) => showPath(path)).toSorted((a, b) => a.length - b.length)
-  const rest = names.length - NAMED_FILES_MAX
-  return joinWords([...names.slice(0, NAMED_FILES_MAX), ...(rest > 0 ? [count(rest, 'more file')] : [])])
-}
+  #mayRestore(path: string): boolean {
+    return this.#options.restoresState || this.#tokenFiles.includes(path)
+  }
 
-const describeFileError = (error: unknown): string =>
-  `${error instanceof Error && 'path' in error ? `${String(error.path)}: ` : ''}${systemError(error)}`
+  #listOtherRuns(): readonly OtherRun[] {
+    return listOtherRuns(this.#copies, this.#tokenFiles)
+  }
+}

@@ -2,7 +2,7 @@
 
 import { readdirSync, type Dirent } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { CONFIGURATION_FILE, readBackend, readInitializedPaths } from './terraform-backend.ts'
+import { CONFIGURATION_FILE, listBackendPaths } from './terraform-backend.ts'
 import { findKind } from './user-commands.ts'
 
 export interface StateSearch {
@@ -20,12 +20,15 @@ export interface StateSearch {
  */
 export const DIRECTORIES_MAX: number = 20_000
 /**
- * Matches the names of Terraform's state, backup and lock files, such as `terraform.tfstate`, `prod.tfstate.backup`,
- * `terraform.tfstate.1700000000.backup` and `.terraform.tfstate.lock.info`.
+ * Matches the names of Terraform's state and backup files, such as `terraform.tfstate`, `prod.tfstate.backup` and
+ * `terraform.tfstate.1700000000.backup`.
  */
-export const STATE_FILE: RegExp = /\.tfstate(?:(?:\.\d+)?\.backup|\.lock\.info)?$/
-const WORKSPACES = 'terraform.tfstate.d'
+export const STATE_FILE: RegExp = /\.tfstate(?:(?:\.\d+)?\.backup)?$/
+export const WORKSPACES: string = 'terraform.tfstate.d'
 const SKIPPED: ReadonlySet<string> = new Set(['.git', '.terraform', 'node_modules', 'site-packages', '__pycache__'])
+
+/** Returns the path of the state that a backup belongs to. Any other path is returned unchanged. */
+export const removeBackupSuffix = (path: string): string => path.replace(/(?:\.\d{9,})?\.backup$/, '')
 
 /**
  * Searches `roots` and their subdirectories for Terraform state. `named` has additional state files that the user's
@@ -41,10 +44,10 @@ export function startStateSearch(
   // only later would look as if the command had created it, and would be removed.
   const configured = first.configurations.flatMap((directory) => [
     join(directory, 'terraform.tfstate'),
-    ...(readBackend(directory)?.paths ?? []),
-    ...readInitializedPaths(directory, resolve(directory, dataDirectory)),
+    ...listBackendPaths(directory, dataDirectory).map(({ path }) => path),
   ])
-  const fixed = [...named, ...configured.flatMap((path) => [path, `${path}.backup`])]
+  const workspaceParents = first.configurations.map((directory) => join(directory, WORKSPACES))
+  const fixed = [...named, ...workspaceParents, ...configured.flatMap((path) => [path, `${path}.backup`])]
   return {
     configurations: first.configurations,
     levels: first.levels,

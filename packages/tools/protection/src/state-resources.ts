@@ -11,13 +11,6 @@ import type { SavedEntry } from './file-snapshot.ts'
 const HARMLESS_TYPE = /^(?:vault|terraform|random|null|time|tls)_/
 
 /**
- * Returns whether the file is a Terraform state that may contain resources. A state that OpenTofu has encrypted is
- * assumed to contain some. The backend record in `.terraform/terraform.tfstate` contains none.
- */
-export const hasResources = (entry: SavedEntry | undefined): boolean =>
-  typeof entry === 'object' && /"resources":\s*\[\s*\{|"encrypted_data"/.test(entry.bytes.toString('latin1'))
-
-/**
  * Lists the resources in a Terraform state that are real infrastructure outside Vault, such as `aws_db_instance.main`.
  */
 export function listOutsideResources(entry: SavedEntry | undefined): readonly string[] {

@@ -13,11 +13,14 @@ export interface Backend {
    * has neither block.
    */
   readonly type: string
-  /**
-   * The paths in the settings `path` and `workspace_dir`, which tell a local backend where to keep its state.
-   * `readBackend` makes them absolute, and returns none for other types of backend.
-   */
-  readonly paths: readonly string[]
+  /** The locations that a local backend sets. `readBackend` returns none for other types of backend. */
+  readonly paths: readonly BackendPath[]
+}
+
+interface BackendPath {
+  /** `path` is the state of the default workspace, and `workspace_dir` is the parent directory of the others. */
+  readonly setting: string
+  readonly path: string
 }
 
 export const CONFIGURATION_FILE: RegExp = /^[^.].*\.(?:tf|tofu)(?:\.json)?$/
@@ -43,20 +46,31 @@ export function readBackend(directory: string): Backend | null {
     return name.endsWith('.json') ? findJsonBackends(text) : findHclBackends(text)
   })
   const { type, paths } = backends.at(-1) ?? DEFAULT_BACKEND
-  return { type, paths: type === 'local' ? paths.map((path) => resolve(directory, path)) : [] }
+  return { type, paths: type === 'local' ? paths.map((each) => makeAbsolute(directory, each)) : [] }
 }
+
+/** Lists the locations of a local backend. The locations that `terraform init` has recorded apply, and come first. */
+export const listBackendPaths = (directory: string, dataDirectory: string): readonly BackendPath[] => [
+  ...readInitializedPaths(directory, resolve(directory, dataDirectory)),
+  ...(readBackend(directory)?.paths ?? []),
+]
 
 /**
  * Returns the state paths of a local backend as `terraform init` has recorded them, including paths that were passed
  * with `-backend-config`.
  */
-export function readInitializedPaths(directory: string, dataDirectory: string): readonly string[] {
+function readInitializedPaths(directory: string, dataDirectory: string): readonly BackendPath[] {
   const recorded = listFields(tryJson(readText(join(dataDirectory, 'terraform.tfstate'))), 'backend')
   return recorded
     .filter((backend) => listFields(backend, 'type').includes('local'))
     .flatMap((backend) => listFields(backend, 'config').flatMap(listJsonPaths))
-    .map((path) => resolve(directory, path))
+    .map((each) => makeAbsolute(directory, each))
 }
+
+const makeAbsolute = (directory: string, { setting, path }: BackendPath): BackendPath => ({
+  setting,
+  path: resolve(directory, path),
+})
 
 function findHclBackends(text: string): readonly Backend[] {
   const code = text.replaceAll(STRING_OR_COMMENT, (_, quoted?: string) => quoted ?? '')
@@ -64,8 +78,10 @@ function findHclBackends(text: string): readonly Backend[] {
     const block = cutBlock(code.slice(index))
     const found = /\b(?:backend\s*"?([\w-]+)"?|cloud)\s*\{/.exec(block)
     if (found === null) return []
-    const settings = cutBlock(block.slice(found.index)).matchAll(/\b(?:path|workspace_dir)\s*=\s*"([^"]+)"/g)
-    return [{ type: found[1] ?? 'cloud', paths: Array.from(settings, ([, path = '']) => path) }]
+    const settings = cutBlock(block.slice(found.index)).matchAll(/\b(path|workspace_dir)\s*=\s*"([^"]+)"/g)
+    return [
+      { type: found[1] ?? 'cloud', paths: Array.from(settings, ([, setting = '', path = '']) => ({ setting, path })) },
+    ]
   })
 }
 
@@ -87,8 +103,10 @@ const findJsonBackends = (text: string): readonly Backend[] =>
       .map(({ backend, type }) => ({ type, paths: listFields(backend, type).flatMap(listJsonPaths) })),
   ])
 
-const listJsonPaths = (settings: JsonValue): readonly string[] =>
-  ['path', 'workspace_dir'].flatMap((name) => listFields(settings, name)).filter((path) => typeof path === 'string')
+const listJsonPaths = (settings: JsonValue): readonly BackendPath[] =>
+  ['path', 'workspace_dir'].flatMap((setting) =>
+    listFields(settings, setting).flatMap((path) => (typeof path === 'string' ? [{ setting, path }] : [])),
+  )
 
 /**
  * Returns the field `name` of an object as a list, because Terraform's JSON syntax allows an array of objects wherever
@@ -99,7 +117,7 @@ function listFields(value: JsonValue | undefined, name: string): readonly JsonVa
   return field === undefined ? [] : Array.isArray(field) ? field : [field]
 }
 
-function readText(path: string): string {
+export function readText(path: string): string {
   const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX) : { text: '' }
   return 'text' in read ? read.text : ''
 }

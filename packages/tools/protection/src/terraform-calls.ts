@@ -1,7 +1,7 @@
 /** Recognizes a call of Terraform or OpenTofu, and whether it changes the state. */
 
 import { resolve } from 'node:path'
-import { nameProgram, type ProgramCall } from './user-commands.ts'
+import { nameProgram, type Environment, type ProgramCall } from './user-commands.ts'
 
 export interface TerraformCall {
   /** The program and its subcommand, such as `tofu apply`. */
@@ -9,7 +9,11 @@ export interface TerraformCall {
   /** The directory that Terraform works in, taking `-chdir` into account. */
   readonly directory: string
   readonly changesState: boolean
+  /** The program as the command spells it, such as `tofu` or `/usr/bin/tofu`. */
+  readonly program: string
+  /** The subcommand and its arguments, followed by the arguments in `TF_CLI_ARGS`. */
   readonly words: readonly string[]
+  readonly env: Environment
 }
 
 const PROGRAM = /^(?:terraform|tofu)(?:[-_]?v?\d[\d.]*)?$/
@@ -32,7 +36,7 @@ export const isTerraform = (program: string): boolean => PROGRAM.test(nameProgra
  * Finds a call of Terraform or OpenTofu in a command line, or returns null if there is none. The program may follow a
  * wrapper, as in `timeout 60 tofu apply`.
  */
-export function findTerraformCall({ words, directory }: ProgramCall): TerraformCall | null {
+export function findTerraformCall({ words, directory, env }: ProgramCall): TerraformCall | null {
   for (const [at, word] of words.entries()) {
     if (!isTerraform(word)) continue
     const rest = words.slice(at + 1)
@@ -40,13 +44,19 @@ export function findTerraformCall({ words, directory }: ProgramCall): TerraformC
     const subcommand = rest[subcommandAt] ?? ''
     if (!SUBCOMMAND.test(subcommand)) continue
     const chdir = rest.slice(0, subcommandAt).find((each) => each.startsWith('-chdir='))
-    const text = rest.slice(subcommandAt).join(' ')
+    const extraWords = ['TF_CLI_ARGS', `TF_CLI_ARGS_${subcommand}`].flatMap(
+      (name) => env[name]?.match(/[^\s"']+/g) ?? [],
+    )
+    const allWords = [...rest.slice(subcommandAt), ...extraWords]
+    const text = allWords.join(' ')
     const asksForHelp = rest.some((each) => /^--?h(?:elp)?$/.test(each))
     return {
       name: `${nameProgram(word)} ${subcommand}`,
       directory: resolve(directory, chdir?.slice('-chdir='.length) ?? ''),
       changesState: !asksForHelp && STATE_CHANGES.some((pattern) => pattern.test(text)),
-      words,
+      program: word,
+      words: allWords,
+      env,
     }
   }
   return null

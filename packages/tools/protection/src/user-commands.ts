@@ -17,12 +17,14 @@ export interface ProgramCall {
   readonly words: readonly string[]
   /** The working directory of the program, after every `cd` before it. */
   readonly directory: string
+  readonly env: Environment
 }
 
 /** The size of the largest script that is searched for the paths it mentions. */
 const SCRIPT_BYTES_MAX = 2 ** 20
 const SHELL = /^(?:(?:ba|da|z|k)?sh|cmd|pwsh|powershell)$/
 const SCRIPT_FLAG = /^(?:-[a-z]*c|\/c|-command)$/i
+const DECLARATION = /^(?:export|set|local|readonly|declare)$/
 const ASSIGNMENT = /^(\w+)=(.*)$/s
 /**
  * Matches a path that begins with a variable or follows a command substitution, and captures its literal part. For
@@ -56,10 +58,13 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
   let directory = start
   let words: string[] = []
   const endCall = (): void => {
+    const callEnv = { ...env }
     for (const [, name, value] of words.map((word) => ASSIGNMENT.exec(word) ?? []))
-      if (name !== undefined) env[name] = value
+      if (name !== undefined) callEnv[name] = value
     while (KEYWORD.test(words[0] ?? '')) words.shift()
     const [first, ...rest] = words.filter((word) => !ASSIGNMENT.test(word))
+    // An assignment in front of a program applies only to that program.
+    if (first === undefined || DECLARATION.test(first)) Object.assign(env, callEnv)
     const scriptAt = words.findIndex((word, at) => SCRIPT_FLAG.test(word) && words.slice(0, at).some(isShell)) + 1
     // The directory of `cd` or `pushd` is the first word that is not an option. Later words are the targets of
     // redirections, as in `pushd infra > /dev/null`.
@@ -67,8 +72,8 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
     if (first === 'pushd') pushedDirectories.push(directory)
     if (first === 'cd' || first === 'pushd') directory = resolve(directory, expandHome(target, env))
     else if (first === 'popd') directory = pushedDirectories.pop() ?? directory
-    else if (scriptAt > 0) calls.push(...listProgramCalls(words.slice(scriptAt).join(' '), directory, env))
-    else if (first !== undefined && !BUILT_INS.has(first)) calls.push({ words, directory })
+    else if (scriptAt > 0) calls.push(...listProgramCalls(words.slice(scriptAt).join(' '), directory, callEnv))
+    else if (first !== undefined && !BUILT_INS.has(first)) calls.push({ words, directory, env: callEnv })
     words = []
   }
   if (typeof command !== 'string') words = [...command]
@@ -140,11 +145,22 @@ export function listNamedPaths({ words, directory }: ProgramCall, env: Environme
 }
 
 function listWordsOfScript(path: string): readonly string[] {
+  const script = readScript(path)
+  return script === null ? [] : [...new Set(['.', ...script.split(/[\s"'`=;&|(),]+/)])]
+}
+
+/** Lists the programs in the shell script that a call starts, as in `./setup.sh` or `sh -e setup.sh`. */
+export function listCallsInScript({ words, directory, env }: ProgramCall): readonly ProgramCall[] {
+  const name = words.find((word) => !ASSIGNMENT.test(word) && !isShell(word) && !word.startsWith('-'))
+  const script = name === undefined ? null : readScript(resolve(directory, name))
+  return script === null ? [] : listProgramCalls(script, directory, env)
+}
+
+function readScript(path: string): string | null {
   // Read only regular files, because reading a pipe or a device would consume input that is meant for the user's
   // command.
   const read = findKind(path) === 'file' ? readTextFile(path, SCRIPT_BYTES_MAX) : { error: 'not a file' }
-  if ('error' in read || read.text.includes('\0')) return []
-  return [...new Set(['.', ...read.text.split(/[\s"'`=;&|(),]+/)])]
+  return 'error' in read || read.text.includes('\0') ? null : read.text
 }
 
 /**

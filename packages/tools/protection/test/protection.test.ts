@@ -1,44 +1,18 @@
 /** Which of the user's files `exec` and `grade` protect. The real programs run in protection.slow.test.ts. */
 
 import * as fs from 'node:fs'
-import { devNull, tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { devNull } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
 import { inheritEnvironment } from '../dist/inherited-environment.js'
 import { planProtection } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
 import { listVaultVariables } from '../../../fourtwelve/dist/serve/client-variables.js'
 import { DIALECTS } from '@fourtwelve/protocol'
+import { createProject, TOKEN_FILE } from './project.ts'
 
 const S3 = 'terraform {\n  backend "s3" {}\n}\n'
 const state = (name: string) => `{"lineage":"x","resources": [{"name":"${name}"}]}`
-
-/** The commands run in `work`, and `home` is the home directory. */
-function createProject(files: Record<string, string>, variables: Record<string, string> = {}) {
-  const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'fourtwelve-protection-')))
-  onTestFinished(() => fs.rmSync(root, { recursive: true }))
-  const at = (path: string) => join(root, 'work', path)
-  const write = (path: string, text: string) => {
-    fs.mkdirSync(dirname(at(path)), { recursive: true })
-    fs.writeFileSync(at(path), text)
-  }
-  fs.mkdirSync(at(''))
-  for (const [path, text] of Object.entries(files)) write(path, text)
-  const env = { HOME: join(root, 'home'), ...variables }
-  const said: string[] = []
-  const plan = (command: string | string[], allows = false) => planProtection([command], allows, env, at('.'))
-  const protect = (command: string | string[] = 'true', restoresState = true) =>
-    protectFiles(plan(command), { restoresState, env, say: (...parts) => said.push(parts.join(' ').trim()) })
-  const read = (path: string) => (fs.existsSync(at(path)) ? fs.readFileSync(at(path), 'utf8') : null)
-  const store = join(env.HOME, '.local', 'state', 'fourtwelve', 'saved')
-  const listCopies = () =>
-    fs
-      .readdirSync(store, { recursive: true, encoding: 'utf8' })
-      .filter((name) => fs.statSync(join(store, name)).isFile())
-      .map((name) => `${name.split(/[\\/]/)[1]} ${fs.readFileSync(join(store, name), 'utf8')}`)
-      .toSorted()
-  return { at, env, write, read, plan, protect, said, store, listCopies }
-}
 
 describe('a remote state', () => {
   test.each(
@@ -113,23 +87,24 @@ describe('a remote state', () => {
 
 describe('local files', () => {
   test.each([
-    ['./setup.sh', 'deep/below/terraform.tfstate', {}],
+    ['./setup.sh', 'deep/below/terraform.tfstate', { 'setup.sh': 'cd deep\n/bin/tofu -chdir=below apply' }],
     ['tofu apply', 'terraform.tfstate.backup', {}],
-    ['tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
+    ['tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', { '.terraform/environment': 'prod' }],
+    ['TF_WORKSPACE=prod tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
+    ['tofu workspace select prod; tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
+    ['tofu state rm a.b', 'terraform.tfstate.1700000000.backup', {}],
     ['tofu workspace new b', '.terraform/environment', { 'a.tf': '' }],
     ['tofu -chdir=../infra apply', '../infra/terraform.tfstate', {}],
-    ['sh up.sh', '../infra/terraform.tfstate', { 'up.sh': 'cd ../infra', '../infra/a.tf': '' }],
+    ['sh up.sh', '../infra/terraform.tfstate', { 'up.sh': 'cd ../infra; /bin/tofu apply', '../infra/a.tf': '' }],
     ['pushd ../infra > /dev/null && tofu apply', '../infra/terraform.tfstate', {}],
-    ['../ci/up', '../infra/terraform.tfstate', { '../ci/up': 'cd "$ROOT/infra"', '../infra/a.tf': '' }],
     ['tofu apply -state ../my.json', '../my.json', {}],
-    ['tofu init -backend-config=path=../my.json', '../my.json', {}],
+    ['tofu init -migrate-state -backend-config=path=../my.json', '../my.json', {}],
     ['tofu apply', '../my.json', { 'a.tf': 'terraform {\n backend "local" { path = "../my.json" }\n}' }],
     [
       'tofu apply',
       '../my.json',
       { 'a.tf': '', '.terraform/terraform.tfstate': '{"backend":{"type":"local","config":{"path":"../my.json"}}}' },
     ],
-    ['vault login', '../home/.vault-token', {}],
   ])('after %j, %s is as it was', (command, path, files) => {
     for (const [before, written] of [
       ['mine', 'new'],
@@ -145,11 +120,86 @@ describe('local files', () => {
     }
   })
 
+  test.each([
+    ['pytest', 'terraform.tfstate', {}],
+    ['tofu plan', 'terraform.tfstate', {}],
+    ['tofu apply', 'below/terraform.tfstate', {}],
+    ['tofu apply', 'other.tfstate', {}],
+    ['tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
+    ['tofu apply', '.terraform/environment', { 'a.tf': '' }],
+    ['tofu apply -state=test.tfstate', 'terraform.tfstate', {}],
+    ['tofu workspace new ci; tofu apply', 'terraform.tfstate', {}],
+    ['make test', 'terraform.tfstate', { 'a.tf': '', Makefile: 'apply:\n\ttofu apply' }],
+    ['../ci/up', '../infra/terraform.tfstate', { '../ci/up': 'cd "$ROOT/infra"', '../infra/a.tf': '' }],
+    ['vault status', TOKEN_FILE, {}],
+  ])('during %j, a change of %s stays, and the earlier content is kept', (command, path, files) => {
+    const { protect, write, read, said, listCopies } = createProject({ ...files, [path]: 'mine' })
+    const protection = protect(command)
+    const reset = protection.endSetup()
+    write(path, 'root')
+    reset()
+    protection.end()
+    expect([read(path), listCopies()]).toEqual(['root', ['original mine']])
+    expect(said).toEqual([expect.stringMatching(/not undone.*\ncp /)])
+  })
+
+  test('a real apply after the setup stays, although the setup has written the same state', () => {
+    const { protect, write, read, listCopies } = createProject({ 'terraform.tfstate': 'mine' })
+    const protection = protect('tofu apply', { main: 'pytest' })
+    write('terraform.tfstate', 'setup')
+    protection.endSetup()
+    write('terraform.tfstate', 'real')
+    protection.end()
+    expect([read('terraform.tfstate'), listCopies()]).toEqual(['real', ['discarded-1 setup', 'original mine']])
+  })
+
+  test('a real login comes back after a later trial has logged in', () => {
+    const { protect, write, read, logIn } = createProject({ [TOKEN_FILE]: 'expired' })
+    const protection = protect()
+    write(TOKEN_FILE, 'real')
+    protection.endSetup()
+    logIn(protection, 'root')
+    protection.end()
+    expect(read(TOKEN_FILE)).toBe('real')
+  })
+
+  test('a file that cannot be restored does not stop the others', () => {
+    const files = { 'a.tf': '', 'terraform.tfstate': 'state', [TOKEN_FILE]: 'mine' }
+    const { protect, at, read, logIn, said, listCopies } = createProject(files)
+    const protection = protect()
+    logIn(protection, 'root')
+    fs.rmSync(at('terraform.tfstate'))
+    fs.mkdirSync(at('terraform.tfstate'))
+    protection.end()
+    expect([read(TOKEN_FILE), listCopies()]).toEqual(['mine', ['discarded-1 root', 'original state']])
+    expect(said.at(-1)).toMatch(/terraform.tfstate was not undone: .*\ncp /)
+  })
+
+  test('a state that Terraform on another host has locked stays, and so does its backup', () => {
+    const { protect, write, read, said } = createProject({})
+    const protection = protect()
+    const files = ['terraform.tfstate', 'terraform.tfstate.backup', '.terraform.tfstate.lock.info']
+    for (const file of files) write(file, '{"Who":"me@another-host"}')
+    protection.end()
+    expect(files.map(read)).not.toContain(null)
+    expect(said.at(-1)).toContain('another process has locked it')
+  })
+
+  test('the copies of a killed run in format 1 are reported', () => {
+    const { protect, write, at, said } = createProject({ 'terraform.tfstate': 'new' })
+    const run = '../home/.local/state/fourtwelve/saved/20261227T091500-4711-Xa3bQ9'
+    write(`${run}/lock`, '99999999')
+    for (const list of ['saved-paths', 'restored-paths']) write(`${run}/${list}`, at('terraform.tfstate'))
+    write(join(run, 'original', at('terraform.tfstate').replace(':', '')), 'mine')
+    protect().end()
+    expect(said).toEqual([expect.stringContaining('an earlier run was killed')])
+  })
+
   test('each run starts from the state of the setup, and every discarded state is kept', () => {
     const { protect, write, read, listCopies, said } = createProject({ 'terraform.tfstate': state('mine') })
     const protection = protect()
     write('terraform.tfstate', state('setup'))
-    const reset = protection.saveState()
+    const reset = protection.endSetup()
     for (const run of ['first', 'second']) {
       reset()
       expect(read('terraform.tfstate')).toBe(state('setup'))
@@ -160,7 +210,7 @@ describe('local files', () => {
     expect(listCopies()).toEqual(['setup', 'first', 'second'].map((run, at) => `discarded-${at + 1} ${state(run)}`))
     expect(said).toEqual([
       expect.stringMatching(/^restored /),
-      expect.stringMatching(/^the discarded Terraform state is in: .*saved/),
+      expect.stringMatching(/^a copy of what your command wrote is in:\n.*saved/),
     ])
   })
 
@@ -185,7 +235,7 @@ describe('local files', () => {
   test('a command that changes nothing leaves no copy and no message', () => {
     const { protect, store, said } = createProject({ 'terraform.tfstate': state('mine'), '../home/.vault-token': 'a' })
     protect().end()
-    expect([fs.readdirSync(store), said]).toEqual([[], []])
+    expect([fs.readdirSync(store), said]).toEqual([['.gitignore'], []])
   })
 
   test('exec without a setup leaves the new state, and keeps the earlier one', () => {
@@ -193,26 +243,27 @@ describe('local files', () => {
       'terraform.tfstate': state('mine'),
       '../home/.vault-token': 'mine',
     })
-    const protection = protect('tofu apply', false)
+    const protection = protect('tofu apply', { restoresState: false })
     write('terraform.tfstate', state('new'))
     protection.end()
     expect(read('terraform.tfstate')).toBe(state('new'))
     expect(listCopies()).toEqual([`original ${state('mine')}`])
-    expect(fs.readFileSync(said[0]?.split('saved in: ')[1] ?? '', 'utf8')).toBe(state('mine'))
+    expect(said).toEqual([expect.stringMatching(/no --setup.*\ncp /)])
   })
 
   test.each([[[0, 1]], [[1, 0]]])('runs that overlap and end in the order %j leave the original token', (order) => {
-    const { protect, write, read } = createProject({ '../home/.vault-token': 'mine' })
-    const runs = ['first', 'second'].map((token) => {
+    const { protect, logIn, read } = createProject({ '../home/.vault-token': 'mine' })
+    const runs = ['root', 'root'].map((token) => {
       const protection = protect()
-      write('../home/.vault-token', token)
+      logIn(protection, token)
       return protection
     })
     const seen = order.map((at) => (runs[at]?.end(), read('../home/.vault-token')))
-    expect(seen).toEqual(['second', 'mine'])
+    expect(seen).toEqual(['root', 'mine'])
   })
 
-  test.each(['../home/.vault-token', 'terraform.tfstate'])('a run that starts while %s is gone leaves it', (path) => {
+  test('a run that starts while another has removed a state restores it', () => {
+    const path = 'terraform.tfstate'
     const { protect, read, at } = createProject({ 'a.tf': '', [path]: 'mine' })
     const first = protect()
     fs.rmSync(at(path))
@@ -242,10 +293,10 @@ describe('local files', () => {
 
   test('a search from the home directory does not take the copies for state', () => {
     const { env, write, at, listCopies } = createProject({ 'terraform.tfstate': state('mine') })
-    const plan = planProtection(['true'], false, env, at('..'))
+    const plan = planProtection({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..'))
     const protection = protectFiles(plan, { restoresState: true, env, say: () => undefined })
     write('terraform.tfstate', state('new'))
-    protection.saveState()()
+    protection.endSetup()()
     protection.end()
     expect(listCopies()).toEqual([`discarded-1 ${state('new')}`])
   })

@@ -57,6 +57,8 @@ export interface ServeOptions extends Listening {
   readonly onRecords?: (records: readonly HistoryRecord[]) => void
   /** Receives every record as it is made, in addition to the history, which keeps only the newest. */
   readonly watchRecords?: ((records: readonly HistoryRecord[]) => void) | undefined
+  /** The file in which the nodes record the tokens that clients obtain or look up. */
+  readonly tokenLog?: string | undefined
   /** Called when a node exits unexpectedly. */
   readonly onNodeExit: (node: NodeId, why: string) => void
   readonly onReset: (running: RunningCluster) => void
@@ -263,6 +265,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
       tls,
       hasDebugHeaders,
       recordsCalls: options.keepsHistory,
+      tokenLog: options.tokenLog,
     }
   }
   const given = givenRequests(served.given)

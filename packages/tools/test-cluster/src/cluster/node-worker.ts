@@ -12,6 +12,7 @@ import type { NodeThreadData } from '@fourtwelve/live'
 import { hostNode, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
 import { callRecord, replyDraft, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { openTokenLog } from './token-log.ts'
 
 /** What the thread needs in addition to the setup of the node. */
 export interface WorkerExtra {
@@ -24,6 +25,7 @@ export interface WorkerExtra {
   readonly hasDebugHeaders: boolean
   /** Whether the node records requests and replies. False if the caller records its clients itself. */
   readonly recordsCalls: boolean
+  readonly tokenLog: string | undefined
 }
 
 const REQUESTS_PER_START = 2 ** 30
@@ -38,13 +40,14 @@ async function startWorker(): Promise<boolean> {
   const first = await firstMessage(parentPort)
   if (first === NOT_NEEDED) return false
   const { setup, extra } = first
-  const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls } = extra as WorkerExtra
+  const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls, tokenLog } = extra as WorkerExtra
   const node = await hostNode(setup, parentPort)
   const firstRequest = setup.firstRequest + starts * REQUESTS_PER_START
+  const serve = withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls))
   const server = createVaultServer({
     node: setup.id,
     dialect: setup.config.dialect,
-    serve: withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls)),
+    serve: tokenLog === undefined ? serve : withTokenLog(tokenLog, serve),
     carriesWebSockets: true,
     isPermitted: (request) => node.isPermitted(request),
     addressOf: (id) => addresses[id] ?? null,
@@ -81,6 +84,22 @@ function withLog(node: NodeId, serve: Serve): Serve {
             `fourtwelve: ${node}: not simulated: ${name}, requested by ${request.method} ${request.path}\n`,
           )
           if (logged.size === 1) process.stderr.write(`fourtwelve: ${REAL_SERVER_HINT}\n`)
+        }
+        done(result)
+      },
+      subscriber,
+    )
+}
+
+function withTokenLog(file: string, serve: Serve): Serve {
+  const log = openTokenLog(file)
+  return (request, done, subscriber) =>
+    serve(
+      request,
+      (result) => {
+        if (result.kind === 'reply') {
+          const { status, body } = result.value.reply
+          log({ path: request.path, token: request.token, status, responseBody: body })
         }
         done(result)
       },

@@ -1,0 +1,110 @@
+/** Reports what has happened to the protected files. */
+
+import { count, joinWords, shellQuote, showControlCharacters, systemError, UserError } from '@fourtwelve/text'
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { hasSameContent, readEntry, type FileSnapshot } from './file-snapshot.ts'
+import { showPath } from './plan-protection.ts'
+import { locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
+import { listOutsideResources } from './state-resources.ts'
+
+/** Prints a message. Paths and commands that the user may copy come separately, so that they are not wrapped. */
+export type Say = (message: string, ...verbatim: readonly string[]) => void
+
+/** A file that has changed, and that we have not restored. */
+export interface LeftFile {
+  readonly path: string
+  /** The copy of the earlier content, or null if the file is new. */
+  readonly copy: string | null
+  /** Why a change by our commands was not undone, or null if there is no evidence that our commands made it. */
+  readonly reason: string | null
+}
+
+interface Outcome {
+  readonly restored: readonly string[]
+  readonly deleted: readonly string[]
+  readonly handedOver: readonly string[]
+  readonly left: readonly LeftFile[]
+  readonly hasDiscarded: boolean
+  /** A resource outside Vault that a discarded state contains. */
+  readonly outsideResource: string | undefined
+}
+
+/** A message names at most this many files, and only counts the others. */
+const NAMED_FILES_MAX = 4
+const PRINTED_COMMANDS_MAX = 20
+
+export function reportOutcome(outcome: Outcome, directory: string, say: Say): void {
+  const { restored, deleted, handedOver, left, hasDiscarded, outsideResource } = outcome
+  if (restored.length > 0) say(`restored your ${nameFiles(restored)}.`)
+  if (deleted.length > 0) say(`deleted ${nameFiles(deleted)}, which your command had created.`)
+  if (handedOver.length > 0) say(`another run of fourtwelve will restore ${nameFiles(handedOver)} when it ends.`)
+  const outside = outsideResource === undefined ? '' : `, with resources outside Vault such as ${outsideResource},`
+  if (hasDiscarded) say(`a copy of what your command wrote${outside} is in:`, directory)
+  for (const reason of new Set(left.map((file) => file.reason))) {
+    const files = left.filter((file) => file.reason === reason)
+    reportLeftFiles(files, reason, directory, say)
+  }
+}
+
+function reportLeftFiles(files: readonly LeftFile[], reason: string | null, directory: string, say: Say): void {
+  const names = nameFiles(files.map(({ path }) => path))
+  const problem =
+    reason === null
+      ? `${names} changed during this run. That was not undone, because nothing shows that your command did it.`
+      : `your command's change to ${names} was not undone: ${reason}.`
+  const commands = files.flatMap(({ path, copy }) => (copy === null ? [] : [formatRestoreCommand(copy, path)]))
+  if (commands.length === 0) return say(problem)
+  say(`${problem} If you want the earlier content back, run:`, ...commands.slice(0, PRINTED_COMMANDS_MAX))
+  const rest = commands.length - PRINTED_COMMANDS_MAX
+  if (rest > 0) say(`the earlier content of ${count(rest, 'more file')} is in:`, directory)
+}
+
+function formatRestoreCommand(copy: string, path: string): string {
+  const command = `cp ${shellQuote(copy)} ${shellQuote(path)}`
+  return existsSync(dirname(path)) ? command : `mkdir -p ${shellQuote(dirname(path))} && ${command}`
+}
+
+/**
+ * Warns if the Terraform state has resources outside Vault, such as a database or a cloud resource. Restoring the state
+ * file cannot undo changes to such resources.
+ */
+export function warnOfOutsideResources(files: FileSnapshot, directories: readonly string[], say: Say): void {
+  for (const directory of directories) {
+    const selection = files.get(join(directory, '.terraform', 'environment'))
+    const workspace = typeof selection === 'object' ? selection.bytes.toString().trim() : 'default'
+    const folder = workspace === 'default' ? directory : join(directory, 'terraform.tfstate.d', workspace)
+    const path = join(folder, 'terraform.tfstate')
+    const resources = listOutsideResources(files.get(path))
+    if (resources.length === 0) continue
+    say(
+      `warning: ${showPath(path)} has ${count(resources.length, 'resource')} outside Vault, such as ${resources[0]}. Terraform can change such a resource for real, with values from the temporary cluster.`,
+    )
+  }
+}
+
+/**
+ * Warns about files that an earlier fourtwelve process did not restore because it was killed. The files are not
+ * restored here, because the user may have changed them on purpose since then. The saved copies are kept even if no
+ * file has changed, because that process's command may still be running.
+ */
+export function reportKilledRun(directory: string, say: Say): void {
+  const changed = readPaths(directory, RUN_FILES.saved).filter((path) => {
+    const copy = readEntry(locateCopy(join(directory, ORIGINALS), path))
+    return typeof copy === 'object' && !hasSameContent(copy, readEntry(path))
+  })
+  if (changed.length === 0) return
+  say(
+    `warning: an earlier run was killed before it restored ${nameFiles(changed)}, and this run will not do so. Copy what you need from ${ORIGINALS}/ in this directory, and then delete the directory:`,
+    directory,
+  )
+}
+
+function nameFiles(paths: readonly string[]): string {
+  const names = paths.map((path) => showControlCharacters(showPath(path))).toSorted((a, b) => a.length - b.length)
+  const rest = names.length - NAMED_FILES_MAX
+  return joinWords([...names.slice(0, NAMED_FILES_MAX), ...(rest > 0 ? [count(rest, 'more file')] : [])])
+}
+
+export const describeError = (error: unknown): string =>
+  error instanceof UserError ? error.message : systemError(error)

@@ -1,0 +1,52 @@
+/** Reads what other runs of `exec` or `grade` have done to the files that this run protects. */
+
+import { dirname, join } from 'node:path'
+import { Evidence, type HasWritten } from './evidence.ts'
+import { readEntry, type SavedEntry } from './file-snapshot.ts'
+import {
+  appendPaths,
+  locateCopy,
+  ORIGINALS,
+  readPaths,
+  readPhase,
+  RUN_FILES,
+  UPDATED,
+  type SavedCopies,
+} from './saved-copies.ts'
+
+export interface OtherRun {
+  /** Returns whether the run's commands have written the path, and the run is going to restore it. */
+  readonly uses: HasWritten
+  /** Returns the content that the run is going to restore, or null if the run has ended in the meantime. */
+  readUsersEntry(path: string): SavedEntry | undefined | null
+  /** Leaves the restoring of a path to the run. Returns false if the run has already begun to end. */
+  handOver(path: string): boolean
+}
+
+export function listOtherRuns(copies: SavedCopies, tokenFiles: readonly string[]): readonly OtherRun[] {
+  return copies
+    .listOtherDirectories()
+    .filter(isAlive)
+    .map((directory) => readRun(directory, tokenFiles))
+}
+
+const isAlive = (directory: string): boolean => ['running', 'ending'].includes(readPhase(directory))
+
+function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
+  const hasWritten = new Evidence(directory, tokenFiles).readAll()
+  const protectedPaths = new Set(readPaths(directory, RUN_FILES.protected))
+  const protects = (path: string): boolean =>
+    protectedPaths.has(path) || (dirname(path) !== path && protects(dirname(path)))
+  return {
+    uses: (path, entry) => protects(path) && hasWritten(path, entry),
+    readUsersEntry(path) {
+      const folder = readPaths(directory, RUN_FILES.updated).includes(path) ? UPDATED : ORIGINALS
+      const copy = readEntry(locateCopy(join(directory, folder), path))
+      // A run releases its lock before it removes its copies, so a missing copy of a live run means a missing file.
+      return isAlive(directory) ? copy : null
+    },
+    // The phase is read after the append, and a run reads its list after it has announced its end. So a run that is
+    // still running here will see the path.
+    handOver: (path) => appendPaths(directory, RUN_FILES.handedOver, [path]) && readPhase(directory) === 'running',
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Decides who has changed a protected file. The files are examined after the setup, between the runs of `grade`, and at
+ * the end. A change is ours only if there is evidence from the same interval. A change that no other run accounts for
+ * is the user's, and its content becomes the content to restore.
+ */
+
+import type { Evidence } from './evidence.ts'
+import { isSame, listChanges, readEntry, takeSnapshot, type SavedEntry } from './file-snapshot.ts'
+import type { OtherRun } from './other-runs.ts'
+import { isLocked } from './state-locks.ts'
+
+interface Sources {
+  readonly listPaths: () => readonly string[]
+  readonly listOtherRuns: () => readonly OtherRun[]
+  readonly evidence: Evidence
+}
+
+export class TrackedFiles {
+  /** The newest content of each file that no run of fourtwelve has written. */
+  readonly users: Map<string, SavedEntry>
+  /** The content of each file when it was last examined or replaced. */
+  readonly current: Map<string, SavedEntry>
+  /** The paths that our commands have changed since the user last did. */
+  readonly ours: Set<string> = new Set()
+  readonly #sources: Sources
+  /** The states that the user's Terraform had locked at the start of the interval, and may therefore have written. */
+  #locked: ReadonlySet<string>
+
+  constructor(paths: readonly string[], sources: Sources) {
+    this.#sources = sources
+    // Another run can start or end while the snapshot is taken, so the runs are listed both before and after it.
+    const earlierRuns = sources.listOtherRuns()
+    this.current = new Map(takeSnapshot(paths))
+    this.users = new Map(this.current)
+    const runs = [...sources.listOtherRuns(), ...earlierRuns]
+    for (const path of paths) this.#learnFromOtherRun(path, runs)
+    this.#locked = listLocked(paths, runs)
+  }
+
+  /** Reads the files again, and returns the paths that somebody other than our commands has changed. */
+  examine(): readonly string[] {
+    const paths = this.#sources.listPaths()
+    const now = takeSnapshot(paths)
+    const runs = this.#sources.listOtherRuns()
+    const hasWritten = this.#sources.evidence.takeNew()
+    const changedByOthers: string[] = []
+    for (const path of new Set([...listChanges(this.current, now), ...listChanges(this.users, now)])) {
+      const entry = now.get(path)
+      const hasChanged = !isSame(this.current.get(path), entry)
+      setEntry(this.current, path, entry)
+      if (hasWritten(path, entry) && !this.#locked.has(path)) this.ours.add(path)
+      else if (hasChanged) changedByOthers.push(path)
+    }
+    for (const path of changedByOthers) {
+      if (this.#learnFromOtherRun(path, runs)) continue
+      this.ours.delete(path)
+      setEntry(this.users, path, now.get(path))
+    }
+    this.#locked = listLocked(paths, runs)
+    return changedByOthers
+  }
+
+  /** If another run has written the path, takes the user's content from that run's copies, and returns true. */
+  #learnFromOtherRun(path: string, runs: readonly OtherRun[]): boolean {
+    const run = runs.find(({ uses }) => uses(path, this.current.get(path)))
+    if (run === undefined) return false
+    const copy = run.readUsersEntry(path)
+    // A run that has just ended has restored the file.
+    const entry = copy === null ? readEntry(path) : copy
+    const known = this.users.get(path)
+    // A copy has only the bytes of a file, and not its mode or its symbolic link.
+    const isFile = typeof entry === 'object' && typeof known === 'object'
+    setEntry(this.users, path, isFile ? { ...known, bytes: entry.bytes } : entry)
+    return true
+  }
+}
+
+const listLocked = (paths: readonly string[], runs: readonly OtherRun[]): ReadonlySet<string> =>
+  new Set(paths.filter((path) => isLocked(path) && !runs.some(({ uses }) => uses(path, undefined))))
+
+export function setEntry(files: Map<string, SavedEntry>, path: string, entry: SavedEntry | undefined): void {
+  if (entry === undefined) files.delete(path)
+  else files.set(path, entry)
+}

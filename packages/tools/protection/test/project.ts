@@ -1,0 +1,49 @@
+/** A temporary project whose files stand for the user's. */
+
+import { openTokenLog } from '@fourtwelve/test-cluster'
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { planProtection } from '../dist/plan-protection.js'
+import { protectFiles } from '../dist/protect-files.js'
+
+export const TOKEN_FILE = '../home/.vault-token'
+
+/** The commands run in `work`, and `home` is the home directory. */
+export function createProject(files: Record<string, string>, variables: Record<string, string> = {}) {
+  const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "fourtwelve-user's files-")))
+  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const at = (path: string) => join(root, 'work', path)
+  const write = (path: string, text: string) => {
+    fs.mkdirSync(dirname(at(path)), { recursive: true })
+    fs.writeFileSync(at(path), text)
+  }
+  fs.mkdirSync(at(''))
+  for (const [path, text] of Object.entries(files)) write(path, text)
+  const env = { HOME: join(root, 'home'), ...variables }
+  const said: string[] = []
+  const say = (...lines) => said.push(lines.join('\n'))
+  const plan = (setup, allows = false, main = setup) => planProtection({ setup, main: [main] }, allows, env, at('.'))
+  const protect = (setup = 'tofu apply', { restoresState = true, main = setup } = {}) =>
+    protectFiles(plan(setup, false, main), { restoresState, env, say })
+  const logIn = ({ tokenLog }, token: string) => {
+    openTokenLog(tokenLog)({ path: 'auth/token/lookup-self', token, status: 200, responseBody: {} })
+    write(TOKEN_FILE, token)
+  }
+  const read = (path: string) => (fs.existsSync(at(path)) ? fs.readFileSync(at(path), 'utf8') : null)
+  const store = join(env.HOME, '.local', 'state', 'fourtwelve', 'saved')
+  const readCopies = () =>
+    fs
+      .readdirSync(store, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name !== '.gitignore' && fs.statSync(join(store, name)).isFile())
+      .map((name) => {
+        const [run, folder] = name.split(/[\\/]/)
+        return { run, folder, text: fs.readFileSync(join(store, name), 'utf8') }
+      })
+  const listCopies = () =>
+    readCopies()
+      .map(({ folder, text }) => `${folder} ${text}`)
+      .toSorted()
+  return { at, env, write, read, plan, protect, logIn, said, store, readCopies, listCopies }
+}

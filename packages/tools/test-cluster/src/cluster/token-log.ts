@@ -1,0 +1,59 @@
+/**
+ * Records the tokens that clients have obtained or looked up at a cluster, as digests in a file. The protection of
+ * files uses the log to tell a login at this cluster from a login at the user's real server.
+ */
+
+import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { createHash } from 'node:crypto'
+import { appendFileSync, readFileSync } from 'node:fs'
+
+interface TokenExchange {
+  readonly path: string
+  /** The token that authenticates the request. */
+  readonly token: string | null
+  readonly status: number
+  readonly responseBody: JsonValue
+}
+
+/** The number of different tokens after which one writer stops recording. */
+const LOGGED_TOKENS_MAX = 1_000_000
+const DIGEST_LENGTH = 16
+const LOOKUP_PATH = /(?:^|\/)auth\/token\/lookup(?:-self)?$/
+
+/** Returns a function that appends the tokens of an exchange to `file`. Several threads can share the file. */
+export function openTokenLog(file: string): (exchange: TokenExchange) => void {
+  const logged = new Set<string>()
+  return (exchange) => {
+    for (const digest of listTokens(exchange).map(digestToken)) {
+      if (logged.has(digest) || logged.size >= LOGGED_TOKENS_MAX) continue
+      logged.add(digest)
+      try {
+        appendFileSync(file, `${digest}\n`)
+      } catch {
+        // A failed write must not fail the request. A token file with an unrecorded token is left as it is.
+      }
+    }
+  }
+}
+
+export function isInTokenLog(file: string, token: string): boolean {
+  try {
+    return readFileSync(file).includes(digestToken(token))
+  } catch {
+    return false
+  }
+}
+
+function listTokens({ path, token, status, responseBody }: TokenExchange): readonly string[] {
+  if (status !== 200 || !isJsonObject(responseBody)) return []
+  const { auth, data } = responseBody
+  const isLookup = LOOKUP_PATH.test(path)
+  const candidates = [
+    isJsonObject(auth) ? auth['client_token'] : null,
+    isLookup && isJsonObject(data) ? data['id'] : null,
+    isLookup && path.endsWith('-self') ? token : null,
+  ]
+  return candidates.filter((each): each is string => typeof each === 'string' && each !== '')
+}
+
+const digestToken = (token: string): string => createHash('sha256').update(token).digest('hex').slice(0, DIGEST_LENGTH)
