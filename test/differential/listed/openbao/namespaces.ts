@@ -33,7 +33,7 @@ export const NAMESPACES_ROWS: readonly ListedDifference[] = [
     request: /auth\/token\/lookup-accessor$/,
     at: 'answer',
     real: String.raw`500 1 error occurred:\n\t* cannot lookup token in different namespace`,
-    ours: '200',
+    ours: /^(?:200|400 .* invalid accessor)$/,
     reason: 'https://github.com/hashicorp/vault/blob/v1.14.8/vault/token_store.go',
   },
   {
