@@ -216,7 +216,7 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     meaning: 'Vault refused the request. It has the same text for all of these causes:',
     causes: [
       'No policy of the token allows it. Check with `vault token capabilities PATH`; KV version 2 has data/ in its paths.',
-      'The token is missing, expired, revoked, or for another namespace or address. Then `vault token lookup` fails, too.',
+      'The token is missing, expired, revoked, or for another address or namespace. Check with `vault token lookup`.',
       'If the request is a login, the mount is wrong, the TokenReview of Kubernetes failed, or the user is locked out.',
     ],
     lag: ['possibly', 'If only standbys refuse it, they probably lack a new policy or token. Try the active node.'],
