@@ -46,14 +46,14 @@ function createManifest(): object {
   }
 }
 
-/** Copies a document with the documents, pictures and examples that it links to, so that the links work offline. */
+/** Copies a document with the documents, pictures and code that it links to, so that the links work offline. */
 function copyDocument(file: string, copied = new Set<string>()): void {
   if (copied.has(file)) return
   copied.add(file)
   cpSync(join(ROOT, file), join(TO, file), { recursive: true })
   if (!file.endsWith('.md')) return
   for (const [, link = ''] of readFileSync(join(ROOT, file), 'utf8').matchAll(/(?:\]\(|src(?:set)?=")([\w./-]+)[)#"]/g))
-    if (/\.(md|png|svg)$|examples/.test(link)) copyDocument(join(dirname(file), link), copied)
+    if (/\.(md|png|svg|ts)$|examples/.test(link)) copyDocument(join(dirname(file), link), copied)
 }
 
 /** Marks a folder as a release. It is written first, so that a release that failed can be replaced. */
