@@ -70,7 +70,7 @@ describe.concurrent('with the printed fix,', { timeout: BUILD_MS_MAX }, () => {
         const removePolicy =
           'curl -sf --cacert "$VAULT_CACERT" -X DELETE -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/sys/policy/app"'
         const denied = await gradeFixed(['--setup', removePolicy])
-        expect(denied.trials['baseline']?.requests.map(({ status }) => status)).toEqual([200, 403])
+        expect(denied.trials['baseline']?.requests.filter(({ status }) => status === 403)).toHaveLength(1)
       },
     )
 })

@@ -83,7 +83,7 @@ interface Program {
   readonly best?: { readonly retry: RetryPreset; readonly index?: RetryPreset }
   /**
    * The problems that the snippet of `best.retry` solves, and for which `grade` therefore prints it. For `own-write`,
-   * `grade` prints the snippet of `best.index` instead.
+   * `grade` prints the snippet of `best.index` instead. This is absent if `grade` has its own snippet for the program.
    */
   readonly fixes?: readonly Trouble[]
   /**
@@ -119,8 +119,6 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
       'bao-hvac-await': ['baoHvacAwait'],
     },
     best: { retry: 'hvac-retry-5', index: 'hvac-read-your-writes' },
-    fixes: ['new-token', 'long-lag', 'bad-login'],
-    baoFixes: { 'new-token': 'baoHvacForward', 'long-lag': 'baoHvacForward' },
     row: {
       place: 5,
       vault: { setting: '5 retries on 412', mitigation: 'hvac-retry-5' },
@@ -134,7 +132,6 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     keepsConnection: false,
     lines: { go: ['envRetry2'], 'go-retry-5': ['envRetry5'] },
     best: { retry: 'go-retry-5' },
-    fixes: ['new-token', 'long-lag', 'outage'],
     baoFixes: { outage: 'baoEnvRetry5' },
     row: { place: 2, vault: { setting: MAX_RETRIES, mitigation: 'go-retry-5' }, openbao: {} },
   },
@@ -149,8 +146,6 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
       'bao-hvac-await': ['baoCurlAwait'],
     },
     best: { retry: 'hvac-retry-5' },
-    fixes: ['new-token', 'long-lag', 'bad-login'],
-    baoFixes: { 'new-token': 'baoCurlForward', 'long-lag': 'baoCurlForward' },
   },
   go: {
     title: 'Go programs',
@@ -173,7 +168,6 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
       'bao-await': ['baoGoStrong', 'baoGoAwait'],
     },
     best: { retry: 'go-retry-5', index: 'read-your-writes-retry-5' },
-    fixes: ['new-token', 'long-lag', 'outage'],
     baoFixes: { 'new-token': 'baoGoStrong', 'long-lag': 'baoGoForward', outage: 'baoGoRetry5' },
     row: {
       place: 3,

@@ -60,6 +60,7 @@ const HARMFUL = [
 ] as const
 
 const HARMLESS = [
+  `const db = await get('db'); await put('log', { message: db ? 'got ' + db.password : 'the read failed' })`,
   `const db = await get('db'); await (db ? put('app', db) : put('note', { text: 'no db' }))`,
   `if (!await get('db')) await put('job', { status: 'failed', at: Date.now() })`,
   `await put('job', { status: await get('job') ? 'succeeded' : 'failed' })`,
@@ -83,7 +84,7 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
     })
   })
 
-  test.for(sampleRows(12, HARMLESS))('finds no harm in %s', async (code) => {
+  test.for(sampleRows(13, HARMLESS))('finds no harm in %s', async (code) => {
     expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
       result: 'pass',
       coverage: 'full',

@@ -19,7 +19,7 @@ interface Usual {
 }
 
 const FAILURE = /error|fail(?!over)|abort/i
-const STATUS_FIELD = /status|state|result|outcome/i
+const STATUS_FIELD = /status|state|result|outcome|message/i
 /** Matches the fields that say when and why a failure happened. */
 const DETAIL_FIELD = /(?:^|[._-])(?:at|time|timestamp|date|message|reason)$/i
 /** Matches the fields of a secret's metadata that Vault itself updates. */
