@@ -1,4 +1,4 @@
-/** What a page shows that works offline, and how it comes alive. */
+/** Creates the view of each offline page, and the function that makes it interactive. */
 
 import { effect } from '@preact/signals'
 import type { App } from './frame/come-alive.ts'
@@ -27,7 +27,7 @@ import type { AdvisingClient } from './simulator/client.ts'
 
 export type OfflineData = PlaygroundData | RunData | ComparisonData | ProbeData
 
-/** Without a simulator, the view stays as it is. */
+/** With a null `simulator`, as when the page is prerendered, the view shows only the results in `data`. */
 export function createApp(data: OfflineData, simulator: AdvisingClient | null): App {
   switch (data.view) {
     case 'playground': {

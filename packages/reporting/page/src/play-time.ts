@@ -1,15 +1,15 @@
-/** Space plays a picture from the time cursor on, at real speed, and stops it. */
+/** The space bar starts and stops the playback of a timeline, at real speed from the time cursor. */
 
 export interface Played {
   /** All times are in milliseconds of the run. */
   readonly cursor: () => number
   readonly end: () => number
-  /** When something happens. Those who want no motion see the cursor jump from one to the next. */
+  /** The times of the job's steps. With `prefers-reduced-motion`, the cursor jumps from one to the next. */
   readonly steps: () => readonly number[]
   readonly moveTo: (time: number) => void
 }
 
-/** In these, Space has another meaning. A slider is a button, too. */
+/** Selects the elements that use the space bar themselves. Our sliders are buttons, but do not use it. */
 const USES_SPACE = 'a, button:not([role=slider]), summary, select, textarea, input:not([type=radio], [type=range])'
 
 /** Returns a function that gives Space its usual meaning again. */
@@ -35,7 +35,7 @@ export function playWithSpace({ cursor, end, steps, moveTo }: Played): () => voi
     const wasPlaying = frame !== null
     stop()
     if (event.key !== ' ' || (event.target instanceof Element && event.target.closest(USES_SPACE) !== null)) return
-    // It would scroll the page.
+    // By default, the space bar scrolls the page.
     event.preventDefault()
     if (!wasPlaying && !event.repeat) play()
   }

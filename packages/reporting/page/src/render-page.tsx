@@ -6,10 +6,12 @@ import { createConsoleApp } from './console/app.tsx'
 import { createGradeApp } from './grade/grade-view.tsx'
 import type { PageData } from './page-data.ts'
 
-/** In the template that the build makes. */
+/** These placeholders are in the HTML template that the build creates. */
 export const APP_MARK = '<!-- app -->'
 export const DATA_MARK = '<!-- data -->'
-/** Most of the template's size. The report of a probe simulates nothing. */
+/**
+ * Matches the simulator's code, which is most of the template. A probe's report drops it, since it simulates nothing.
+ */
 const SIMULATOR = /(?<=<script type="text\/plain" id="simulator">)[^]*?(?=<\/script>)/
 
 /** The console and the report of `grade` have templates of their own. */
@@ -22,9 +24,9 @@ export function renderPage(template: string, data: PageData): string {
         : createApp(data, null)
   const app = renderToString(view)
   const page = data.view === 'probe' ? template.replace(SIMULATOR, '') : template
-  // A function, because a text would be searched for `$&`.
+  // The replacements are functions, because `replace` would expand patterns such as `$&` in a string.
   return page.replace(APP_MARK, () => app).replace(DATA_MARK, () => escapeScript(JSON.stringify(data)))
 }
 
-/** Inside of a script, only its end tag and a comment have a meaning. */
+/** Escapes `<`, because only `</script` and `<!--` have a special meaning inside a script element. */
 const escapeScript = (json: string): string => json.replaceAll('<', String.raw`\u003c`)

@@ -1,4 +1,4 @@
-/** The console, and how it comes alive. It is a page of its own, because it has no simulator. */
+/** Creates the live console. It is built as a separate page, because it needs no simulator. */
 
 import type { App } from '../frame/come-alive.ts'
 import { ConsoleView } from './console.tsx'

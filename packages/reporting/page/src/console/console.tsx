@@ -99,7 +99,7 @@ const SaveHistory = (): JSX.Element => (
   </a>
 )
 
-/** With performance replication, each cluster has its own log and picture. */
+/** Selects the cluster to show. With performance replication, each cluster has its own log and timeline. */
 function ClusterChoice({ state }: { readonly state: Console }): JSX.Element {
   const { clusters, cluster } = state
   return (
@@ -115,7 +115,7 @@ function ClusterChoice({ state }: { readonly state: Console }): JSX.Element {
   )
 }
 
-/** `127.0.0.1:8200 to 8202`, or `127.0.0.1:36679 and 2 more`. */
+/** Summarizes the nodes' addresses, as in `127.0.0.1:8200 to 8202` or `127.0.0.1:36679 and 2 more`. */
 function portsOf(nodes: readonly NodeStatusJson[]): string {
   const urls = nodes.map(({ address }) => new URL(address))
   const [first, last] = [urls[0], urls.at(-1)]
@@ -134,7 +134,9 @@ function runningTime(ms: number): string {
     : `${Math.floor(ms / HOUR)} h ${Math.floor((ms % HOUR) / MINUTE)} min`
 }
 
-/** The load balancer is for the first cluster. Without one, clients ask the active node. */
+/**
+ * Shows the address for clients: the load balancer's, which serves only the first cluster, or else the active node's.
+ */
 function VaultAddress({ state, figures }: NodeTableProps): JSX.Element | null {
   const active = figures.find(({ isActive }) => isActive)?.node
   const balancer = state.cluster.value === state.clusters[0] ? state.data.balancerAddress : null
@@ -188,7 +190,7 @@ const describe = (figures: readonly NodeFigures[]): string =>
     )
     .join(', ')
 
-/** Told when it is about another node, not with each number: `n2 is behind`. */
+/** Announces the state to screen readers without its number, as in `n2 is behind`, so that the text rarely changes. */
 const Announcement = ({ sentence: { subject, strong } }: { readonly sentence: Sentence }): JSX.Element => (
   <p class="hidden" aria-live="polite">
     {subject}

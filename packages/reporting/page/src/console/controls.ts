@@ -22,7 +22,7 @@ export interface Command {
 
 export interface Control extends Command {
   readonly label: string
-  /** It ends a fault that lasts. */
+  /** Whether the control ends a fault that is in effect. */
   readonly endsFault: boolean
 }
 
@@ -48,24 +48,24 @@ export function controlsOf(node: NodeStatusJson, status: ClusterStatus, isActive
   ]
 }
 
-/** Whether the link on which a standby follows the active node has this mark. */
+/** Whether the link between a standby and the active node is currently held or cut, as `mark` asks. */
 export const followsBy = ({ nodes, links }: ClusterStatus, node: NodeId, mark: 'held' | 'cut'): boolean => {
   const active = activeNode(nodes)
   return links.some((link) => link[mark] && isBetween(link.link, active, node))
 }
 
-/** A cut has one name from both ends; a standby is held on the link to it. */
+/** Whether a link connects the two nodes. Both directions count, because a cut is listed under only one of them. */
 const isBetween = (link: string, active: NodeId | null, node: NodeId): boolean =>
   link === `${active}->${node}` || link === `${node}->${active}`
 
 const ENDS: ReadonlySet<FaultName> = new Set(FAULT_NAMES.flatMap((name) => faultSpec(name).endedBy ?? []))
 
-/** Those without a button. What only ends another fault is next to that one. */
+/** The faults that the form offers: all except those with a button, and those that only end another fault. */
 export const OTHER_FAULTS: readonly FaultName[] = FAULT_NAMES.filter(
   (name) => !BUTTONS.includes(name) && (!ENDS.has(name) || faultSpec(name).endedBy === name),
 )
 
-/** What is typed into the form. Empty: left out. */
+/** Builds a command from the values of the form. Empty fields are left out. */
 export function commandFrom(fault: FaultName, target: string, values: Readonly<Record<string, string>>): Command {
   const key = targetKey(fault)
   const parameters = Object.entries(faultSpec(fault).parameters).flatMap(([name, parameter]) => {
@@ -90,13 +90,13 @@ function valueFrom({ type }: Parameter, text: string): JsonValue {
   }
 }
 
-/** The control API explains what is wrong with a text. */
+/** Parses JSON. Invalid text is passed on unchanged, so that the control API reports the error. */
 function parseObject(text: string): JsonValue {
   const value = tryJson(text)
   return value === undefined ? text : value
 }
 
-/** Those that last and have no button, such as a hold on a link from a node that was active before. */
+/** Lists the active faults that no button of a node ends, such as a hold on a link from a former active node. */
 export const otherFaultsOf = (status: ClusterStatus): readonly FaultStatusJson[] =>
   status.faults.filter((fault) => {
     if (endOf(fault) === null || fault.fault === 'kill' || fault.fault === 'pause') return false
@@ -105,7 +105,7 @@ export const otherFaultsOf = (status: ClusterStatus): readonly FaultStatusJson[]
     return !status.nodes.some(({ node }) => isBetween(fault.target, active, node))
   })
 
-/** What ends a fault. Null: another one, such as a new lag, has to replace it. */
+/** Returns the command that ends a fault, or null if there is none. A lag, for example, can only be replaced. */
 export function endOf({ fault, target }: FaultStatusJson): Command | null {
   const { endedBy } = faultSpec(fault)
   if (endedBy === null || fault === 'lag') return null

@@ -1,4 +1,4 @@
-/** The faults of the catalog that have no button, and those that last. */
+/** The form for faults that have no button, and the list of such faults that are in effect. */
 
 import {
   explainMissingFault,
@@ -99,7 +99,7 @@ function Field({ name, parameter, initial }: FieldProps): JSX.Element {
   )
 }
 
-/** Each with a button that ends it. */
+/** Lists the active faults that the node table cannot end, each with a button that ends it. */
 export function LastingFaults({ state }: { readonly state: Console }): JSX.Element | null {
   const faults = otherFaultsOf(state.status.value)
   if (faults.length === 0) return null

@@ -17,24 +17,24 @@ import { lagOf, medianOf } from './lag-handle.ts'
 export interface NodeFigures {
   readonly node: NodeId
   readonly isActive: boolean
-  /** The last entry that it has applied. Null while it does not run. */
+  /** The index of the last entry that the node has applied, or null if the node is not running. */
   readonly has: number | null
-  /** Entries that it lacks. Null for the active node. */
+  /** The number of entries that the node lacks. It is null for the active node and for a stopped node. */
   readonly behind: number | null
-  /** It lacks an entry for much longer than its lag. */
+  /** Whether the node has lacked an entry for much longer than its configured lag. */
   readonly isLate: boolean
-  /** In milliseconds. */
+  /** The median of the configured lag, in milliseconds. */
   readonly lag: number
   readonly requestsPerSecond: number
   readonly refusedPerSecond: number
   readonly stalePerSecond: number
 }
 
-/** Rates are means of this time. */
+/** Request rates are averaged over this period. */
 const RATE_MS = 5_000
-/** Standbys of a healthy cluster are closer. */
+/** The console reports a lag of at least this as a problem, because healthy standbys lag less. */
 const LAG_MS = 100
-/** Above the lag: random ones vary, and so does the load of this machine. */
+/** A node is late after LATE_FACTOR times its lag plus this margin, because random lags and the machine's load vary. */
 const LATE_MS = 250
 const LATE_FACTOR = 3
 
@@ -65,9 +65,9 @@ export function figuresOf(recording: Recording, status: ClusterStatus, now: numb
 }
 
 export interface Sentence {
-  /** The node that it is about; empty for the whole cluster. */
+  /** The start of the sentence, such as `n2 is `. It may be empty. */
   readonly subject: string
-  /** The part that matters. */
+  /** The part of the sentence that is printed in bold. */
   readonly strong: string
   readonly rest: string
   readonly isProblem: boolean
@@ -77,13 +77,13 @@ export interface Facts {
   readonly figures: readonly NodeFigures[]
   readonly nodes: readonly NodeStatusJson[]
   readonly hasRequests: boolean
-  /** `allow_forwarding_via_token`: standbys forward what they lack. */
+  /** Whether `allow_forwarding_via_token` is set, so that standbys forward requests whose token they lack. */
   readonly forwardsTokens: boolean
-  /** Default: Vault. */
+  /** The default is Vault. */
   readonly dialect?: DialectName
 }
 
-/** The worst first: writes need an active node. */
+/** Describes the cluster's most serious problem. A missing active node comes first, because no write succeeds then. */
 export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: Facts): Sentence {
   const does = (verb: 'refuse' | 'refuses'): string => {
     if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`

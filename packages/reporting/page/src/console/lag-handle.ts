@@ -19,14 +19,16 @@ import {
 } from '@fourtwelve/protocol'
 import { formatLag } from '../frame/format.ts'
 
-/** How a standby follows: from the active node, or the last one that it had. */
+/** Returns the lag of the link from the active node to `node`, or else of any other link to that node. */
 export function lagOf({ nodes, links }: ClusterStatus, node: NodeId): JsonValue {
   const own = links.filter(({ link }) => link.endsWith(`->${node}`))
   const link = own.find((each) => each.link === `${activeNode(nodes)}->${node}`) ?? own[0]
   return link?.lag ?? 'raft'
 }
 
-/** In milliseconds. Null for `raft`, whose lag depends on the writes, and for a trace. */
+/**
+ * Returns the median of a lag in milliseconds. Returns null for `raft`, which depends on the writes, and for a trace.
+ */
 export function medianOf(lag: JsonValue): number | null {
   if (typeof lag === 'string') {
     const value = parseDuration(lag)
@@ -70,7 +72,7 @@ function mapTimes(lag: JsonObject, dist: DistributionName, change: (time: number
   )
 }
 
-/** `60 ms`, `1.5 s`, `raft` */
+/** Formats the median of a lag, such as `60 ms`, or else returns `raft` or `trace`. */
 export function lagText(lag: JsonValue): string {
   const median = medianOf(lag)
   return median === null ? (typeof lag === 'string' ? lag : 'trace') : formatLag(median)

@@ -10,10 +10,10 @@ import { followsBy } from './controls.ts'
 import { lagOf, lagText, medianOf, withMedian } from './lag-handle.ts'
 import type { Console } from './store.ts'
 
-/** From the left end of the scale to the right one. */
+/** The distance in pixels that the knob moves from one end of the scale to the other. */
 const TRAVEL = 120
 const KNOB_WIDTH = 56
-/** Until then, the new status has arrived. */
+/** The knob keeps a sent lag for this long, so that the cluster's new status can arrive. */
 const SETTLE_MS = 300
 
 const ROUNDING = 0.01
@@ -24,13 +24,14 @@ export function LagKnob({ state, node }: { readonly state: Console; readonly nod
   const status = state.status.value
   const actual = lagOf(status, node)
   const isHeld = followsBy(status, node, 'held')
-  /** While it is dragged, and until the events have it. */
+  /** The knob shows `wanted` during a drag, and afterward until the cluster's status has the new lag. */
   const [wanted, setWanted] = useState<JsonValue | null>(null)
   const drag = useRef<{ readonly x: number; readonly lag: JsonValue } | null>(null)
   const lag = wanted ?? actual
   const median = getTime(lag)
   const fitted = useRef(createScale(median))
-  // A lag that came from elsewhere gets a scale of its own. That of a scaled distribution is a step, apart from rounding.
+  // A lag that was set elsewhere and is not a step of the scale gets a new scale. The tolerance is needed because the
+  // median of a scaled distribution is rounded.
   if (Math.abs(findNearest(fitted.current, median) - median) > median * ROUNDING) fitted.current = createScale(median)
   const scale = fitted.current
   const place = scale.place(median) * TRAVEL
@@ -52,7 +53,7 @@ export function LagKnob({ state, node }: { readonly state: Console; readonly nod
         class={isHeld ? 'pill lag held' : 'pill lag'}
         transform={`translate(${place + KNOB_WIDTH / 2} 12)`}
         role="slider"
-        // In SVG, names of attributes are as they are written.
+        // SVG attribute names are case-sensitive, so `tabIndex` would not work.
         tabindex={0}
         aria-label={`Lag of ${node}`}
         aria-valuemin={0}

@@ -10,7 +10,7 @@ export interface Span {
   readonly to: number
 }
 
-/** While a node was active, in milliseconds of the run. */
+/** Returns the periods in which each node was active, in milliseconds of the run. */
 export const activeSpans = ({ active }: Recording, now: number): readonly Span[] =>
   active.map(([from, node], at) => ({ node, from, to: active[at + 1]?.[0] ?? now })).filter(({ to }) => to > 0)
 
@@ -23,7 +23,10 @@ const STOPS = [
   { begin: 'pause', end: 'resume', words: 'paused' },
 ] as const
 
-/** Each lasts until the fault that ends it. A node that stopped by itself has no fault: its status says so. */
+/**
+ * Returns the periods in which nodes were killed or paused. A node that stopped by itself has no recorded fault, so its
+ * period comes from its status.
+ */
 export function stopsOf({ faults }: Recording, { nodes }: ClusterStatus, now: number): readonly Stop[] {
   return nodes.flatMap(({ node, running, paused }) =>
     STOPS.flatMap(({ begin, end, words }): Stop[] => {

@@ -10,7 +10,7 @@ import { activeSpans, stopsOf } from './lane-states.ts'
 import { markRequests } from './live-marks.ts'
 import { roleOf } from './node-role.ts'
 
-/** What is left of the window's edge is on its way out. */
+/** The time that the timeline shows. It reaches a little beyond the last label of the axis, at 7 s. */
 const WINDOW_MS = 7_300
 const LIVE = { ...DESKTOP, top: 4, lane: 40, gap: 76, axis: 54 }
 const LIVE_PHONE = { ...PHONE, top: 18 }
@@ -77,16 +77,16 @@ export function LiveLoom({ recording, status, hasPlainStandbys, now, lost, width
   )
 }
 
-/** An entry that is not there yet has come this share of the way, after a time. The late ones meet like a fan. */
+/** Returns how far toward its standby an unapplied entry of this age is drawn. Old entries converge like a fan. */
 const fanOut = (age: number): number => FAN_END * (1 - Math.exp(-age / FAN_MS))
 const FAN_END = 0.84
 const FAN_MS = 900
 
-/** Many lines are dark enough. */
+/** Makes each line fainter when there are many. */
 const fanOpacity = (lines: number): number => Math.min(0.8, Math.max(0.2, FAN_INK / lines))
 const FAN_INK = 80
 
-/** Threads start at the lane of the active node, and those of its predecessor did not. */
+/** Drops the entries from before the last election, because their lines did not start at the current active node. */
 function sinceElection(recording: Recording, now: number): Recording {
   const [time] = recording.active.at(-1) ?? [0]
   if (time < now - WINDOW_MS) return recording

@@ -1,4 +1,4 @@
-/** All requests of the last seconds as marks on the lanes. Of thousands, those on one pixel are one. */
+/** Draws the requests of the last seconds as marks on the lanes. Requests on the same pixel share one mark. */
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { Geometry } from '../loom/geometry.ts'
@@ -12,13 +12,13 @@ interface Refusal {
 }
 
 export interface LiveMarks {
-  /** SVG paths. */
+  /** The SVG path of the successful requests. The other strings are SVG paths, too. */
   readonly answered: string
-  /** From the request to its response, where that is long enough to see. */
+  /** The lines from each request to its response, where they are long enough to see. */
   readonly waits: string
   readonly failed: string
   readonly stale: string
-  /** From an open request to now. */
+  /** The lines from each unanswered request to the right edge. */
   readonly open: string
   readonly rings: readonly { readonly x: number; readonly y: number }[]
   readonly refusals: readonly Refusal[]
@@ -26,7 +26,7 @@ export interface LiveMarks {
 
 const VISIBLE_WAIT = 6
 const RING_SPACE = 10
-/** Nearer to a large mark, a small one is below it. */
+/** A small mark within this many pixels of a large mark would be covered by it. */
 const HIDDEN = 11
 
 export const drawDiamond = (x: number, y: number): string => `M${x} ${y - 4.5}l4.5 4.5l-4.5 4.5l-4.5 -4.5z`
@@ -38,7 +38,7 @@ export function markRequests(recording: Recording, { lanes, x, timeAt, width }: 
   const refusals: Refusal[] = []
   const from = timeAt(0)
   const last = new Map<string, number>()
-  /** Whether there is no such mark so near to the left of this one. */
+  /** Reserves a position for a mark, unless the previous mark of its kind on this lane is closer than `space`. */
   const hasRoom = (kind: string, node: NodeId, at: number, space: number): boolean => {
     const key = `${kind} ${node}`
     if (at - (last.get(key) ?? -Infinity) < space) return false
@@ -60,7 +60,7 @@ export function markRequests(recording: Recording, { lanes, x, timeAt, width }: 
     }
     const end = Math.round(x(ended) * 2) / 2
     if (hasFailed(request)) {
-      // Next to another one, it is a small cross.
+      // A refusal gets a large mark if there is room. Otherwise, it gets a small cross, like any other failure.
       if (isRefused(request) && hasRoom('refusal', node, end, MARK_SPACE)) refusals.push({ x: end, y, request })
       else if (end - (last.get(`refusal ${node}`) ?? -Infinity) > HIDDEN && hasRoom('failure', node, end, 2))
         failed.push(`M${end - 3} ${y - 3}l6 6m0 -6l-6 6`)

@@ -1,4 +1,4 @@
-/** A row for each node: how far it is, what it is asked, and what can be done to it. */
+/** The table of nodes, with each node's log position, request rates and fault buttons. */
 
 import type { ClusterStatus, NodeStatusJson } from '@fourtwelve/runtime-contract'
 import { dialectOf } from '@fourtwelve/protocol'

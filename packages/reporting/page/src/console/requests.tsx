@@ -39,7 +39,7 @@ export function RequestGrid({ requests }: { readonly requests: readonly Recorded
 }
 
 export interface RequestListProps {
-  /** Newest first. */
+  /** The requests, with the newest first. */
   readonly requests: readonly RecordedRequest[]
   readonly now: number
 }

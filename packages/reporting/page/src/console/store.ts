@@ -10,13 +10,13 @@ import { createFeed } from './feed.ts'
 export interface ConsoleData {
   readonly view: 'console'
   readonly dialect: DialectName
-  /** By their configuration, standbys forward reads. */
+  /** Whether the configuration has no performance standbys, so that standbys forward reads. */
   readonly hasPlainStandbys: boolean
-  /** When the page was sent. */
+  /** The cluster's status at the time when the page was served. */
   readonly status: ClusterStatus
   /** False with `--no-history`: then there are no requests to draw. */
   readonly keepsHistory: boolean
-  /** For `curl`: with `--tls`, it needs the certificate. */
+  /** Whether the cluster uses TLS, in which case the `curl` example needs the CA certificate. */
   readonly hasTls: boolean
   readonly balancerAddress: string | null
 }
@@ -24,19 +24,19 @@ export interface ConsoleData {
 /** What is drawn at one time. */
 interface Frame {
   readonly recording: Recording
-  /** In milliseconds of the run. */
+  /** The time at the right edge of the timeline, in milliseconds of the run. */
   readonly now: number
   readonly forwardsTokens: boolean
 }
 
 export interface Console {
   readonly data: ConsoleData
-  /** With performance replication, there are several. */
+  /** The names of all clusters. Only performance replication has more than one. */
   readonly clusters: readonly ClusterName[]
-  /** The one that is shown. */
+  /** The cluster that is shown. */
   readonly cluster: ReadonlySignal<ClusterName>
   show(cluster: ClusterName): void
-  /** Of the cluster that is shown. */
+  /** The status of the cluster that is shown. */
   readonly status: ReadonlySignal<ClusterStatus>
   readonly frame: ReadonlySignal<Frame>
   /** Seconds since the connection was lost. Null while there is one. */
@@ -45,15 +45,15 @@ export interface Console {
   readonly error: Signal<string | null>
   /** Calls the control API. */
   send(command: Command): Promise<void>
-  /** Connects to the cluster. Only in a browser. */
+  /** Connects to the cluster and starts drawing. Call this only in a browser. */
   start(): void
 }
 
-/** Nobody sees more pictures, and a browser with a slow machine has other things to do. */
+/** The time between two redraws. More frames would hardly be noticed, and would burden a slow machine. */
 const FRAME_MS = 100
-/** Events come ten times a second. So much later, everything has arrived. */
+/** The timeline runs this far behind the cluster, so that its records, sent ten times a second, have arrived. */
 const DELAY_MS = 150
-/** Without an event for so long, the connection is lost. There is one twice a second. */
+/** The connection counts as lost after this long without an event. The server sends one at least twice a second. */
 const SILENCE_MS = 2_500
 
 export function createConsole(data: ConsoleData): Console {
@@ -99,7 +99,7 @@ export function createConsole(data: ConsoleData): Console {
       const records = text.split('\n').map((line) => JSON.parse(line) as HistoryRecord)
       feed.add(records, latest.peek())
     })
-    // A browser gives up for good when another program answers at this address.
+    // An EventSource stops reconnecting if another program answers at this address, so a new one is created.
     events.addEventListener('error', () => {
       if (events.readyState !== EventSource.CLOSED) return
       setTimeout(connect, SILENCE_MS)
@@ -131,13 +131,16 @@ export function createConsole(data: ConsoleData): Console {
   }
 }
 
-/** An event that arrives late must not move the picture back. Clocks drift slowly, and jump when the cluster is new. */
+/**
+ * Updates the offset between the clocks. It decreases only slowly, so that a late event does not move the timeline
+ * back. A large difference means a new cluster, and is adopted at once.
+ */
 const adjustOffset = (known: number | null, latest: number): number =>
   known === null || Math.abs(latest - known) > CLOCK_JUMP_MS ? latest : Math.max(latest, known - DRIFT_MS)
 const CLOCK_JUMP_MS = 1_000
 const DRIFT_MS = 0.5
 
-/** Why a command was rejected, or null. The events have the new status. */
+/** Sends a command, and returns its error or null. The new status arrives through the event stream. */
 async function post(path: string, body: string): Promise<string | null> {
   try {
     const response = await fetch(path, { method: 'POST', body })

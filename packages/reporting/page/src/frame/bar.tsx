@@ -3,12 +3,11 @@
 import type { ComponentChildren, JSX } from 'preact'
 
 interface BarProps {
-  /** What is shown. */
   readonly children?: ComponentChildren
   readonly actions?: ComponentChildren
 }
 
-/** `theme.ts` makes its last button work. */
+/** `theme.ts` attaches the click handler of the theme button. */
 export const Bar = ({ children, actions }: BarProps): JSX.Element => (
   <nav class="bar">
     <strong>fourtwelve</strong>

@@ -5,11 +5,13 @@ import { startTheme } from './theme.ts'
 
 export interface App {
   readonly view: JSX.Element
-  /** After the view is in the page. */
+  /** Is called after the view has been hydrated. */
   readonly start: () => void
 }
 
-/** The simulator is at the end of the page, after what is shown first. */
+/**
+ * Hydrates and starts the app. It waits for the whole document, because the simulator's code is at the end of the page.
+ */
 export function comeAlive(createApp: (data: unknown) => App): void {
   addEventListener('DOMContentLoaded', () => {
     const element = document.getElementById('app')

@@ -12,7 +12,7 @@ export function CopyLink(): JSX.Element {
       await navigator.clipboard.writeText(location.href)
       setResult('Copied')
     } catch {
-      // Pages of some addresses may not copy.
+      // Browsers deny clipboard access to pages from some origins.
       setResult('Copy it from the address bar')
     }
     setTimeout(() => setResult(null), SHOWN_MS)

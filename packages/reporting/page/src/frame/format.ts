@@ -1,10 +1,10 @@
-/** Figures in words. */
+/** Formats times and percentages for the pages. */
 
-/** `2.5 s`, and `43 ms` for times that would be shown as 0. */
+/** Formats a time as `2.5 s`, or as `43 ms` if it is below 100 ms. */
 export const formatTime = (ms: number): string =>
   ms > 0 && ms < 100 ? `${Math.ceil(ms)} ms` : `${(ms / 1000).toFixed(1)} s`
 
-/** `0.3 ms`, `28 ms`, `1.5 s`. Only a lag of 0 is shown as 0. */
+/** Formats a lag as `0.3 ms`, `28 ms` or `1.5 s`. Only a lag of 0 is shown as 0. */
 export function formatLag(ms: number): string {
   if (ms >= 999.5) return `${(ms / 1000).toFixed(1)} s`
   return `${ms < 10 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`
@@ -13,7 +13,7 @@ export function formatLag(ms: number): string {
 /** A round time, as on an axis: `10 ms`, `2 s`. */
 export const formatRoundTime = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
 
-/** As `compare` rounds it: 0 % and 100 % are exact. */
+/** Formats a share as a percentage. As in `compare`, nothing is rounded to 0 % or 100 %. */
 export function formatShare(share: number): string {
   const whole = Math.round(share * 100)
   return share < 0.01 ? `${Number((share * 100).toPrecision(1))} %` : `${share < 1 ? Math.min(99, whole) : whole} %`

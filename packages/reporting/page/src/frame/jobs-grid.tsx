@@ -16,7 +16,7 @@ const FATES: Readonly<Record<string, { readonly kind: string; readonly words: st
   '.': { kind: 'dot', words: 'succeeded', path: 'M-2.8 0a2.8 2.8 0 1 0 5.6 0a2.8 2.8 0 1 0 -5.6 0' },
 }
 
-/** For a legend. */
+/** Draws the symbol of one job outcome, for a legend. */
 export const JobShape = ({
   fate,
   x,
@@ -33,9 +33,9 @@ export const JobShape = ({
 
 export interface JobsGridProps {
   readonly fates: string
-  /** The number of the first one. */
+  /** The number of the first job in `fates`. */
   readonly first?: number
-  /** 0: none of them. */
+  /** The number of the selected job, or 0 if none is selected. */
   readonly selected: number
   readonly onSelect: (job: number) => void
   readonly children?: JSX.Element | string | undefined

@@ -1,4 +1,4 @@
-/** What the browser remembers of a reader. A file has no storage in some browsers: then it is forgotten. */
+/** Keeps preferences in localStorage. Some browsers have none for a local file, and then nothing is kept. */
 
 export function readStored(key: string): string | null {
   try {
@@ -12,6 +12,6 @@ export function store(key: string, value: string): void {
   try {
     localStorage.setItem(key, value)
   } catch {
-    // Then it lasts until the page is closed.
+    // Without storage, the preference lasts only until the page is closed.
   }
 }

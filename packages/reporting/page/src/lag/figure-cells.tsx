@@ -15,20 +15,20 @@ export const FigureHeads = ({ hasHandOver }: { readonly hasHandOver: boolean }):
   </>
 )
 
-/** With numbers of jobs or their shares, as `format` takes them. */
+/** The fields of WrongJobs are either counts or shares of jobs, whichever `format` expects. */
 interface FigureCellsProps extends WrongJobs {
   readonly hasHandOver: boolean
   readonly format: (jobs: number) => string
-  /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
   readonly time: number | null
   readonly jobs: number
-  /** Null if a saved sweep lacks the figure. */
+  /** The share of its time that the active node is busy, or null if a saved sweep lacks this figure. */
   readonly busy: number | null
-  /** They are those of another lag, until the simulator has run this one. */
+  /** Whether the figures come from another lag, because the current lag has not been simulated yet. */
   readonly isEstimate: boolean
 }
 
-/** The longest time that its bar shows. */
+/** The job time, in milliseconds, that fills the whole bar. */
 const TIME_MAX = 10_000
 
 export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Element => (
@@ -55,7 +55,7 @@ export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Ele
   </>
 )
 
-/** With hand-overs, its head cannot name what the jobs missed, so the cell does. */
+/** Shows the jobs that missed a write. With hand-overs, the cell says whose write, since the column's title cannot. */
 function OutdatedCell(props: Omit<FigureCellsProps, 'time' | 'busy'>): JSX.Element {
   const { oldValue, missedHandOver, hasHandOver, format, jobs, isEstimate } = props
   const outdated = countOutdated(props)
@@ -100,10 +100,10 @@ interface StripCellProps extends Omit<StripProps, 'scale'> {
   readonly control: LagControl
 }
 
-/** The highest row. Others cut off the line of the lag. */
+/** The height of the line that marks the current lag. It fits the tallest row, and shorter rows clip it. */
 const ROW_HEIGHT_MAX = 200
 
-/** The line of the lag runs through all rows. */
+/** A cell with a mitigation's chart, and with its part of the vertical line that marks the current lag in all rows. */
 export function StripCell({ control, width, ...strip }: StripCellProps): JSX.Element {
   const scale = control.scale.value
   const x = scale.place(control.lag.value) * width

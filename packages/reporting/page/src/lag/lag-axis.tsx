@@ -1,4 +1,4 @@
-/** The axis of the strips, with the lag as a knob that can be dragged. */
+/** The lag axis above the mitigations' charts, with a knob that changes the lag. */
 
 import type { JSX } from 'preact'
 import { formatLag, formatRoundTime } from '../frame/format.ts'
@@ -6,14 +6,14 @@ import { dragAlongScale, type LagControl } from './lag-control.ts'
 import { lagAfterKey } from './lag-scale.ts'
 
 const KNOB_WIDTH = 60
-/** Half of a label of the axis. */
+/** Half the width of an axis label, in pixels. */
 const LABEL_REACH = 20
 
 export interface LagAxisProps {
   readonly control: LagControl
-  /** Of the strips, in pixels. */
+  /** The width of the charts, in pixels. */
   readonly width: number
-  /** What the lag does, for those who cannot see it. */
+  /** The result at the current lag, for screen readers. */
   readonly result: string
 }
 
@@ -22,7 +22,7 @@ export function LagAxis({ control, width, result }: LagAxisProps): JSX.Element {
   const { max, ticks } = scale
   const lag = control.lag.value
   const x = (time: number): number => scale.place(time) * width
-  /** It stays within the strips, also where its line is at their edge. */
+  /** The knob stays within the charts' width, even when the lag is at one end of the scale. */
   const knobAt = Math.min(width - KNOB_WIDTH / 2, Math.max(KNOB_WIDTH / 2, x(lag)))
   const isCovered = (time: number): boolean => {
     const at = Math.min(width - LABEL_REACH, Math.max(LABEL_REACH, x(time)))

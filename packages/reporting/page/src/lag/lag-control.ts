@@ -8,9 +8,9 @@ import { createScale, findNearest, type LagScale } from './lag-scale.ts'
 export interface LagControl {
   readonly lag: Signal<number>
   readonly scale: Signal<LagScale>
-  /** Where a drag of the lag began: the pointer in pixels, and the lag. Null: it is not dragged. */
+  /** The pointer's position in pixels and the lag at the start of the current drag, or null if there is no drag. */
   readonly drag: Signal<{ readonly x: number; readonly lag: number } | null>
-  /** Takes the nearest lag of the scale. */
+  /** Sets the lag to the nearest step of the scale. */
   setLag(lag: number): void
 }
 
@@ -34,8 +34,8 @@ interface DragProps {
 }
 
 /**
- * Follows the pointer: `move` returns the lag after so many pixels. Where the drag began is in the state, because each
- * new lag draws the handle again, with new functions.
+ * Returns the pointer handlers for dragging a lag. `move` computes the lag after a distance in pixels. The start of the
+ * drag is kept in `control`, because each new lag renders the handle again, with new handlers.
  */
 export const dragLag = (control: LagControl, move: (lag: number, pixels: number) => number): DragProps => ({
   onPointerDown(event) {
@@ -52,7 +52,7 @@ export const dragLag = (control: LagControl, move: (lag: number, pixels: number)
   },
 })
 
-/** For a handle whose whole scale is `width` pixels long. */
+/** Returns the pointer handlers for a handle whose whole scale is `width` pixels long. */
 export const dragAlongScale = (control: LagControl, width: number): DragProps =>
   dragLag(control, (lag, pixels) => {
     const { place, lagAt } = control.scale.peek()

@@ -2,7 +2,7 @@
 
 import { formatLag, type LagPlan } from '@fourtwelve/runtime-contract'
 
-/** Quoted for a shell. Null if it takes more than that: a lag for each link, or a file with measured ones. */
+/** Returns the shell-quoted value for `--lag`, or null for lags by link and for a trace, which need more than that. */
 export function lagOption({ default: lag, links }: LagPlan): string | null {
   if (links.length > 0 || (lag.kind === 'sampled' && lag.distribution.dist === 'trace')) return null
   const written = formatLag(lag)

@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { dragAlongScale, type LagControl } from './lag-control.ts'
 
-/** From no lag to the end of the scale. */
+/** The drag distance from no lag to the end of the scale. */
 const PIXELS = 360
 
 interface LagWordProps {

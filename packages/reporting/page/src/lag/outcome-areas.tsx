@@ -1,11 +1,11 @@
-/** How many jobs fail as a lag grows: solid failed, and hatched on it those that missed a write. */
+/** An area chart over the lag. Failed jobs are solid, and jobs that missed a write are hatched on top of them. */
 
 import type { JSX } from 'preact'
 import { countWrong, type WrongJobs } from '../frame/fates.ts'
 
-/** With shares of all jobs, from 0 to 1. */
+/** The fields of WrongJobs are shares of all jobs here, from 0 to 1. */
 export interface OutcomePoint extends WrongJobs {
-  /** In pixels. */
+  /** The horizontal position, in pixels. */
   readonly x: number
 }
 
@@ -47,7 +47,7 @@ export function OutcomeAreas({ id, points, top, height }: OutcomeAreasProps): JS
   )
 }
 
-/** Each point holds until the next one. */
+/** Turns the points into a step function, in which each value lasts until the next point. */
 export const withStepsBetween = (points: readonly OutcomePoint[]): readonly OutcomePoint[] =>
   points.flatMap((point, at) => {
     const before = points[at - 1]

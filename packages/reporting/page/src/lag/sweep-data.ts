@@ -1,6 +1,6 @@
 /**
- * What each answer does at each lag, so that the page answers at once. For the usual job it is computed before the page
- * is built, for a scenario in the address while that is shown.
+ * The result of each mitigation at each lag, so that the page responds at once. The results for the default workload
+ * are computed when the page is built, and those for a scenario in the URL while it is shown.
  */
 
 import {
@@ -17,9 +17,9 @@ import { countFates, listFates, type WrongJobs } from '../frame/fates.ts'
 import type { Recording } from '../recording/recording.ts'
 
 export interface SweepData {
-  /** In milliseconds, in increasing order. */
+  /** The lags in milliseconds, in increasing order. */
   readonly lags: readonly number[]
-  /** For each answer, by its name, a result at each lag. Null: not yet. */
+  /** For each mitigation, one result per lag. A result is null until it has been simulated. */
   readonly answers: Readonly<Record<string, readonly (SweepResult | null)[]>>
 }
 
@@ -30,13 +30,13 @@ export interface SweepData {
 export type Limit = number | 'any' | 'unconfirmed' | null
 
 export interface SweepResult {
-  /** See FATES. Empty: the answer does not apply to the workload. */
+  /** One character of FATES for each job. The text is empty if the mitigation does not apply to the workload. */
   readonly fates: string
-  /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
   readonly time: number | null
   /** The share of its time that the active node is busy. */
   readonly busy: number
-  /** With rare stalls, the true shares are lower than those of the run, which plays stalls more often. */
+  /** The shares after correcting for rare stalls, which a run simulates more often than they happen. */
   readonly weighed?: WrongJobs
 }
 
@@ -44,7 +44,7 @@ export interface Figures extends SweepResult, WrongJobs {
   readonly jobs: number
 }
 
-/** As many as `compare --json` has, so that both round to the same percentage. */
+/** Shares have the same precision as in `compare --json`, so that both round to the same percentage. */
 const SHARE_DIGITS = 10_000
 
 interface PlayedRun {
@@ -84,7 +84,7 @@ export const getShares = ({ jobs, failed, oldValue, missedHandOver, weighed }: F
     missedHandOver: missedHandOver / (jobs || 1),
   }
 
-/** At the nearest lag with a result. Null if there is none yet. */
+/** Returns a mitigation's figures at the nearest lag that has a result, or null if no lag has one yet. */
 export function figuresAt({ lags, answers }: SweepData, answer: string, lag: number): Figures | null {
   const results = answers[answer] ?? []
   let nearest: SweepResult | null = null
@@ -98,6 +98,6 @@ export function figuresAt({ lags, answers }: SweepData, answer: string, lag: num
   return nearest === null ? null : figuresOf(nearest)
 }
 
-/** Otherwise, `figuresAt` returns an estimate. */
+/** Whether exactly this lag has been simulated. If not, `figuresAt` returns an estimate. */
 export const hasResult = ({ lags, answers }: SweepData, answer: string, lag: number): boolean =>
   (answers[answer]?.[lags.indexOf(lag)] ?? null) !== null

@@ -1,11 +1,11 @@
-/** A sweep that is made in the page, run by run: strips get sharper and sharper. */
+/** A sweep that the page simulates run by run, so that its charts gradually gain detail. */
 
 import { hasResult, type SweepData, type SweepResult } from './sweep-data.ts'
 
-/** A heavy scenario has a coarse sweep: nobody wants a page that keeps a machine busy. */
+/** A sweep stops refining after this time, so that a heavy scenario does not keep the machine busy. */
 export const SWEEP_MS_MAX = 180_000
 
-/** With what is known already: a result for each lag. */
+/** Creates a sweep that has only the results in `answers`. */
 export const startSweep = (
   names: readonly string[],
   lags: readonly number[],
@@ -29,7 +29,7 @@ export function missingRun(sweep: SweepData, lags: readonly number[]): SweepRun 
   return null
 }
 
-/** On the usual scale: every second, then every half and every tenth. */
+/** Returns the next run to simulate, from coarse to fine: every tenth lag, then every fifth, and then all. */
 export function nextRun(sweep: SweepData): SweepRun | null {
   const every = (steps: number): SweepRun | null =>
     missingRun(

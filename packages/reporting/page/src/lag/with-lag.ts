@@ -1,10 +1,10 @@
-/** A scenario at the lag of a handle. */
+/** Changes a workload to the lag that the user has chosen on the page. */
 
 import { withMedianLag } from '@fourtwelve/runtime-contract'
 import { micros, MICROS_PER_MS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { fitJobs, rateOf, thinSample, type Workload } from '@fourtwelve/comparison'
 
-/** `lag` is the median in milliseconds. Undefined: as in the scenario. */
+/** `lag` is the new median in milliseconds. If it is undefined, the workload keeps its own lag. */
 export function withLag(workload: Workload, lag: number | undefined): Workload {
   if (lag === undefined) return workload
   const median = micros(Math.round(lag * MICROS_PER_MS))

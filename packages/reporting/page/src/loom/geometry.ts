@@ -3,7 +3,7 @@
 import type { NodeId } from '@fourtwelve/protocol'
 
 export interface LoomSize {
-  /** Of the lanes, without their heads. */
+  /** The width of the lanes, without the labels to their left. */
   readonly width: number
   readonly top: number
   readonly lane: number
@@ -18,25 +18,27 @@ export const PHONE: Omit<LoomSize, 'width'> = { top: 22, lane: 26, gap: 52, axis
 export const REPORT: Omit<LoomSize, 'width'> = { top: 22, lane: 40, gap: 80, axis: 66, names: 0 }
 export const SMALL: Omit<LoomSize, 'width'> = { top: 0, lane: 13, gap: 19, axis: 0, names: 0 }
 
-/** With more standbys, every one is below the active node, and lanes are narrower. */
+/** With more than two standbys, all are drawn below the active node, in these narrower lanes. */
 const MANY = { lane: 26, gap: 46 }
 const VERY_MANY = { lane: 18, gap: 24 }
 const STANDBYS_IN_ROOM = 5
-/** Above an active node on top: for its flags. */
+/** The space for the flags of the active node, if its lane is the top one. */
 const FLAG_ROOM = 30
-/** Between a lane and the copy of the log's edge above the next threads. */
+/** The gap between a lane and the rule from which the entry lines of the next standby start. */
 const EDGE_SPACE = 4
 
 export interface Lane {
   readonly node: NodeId
-  /** At the left edge of the picture. */
+  /** Whether the node is active at the left edge of the timeline. */
   readonly isActive: boolean
   readonly top: number
   readonly height: number
-  /** Where its threads start and end. The same for the active node. */
+  /**
+   * The lines of this lane's log entries run from the height `source` to `edge`. For the active node, both are equal.
+   */
   readonly source: number
   readonly edge: number
-  /** A copy of the log's edge, for standbys that are not next to the active node. */
+  /** Whether the entry lines start at a separate rule, because the standby is not next to the active node. */
   readonly hasOwnSource: boolean
 }
 
@@ -45,7 +47,7 @@ export interface Geometry {
   readonly width: number
   /** Where the names of the nodes begin. */
   readonly namesAt: number
-  /** Without the axis. */
+  /** The lower edge of the last lane, above the time axis. */
   readonly bottom: number
   readonly height: number
   readonly x: (time: number) => number
@@ -76,13 +78,13 @@ export function createGeometry(
   }
 }
 
-/** Where threads to a lane start and end, in pixels from the top. */
+/** Where the lines of log entries to a lane start and end, in pixels from the top. */
 export interface Way {
   readonly source: number
   readonly edge: number
 }
 
-/** After an election, threads start at another lane. */
+/** Returns where an entry's line runs from its writer to a lane. After an election, the writer is on another lane. */
 export function wayBetween(writer: Lane, lane: Lane): Way {
   if (writer.isActive || lane.hasOwnSource) return lane
   return writer.top < lane.top

@@ -1,4 +1,4 @@
-/** The picture of a job for those who do not see it, or have no pointer: its steps as a list, and a handle for the time. */
+/** Makes a job's timeline accessible to screen readers and keyboards, with a list of its steps and a slider. */
 
 import type { ReadonlySignal } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -7,9 +7,9 @@ import { requestsOf, type RecordedJob, type RecordedRequest, type Recording } fr
 import { explainStep, stepsOf } from './steps.ts'
 
 interface HandleProps {
-  /** In milliseconds of the run. */
+  /** The time cursor, in milliseconds of the run. */
   readonly cursor: ReadonlySignal<number>
-  /** The request that is explained: several can begin at the same time. */
+  /** The request whose tooltip is shown. The cursor cannot identify it, because requests can begin at the same time. */
   readonly pointed: RecordedRequest | null
   readonly onMove: (time: number) => void
   readonly onPoint: (request: RecordedRequest | null) => void

@@ -5,19 +5,19 @@ import { MARK_RADIUS, MARK_SPACE, type Label, type Mark, type Zone, type ZoneKin
 import { shorten, textWidth } from './text-width.ts'
 
 const STEP_SIZE = 12.5
-/** Steps that are closer share a label. */
+/** Steps that are closer than this many pixels share a label. */
 const STEPS_TOGETHER = 100
 const STEP_GAP = 10
 const STEPS_WIDTH = 560
 
 interface StepLabel extends Label {
   readonly words: readonly string[]
-  /** Of the first and the last of its marks. */
+  /** The x positions of the first and the last mark that the label describes. */
   readonly first: number
   readonly last: number
 }
 
-/** Whether the node of a lane is active there. */
+/** Whether the node of a lane is active at the position `x`. */
 type IsActiveAt = (lane: Lane, x: number) => boolean
 
 /** Steps share a label if they are close, or if their labels would overlap. */
@@ -34,7 +34,7 @@ export function stepLabels(marks: readonly Mark[], geometry: Geometry, isActiveA
     const labels: StepLabel[] = []
     for (const { x, words } of own) {
       let added = place([words], x, x)
-      // A joined label can be so long that it meets the ones before it, too.
+      // A merged label can be long enough to overlap earlier labels, so merging repeats.
       while (labels.some((before) => belongTogether(before, added))) {
         const before = labels.pop()
         if (before !== undefined) added = place([...before.words, ...added.words], before.first, added.last)
@@ -45,7 +45,7 @@ export function stepLabels(marks: readonly Mark[], geometry: Geometry, isActiveA
   })
 }
 
-/** `logs in, tries again ×3`. A long story loses its first steps. */
+/** Joins steps, as in `logs in, tries again ×3`. If the text is too wide, its first steps are dropped. */
 function textOf(words: readonly string[], width: number): string {
   const parts = words.flatMap((word, at) => {
     if (word === words[at - 1]) return []
@@ -61,7 +61,9 @@ function textOf(words: readonly string[], width: number): string {
 const belongTogether = (before: StepLabel, { first, x, y }: StepLabel): boolean =>
   first - before.first < STEPS_TOGETHER || (y === before.y && Math.min(first, x) < before.x + before.width + STEP_GAP)
 
-/** In the active lane next to its marks, if there is room. Else outside of it, and never beyond the right edge. */
+/**
+ * Places a label next to its marks inside an active lane if it fits, or else outside the lane, left of the right edge.
+ */
 function placeStep(
   text: string,
   [first, last]: readonly [number, number],
@@ -89,7 +91,7 @@ function placeStep(
 const ZONE_SIZE = 13
 const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'stale value' }
 
-/** Right of the first mark in the zone. Where there is no room, only its first word, or nothing. */
+/** Places a zone's label clear of its marks. If room is short, returns only the part before the colon, or null. */
 export function zoneLabel(
   { kind, flag, lane, from, to }: Omit<Zone, 'label'>,
   marks: readonly Mark[],

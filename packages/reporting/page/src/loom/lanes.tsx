@@ -1,4 +1,4 @@
-/** The lanes of the nodes. That of the active node is dark, and a node that is down has none. */
+/** Draws a lane for each node. A lane is dark while its node is active, and blank while the node is down. */
 
 import type { JSX } from 'preact'
 import { activePeriods, downPeriods, roleAt, type Recording } from '../recording/recording.ts'
@@ -41,7 +41,7 @@ interface LaneNameProps {
 
 const NAME_SIZE = 12
 
-/** Inside of the lane, where there is no room for a head. A name with a cluster leaves no room for the role. */
+/** Draws a node's name inside its lane, for narrow screens. The role is left out if both do not fit. */
 export function LaneName({
   lane: { node, top, height },
   geometry: { width, namesAt, timeAt },

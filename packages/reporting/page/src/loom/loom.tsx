@@ -1,7 +1,7 @@
 /**
- * The picture of one job in time: lanes, threads, and what the job meets. See `story.ts` and `threads.ts`.
- *
- * Invariant: a move of the time cursor draws only the components anew that take it as a signal.
+ * The timeline of one job: a lane for each node, a line for each log entry, and the job's requests. See `story.ts` and
+ * `threads.ts`.
+ * Invariant: moving the time cursor renders only the components that read it as a signal.
  */
 
 import type { ReadonlySignal } from '@preact/signals'
@@ -16,15 +16,17 @@ import type { Story } from './story.ts'
 import { darknessOf, missingAt, pathOf, type Thread } from './threads.ts'
 
 export interface LoomProps extends StillProps {
-  /** In milliseconds of the run. */
+  /** The time cursor, in milliseconds of the run. */
   readonly cursor: ReadonlySignal<number>
-  /** Moves the cursor. Without it, the picture has no other time. */
+  /** Moves the time cursor. Without this callback, the timeline ignores the pointer's position. */
   readonly onMove?: (time: number) => void
-  /** The name of the picture for those who cannot see it. */
+  /** The timeline's name for screen readers. */
   readonly label: string
-  /** The mark with this request is explained. */
+  /** The request whose tooltip is shown. */
   readonly pointed?: RecordedRequest | null
-  /** Drawn above everything: handles, brackets. `cursor`: while somebody points at a lane, the time there. */
+  /**
+   * Draws overlays, such as handles and brackets. While the pointer is over the lanes, `cursor` is the time under it.
+   */
   readonly children?: (geometry: Geometry, story: Story, cursor: ReadonlySignal<number>) => JSX.Element | null
 }
 

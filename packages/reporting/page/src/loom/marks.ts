@@ -3,7 +3,7 @@
 import type { Geometry, Lane, Way } from './geometry.ts'
 import type { Step } from './steps.ts'
 
-/** `bad`: a request here gets a 412. `fwd`: it is forwarded. `old`: it reads an old value. */
+/** What happens to a request on a lagging standby: it is refused (`bad`), forwarded (`fwd`) or a stale read (`old`). */
 export type ZoneKind = 'bad' | 'fwd' | 'old'
 
 /** What happens while a standby lacks the job's token, or its write. */
@@ -23,9 +23,9 @@ export interface Flag {
   readonly index: number
   readonly what: 'token' | 'write' | 'missed write'
   readonly x: number
-  /** Of the node that wrote it. */
+  /** The lane of the node that wrote the entry. */
   readonly lane: Lane
-  /** Null: the flag before it is so near that it speaks for both. */
+  /** The flag's text, or null if the previous flag is so close that its text covers both. */
   readonly text: string | null
 }
 
@@ -34,11 +34,11 @@ export interface Zone {
   readonly kind: ZoneKind
   readonly flag: Flag
   readonly lane: Lane
-  /** Of the entry's thread. */
+  /** Where the line of the entry starts and ends. */
   readonly way: Way
-  /** After the flag, if another entry is lacking until then. */
+  /** The x position at which the zone starts. This is right of the flag if another entry's zone lasts until there. */
   readonly from: number
-  /** Null: beyond the picture. */
+  /** The x position at which the zone ends, or null if that is beyond the timeline. */
   readonly to: number | null
   readonly label: Label | null
 }
@@ -48,11 +48,14 @@ export interface Label {
   readonly x: number
   readonly y: number
   readonly width: number
-  /** What is behind it. */
+  /** The background on which the label is drawn. */
   readonly on: 'page' | 'threads' | 'active' | 'standby'
 }
 
-/** `wait`: for the response. `next`: the next request. `pause`: before a retry. `forward`: to the active node. */
+/**
+ * A line in a job's timeline. It shows the wait for a response (`wait`), the way to the next request (`next`), the
+ * pause before a retry (`pause`), or forwarding to the active node (`forward`).
+ */
 export interface Link {
   readonly kind: 'wait' | 'next' | 'pause' | 'forward'
   readonly isForwarded: boolean
@@ -60,7 +63,7 @@ export interface Link {
 }
 
 export const MARK_SPACE = 17
-/** Marks that are closer, on different lanes, stand exactly above each other. */
+/** Marks on different lanes that are closer than this many pixels are aligned vertically. */
 const MARK_ALIGNED = 5
 export const MARK_RADIUS = 8
 

@@ -17,12 +17,12 @@ interface Listeners {
   readonly onClick?: MouseEventHandler<SVGSVGElement>
 }
 
-/** `kept` is the time without a pointer. Without `onMove` it is the only one. */
+/** Returns a cursor that follows the pointer, and otherwise shows `kept`. Without `onMove`, it always shows `kept`. */
 export function usePointedTime(
   kept: ReadonlySignal<number>,
   onMove: ((time: number) => void) | undefined,
 ): PointedTime {
-  /** It lasts until another time is kept: somebody plays the picture, or uses the keyboard. */
+  /** The pointer's time applies only until `kept` changes, as it does during playback or with the keyboard. */
   const pointed = useSignal<{ readonly time: number; readonly kept: number } | null>(null)
   const cursor = useComputed(() => (pointed.value?.kept === kept.value ? pointed.value.time : kept.value))
   if (onMove === undefined) return { cursor, listen: () => ({}) }
@@ -46,7 +46,10 @@ export function usePointedTime(
   }
 }
 
-/** Null outside of the lanes and their axis, whose pill stays below the pointer. On a mark: the time of its request. */
+/**
+ * Returns the time under the pointer, or the start of the request whose mark is there. Returns null outside the lanes
+ * and the axis. The axis counts, so that its handle stays under the pointer.
+ */
 function timeUnder(
   { clientX, clientY, currentTarget }: MouseEvent & { readonly currentTarget: SVGSVGElement },
   { lanes, height, width, timeAt }: Geometry,

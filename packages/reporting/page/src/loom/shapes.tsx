@@ -17,10 +17,10 @@ import { explainStep } from './steps.ts'
 import { measurePennant, textWidth } from './text-width.ts'
 
 export const HEAD_WIDTH = 150
-/** What a finger needs. A handle that is smaller has an invisible part. */
+/** The minimum size of a touch target, in pixels. Smaller handles get an invisible margin. */
 export const TARGET = 44
 
-/** Three angles, so that color is not needed to tell them apart. */
+/** Each kind of zone is hatched at its own angle, so that the kinds differ without color. */
 export function Hatching({ id }: { readonly id: string }): JSX.Element {
   const angles = { bad: 45, fwd: 0, old: -45 }
   return (
@@ -94,13 +94,13 @@ export function LaneHead({ lane, recording, cursor, lag, role }: LaneHeadProps):
 }
 
 const POLE = 27
-/** Of the longest one. */
+/** The width of the longest flag. */
 export const FLAG_WIDTH = 100
 
 const isFlagBelow = (lane: Lane): boolean => lane.top < POLE
 export const flagTop = (lane: Lane): number => (isFlagBelow(lane) ? lane.top + lane.height + 12 : lane.top - POLE)
 
-/** Above the lane of the node that wrote the entry; below it if that is at the top. */
+/** Draws a flag above the lane of the node that wrote the entry, or below that lane if there is no room above. */
 export function FlagShape({ flag: { x, text, lane } }: { readonly flag: Flag }): JSX.Element {
   const isBelow = isFlagBelow(lane)
   const top = flagTop(lane)
@@ -155,7 +155,7 @@ function MarkSymbol({ kind, r }: { readonly kind: Mark['kind']; readonly r: numb
   )
 }
 
-/** A mark next to words that say the same. */
+/** A mark's symbol for a legend. It is hidden from screen readers, because the text beside it says the same. */
 export const MarkIcon = ({ kind }: { readonly kind: Mark['kind'] }): JSX.Element => (
   <svg class="icon" width="18" height="18" viewBox="-9 -9 18 18" aria-hidden="true">
     <g class={`mark ${kind}`}>
@@ -166,7 +166,7 @@ export const MarkIcon = ({ kind }: { readonly kind: Mark['kind'] }): JSX.Element
 
 const NOTE_SIZE = 12.5
 
-/** What a mark means, above it. */
+/** A tooltip that explains a mark. */
 export function MarkNote({
   mark,
   recording,

@@ -17,7 +17,7 @@ type StepKind = 'ok' | 'bad' | 'old' | 'fwd'
 export interface Step {
   readonly kind: StepKind
   readonly request: RecordedRequest
-  /** `reads a secret` */
+  /** The step's label, such as `reads a secret`. */
   readonly words: string
 }
 
@@ -56,7 +56,7 @@ function actionOf(request: RecordedRequest, written: ReadonlySet<string>): strin
   return written.has(path) ? 'reads it back' : 'reads a secret'
 }
 
-/** One sentence. */
+/** Describes the result of a step, for its tooltip and for screen readers. */
 export function explainStep({ kind, request }: Step, recording: Recording): string {
   const { node, required, had, status, error, began } = request
   if (isRefused(request) && required > 0) {
@@ -103,7 +103,7 @@ function tokenWords({ operation }: RecordedRequest, recording: Recording): strin
   return requests.at(-1)?.operation === operation ? '' : ', but no request with its token succeeds'
 }
 
-/** From the call of a login to the first success of a request with its token, in milliseconds. Null: there is none. */
+/** Returns the milliseconds from the start of a login to the job's first successful request after it, or null. */
 export function usableTokenTime(requests: readonly RecordedRequest[], login: number): number | null {
   const at = requests.findIndex(({ operation }) => operation === login)
   const used = requests.slice(at + 1).filter(({ operation, status }) => operation !== login && isSuccess(status))

@@ -1,6 +1,6 @@
 /**
- * What does not move with the time cursor. It is made once for each picture: so the cursor follows a hand also in a run
- * with thousands of requests.
+ * The parts of a timeline that do not move with the time cursor. They are drawn only once, so that the cursor stays
+ * responsive in a run with thousands of requests.
  */
 
 import type { JSX } from 'preact'
@@ -19,7 +19,7 @@ export interface StillProps {
   readonly window: TimeWindow
   readonly size: LoomSize
   readonly kinds: ZoneKinds
-  /** While a new lag is simulated: the lag in milliseconds. */
+  /** A lag in milliseconds to draw instead of the recorded one, as a preview while that lag is being simulated. */
   readonly lag?: number | null
   /** Lane heads at the left, or names inside the lanes. */
   readonly heads?: 'left' | 'inside' | 'none'
@@ -27,7 +27,9 @@ export interface StillProps {
   /** Small marks for the requests of all other jobs. */
   readonly hasOthers?: boolean
   readonly id: string
-  /** The last one that a picture got can be that of an earlier time. */
+  /**
+   * Is called when the pointer enters or leaves a mark. The drawing is memoized, so it may call an earlier callback.
+   */
   readonly onPoint?: (request: RecordedRequest | null) => void
 }
 
@@ -36,13 +38,13 @@ interface Still {
   readonly story: Story
   readonly threads: readonly Thread[]
   readonly allThreads: string
-  /** Between the threads and the cursor. */
+  /** The layer above the lines of log entries and below the cursor. */
   readonly lanes: JSX.Element
-  /** Above the cursor. */
+  /** The layer above the cursor. */
   readonly marks: JSX.Element
 }
 
-/** The same objects while the picture is the same, so that Preact compares none of its parts. */
+/** Memoizes the static parts of a timeline, so that Preact skips them when it renders again. */
 export function useStill(props: StillProps): Still {
   const { recording, job, size, kinds, lag, heads, hasWords, hasOthers, id } = props
   const { from, to } = props.window

@@ -17,7 +17,7 @@ export const textWidth = (text: string, size: number): number =>
     0,
   )
 
-/** With an ellipsis in place of what has no room. */
+/** Cuts a text to `room` pixels at the font size `size`, and marks the cut with an ellipsis. */
 export function shorten(text: string, size: number, room: number): string {
   if (textWidth(text, size) <= room) return text
   let used = textWidth('…', size)

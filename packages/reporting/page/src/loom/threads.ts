@@ -1,19 +1,19 @@
-/** Every thread is a log entry on its way from the active node to a standby. Its slant is the lag. */
+/** Draws each log entry as a line (a Thread) from the active node to a standby. The line's slant shows the lag. */
 
 import { activeAt, activePeriods, appliedTime, lastWritten, type Recording } from '../recording/recording.ts'
 import { wayBetween, type Geometry, type Lane, type Way } from './geometry.ts'
 
 export interface Thread {
-  /** In SVG. */
+  /** The SVG path of the line. */
   readonly path: string
-  /** In milliseconds of the run. Null: it never arrives. */
+  /** When the entry was written and applied, in milliseconds of the run. `applied` is null if it never was. */
   readonly written: number
   readonly applied: number | null
 }
 
 export const pathOf = (threads: readonly Thread[]): string => threads.map(({ path }) => path).join('')
 
-/** Those that cross the time cursor: what the standbys lack at that time. */
+/** Returns the lines of the entries that are written but not yet applied at the time cursor. */
 export const missingAt = (threads: readonly Thread[], cursor: number): readonly Thread[] =>
   threads.filter(({ written, applied }) => written <= cursor && (applied === null || applied > cursor))
 
@@ -22,19 +22,19 @@ const BRIGHTEST = 0.22
 /** With more dark lines than this, each is brighter. */
 const MANY = 120
 
-/** Many dark lines on little room would hide what is drawn on them. */
+/** Returns an opacity that decreases with the number of lines, because many dark lines would hide the marks on them. */
 export const darknessOf = ({ length }: readonly Thread[]): number =>
   Math.min(DARKEST, Math.max(BRIGHTEST, (DARKEST * MANY) / length))
 
-/** More lines than this are a gray area: then only every second, fourth, ... is drawn. */
+/** More lines than this would merge into a gray area, so only every second, fourth, ... line is drawn then. */
 const THREADS_MAX = 500
 
 interface ThreadOptions {
-  /** While a new lag is simulated, entries arrive after this time. Null: as recorded. */
+  /** Draws every entry with this lag, as a preview while it is being simulated. Null draws the recorded times. */
   readonly lag?: number | null
   /** How far an entry that has not arrived is drawn, by its age. */
   readonly progress?: (age: number) => number
-  /** For each standby. */
+  /** The most lines to draw for each standby. */
   readonly max?: number
 }
 
@@ -50,7 +50,7 @@ export function drawThreads(
   for (const lane of lanes.filter(({ node }) => writers.size > 1 || !writers.has(node))) {
     const first = firstVisible(recording, lane, from, lag)
     const last = lastWritten(recording, to)
-    // A power of two, so that a live picture keeps its threads when there are a few more.
+    // The stride is a power of two, so that a live timeline keeps the same lines when a few entries are added.
     const stride = 2 ** Math.max(0, Math.ceil(Math.log2((last - first) / max)))
     for (let index = Math.ceil(first / stride) * stride; index <= last; index += stride) {
       const start = written[index - firstIndex]
@@ -88,7 +88,7 @@ const unfinishedThread = (start: number, { source, edge }: Way, width: number, s
 /** How far an entry that never arrives is drawn. */
 const UNFINISHED = 0.8
 
-/** Marks on both edges of the active lane: an entry each. */
+/** Returns an SVG path with a tick for each log entry, on both edges of the active node's lane. */
 export function drawTicks(recording: Recording, { lanes, x, timeAt, width }: Geometry): string {
   const [from, to] = [timeAt(0), timeAt(width)]
   return recording.written

@@ -8,10 +8,10 @@ import { HEAD_WIDTH, TARGET } from './shapes.tsx'
 import { textWidth } from './text-width.ts'
 
 const TICKS = 7
-/** In pixels, between labels with many digits. */
+/** The minimum distance, in pixels, between axis labels that have many digits. */
 const TICK_GAP_MIN = 80
 const PILL_WIDTH = 48
-/** In a shorter window, times have two digits, and in a tenth of it three. */
+/** In a window shorter than this many milliseconds, the cursor's time has two decimals; below a tenth of it, three. */
 const SHORT_WINDOW = 1_500
 
 export interface TimeAxisProps {
@@ -21,7 +21,7 @@ export interface TimeAxisProps {
   readonly zero: number
   readonly cursor: ReadonlySignal<number>
   readonly onMove: (time: number) => void
-  /** Null: there is no room for it. */
+  /** The title of the axis, or null if there is no room for one. */
   readonly label: string | null
 }
 

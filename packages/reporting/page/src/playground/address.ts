@@ -1,4 +1,4 @@
-/** The address keeps the state of the playground, so that a link shows somebody else the same. */
+/** Keeps the playground's state in the URL, so that a link opens the same view. */
 
 import { DEFAULT_FLOWS } from '@fourtwelve/comparison'
 import { batch, effect } from '@preact/signals'
@@ -8,7 +8,7 @@ import { decodeScenario } from './scenario-link.ts'
 import { showUsualJob, type Playground } from './store.ts'
 import { formatState, parseState, type UrlState } from './url-state.ts'
 
-/** Shows what the address says. */
+/** Restores the playground's state from the URL's hash. */
 export function openAddress(state: Playground, hash: string): void {
   const { data, lag, answer, job, at, scenario, dialect, scale } = state
   const opened = parseState(hash, data.initial)
@@ -19,7 +19,7 @@ export function openAddress(state: Playground, hash: string): void {
     if (isRescaled) scale.value = isUsual ? refitScale(USUAL_SCALE, opened.lag) : createScale(opened.lag)
     lag.value = opened.lag
     answer.value = opened.answer
-    // The job that the page was built with need not go wrong at a lag of another scale.
+    // On another scale, the job is chosen again, because the page's initial job may succeed at that lag.
     job.value = isUsual && scale.peek() !== USUAL_SCALE && opened.job === data.initial.job ? 0 : opened.job
     at.value = opened.at
     scenario.value = opened.scenario
@@ -28,7 +28,7 @@ export function openAddress(state: Playground, hash: string): void {
   })
 }
 
-/** Shows the same lag on the other server. A built-in workload of the address stays. */
+/** Switches between Vault and OpenBao, and keeps the lag and any built-in workload that the URL names. */
 export function chooseDialect(state: Playground, dialect: UrlState['dialect']): void {
   const { data, lag, scenario } = state
   const start = { ...data.initial, lag: lag.peek(), scenario: scenario.peek(), dialect }
@@ -39,10 +39,10 @@ const STATES_OPENBAO = /^["']?dialect["']?:\s*["']?openbao/m
 
 async function openScenario(state: Playground, encoded: string | null): Promise<void> {
   const dialect = state.dialect.peek() ?? 'vault'
-  // The page has the figures of the usual job on the usual scale only. On another one, it is simulated like a file.
+  // The page has precomputed figures only for Vault's default workload on the default scale. All else is simulated.
   if (encoded === null && dialect === 'vault' && state.scale.peek() === USUAL_SCALE) return showUsualJob(state, null)
   const decoded = encoded === null ? { text: DEFAULT_FLOWS[dialect] } : await decodeScenario(encoded)
-  // Meanwhile there can be another one.
+  // The user may have opened another scenario during the decoding.
   if (state.scenario.peek() !== encoded) return
   if ('error' in decoded) return showUsualJob(state, decoded.error)
   batch(() => {
@@ -52,7 +52,7 @@ async function openScenario(state: Playground, encoded: string | null): Promise<
   })
 }
 
-/** Browsers reject an address that changes with every move of a hand. */
+/** The URL is updated only after this pause, because browsers limit how often it may change. */
 const UNCHANGED_MS = 200
 
 /** Writes the state to the address. */
@@ -72,7 +72,7 @@ export function keepAddress({ data, lag, answer, job, at, scenario, dialect }: P
   )
 }
 
-/** Writes to the address when it has not changed for a moment. `hash` begins with #, or is empty. */
+/** Keeps the URL's hash equal to `hash()`, with a debounce. `hash` returns a text that begins with #, or is empty. */
 export function keepHash(hash: () => string): void {
   effect(() => {
     const wanted = hash()

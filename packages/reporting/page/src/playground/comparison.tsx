@@ -1,4 +1,4 @@
-/** The answers side by side at one lag, which can be dragged. */
+/** The table of mitigations at one lag, which the user can drag. */
 
 import { joinWords } from '@fourtwelve/text'
 import type { JSX } from 'preact'
@@ -13,7 +13,7 @@ import { figuresAt, figuresOf, hasResult } from '../lag/sweep-data.ts'
 import { chooseClaim } from '../lag/strip.tsx'
 import { listOutdated } from '../frame/wrong-words.ts'
 
-/** Where there is no browser to measure it. */
+/** The width of a chart when the page is prerendered, where no browser can measure it. */
 const STRIP_WIDTH = 320
 
 export function Comparison({ state }: { readonly state: Playground }): JSX.Element {

@@ -10,13 +10,13 @@ import { findAdvice, findFacts } from '../simulator/advise.ts'
 import { readWorkload } from '../simulator/read-workload.ts'
 import { sweepResult, type SweepResult } from '../lag/sweep-data.ts'
 
-/** Where `Do nothing` starts to fail. */
+/** Additional lags, in milliseconds, in the range where jobs without a mitigation start to fail. */
 const SMALL_LAGS: readonly number[] = [10, 20, 50]
 const LAGS: readonly number[] = [...USUAL_SCALE.lags, ...SMALL_LAGS].toSorted((a, b) => a - b)
 
 const INITIAL_LAG = 1500
 const INITIAL_ANSWER: AnswerKey = 'none'
-/** The first picture shows this much around its job, in milliseconds. */
+/** The embedded recording covers this many milliseconds before and after the start of the initial job. */
 const BEFORE = 8_000
 const AFTER = 14_000
 
@@ -31,10 +31,10 @@ function run(
   return { recording, result: sweepResult(simulated), identity }
 }
 
-/** What an answer does at each lag. */
+/** Simulates one mitigation at each lag. */
 const computeAnswer = (answer: AnswerKey): readonly SweepResult[] => LAGS.map((lag) => run(answer, lag).result)
 
-/** `onAnswer` gets the number of finished answers. */
+/** `onAnswer` is called with the number of mitigations that are finished. */
 export async function computePlayground(onAnswer: (done: number) => void): Promise<PlaygroundData> {
   const read = readWorkload({ scenario: null, lag: INITIAL_LAG })
   if ('problems' in read) throw new Error(read.problems.join('\n'))
@@ -62,8 +62,8 @@ export async function computePlayground(onAnswer: (done: number) => void): Promi
 }
 
 /**
- * A job from the middle of the run that logs in on the active node, fails without a mitigation and reads an old value
- * with retries: it shows most of what there is to see.
+ * Chooses the job that the playground shows first. It prefers a job from the middle of the run that logs in on the
+ * active node, fails without a mitigation and reads a stale value with retries, because that job shows the most.
  */
 function instructiveJob(answers: Readonly<Record<AnswerKey, readonly SweepResult[]>>, recording: Recording): number {
   const at = LAGS.indexOf(INITIAL_LAG)

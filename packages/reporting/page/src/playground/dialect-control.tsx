@@ -1,4 +1,4 @@
-/** Chooses the server whose rules are played. A file has settings for one of them, so it cannot change. */
+/** Switches between Vault and OpenBao. A scenario file has settings for one of them, so it cannot be switched. */
 
 import { DIALECT_NAMES, DIALECTS } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'

@@ -1,4 +1,4 @@
-/** On the first visit the lag runs once from 0 to where it starts. It shows what can be dragged, and what that does. */
+/** On the first visit, animates the lag from 0 to its initial value, to show what dragging it does. */
 
 import { readStored, store } from '../frame/stored.ts'
 import type { Playground } from './store.ts'
@@ -6,7 +6,7 @@ import type { Playground } from './store.ts'
 const KEY = 'visited'
 const DURATION_MS = 900
 
-/** Not with a state in the address, and not for those who want no motion. */
+/** Skips the animation if the URL has a state, or if the user prefers reduced motion. */
 export function showOnFirstVisit(state: Playground): void {
   const isMotionUnwanted = matchMedia('(prefers-reduced-motion: reduce)').matches
   if (location.hash !== '' || isMotionUnwanted || readStored(KEY) !== null) return
@@ -17,7 +17,7 @@ export function showOnFirstVisit(state: Playground): void {
     stop.abort()
     state.isShowing.value = false
   }
-  /** Whoever takes over goes on from the lag that is shown. */
+  /** A click or a key stops the animation at the lag that is shown. */
   for (const event of ['pointerdown', 'keydown'])
     addEventListener(event, end, { signal: stop.signal, capture: true, once: true })
   const began = performance.now()

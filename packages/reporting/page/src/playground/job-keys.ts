@@ -1,10 +1,10 @@
-/** `[` and `]` go to the previous and the next job that is not right. */
+/** The keys `[` and `]` select the previous and the next job that failed or missed a write. */
 
 import type { Playground } from './store.ts'
 
 export function listenForJobKeys({ figures, job, at }: Playground): void {
   addEventListener('keydown', ({ key, metaKey }) => {
-    // With Command, they go back and forth in the browser.
+    // With the Command key, `[` and `]` navigate the browser's history.
     if (metaKey || (key !== '[' && key !== ']')) return
     const problems = Array.from(figures.peek().fates).flatMap((fate, nth) => (fate === '.' ? [] : [nth + 1]))
     const current = job.peek()

@@ -1,4 +1,4 @@
-/** Keeps the recommendation that of `compare` for the workload and lag that are shown. */
+/** Updates the recommendation of `compare` whenever the workload or the lag changes. */
 
 import { computed, effect } from '@preact/signals'
 import type { PageAdvice } from '../simulator/advise.ts'
@@ -15,7 +15,7 @@ export function keepAdvising(
 ): void {
   const scenario = computed(() => wanted.value.scenario)
   const dialect = computed(() => wanted.value.dialect)
-  // Both signals are read, so that a change of either forgets what is known.
+  // Both signals are always read, so that a change of either clears the cached advice.
   const isUsual = (): boolean => [scenario.value, dialect.value].every((value) => value == null)
   const adviceByLag = computed(() => new Map<number, PageAdvice>(isUsual() ? [[data.initial.lag, data.advice]] : []))
   effect(() => {

@@ -1,4 +1,4 @@
-/** A scenario from the address in place of the usual job. Its sweep is made while it is shown. */
+/** A scenario from the URL, which replaces the default workload. The page simulates its sweep in the background. */
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
@@ -37,7 +37,7 @@ export interface ParsedFile {
   readonly written: Scenario
 }
 
-/** Returns a client that plays the parsed file wherever a task has its text. */
+/** Returns a client that runs the parsed file whenever a task has that file's text. */
 export function attachFile(client: AdvisingClient, file: ParsedFile | undefined): AdvisingClient {
   const resolve = <Task extends WorkloadSource>(task: Task): Task =>
     task.scenario === file?.text ? { ...task, scenario: file } : task
@@ -50,13 +50,18 @@ export function attachFile(client: AdvisingClient, file: ParsedFile | undefined)
 
 const NOT_APPLICABLE: SweepResult = { fates: '', time: null, busy: 0 }
 
-/** Null after a timeout or an error: what the jobs do is unknown. */
+/**
+ * Converts a simulation into a sweep result. Returns null after a timeout or an error, because the outcome is unknown.
+ */
 function resultOf(result: SimulationResult): SweepResult | null {
   if ('recording' in result) return sweepResult(result)
   return result.isNotApplicable === true ? NOT_APPLICABLE : null
 }
 
-/** The lag that is shown comes first, also after the time for the strips is over. Returns a function that stops it. */
+/**
+ * Simulates a workload's sweep in the background, and returns a function that stops it. The lag that is shown comes
+ * first, and is simulated even after SWEEP_MS_MAX.
+ */
 export function sweepWorkload(
   own: Signal<OwnWorkload | null>,
   lag: ReadonlySignal<number>,
@@ -67,7 +72,7 @@ export function sweepWorkload(
     other !== null && other.text === first?.text && other.dialect === first.dialect
   const until = performance.now() + SWEEP_MS_MAX
   const isRunning = signal(false)
-  /** Answers with a run that had no result. The sweep would repeat that run forever. */
+  /** A mitigation is abandoned when one of its runs gives no result, or the sweep would repeat that run forever. */
   const abandoned = new Set<string>()
   return effect(() => {
     const workload = own.value

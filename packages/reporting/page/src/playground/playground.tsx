@@ -1,4 +1,4 @@
-/** The playground: a sentence, one job in time, 100 jobs under each answer, and the line to change. */
+/** The playground: a summary, one job's timeline, the jobs under each mitigation, and the configuration to paste. */
 
 import type { DialectName } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
@@ -29,7 +29,7 @@ import { findFlow, isSameRun, moveCursor, selectJob, type Playground } from './s
 
 const WIDTH = 1360
 const PHONE_WIDTH = 620
-/** Room for a note in the picture. */
+/** The width in pixels from which the timeline has room for its explanatory note. */
 const WIDE = 850
 
 const EXPLANATIONS: Readonly<Record<DialectName, string>> = {
@@ -85,7 +85,7 @@ function describeJobs(state: Playground): string {
   return flow === null ? 'These are the jobs of the scenario in the address.' : `The jobs ${state.data.flows[flow]}.`
 }
 
-/** A scenario can have more than fit the page: those around the one that is drawn. */
+/** The grid shows at most this many jobs: the block that contains the selected job. */
 const JOBS_MAX = 200
 
 function Jobs({ state }: { readonly state: Playground }): JSX.Element {
@@ -169,7 +169,7 @@ interface LagHandleProps {
   readonly story: Story
 }
 
-/** On the thread of the first entry, which follows the hand. */
+/** A handle for dragging the lag. It sits on the line of the job's first log entry, which follows the pointer. */
 function LagHandle({ state, geometry: { x, width, lanes }, story }: LagHandleProps): JSX.Element {
   const [zone] = story.zones
   const [lane] = lanes
@@ -203,10 +203,13 @@ function LagHandle({ state, geometry: { x, width, lanes }, story }: LagHandlePro
   )
 }
 
-/** Between the log and a standby, above the pennants of the flags. */
+/** The height of the flags above the active node's lane. The lag handle stays above them. */
 const PENNANTS = 27
 
-/** Where the first thread of the job is held: `share` of its way, so the hand moves that share of its arrival. */
+/**
+ * Returns the position of the lag handle, at `share` of the way along an entry's line. The handle therefore moves only
+ * that share of the distance by which the line's end moves.
+ */
 function gripOf({ flag: { x: from }, to, way: { source, edge } }: Zone): {
   readonly x: number
   readonly y: number

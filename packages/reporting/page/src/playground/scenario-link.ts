@@ -1,9 +1,11 @@
-/** A scenario file in an address: its deflated text as base64url. The same code runs in Node.js and in the browser. */
+/**
+ * Encodes a scenario file for a URL, as deflated text in base64url. The same code runs in Node.js and in the browser.
+ */
 
-/** Of the file. An address can be a page of text that unfolds to gigabytes. */
+/** The size limit of the unpacked file. Without it, compressed text in a URL could unpack to a huge size. */
 const SCENARIO_BYTES_MAX = 100_000
 
-/** Null if it is too long. */
+/** Returns null if the scenario is larger than SCENARIO_BYTES_MAX. */
 export async function encodeScenario(text: string): Promise<string | null> {
   const file = new Blob([text])
   if (file.size > SCENARIO_BYTES_MAX) return null
@@ -25,7 +27,7 @@ export async function decodeScenario(encoded: string): Promise<{ readonly text: 
 
 const TOO_LONG = `The scenario in the address has more than ${SCENARIO_BYTES_MAX / 1000} KB: use \`npx fourtwelve compare FILE\`.`
 
-/** Null if there is more than the limit: the rest is not read. */
+/** Reads a whole stream. Stops and returns null as soon as it exceeds `max` bytes. */
 async function readAll(stream: ReadableStream<Uint8Array>, max: number): Promise<Uint8Array<ArrayBuffer> | null> {
   const reader = stream.getReader()
   const parts: Uint8Array[] = []

@@ -10,7 +10,7 @@ import { describeShownLag, type Playground } from './store.ts'
 import { countWrong } from '../frame/fates.ts'
 import type { Figures } from '../lag/sweep-data.ts'
 
-/** `31 of 100 jobs fail`, `1 of 100 jobs fails` */
+/** Returns a text such as `31 of 100 jobs fail`. */
 const failText = ({ failed, jobs }: Figures): string => `${failed} of ${jobs} jobs ${failed === 1 ? 'fails' : 'fail'}`
 
 export function Sentence({ state }: { readonly state: Playground }): JSX.Element {
@@ -57,7 +57,7 @@ interface WordsProps {
   readonly answer: Answer
   readonly figures: Figures
   readonly isEstimate: boolean
-  /** The lag. */
+  /** The element or text that shows the lag. */
   readonly children: ComponentChildren
 }
 
@@ -74,7 +74,7 @@ function Words({ lag, answer, figures, isEstimate, children }: WordsProps): JSX.
 
 function Result({ figures, isEstimate }: Pick<WordsProps, 'figures' | 'isEstimate'>): JSX.Element {
   const { jobs, failed } = figures
-  // That jobs were right in another run says nothing about this one.
+  // An estimate never claims success, because success at another lag says nothing about this one.
   if (countWrong(figures) === 0)
     return isEstimate ? (
       <>…</>

@@ -1,4 +1,4 @@
-/** Simulates what the playground shows: one run at a time, for the newest lag and answer. */
+/** Simulates what the playground shows, one run at a time, for the latest lag and mitigation. */
 
 import { hasHandOver } from '@fourtwelve/scenario'
 import { batch, effect } from '@preact/signals'
@@ -28,7 +28,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
     if (asked !== null && isSameRun(asked, task) && (asked.isUrgent || !isUrgent)) return
     asked = { ...task, isUrgent }
     const { mitigation } = answerOf(task.answer, task.dialect)
-    // The first run takes longest: it is made before somebody waits for it.
+    // The first simulation is the slowest, so it runs in the background before the user needs it.
     const run = isUrgent ? simulator.run : simulator.runLater
     run({ scenario: task.scenario, dialect: task.dialect, lag: task.lag, mitigation }, (result) => {
       if ('problems' in result) return fail(state, task, result.problems)
@@ -36,7 +36,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
         return fail(state, { ...task, answer: 'none' }, [
           'The scenario has no `clients`: only their jobs are compared.',
         ])
-      // A late result of an earlier state is better than none, but not than the right one.
+      // The result for an earlier lag or mitigation is shown only while the current one has no recording.
       if (!isSameRun(task, wanted.peek()) && !isStale.peek()) return
       if (!isSameWorkload(task, wanted.peek())) return
       const isFirst = !isSameWorkload(task, known)
@@ -57,7 +57,10 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
   })
 }
 
-/** Not every answer applies to every scenario: then it is shown as it is. */
+/**
+ * Handles a failed run: falls back to no mitigation, since not all apply to a scenario, and then to the default
+ * workload.
+ */
 function fail(state: Playground, task: Wanted, problems: readonly string[]): void {
   if (task.scenario === null) throw new Error(problems.join('\n'))
   if (!isSameWorkload(task, state.wanted.peek())) return

@@ -27,7 +27,7 @@ export interface PlaygroundData {
   readonly file?: ParsedFile
   /** What a job of each built-in workload does, by its name. */
   readonly flows: Readonly<Record<string, string>>
-  /** Of the first job, at the first lag. */
+  /** The recording of the initial job at the initial lag. */
   readonly recording: Recording
   readonly identity: RunIdentity
 }
@@ -35,7 +35,7 @@ export interface PlaygroundData {
 export interface Wanted {
   readonly lag: number
   readonly answer: AnswerKey
-  /** The text of a scenario file. Null: the usual job. */
+  /** The text of a scenario file, the name of a built-in workload, or null for the default workload. */
   readonly scenario: string | null
   readonly dialect?: UrlState['dialect']
 }
@@ -58,46 +58,46 @@ export const isSameRun = (a: Wanted, b: Wanted): boolean =>
 export interface Playground extends LagControl {
   readonly data: PlaygroundData
   readonly answer: Signal<AnswerKey>
-  /** Null until they are known for the workload that is shown. */
+  /** Each mitigation's snippets, cost and lag limit, or null until they are computed for the current workload. */
   readonly facts: Signal<Facts | null>
   /** The advice for the workload and lag that are shown, or a sentence that says why there is none yet. */
   readonly advice: Signal<PageAdvice | string>
-  /** That of the latest advice for this workload. It stays while another lag is compared. */
+  /** The caveat of the latest advice for this workload. It stays visible while another lag is compared. */
   readonly doubt: Signal<string>
   readonly job: Signal<number>
   /** Milliseconds since the job began, or null for its first problem. */
   readonly at: Signal<number | null>
-  /** As in the address. */
+  /** The encoded scenario from the URL. */
   readonly scenario: Signal<string | null>
-  /** As in the address. `wanted` has that of the workload that is shown. */
+  /** The dialect from the URL. `wanted` has the dialect of the workload that is currently shown. */
   readonly dialect: Signal<UrlState['dialect']>
-  /** Null: the usual job. */
+  /** The workload that the page simulates itself, or null while it shows the precomputed default. */
   readonly own: Signal<OwnWorkload | null>
   /** Why the scenario of the address is not shown. */
   readonly problem: Signal<string | null>
-  /** The lag moves by itself. */
+  /** Whether the animation of the first visit is moving the lag. */
   readonly isShowing: Signal<boolean>
-  /** A request of the job that is explained. */
+  /** The request whose tooltip is shown. */
   readonly pointed: Signal<RecordedRequest | null>
   readonly current: ReadonlySignal<Answer>
   readonly sweep: ReadonlySignal<SweepData>
   readonly figures: ReadonlySignal<Figures>
-  /** The figures are those of another run. */
+  /** Whether `figures` come from another run, because the current one has no result yet. */
   readonly isEstimate: ReadonlySignal<boolean>
   readonly recorded: Signal<Recorded>
   readonly recording: ReadonlySignal<Recording>
-  /** What is simulated next, if it is not known. */
+  /** The run that the user has selected. It is simulated unless `recorded` already has it. */
   readonly wanted: ReadonlySignal<Wanted>
-  /** The recording is of another lag or answer: the simulator is at work. */
+  /** Whether the recording does not match the user's selection yet. */
   readonly isStale: ReadonlySignal<boolean>
   readonly recordedJob: ReadonlySignal<RecordedJob | undefined>
   /** What the picture shows of the job. Its length stays while the lag is dragged. */
   readonly window: ReadonlySignal<JobWindow>
-  /** In milliseconds of the run. */
+  /** The time cursor, in milliseconds of the run. */
   readonly cursor: ReadonlySignal<number>
 }
 
-/** As the page is drawn first. `keepSimulating` and `openAddress` make it follow the reader. */
+/** Creates the initial state. `keepSimulating` and `openAddress` update it later. */
 export function createPlayground(data: PlaygroundData): Playground {
   const { initial } = data
   const control = createLagControl(initial.lag, USUAL_SCALE)
@@ -109,7 +109,7 @@ export function createPlayground(data: PlaygroundData): Playground {
   const recorded = signal<Recorded>({ ...data, ...initial, hasAllJobs: false })
   const recording = computed(() => recorded.value.recording)
   const recordedJob = computed(() => recording.value.jobs[job.value - 1])
-  // While the file of an address is unpacked, the answer may be one of the next dialect.
+  // While a scenario from the URL is being unpacked, `answer` may already name a mitigation of the other dialect.
   const current = computed(() => answerOf(answer.value, own.value?.dialect))
   const wanted = computed((): Wanted => ({
     lag: lag.value,
@@ -142,7 +142,7 @@ export function createPlayground(data: PlaygroundData): Playground {
     isShowing: signal(false),
     pointed: signal(null),
     current,
-    // Until the first result of a scenario is there, those before it stay.
+    // The previous figures stay until a new scenario has its first result.
     figures: computed(() => (latest = figuresAt(sweep.value, answer.value, lag.value) ?? latest)),
     isEstimate: computed(() => !hasResult(sweep.value, answer.value, lag.value)),
     isStale: computed(
@@ -171,15 +171,15 @@ export function selectJob({ job, at }: Playground, selected: number): void {
   })
 }
 
-/** So much of the usual job is drawn, from its start on. */
+/** The timeline shows this much of a job of the default workload, from its start. */
 const SHOWN_MS = 7_100
 
-/** In whole milliseconds, for the address, and not before the step at that time. */
+/** Moves the time cursor. The URL needs whole milliseconds, and rounding up keeps the cursor at or after a step. */
 export function moveCursor({ at, recordedJob }: Playground, time: number): void {
   at.value = Math.ceil(time - (recordedJob.peek()?.began ?? 0))
 }
 
-/** Without a scenario from the address. `problem`: why it is not shown. */
+/** Switches back to the default workload. `why` says why the scenario from the URL cannot be shown. */
 export function showUsualJob({ data, own, job, problem, lag, scale }: Playground, why: string | null): void {
   batch(() => {
     scale.value = USUAL_SCALE
@@ -196,7 +196,7 @@ export function findFlow({ data, wanted }: Playground): string | null {
   return scenario !== null && Object.hasOwn(data.flows, scenario) ? scenario : null
 }
 
-/** `about 28 ms`. Until the first run of a workload, its kind of lag is not known. */
+/** Describes the lag, as in `about 28 ms`. The kind of lag is unknown until the workload's first run. */
 export function describeShownLag({ lag, recorded, wanted }: Playground): string {
   const { plan } = recorded.value
   return describeLag(

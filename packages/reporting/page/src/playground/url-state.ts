@@ -3,16 +3,16 @@
 import { listAnswers, type AnswerKey } from '../simulator/answers.ts'
 
 export interface UrlState {
-  /** In milliseconds. */
+  /** The lag in milliseconds. */
   readonly lag: number
   readonly answer: AnswerKey
-  /** From 1. With a scenario, 0 is the first of the jobs that went most wrong. */
+  /** The number of the selected job, from 1. With 0, the page selects the first job with the worst outcome. */
   readonly job: number
-  /** Whole milliseconds since the job began. Null: where the job meets its first problem. */
+  /** The time cursor, in whole milliseconds since the job began. Null puts it at the job's first problem. */
   readonly at: number | null
-  /** See scenario-link.ts. Null: the usual job. */
+  /** The scenario as scenario-link.ts encodes it, or null for the default workload. */
   readonly scenario: string | null
-  /** Absent for Vault. */
+  /** The dialect is absent for Vault. */
   readonly dialect?: 'openbao' | undefined
 }
 
@@ -22,7 +22,7 @@ const OWN_JOBS_MAX = 100_000
 const firstJob = ({ scenario, dialect }: Pick<UrlState, 'scenario' | 'dialect'>, initial: UrlState): number =>
   scenario === null && dialect === undefined ? initial.job : 0
 
-/** What is as in `initial` is left out. */
+/** Returns the URL hash for a state, without the values that are defaults. */
 export function formatState(state: UrlState, initial: UrlState): string {
   const parts = [
     state.dialect === undefined ? '' : `dialect=${state.dialect}`,
@@ -53,10 +53,10 @@ export function parseState(hash: string, initial: UrlState): UrlState {
   }
 }
 
-/** `0.028s`. It is exact to the microsecond, as the simulator is. */
+/** Formats milliseconds as in `0.028s`, to the microsecond, which is the simulator's precision. */
 export const formatSeconds = (ms: number): string => `${Number((ms / 1000).toFixed(6))}s`
 
-/** `1.5s` in milliseconds. Null for anything else. */
+/** Converts a text such as `1.5s` to milliseconds. Returns null for any other format. */
 export function parseSeconds(text: string | null): number | null {
   const [, value] = /^(-?\d{1,7}(?:\.\d{1,6})?)s$/.exec(text ?? '') ?? []
   return value === undefined ? null : Math.round(Number(value) * 1e6) / 1000

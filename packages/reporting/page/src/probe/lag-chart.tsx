@@ -17,11 +17,11 @@ const LOGARITHMIC_FROM = 20
 interface LagAxis {
   readonly isLogarithmic: boolean
   readonly ticks: readonly number[]
-  /** From 0 at the bottom to 1 at the top. */
+  /** Maps a lag to its height, from 0 at the bottom to 1 at the top. */
   readonly place: (ms: number) => number
 }
 
-/** All standbys share it, so that their charts can be compared. */
+/** Chooses one axis for all standbys, so that their charts can be compared. */
 export function chooseLagAxis({ standbys }: ProbeData): LagAxis {
   const top = Math.max(1, ...standbys.flatMap(({ points }) => points.map(({ max }) => max)))
   const usual = Math.max(

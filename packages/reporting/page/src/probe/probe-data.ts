@@ -3,14 +3,14 @@
 interface LagPoint {
   /** Seconds since the start. */
   readonly at: number
-  /** Of the samples near this time, in milliseconds. */
+  /** The mean and the highest lag of the samples near this time, in milliseconds. */
   readonly mean: number
   readonly max: number
 }
 
 export interface ProbedStandby {
   readonly address: string
-  /** Why it has no usual lag, or null. */
+  /** Why the standby has no ordinary lag measurement, or null. */
   readonly state: string | null
   /** Seconds from the start to the first write that never arrived, or null. */
   readonly stuckAt: number | null
@@ -25,7 +25,7 @@ export interface ProbeData {
   readonly period: string
   readonly summary: string
   readonly durationSeconds: number
-  /** Seconds since the start. */
+  /** The times of failovers, in seconds since the start. */
   readonly failovers: readonly number[]
   readonly standbys: readonly ProbedStandby[]
   readonly notes: readonly string[]

@@ -15,12 +15,12 @@ export function exchangeText(request: VaultRequest, result: SendResult): Exchang
   return { request: hide(requestText(request)), response: hide(response) }
 }
 
-/** Also a legacy one. What is shortened is no longer one. */
+/** Matches tokens, including those with legacy prefixes. A token that is already shortened does not match. */
 const TOKEN = /\b(?:hv[sbr]\.[\w.-]{5,}|[sbr]\.\w{20}[\w.-]*)/g
 const TOKEN_FIELDS: ReadonlySet<string> = new Set(['client_token', 'token', 'secret_id'])
 const SHOWN_LENGTH = 8
 
-/** `hvs.CAES…`. Others may have no more than their beginning. */
+/** Shortens a token to `hvs.CAES…`. Other tokens are hidden entirely, because eight characters may be all they have. */
 const shorten = (token: string): string => `${token.startsWith('hv') ? token.slice(0, SHOWN_LENGTH) : ''}…`
 
 function requestText(request: VaultRequest): string {
@@ -66,7 +66,7 @@ const REASONS: Readonly<Record<number, string>> = {
   503: 'Service Unavailable',
 }
 
-/** `412 Precondition Failed`. Vault has a few of its own, without words. */
+/** Returns a text such as `412 Precondition Failed`, or only the number for a status such as Vault's 473. */
 export const statusLine = (status: number): string => `${status} ${REASONS[status] ?? ''}`.trim()
 
 const BODY_LENGTH_MAX = 2_000

@@ -1,13 +1,13 @@
-/** Which requests keep their texts: a report of a long run would be as large as all that was sent. */
+/** Limits which requests keep their headers and bodies, so that the report of a long run stays small. */
 
 import type { ExchangeText } from './exchange-text.ts'
 import type { RecordedJob, RecordedRequest } from './recording.ts'
 import { SEVERITY } from './worst-job.ts'
 
-/** Characters of all of them together. */
+/** The most characters that the texts of all requests may have together. */
 const TEXTS_LENGTH_MAX = 500_000
 
-/** Those of jobs that were right are left out first, and those of failed ones last, each from the last one on. */
+/** Attaches texts to requests up to the limit. Jobs with worse outcomes come first, and then earlier requests. */
 export function keepTexts(
   requests: ReadonlyMap<number, RecordedRequest>,
   texts: ReadonlyMap<number, ExchangeText>,

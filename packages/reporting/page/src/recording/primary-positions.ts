@@ -1,11 +1,8 @@
-/**
- * With several clusters, the picture shows the log of the primary. What a node of a secondary has of it, by the indexes
- * of its own log.
- */
+/** Converts a secondary's log indexes to those of the primary, because the timeline shows only the primary's log. */
 
 import { clusterOf, type ClusterName, type EntryRecord, type NodeId } from '@fourtwelve/protocol'
 
-/** Of each secondary. Beyond these, the older half is forgotten. */
+/** The most positions that are kept for each secondary. Beyond this, the older half is forgotten. */
 const POSITIONS_MAX = 100_000
 
 interface Position {
@@ -16,7 +13,7 @@ interface Position {
 export class PrimaryPositions {
   readonly #positions = new Map<ClusterName, Position[]>()
 
-  /** `base`: added to the indexes of the primary. */
+  /** Notes an entry of a secondary. `base` is added to the primary's index. */
   observe({ node, index, primaryIndex }: EntryRecord, base: number): void {
     if (primaryIndex === undefined) return
     const positions = this.#positions.get(clusterOf(node)) ?? []
@@ -25,7 +22,7 @@ export class PrimaryPositions {
     this.#positions.set(clusterOf(node), positions)
   }
 
-  /** How much of the primary's log a node has that has applied its own up to `index`. */
+  /** Returns the primary's index that a node has reached when it has applied its own log up to `index`. */
   at(node: NodeId, index: number): number {
     return this.#positions.get(clusterOf(node))?.findLast((position) => position.index <= index)?.ofPrimary ?? 0
   }

@@ -19,9 +19,9 @@ import { copyPart, ratePart, type RecordedPeriod } from './worst-part.ts'
 
 export interface Recorder {
   observe(record: HistoryRecord): void
-  /** In any order. */
+  /** Adds a finished job. Jobs may be added in any order. */
   job(job: FinishedJob): void
-  /** Without it, the recording has no texts. */
+  /** Records the headers and bodies of a request and its response. Calling this is optional. */
   exchange: OnExchange
   recording(): Recording
 }
@@ -39,13 +39,13 @@ export interface RecordingStart {
 const NOTHING: RecordingStart = { nodes: [], active: null, written: 0, applied: [] }
 
 interface RecorderOptions {
-  /** Only the console has one. It keeps the newest part of its run, whereas a report keeps the worst. */
+  /** Only the live console passes `start`. A long recording then keeps its newest part, instead of its worst. */
   readonly start?: RecordingStart
-  /** For a history, in place of `job`. It returns the jobs that are known so far. */
+  /** Returns the jobs that are known so far. A history file uses this instead of `Recorder.job`. */
   readonly listJobs?: () => readonly FinishedJob[]
 }
 
-/** A live cluster runs for days. Beyond these, the older half is forgotten. */
+/** Beyond each of these limits, the older half is forgotten, because a live cluster can run for days. */
 const ENTRIES_MAX = 100_000
 const REQUESTS_MAX = 50_000
 const EVENTS_MAX = 10_000
@@ -56,19 +56,19 @@ function remember<T>(list: T[], item: T, max: number): void {
 }
 
 const MICROS_PER_TENTH = 100
-/** Times are rounded to it. */
+/** The precision of recorded times, in milliseconds. */
 const TIME_STEP = 0.1
 const toMs = (micros: number): number => Math.round(micros / MICROS_PER_TENTH) / 10
 
 export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = {}): Recorder {
   let { nodes } = start
   let dialect: DialectName | undefined
-  /** Of the clock: a live cluster has that of the machine. */
+  /** The start of the run on the history's clock, which for a live cluster is the machine's clock. */
   let began = 0
   let ended = 0
   let firstIndex = start.written + 1
   let written: number[] = []
-  /** Added to the indexes of the history: a promotion starts the log again from 1. */
+  /** This offset is added to the history's indexes, because a promotion restarts the log from 1. */
   let base = 0
   const applied: Partial<Record<NodeId, Applied[]>> = Object.fromEntries(
     start.applied.map(([node, index]) => [node, [[0, index]]]),
@@ -81,7 +81,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   const missedWrites = new MissedWrites()
   /** When the open requests began, on the clock of the history. */
   let called = new Map<number, number>()
-  /** All is known from this time on. */
+  /** The recording is complete from this time on. */
   let since = 0
   let worst: { readonly part: RecordedPeriod; readonly severity: number } | null = null
 
@@ -107,7 +107,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
       ...(since === 0 ? null : { kept: { from: since, to: ended } }),
     }
   }
-  /** It is called before all that happened until a time is forgotten. */
+  /** Saves the current part if it is the worst so far. Call this before forgetting what happened up to `until`. */
   const keepWorst = (until: number): void => {
     if (start === NOTHING && (worst?.severity ?? 0) < SEVERITY.failed) {
       const part = getPart()
@@ -129,10 +129,10 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
 
   const positions = new PrimaryPositions()
   const isOfPrimary = (node: NodeId): boolean => nodes[0] === undefined || clusterOf(node) === clusterOf(nodes[0])
-  /** The position in the log of the picture. */
+  /** Converts a node's log index to an index of the log that the timeline shows. */
   const positionOf = (node: NodeId, index: number): number =>
     isOfPrimary(node) ? base + index : positions.at(node, index)
-  /** 0 for none, and for an index of another log. */
+  /** Converts an index of the primary for the timeline. Returns 0 for the index 0, and for a node of a secondary. */
   const inLog = (node: NodeId, index: number): number => (index === 0 || !isOfPrimary(node) ? 0 : base + index)
 
   const write = (index: number, time: number): void => {

@@ -10,7 +10,7 @@ import type { JobOutcome } from '@fourtwelve/scenario'
 import type { ExchangeText } from './exchange-text.ts'
 
 export interface Recording {
-  /** Absent for Vault. */
+  /** The dialect is absent for Vault. */
   readonly dialect?: DialectName
   readonly nodes: readonly NodeId[]
   readonly ended: number
@@ -25,7 +25,7 @@ export interface Recording {
   readonly requests: readonly RecordedRequest[]
   readonly faults: readonly RecordedFault[]
   readonly jobs: readonly RecordedJob[]
-  /** Of a long run, only the requests of this time are kept. */
+  /** The period whose requests are kept, if the run was too long to keep all. */
   readonly kept?: { readonly from: number; readonly to: number }
   /** How many reads of the whole run were stale. Absent if none was. */
   readonly staleReads?: number
@@ -36,43 +36,43 @@ export type Applied = readonly [time: number, through: number]
 /** An attempt of an operation. */
 export interface RecordedRequest {
   readonly operation: number
-  /** Retries and redirects follow the first. */
+  /** The number of the attempt, from 1. Each retry or redirect is another attempt. */
   readonly attempt: number
   readonly node: NodeId
   readonly method: string
   readonly path: string
   readonly began: number
-  /** Null while it is open, and at the end of the run. */
+  /** When the request ended, or null if it is still open or the run ended first. */
   readonly ended: number | null
-  /** 0 without a response. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number
   readonly error: string
-  /** As in the history. Use `isRefused`. */
+  /** The field `behind` of the history's reply. Call `isRefused` instead of reading it. */
   readonly behind?: true
-  /** The index that it required, and what `node` had applied. */
+  /** The index that the request required. `had` is the index that `node` had applied. */
   readonly required: number
   readonly had: number
   readonly servedBy: NodeId
-  /** `node` forwarded it, or a part of it. */
+  /** Whether `node` forwarded the request, or a part of it. */
   readonly isForwarded: boolean
-  /** The index that it wrote last; 0 for none. */
+  /** The last index that the request wrote, or 0 if it wrote nothing. */
   readonly wrote: number
-  /** It returned a new service token. */
+  /** Whether the response has a new service token. */
   readonly createsToken: boolean
   /** `node` has answered before it had applied what the request wrote. */
   readonly waitTimedOut?: true
-  /** Only a stale read has it. */
+  /** The write that this request missed, if it was a stale read. */
   readonly missed?: MissedWrite
-  /** Absent in a history, and where there are too many: see keep-texts.ts. */
+  /** The headers and bodies. A history file has none, and keep-texts.ts drops some in a long run. */
   readonly text?: ExchangeText
 }
 
 export interface MissedWrite {
-  /** Of the write. */
+  /** The operation number of the write. */
   readonly operation: number
   /**
-   * `own` and `hand-over` made the job go wrong, and `harmless` did not. With `unknown`, nothing says whether the
-   * reader depends on the write.
+   * With `own` and `hand-over`, the job needed the write, and with `harmless` it did not. With `unknown`, nothing says
+   * whether the reader depends on the write.
    */
   readonly kind: 'own' | 'hand-over' | 'harmless' | 'unknown'
 }
@@ -83,9 +83,9 @@ export interface RecordedFault {
   readonly target: string
 }
 
-/** It names the same job in every run of a workload. A position does not, because a failed write starts no reader. */
+/** Identifies a job across runs of a workload. Its position would not, because a failed write starts no reading job. */
 export interface JobName {
-  /** Empty in a history. */
+  /** The name of the client, which is empty for a job from a history file. */
   readonly client: string
   readonly nth: number
 }
@@ -137,14 +137,14 @@ export function lastWritten({ written, firstIndex }: Recording, time: number): n
 export const writtenTime = ({ written, firstIndex }: Recording, index: number): number | null =>
   written[index - firstIndex] ?? null
 
-/** The first node is active until there is an election. */
+/** Returns the node that was active at a time. Before any election, that is the first node. */
 export const activeAt = ({ active, nodes }: Recording, time: number): NodeId => {
   const node = active.findLast(([from]) => from <= time)?.[1] ?? nodes[0]
   if (node === undefined) throw new Error('a recording has at least one node')
   return node
 }
 
-/** With several clusters, the picture is that of the primary, and every node of the others is one of a secondary. */
+/** Returns a node's role. The timeline shows the primary's log, so all nodes of other clusters are `secondary`. */
 export function roleAt(recording: Recording, node: NodeId, time: number): 'active' | 'standby' | 'secondary' {
   const [first = node] = recording.nodes
   if (clusterOf(node) !== clusterOf(first)) return 'secondary'
@@ -172,13 +172,12 @@ export function downPeriods({ faults, nodes, ended }: Recording): readonly Perio
   })
 }
 
-/** The requests of a job, in the order in which they were sent. */
 export function requestsOf({ requests }: Recording, job: RecordedJob): readonly RecordedRequest[] {
   const own = new Set(job.operations)
   return requests.filter(({ operation }) => own.has(operation))
 }
 
-/** When its requests were sent. */
+/** Returns the times at which a job's requests were sent. */
 export const stepTimes = (recording: Recording, job: RecordedJob | undefined): readonly number[] =>
   job === undefined ? [] : requestsOf(recording, job).map(({ began }) => began)
 
@@ -209,10 +208,10 @@ export function listMissedWrites(recording: Recording, job: RecordedJob): readon
   return [...new Set(writes)].filter(({ operation }) => !job.operations.includes(operation))
 }
 
-/** Also without a response. A missing secret is an answer, not a failure. */
+/** Whether a request got an error or no response. A 404 does not count, because a missing secret is a valid answer. */
 export const hasFailed = ({ status }: RecordedRequest): boolean => status === 0 || (status >= 400 && status !== 404)
 
-/** Only what a picture of one job needs, for a small file. */
+/** Cuts a recording down to what the timeline of one job needs, to keep the page small. */
 export function cutRecording(recording: Recording, job: RecordedJob, from: number, to: number): Recording {
   const { written, firstIndex, applied } = recording
   const isInside = (time: number): boolean => time >= from && time <= to

@@ -11,9 +11,9 @@ import { selectJob, type RunState } from './run-store.ts'
 
 interface Part {
   readonly name: string
-  /** Null: as at the start. */
+  /** Returns the value for the URL, or null if the value is still the initial one. */
   readonly read: () => string | null
-  /** Text that is invalid is as at the start, too. */
+  /** Applies a value from the URL. Null stands for the initial value, and invalid text causes no error. */
   readonly open: (text: string | null) => void
 }
 
@@ -26,7 +26,7 @@ function openParts(parts: readonly Part[], given: URLSearchParams): void {
 function keepParts(parts: () => readonly Omit<Part, 'open'>[], open: (given: URLSearchParams) => void): void {
   const openHash = (): void => open(new URLSearchParams(location.hash.slice(1)))
   if (location.hash !== '') openHash()
-  // Unlike hashchange, it also reports a step back from an entry whose hash is not written yet.
+  // Unlike `hashchange`, `popstate` also fires on going back from an entry whose hash has not been written yet.
   addEventListener('popstate', openHash)
   keepHash(() => {
     const texts = parts().flatMap(({ name, read }) => {
@@ -57,7 +57,7 @@ function timePart(name: string, control: LagControl | null, initial: number): re
 export function keepComparison(state: ComparisonState, { run }: OpenedRun): void {
   const ofTable = state.data.again === null ? [] : timePart('lag', state, state.lag.peek())
   const ofRun = computed(() => (run.value === null ? [] : runParts(run.value)))
-  /** The rest of an address waits until its run is simulated. */
+  /** The URL's other parameters are applied only after its run has been simulated. */
   let linked: { readonly choice: RunChoice; readonly given: URLSearchParams } | null = null
   ofRun.subscribe((parts) => {
     if (linked?.choice === state.opened.peek()) openParts(parts, linked.given)
@@ -116,9 +116,9 @@ function runParts(state: RunState): readonly Part[] {
     },
     {
       name: 'at',
-      // It is rounded up, so that it is not before the step at that time.
+      // The time is rounded up, so that the cursor does not end up before the step that it is on.
       read: () => (cursor.value === start.at ? null : formatSeconds(Math.ceil(cursor.value))),
-      // A job is drawn at its first problem.
+      // Without `at`, another job keeps the cursor at its first problem, where `selectJob` has put it.
       open: (text) => {
         cursor.value = parseSeconds(text) ?? (job.value === start.job ? start.at : cursor.value)
       },

@@ -1,4 +1,4 @@
-/** Asks the simulator what would have become of the jobs: under each answer, and with less of the cause. */
+/** Simulates a run again under each mitigation, and with a smaller lag or a shorter fault. */
 
 import { effect } from '@preact/signals'
 import { isWrong } from '../recording/worst-job.ts'
@@ -8,7 +8,9 @@ import type { Handle } from './cause.ts'
 import { clientJobs, withSteps } from './run-data.ts'
 import type { RunState } from './run-store.ts'
 
-/** One run after the other. Another time of a handle starts again. */
+/**
+ * Simulates the mitigations one after another, and starts over when the user changes the lag or the fault's duration.
+ */
 export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
   const { data, asItRan, cause, times, whatIf, limit, taskOf } = state
   if (data.scenario === null || !data.hasClients) return
@@ -37,7 +39,9 @@ export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
   })
 }
 
-/** By bisection, with everything else as it ran. */
+/**
+ * Finds by bisection the longest lag or fault at which all jobs succeed, with everything else as in the original run.
+ */
 function findLimit({ fault, times, limit, taskOf }: RunState, cause: Handle, simulator: SimulatorClient): void {
   const own = times.peek()
   const { lags } = cause.scale.peek()

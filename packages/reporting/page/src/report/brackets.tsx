@@ -9,14 +9,14 @@ import type { Recording } from '../recording/recording.ts'
 import { lastingFaults } from './lasting-faults.ts'
 
 const SIZE = 12.5
-/** Between a bracket and its words. */
+/** The gap between a bracket and its label, in pixels. */
 const SPACE = 6
 
 interface Bracket {
   readonly left: number
   readonly right: number
   readonly y: number
-  /** Null: there is no room for it. */
+  /** The label, or null if there is no room for it. */
   readonly text: string | null
   readonly textAt: number
 }
@@ -24,14 +24,17 @@ interface Bracket {
 interface Box {
   readonly left: number
   readonly right: number
-  /** Of its middle. */
+  /** The vertical position of the box's center. */
   readonly y: number
 }
 
 const overlap = (a: Box, b: Box): boolean => Math.abs(a.y - b.y) < LINE && a.left < b.right && b.left < a.right
 const LINE = 17
 
-/** Below a lane: next to it, or below the words of a step. Steps stand below the last lane. */
+/**
+ * A bracket is tried at these distances below its lane: directly below it, and below the labels of steps. Under the
+ * last lane, it always goes below those labels.
+ */
 const OFFSETS = [17, 35]
 const BELOW_LAST = [30]
 
@@ -61,7 +64,7 @@ function placeBrackets(recording: Recording, geometry: Geometry, story: Story): 
   })
 }
 
-/** In the bracket, or next to it if it is too short. */
+/** Returns the x position of a label: centered in its bracket, or beside it if the bracket is too short. */
 function placeText(left: number, right: number, own: number, { width }: Geometry): number {
   if (right - left >= own + 4 * SPACE) return (left + right - own) / 2
   return right + SPACE + own <= width ? right + SPACE : left - SPACE - own

@@ -7,7 +7,7 @@ import { clientJobs, type RecordingWithSteps } from './run-data.ts'
 
 /** A time of the scenario that can be changed: the lag, or how long a fault lasts. */
 export interface Handle extends LagControl {
-  /** As it ran, in milliseconds. */
+  /** The value in the original run, in milliseconds. */
   readonly initial: number
 }
 
@@ -27,7 +27,7 @@ export function findFault(recording: RecordingWithSteps): LastingFault | null {
   return most >= others ? (faults[counts.indexOf(most)] ?? null) : null
 }
 
-/** Of jobs, or else of requests. */
+/** Returns the time of each unsuccessful job's first problem. Without jobs, returns the times of refused requests. */
 function problemTimes(recording: RecordingWithSteps & Recording): readonly number[] {
   const jobs = clientJobs(recording)
   return jobs.length === 0

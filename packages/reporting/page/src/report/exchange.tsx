@@ -40,7 +40,7 @@ export function Exchange({ request, recording }: ExchangeProps): JSX.Element {
   )
 }
 
-/** Without headers and bodies. */
+/** Reconstructs a request and its response whose headers and bodies were not recorded. */
 function knownParts({ method, path, status, error }: RecordedRequest): NonNullable<RecordedRequest['text']> {
   const body = error === '' ? '' : `\n${JSON.stringify({ errors: [error] })}`
   return {

@@ -1,4 +1,4 @@
-/** A part of a long job: nobody reads a picture of thousands of requests, and no browser draws it in time. */
+/** Splits a long job into parts, because a timeline of thousands of requests is unreadable and slow to draw. */
 
 import { requestsOf, type RecordedJob, type Recording } from '../recording/recording.ts'
 
@@ -6,14 +6,14 @@ const STEPS_MAX = 100
 
 export interface JobPart {
   readonly job: RecordedJob
-  /** `101 to 200 of 3000 steps`. Null: it is the whole job. */
+  /** A caption such as `101 to 200 of 3000 steps`, or null if the part is the whole job. */
   readonly text: string | null
-  /** When the parts before and after it begin. Null: there is none. */
+  /** The start times of the previous and the next part, or null where there is no such part. */
   readonly earlier: number | null
   readonly later: number | null
 }
 
-/** The first step, from 0, of the part in which a time is. */
+/** Returns the index of the first step of the part that contains `time`. */
 export function partStartAt(recording: Recording, job: RecordedJob, time: number): number {
   if (job.operations.length <= STEPS_MAX) return 0
   const requests = requestsOf(recording, job)

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 
 interface JumpProps {
   readonly text: string
-  /** Null: there is nothing to go to. */
+  /** With null, the button is not shown. */
   readonly onClick: (() => void) | null
 }
 

@@ -1,4 +1,4 @@
-/** Faults that last until another one ends them. In a scenario, they can last for another time. */
+/** Finds the faults that last until another fault ends them, and changes their duration in a scenario. */
 
 import type { Micros } from '@fourtwelve/protocol'
 import type { Scenario, Step } from '@fourtwelve/scenario'
@@ -15,7 +15,7 @@ const ENDED_BY: Readonly<Record<string, { readonly end: string; readonly present
 export interface LastingFault {
   readonly fault: string
   readonly node: string
-  /** In milliseconds of the run. */
+  /** The start and the end of the fault, in milliseconds of the run. */
   readonly began: number
   readonly ended: number
   /** What the node does meanwhile: `is down`, `was down`. */
@@ -23,7 +23,7 @@ export interface LastingFault {
   readonly past: string
 }
 
-/** `n0->n2` is about n2. */
+/** Returns the node that a fault affects. For a link such as `n0->n2`, that is the receiving node. */
 const nodeOf = ({ target }: RecordedFault): string => target.split('->').at(-1) ?? target
 
 export const lastingFaults = ({ faults, ended }: Recording): readonly LastingFault[] =>
@@ -38,11 +38,11 @@ export const lastingFaults = ({ faults, ended }: Recording): readonly LastingFau
 interface PlannedStall {
   readonly fault: string
   readonly for: Micros
-  /** The scenario in which it lasts for another time. */
+  /** Returns the scenario with this fault's duration set to `time`. */
   readonly change: (time: Micros) => Scenario
 }
 
-/** Those whose end depends on nothing but a time. */
+/** Lists the scenario's faults that have a fixed duration. */
 function plannedStalls(scenario: Scenario): readonly PlannedStall[] {
   const { faults, steps } = scenario
   const inStep = (at: number, step: Step): Scenario => ({ ...scenario, steps: steps.with(at, step) })
@@ -70,10 +70,10 @@ function plannedStalls(scenario: Scenario): readonly PlannedStall[] {
   ]
 }
 
-/** A run can end a fault a little later than planned. In microseconds. */
+/** A fault's recorded duration may differ from its plan by this many microseconds, because a run can end it late. */
 const TOLERANCE = 10_000
 
-/** The part of the scenario that has caused a fault. Null if something else than a time ends it. */
+/** Returns the part of the scenario that caused a recorded fault, or null if the fault has no fixed duration. */
 export function planOf(scenario: Scenario, recording: Recording, fault: LastingFault): PlannedStall | null {
   const isLike = (time: number, name: string): boolean =>
     name === fault.fault && Math.abs(time - (fault.ended - fault.began) * 1000) < TOLERANCE

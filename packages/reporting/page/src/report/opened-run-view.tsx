@@ -43,7 +43,7 @@ export function OpenedRunView({ state, choice: { row, at }, run, problem }: Open
   )
 }
 
-/** In a sweep, it starts at the worst point: the figures of the row are the worst, too. */
+/** A button that opens a row's run. In a sweep, the worst point is preselected, as the row shows the worst figures. */
 export function RunOpener({
   row,
   state,
@@ -58,7 +58,7 @@ export function RunOpener({
   const button = useRef<HTMLButtonElement>(null)
   const wasOpen = useRef(false)
   const isOpen = state.opened.value?.row === row
-  // A reader continues at the row that the run was opened from.
+  // When the run is closed, the focus returns to the row that opened it.
   useLayoutEffect(() => {
     if (wasOpen.current) button.current?.focus()
     wasOpen.current = isOpen

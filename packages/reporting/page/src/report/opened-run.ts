@@ -16,13 +16,13 @@ import type { RunData } from './run-data.ts'
 import { createRunState, type RunState } from './run-store.ts'
 
 export interface OpenedRun {
-  /** Null until it is simulated. */
+  /** The opened run, or null until it has been simulated. */
   readonly run: ReadonlySignal<RunState | null>
-  /** Why it cannot run in a page. */
+  /** Why the page cannot simulate the run, or null. */
   readonly problem: ReadonlySignal<string | null>
 }
 
-/** With an entry in the history, so that the browser's Back returns to the table. */
+/** Opens a run, and adds an entry to the browser's history, so that Back returns to the table. */
 export function openRun({ opened }: ComparisonState, choice: RunChoice): void {
   history.pushState(null, '')
   opened.value = choice
@@ -65,7 +65,7 @@ const withSeed = ({ scenario, mitigation, command }: RunSource, seed: number): R
   command: command && `${command.replace(/ --seed \d+/, '')} --seed ${seed}`,
 })
 
-/** A closed run gets no results, so it sends no more tasks. */
+/** Wraps a client so that results are dropped once the run is closed. The closed run then sends no more tasks. */
 function onlyWhile(isOpen: () => boolean, simulator: SimulatorClient): SimulatorClient {
   const guard =
     (method: keyof SimulatorClient): SimulatorClient['run'] =>
@@ -82,10 +82,10 @@ interface RunSource {
   readonly command: string | null
 }
 
-/** Null: the report cannot repeat this run. */
+/** Returns what is needed to simulate the chosen run, or null if the report cannot repeat it. */
 export function sourceOf({ again, lag, scenarios }: ComparisonData, { row, at }: RunChoice): RunSource | null {
   if (again !== null) {
-    // The lag of Raft would become a constant one.
+    // At the compared lag, the scenario stays unchanged, because `withLag` would turn the lag `raft` into a constant.
     const scenario = withLag(again.scenario, at === lag?.time ? undefined : at)
     const option = lagOption(getStatedLag(scenario))
     return { scenario, mitigation: row.mitigation, command: option && `${again.command} ${option}` }

@@ -47,7 +47,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
   )
 }
 
-/** Below this, a wait is no news. */
+/** A request's duration is mentioned only from this many milliseconds on. */
 const LONG_WAIT = 100
 
 function explain(request: RecordedRequest): string {

@@ -6,33 +6,33 @@ import type { RecordedJob, Recording } from '../recording/recording.ts'
 
 export interface RunData {
   readonly view: 'run'
-  /** The file. */
+  /** The title in the top bar, which is usually the name of the file. */
   readonly title: string
   readonly question: string | null
   readonly answer: string | null
   readonly seed: number
   /** Null for a run of a comparison, which checks nothing. */
   readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
-  /** Why, in words. */
+  /** The reason for the verdict. */
   readonly reason: string
-  /** To run it again. Null for a live run, which cannot be repeated. */
+  /** The scenario, so that the page can simulate it again. It is null for a live run, which cannot be repeated. */
   readonly scenario: Scenario | null
-  /** What was applied to the scenario. An answer replaces it. */
+  /** The mitigation of the original run. One that the user selects on the page replaces it. */
   readonly mitigation?: string
   /** The median lag of the slowest standby in milliseconds. Null if it is not known. */
   readonly lag: number | null
   readonly zones: ZoneKinds
-  /** Whether its clients can do something else about a 412. */
+  /** Whether the scenario has clients, to which the page can apply mitigations. */
   readonly hasClients: boolean
-  /** A history has requests, but does not say which belong to one job. */
+  /** What the report counts. It counts requests if a history does not show which of them belong to one job. */
   readonly unit: 'job' | 'request'
   readonly violation: { readonly name: string; readonly text: string; readonly at: number } | null
   readonly recording: Recording
-  /** Repeats the run. Null if no option can express its lag. */
+  /** The command that repeats the run, or null if no option can express its lag. */
   readonly command: string | null
 }
 
-/** For a history: each operation is a job of its own. */
+/** Turns each operation of a history into a job of its own. */
 export function withOperations(recording: Recording): Recording {
   const operations = new Map<number, RecordedJob>()
   for (const { operation, began, ended, status } of recording.requests) {
@@ -55,7 +55,10 @@ export interface RecordingWithSteps extends Recording {
   readonly hasSteps: boolean
 }
 
-/** Without steps, a request outside all jobs is that of a reader whose writer failed. */
+/**
+ * Groups the requests outside all jobs into a first job, which stands for the scenario's steps. A scenario without
+ * steps gets no such job, because there these requests come from readers whose writer failed.
+ */
 export function withSteps(recording: Recording, scenario: Scenario | null): RecordingWithSteps {
   if (scenario?.steps.length === 0) return { ...recording, hasSteps: false }
   const ofJobs = new Set(recording.jobs.flatMap(({ operations }) => operations))
@@ -73,6 +76,6 @@ export function withSteps(recording: Recording, scenario: Scenario | null): Reco
   return { ...recording, jobs: [job, ...recording.jobs], hasSteps: true }
 }
 
-/** Without the steps. */
+/** Returns the jobs of clients, without the job that stands for the scenario's steps. */
 export const clientJobs = ({ jobs, hasSteps }: Pick<RecordingWithSteps, 'jobs' | 'hasSteps'>): readonly RecordedJob[] =>
   hasSteps ? jobs.slice(1) : jobs

@@ -27,7 +27,7 @@ import { WhatIfList } from './what-if.tsx'
 
 const WIDTH = 1360
 const PHONE_WIDTH = 620
-/** More would not fit the page. */
+/** The grid shows at most this many jobs, because more would not fit the page. */
 const JOBS_MAX = 200
 
 const VERDICTS = { pass: 'ok', unchecked: 'old', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
@@ -112,7 +112,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
   )
 }
 
-/** Of many jobs, those around the one that is drawn; while the steps are drawn, around the first problem. */
+/** Shows the block of jobs that contains the selected job, or the first problem while the steps are selected. */
 function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readonly RecordedJob[] }): JSX.Element {
   const { unit } = state.data
   const steps = state.recording.value.hasSteps ? 1 : 0
@@ -166,19 +166,24 @@ function Jumps({
   )
 }
 
-/** Around a short job is what happened at the same time. A short run is drawn as a whole. */
+/**
+ * A timeline normally covers at least this many milliseconds, to give a short job context. In a shorter run, it covers
+ * the rest of the run, but at least SHORTEST_RUN.
+ */
 const SHORTEST = 2_000
 const SHORTEST_RUN = 500
-/** What a job meets of a fault is clear when the end of the fault is in the picture, too. */
+/** A timeline is extended up to this many milliseconds, to include the end of a fault that overlaps the job. */
 const WITH_FAULT_MAX = 10_000
 /** Room for a flag before the job, in pixels, and the same for a phone. */
 const BEFORE = 96
 const BEFORE_ON_PHONE = 52
-/** For marks that stand next to each other. */
+/** The room after the job, in pixels, for marks that are pushed to the right by their neighbors. */
 const AFTER = 100
 const AFTER_ON_PHONE = PHONE.names + 16
 
-/** While it is simulated, the threads follow the hand. A fault would have moved them otherwise. */
+/**
+ * Returns the lag to preview while it is being simulated. A run with faults gets none, as faults also delay entries.
+ */
 const followedLag = ({ isStale, lag, asItRan }: RunState): number | null =>
   isStale.value && lag !== null && asItRan.faults.length === 0 ? lag.lag.value : null
 

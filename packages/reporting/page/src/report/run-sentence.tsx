@@ -46,7 +46,7 @@ function Cause({ state }: { readonly state: RunState }): JSX.Element | null {
 }
 
 interface TimeProps {
-  /** Without one, it cannot be changed. */
+  /** The control for dragging the time, or null if the time cannot be changed. */
   readonly handle: Handle | null
   readonly initial: number
   readonly stated?: HandleLag | null
@@ -57,7 +57,10 @@ function Time({ handle, initial, stated = null }: TimeProps): JSX.Element {
   return <LagWord control={handle}>{describeLag(handle.lag.value, stated)}</LagWord>
 }
 
-/** The same for the keyboard, and the lag of a run whose cause is another. */
+/**
+ * Sliders for the fault's duration and the lag. They work with a keyboard, and offer the lag even if a fault is the
+ * cause.
+ */
 export function Handles({ state }: { readonly state: RunState }): JSX.Element | null {
   const { lag, stall, fault } = state
   if (lag === null && stall === null) return null

@@ -1,4 +1,4 @@
-/** The state of the report of a run: which job is drawn, and with which lag and answer it was run again. */
+/** The state of a run's report: the selected job, and the lag and mitigation with which the run is repeated. */
 
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
@@ -23,54 +23,56 @@ import { partFrom, partStartAt, type JobPart } from './job-part.ts'
 import { planOf, type LastingFault } from './lasting-faults.ts'
 import { withSteps, type RecordingWithSteps, type RunData } from './run-data.ts'
 
-/** What became of the jobs. A whole recording for each answer would be large. */
+/** The outcomes of a run's jobs. Only these are kept for each mitigation, because whole recordings are large. */
 export type Outcomes = Pick<RecordingWithSteps, 'jobs' | 'hasSteps'>
 
 interface WhatIf {
   readonly answer: Answer
   /** See `RunState.times`. */
   readonly times: string
-  /** Null if it does not apply. */
+  /** The outcomes of the jobs, or null if the mitigation could not be simulated. */
   readonly outcomes: Outcomes | null | 'calculating'
 }
 
 export interface RunState {
   readonly data: RunData
-  /** From 0. */
+  /** The index of the selected job, from 0. */
   readonly job: Signal<number>
-  /** Milliseconds of the run. */
+  /** The time cursor, in milliseconds of the run. */
   readonly cursor: Signal<number>
-  /** Of the job that is drawn. Null: the run has none. */
+  /** The visible part of the selected job, or null if the run has no such job. */
   readonly part: ReadonlySignal<JobPart | null>
-  /** Of the part. */
+  /** The requests of `part`. */
   readonly requests: ReadonlySignal<readonly RecordedRequest[]>
-  /** The one at the time cursor. */
+  /** The request at the time cursor. */
   readonly request: ReadonlySignal<RecordedRequest | undefined>
-  /** A request of the job that is explained. */
+  /** The request whose tooltip is shown. */
   readonly pointed: Signal<RecordedRequest | null>
-  /** Null if it cannot be changed. */
+  /** The control for the lag, or null if the page cannot repeat the run. */
   readonly lag: Handle | null
-  /** The fault that most problems go back to. Null: they go back to the lag. */
+  /** The fault during which most problems began, or null if the lag is taken to be their cause. */
   readonly fault: LastingFault | null
   /** How long the fault lasts. Null if it cannot be changed. */
   readonly stall: Handle | null
-  /** Those of both handles, to compare them. */
+  /** The current lag and fault duration as one key, which shows whether a result is still up to date. */
   readonly times: ReadonlySignal<string>
-  /** Null: as it ran. */
+  /** The mitigation that the user has selected, or null for the original run's. */
   readonly answer: Signal<AnswerKey | null>
   readonly isAsItRan: ReadonlySignal<boolean>
   readonly recording: ReadonlySignal<RecordingWithSteps>
   readonly asItRan: RecordingWithSteps
   readonly zones: ReadonlySignal<ZoneKinds>
   readonly isStale: ReadonlySignal<boolean>
-  /** Why it cannot run like this in a page. */
+  /** Why the page cannot simulate the run with the user's changes, or null. */
   readonly error: ReadonlySignal<string | null>
   readonly whatIf: Signal<readonly WhatIf[]>
-  /** That of the cause. Null if it cannot be changed. */
+  /**
+   * The control for the cause of the problems, which is `stall` or `lag`. It is null if the cause cannot be changed.
+   */
   readonly cause: Handle | null
-  /** The longest time of the cause for which no job goes wrong; below 0 if some do in any case. Null: not known. */
+  /** The highest value of `cause` at which all jobs succeed. It is negative if there is none, and null if unknown. */
   readonly limit: Signal<number | null | 'calculating'>
-  /** With the times and the answer that are chosen, or with others. */
+  /** Returns the task for the selected lag, fault duration and mitigation, with `changes` overriding them. */
   taskOf(changes: Partial<Changes>): SimulationTask | null
 }
 
@@ -160,7 +162,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
 const changedTime = (handle: Handle | null): number | undefined =>
   handle === null || handle.lag.peek() === handle.initial ? undefined : handle.lag.peek()
 
-/** Draws another job, from 0, at its first problem. */
+/** Selects a job by its index, and moves the cursor to its first problem. */
 export function selectJob({ job, cursor, recording }: RunState, selected: number): void {
   const found = recording.value.jobs[selected]
   if (found === undefined) return
@@ -190,7 +192,7 @@ export function showAsItRan(state: RunState): void {
   })
 }
 
-/** The same job stays drawn, although it can have another position among the `outcomes` of the answer. */
+/** Selects a mitigation, and keeps the same job selected, although its index in `outcomes` may differ. */
 export function showAnswer(
   { answer, job, recording }: RunState,
   key: AnswerKey | null,
@@ -204,7 +206,10 @@ export function showAnswer(
   })
 }
 
-/** An invariant was violated in the run as it was. */
+/**
+ * Goes to the time at which an invariant was violated. It undoes the user's changes, since only the original run was
+ * checked.
+ */
 export function showViolation(state: RunState, time: number): void {
   const { job, cursor, recording } = state
   batch(() => {
@@ -217,11 +222,11 @@ export function showViolation(state: RunState, time: number): void {
 
 interface Place {
   readonly job: number
-  /** In milliseconds of the run. */
+  /** The time, in milliseconds of the run. */
   readonly at: number
 }
 
-/** The job whose request ended last until a time. */
+/** Returns the job with the last request that ended by the time `at`. */
 function placeAt(recording: RecordingWithSteps, at: number): Place {
   let last: RecordedRequest | undefined
   for (const request of recording.requests)
@@ -229,12 +234,12 @@ function placeAt(recording: RecordingWithSteps, at: number): Place {
   const job = last === undefined ? 0 : recording.jobs.findIndex(({ operations }) => operations.includes(last.operation))
   return { job: Math.max(0, job), at }
 }
-/** Times of a recording are rounded. */
+/** The precision of a recording's times, in milliseconds. */
 const ROUNDING = 0.1
 
 /**
- * A report opens on a job that went wrong, and prefers one that met a 412. If all were right, it opens on the first
- * stale read that may matter, else the first 412, else the first error, else the start.
+ * A report opens on a job with the worst outcome, and prefers one that got a 412. If all jobs succeeded, it opens on
+ * the first stale read that may matter, else the first 412, else the first error, else the start.
  */
 function findStart(recording: RecordingWithSteps): Place {
   const { jobs, requests } = recording

@@ -1,4 +1,4 @@
-/** Finds what `compare` says of a workload: its recommendation, and the lines and limits of each answer. */
+/** Finds what `compare` says about a workload: its recommendation, and each mitigation's snippets and lag limit. */
 
 import {
   compareMitigations,
@@ -30,7 +30,7 @@ import { playWorkload } from './simulate.ts'
 export interface PageAdvice extends Advice {
   /** Null if nothing is recommended. */
   readonly mitigation: string | null
-  /** Otherwise, it is only the best of those that were compared. */
+  /** If this is false, the recommended mitigation is only the best of those that were compared. */
   readonly isSafe: boolean
   readonly ownClients: OwnClientTable
 }
@@ -45,13 +45,13 @@ export const writePageAdvice = (report: ComparisonReport): PageAdvice => ({
 interface AnswerFacts {
   readonly code: readonly Snippet[]
   readonly price: string
-  /** Why the user cannot follow it. Null if she can. */
+  /** Why the user cannot apply the mitigation, or null. */
   readonly obstacle: string | null
-  /** Up to this lag even the unluckiest job succeeds. */
+  /** The lag up to which even the worst-case job does not fail. */
   readonly limit: Limit
 }
 
-/** An answer that does not apply to the workload has none. */
+/** The facts by mitigation. A mitigation that does not apply to the workload is absent. */
 export type Facts = Readonly<Partial<Record<AnswerKey, AnswerFacts>>>
 
 export interface AdviceTask {

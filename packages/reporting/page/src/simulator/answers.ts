@@ -1,4 +1,4 @@
-/** The answers that the playground compares: what people choose between. `compare` has more. */
+/** The mitigations that the playground offers, which are the common choices. `compare` has more. */
 
 import type { DialectName } from '@fourtwelve/protocol'
 import type { ZoneKinds } from '../loom/marks.ts'
@@ -13,15 +13,15 @@ export interface Answer {
   readonly subtitle: string
   /** Ends the sentence "When standbys are 1.5 s behind ...". */
   readonly who: string
-  /** As `compare --only` takes it. */
+  /** The mitigation's name, as `compare --only` accepts it. */
   readonly mitigation: string
   readonly text: string
-  /** Where the simulation is simpler than what it stands for. */
+  /** How the simulation simplifies the real mitigation. */
   readonly limits?: string
   readonly zones: ZoneKinds
 }
 
-/** Those of Vault. */
+/** The mitigations for Vault. */
 export const ANSWERS: readonly Answer[] = [
   {
     key: 'none',
@@ -189,7 +189,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
 export const listAnswers = (dialect: DialectName | undefined): readonly Answer[] =>
   dialect === 'openbao' ? OPENBAO_ANSWERS : ANSWERS
 
-/** An answer of the other dialect stands for the first. */
+/** Looks up a mitigation by its key. A key that the dialect lacks gives the first one, `none`. */
 export function answerOf(key: AnswerKey, dialect: DialectName | undefined): Answer {
   const answers = listAnswers(dialect)
   const answer = answers.find((one) => one.key === key) ?? answers[0]

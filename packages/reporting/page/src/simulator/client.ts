@@ -1,4 +1,4 @@
-/** Sends tasks to the simulator. One runs, the newest waits, and those between are dropped: a drag makes many. */
+/** Sends tasks to the simulator. While a task runs, only the newest is kept waiting, because a drag creates many. */
 
 import type { AdviceMessage, AdviceTask } from './advise.ts'
 import type { SimulationResult, SimulationTask } from './simulate.ts'
@@ -8,7 +8,7 @@ type Done = (result: SimulationResult) => void
 export interface SimulatorClient {
   /** `done` is not called if a newer task replaces this one. */
   run(task: SimulationTask, done: Done): void
-  /** The same for a task that nobody waits for: it runs when there is nothing else to do. */
+  /** Like `run`, but the task starts only when no task from `run` is waiting. */
   runLater(task: SimulationTask, done: Done): void
 }
 
@@ -22,11 +22,14 @@ interface Waiting {
   readonly done: Done
 }
 
-/** The usual job takes a tenth of a second. A scenario from an address can take any time, and all memory. */
+/**
+ * The time limit of one simulation. The default workload takes 0.1 s, but a scenario from a URL could take any amount
+ * of time and memory.
+ */
 const RUN_MS_MAX = 60_000
 const TOO_LARGE = `The scenario is too large for a page: shorten its \`duration\`, or use \`npx fourtwelve run FILE\`.`
 
-/** The code of the worker is text in the page, because a file cannot load another one. Null without workers. */
+/** Returns null without Web Workers. The worker's code is embedded in the page, as a local file cannot load another. */
 export function createSimulatorClient(): AdvisingClient | null {
   const code = document.getElementById('simulator')?.textContent ?? ''
   if (code === '' || typeof Worker === 'undefined') return null
@@ -51,7 +54,7 @@ export function createSimulatorClient(): AdvisingClient | null {
   }
   const giveUp = (): void => {
     worker?.terminate()
-    // The next task starts another one. Otherwise, a worker that cannot load would be replaced forever.
+    // Only the next task starts a new worker. Otherwise, a worker that cannot load would be replaced forever.
     worker = null
     finish({ problems: [TOO_LARGE] })
   }

@@ -15,15 +15,15 @@ import { withLag } from '../lag/with-lag.ts'
 
 export interface WorkloadSource {
   /**
-   * The text of a file, the name of a built-in workload, a parsed file, or a workload that is played as it is. Null
-   * stands for the usual CI job.
+   * The text of a file, the name of a built-in workload, a parsed file, or a workload that needs no preparation. Null
+   * stands for the default workload, `job`.
    */
   readonly scenario: string | { readonly written: Scenario } | Workload | null
-  /** They apply to a text and to a built-in workload. */
+  /** Overrides, as with `--set`. They apply only to a file's text and to a built-in workload. */
   readonly settings?: readonly Setting[]
-  /** It applies like a setting. */
+  /** The dialect is applied as one more item of `settings`. */
   readonly dialect?: DialectName | undefined
-  /** The median lag in milliseconds: a distribution is scaled. Absent: as in the scenario. */
+  /** The median lag in milliseconds, to which a distribution is scaled. The default is the scenario's own lag. */
   readonly lag?: number | undefined
 }
 
@@ -37,7 +37,7 @@ export function readWorkload({
 }: WorkloadSource): ReturnType<typeof prepareWorkload> {
   const settings: readonly Setting[] = dialect === undefined ? given : [...given, ['dialect', dialect]]
   const source = scenario ?? 'job'
-  // Scaling would make the lag of Raft a constant one, and drop the stalls of a lag whose median is 0.
+  // An unchanged lag is not scaled, since that would make `raft` a constant, and drop the stalls of a median of 0.
   const atLag = (workload: Workload): Workload =>
     withLag(workload, lag === getHandleLag(getStatedLag(workload)).time ? undefined : lag)
   if (typeof source !== 'string')

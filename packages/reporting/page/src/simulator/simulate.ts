@@ -19,9 +19,9 @@ import { zoneKindsOf } from './zone-kinds.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
 
 export interface SimulationTask extends WorkloadSource {
-  /** Null: the clients and servers as they are. */
+  /** The mitigation to apply, or null to leave the clients and servers unchanged. */
   readonly mitigation: string | null
-  /** With the texts of requests and responses. */
+  /** Whether to record the headers and bodies of requests and responses. */
   readonly hasTexts?: boolean
 }
 
@@ -73,7 +73,10 @@ export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTa
 
 export const playWorkload: RunWorkload = async (workload) => totalsOf(runWorkload(workload), workload)
 
-/** A run plays rare stalls more often than they happen, so its totals are weighed with those of a calm run. */
+/**
+ * Like `simulate`, but corrects for rare stalls. A run has them more often than they happen, so its totals are weighted
+ * with those of a run without stalls.
+ */
 export async function simulateSample(task: SimulationTask): Promise<SimulationResult> {
   const result = simulate(task)
   if ('problems' in result) return result

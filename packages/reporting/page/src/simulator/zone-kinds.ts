@@ -1,11 +1,11 @@
-/** What a request meets on a standby that lacks its token or its write. */
+/** Determines what happens to a request on a standby that lacks its token or its write. */
 
 import { CLIENT_PRESETS, type ClientPolicy } from '@fourtwelve/client'
 import type { ServerConfig } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../loom/marks.ts'
 
-/** What happens where something is missing: the servers and the first client decide. */
+/** The result depends on the server's configuration and on the scenario's first client. */
 export function zoneKindsOf({ server, clients }: Scenario): ZoneKinds {
   const preset = CLIENT_PRESETS[clients[0]?.mitigation ?? 'none']
   if (server.dialect === 'openbao') return findOpenBaoZones(server, preset)
