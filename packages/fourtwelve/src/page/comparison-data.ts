@@ -88,6 +88,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       time: row.job_time_ms.p95,
       jobs: row.jobs,
       busy: row.active_busy,
+      standbyBusy: row.standby_busy,
       code: row.code,
       price:
         results[at]?.mitigation.changes
@@ -226,6 +227,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         time: times.includes(null) ? null : Math.max(...times.map((time) => time ?? 0)),
         jobs: Math.min(...rows.map((row) => row.jobs)),
         busy: loads.length < rows.length ? null : Math.max(...loads),
+        standbyBusy: Math.max(...rows.map((row) => row.standby_busy ?? 0)),
         code: [],
         price: '',
         limit: null,

@@ -111,3 +111,8 @@ it('simulates folded rows only after they are unfolded', () => {
   state.isUnfolded.value = true
   expect([...asked]).toEqual(['none', 'go'])
 })
+
+it('keeps a row that overloads a node out of the group in which all is well', () => {
+  const rows = [row('go', 0), { ...row('active-only', 0), busy: 2 }, { ...row('batch', 0), standbyBusy: 2 }]
+  expect(createComparison({ ...DATA, rows }).groups.value).toMatchObject({ right: [rows[0]], full: rows.slice(1) })
+})

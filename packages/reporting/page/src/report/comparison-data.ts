@@ -74,6 +74,8 @@ export interface RowFigures extends WrongJobs {
   readonly jobs: number
   /** Null if a saved sweep lacks the figure. */
   readonly busy: number | null
+  /** The share of its time that the busiest standby is busy, in the runs of the command. */
+  readonly standbyBusy?: number | undefined
 }
 
 export interface ComparedRow extends RowFigures {
@@ -152,10 +154,13 @@ export function drawJob(
   return { recording: { ...cut, written, applied, jobs: [drawn] }, window, zones }
 }
 
-export type Group = 'right' | 'old' | 'failed'
+export type Group = 'right' | 'full' | 'old' | 'failed'
 
-export const groupOf = (figures: RowFigures): Group =>
-  figures.failed > 0 ? 'failed' : countOutdated(figures) > 0 ? 'old' : 'right'
+export function groupOf(figures: RowFigures): Group {
+  if (figures.failed > 0) return 'failed'
+  if (countOutdated(figures) > 0) return 'old'
+  return Math.max(figures.busy ?? 0, figures.standbyBusy ?? 0) > 1 ? 'full' : 'right'
+}
 
 /** For a job that went wrong, a report searches at most so many of the runs that its figures add up. */
 export const RUNS_SEARCHED_MAX = 20

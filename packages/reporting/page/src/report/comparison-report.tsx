@@ -7,12 +7,12 @@ import type { ComponentChildren, JSX } from 'preact'
 import { AdviceBody, Doubt } from '../playground/advice.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { describeLag } from '../lag/handle-lag.ts'
-import { countWrong } from '../frame/fates.ts'
 import { CopyLink } from '../frame/copy-link.tsx'
 import { lagOption } from '../lag/lag-option.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { KnownClients, OtherRows, Progress, TableLegend } from './comparison-parts.tsx'
 import type { ComparisonState } from './comparison-store.ts'
+import { groupOf } from './comparison-data.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 import { Jump } from './jump.tsx'
 import { OpenedRunView } from './opened-run-view.tsx'
@@ -130,8 +130,12 @@ interface WordsProps {
 function Words({ state, children }: WordsProps): JSX.Element {
   const { range } = state.data
   const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none')
-  const right = mitigations.map(state.figuresOf).filter((figures) => countWrong(figures) === 0).length
-  const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : 'jobs failed or read stale values'}`
+  const groups = mitigations.map(state.figuresOf).map(groupOf)
+  const right = groups.filter((group) => group === 'right').length
+  const problems = new Set(
+    groups.map((group) => (group === 'full' ? 'a node was full' : 'jobs failed or read stale values')),
+  )
+  const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : [...problems].join(', or ')}`
   const lag = state.lag.value
   if (mitigations.length === 0)
     return (

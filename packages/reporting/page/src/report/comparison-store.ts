@@ -88,7 +88,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
     )
       return row
     const { jobs, time, busy } = found
-    return { ...getShares(found), jobs, time, busy }
+    return { ...getShares(found), jobs, time, busy, standbyBusy: row.standbyBusy }
   }
   const sortRows = (): Readonly<Record<Group, readonly ComparedRow[]>> => {
     const rows = rest.map((row) => ({ row, figures: figuresOf(row) }))
@@ -98,7 +98,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
     )
     const inGroup = (group: Group): readonly ComparedRow[] =>
       sorted.flatMap(({ row, figures }) => (groupOf(figures) === group ? [row] : []))
-    return { right: inGroup('right'), old: inGroup('old'), failed: inGroup('failed') }
+    return { right: inGroup('right'), full: inGroup('full'), old: inGroup('old'), failed: inGroup('failed') }
   }
   let latest = sortRows()
   /** To sort them: another lag, and the last result at it. Null during a drag. */

@@ -20,6 +20,7 @@ import { openRun } from './opened-run.ts'
 
 const GROUPS: readonly { readonly group: Group; readonly title: string; readonly kind: string }[] = [
   { group: 'right', title: 'No job failed or read a stale value', kind: 'ok' },
+  { group: 'full', title: 'A node is full', kind: 'old' },
   { group: 'old', title: 'Jobs read a stale value', kind: 'old' },
   { group: 'failed', title: 'Jobs fail', kind: 'bad' },
 ]

@@ -48,7 +48,7 @@ export function tabulateCapacity(table: CapacityTable, style: TextStyle): readon
     const rates = rows.map((row) => `${rounded(row.jobsPerSecond)} ${row.fullFirst.padEnd(nameWidth)}`)
     return { cells: [label, formatTime(largest), ...rates].map((text) => ({ text })) }
   })
-  return textTable(columns, lines, { style })
+  return textTable(columns, lines, { style }).map((line) => line.trimEnd())
 }
 
 export function formatCapacity(table: CapacityTable, width: number = WIDTH): string {
