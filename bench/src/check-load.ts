@@ -1,6 +1,6 @@
 /**
- * `npm run bench:load` checks the model of load against three real OpenBao nodes. It compares the active node's CPU time
- * for a job with the prediction, under four mitigations. None of the model's costs was measured with these jobs.
+ * `npm run bench:load` checks the model of load against three real OpenBao nodes. It compares the active node's CPU
+ * time for a job with the prediction, under four mitigations. No cost of the model was measured with these jobs.
  */
 
 import { LOG_IN, simulateLoad } from '@fourtwelve/benchmark/measuring/simulated-load'

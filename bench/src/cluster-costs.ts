@@ -26,8 +26,8 @@ const readTimes =
     )?.cpuMicros[node] ?? Number.NaN
 
 /**
- * The rows `single` were measured with one request at a time, as the service times were. The cost of applying comes from
- * the rows `underLoad`, because Raft replicates several writes at once before a node is full.
+ * The rows `single` were measured with one request at a time, as the service times were. The cost of applying comes
+ * from the rows `underLoad`, because Raft replicates several writes at once before a node is full.
  */
 export function deriveCosts(
   single: readonly TimesRow[],

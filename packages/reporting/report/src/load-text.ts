@@ -26,7 +26,7 @@ export function describeCapacity(result: MitigationResult, workload: Workload): 
   return `With ${describeSize(workload)}, ${NODE_NAMES[capacity.fullFirst]} is full at ${capacity.jobsPerSecond} jobs/s.`
 }
 
-/** Returns a sentence that names the overloaded results, if any. Failed jobs do less work, so their rows are left out. */
+/** Names the overloaded results, if any. Failed jobs do less work, so their rows are left out. */
 export function listOverloads(results: readonly MitigationResult[], workload: Workload): readonly string[] {
   const names = results
     .filter((result) => result.totals.failed === 0 && isOverloaded(result, workload))

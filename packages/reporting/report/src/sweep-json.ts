@@ -60,7 +60,7 @@ export interface SweepPoint {
 
 export type SweepRow = FigureRow & Partial<SituationFigures>
 
-/** Returns whether release 1.3.0 or older has simulated the row. Their model of load left out forwarding and standbys. */
+/** Returns whether release 1.3.0 or older has simulated the row. Its load then lacks forwarding and standbys. */
 export const hasOlderLoad = (row: SweepRow): boolean => row.standby_busy === undefined
 
 export const hasFullNode = (row: SweepRow): boolean =>

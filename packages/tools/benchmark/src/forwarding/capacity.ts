@@ -1,6 +1,6 @@
 /**
- * Computes the highest rate of jobs for each mitigation. The figures come from the model of load, because the nodes of a
- * live cluster share the cores of one machine, so that more standbys would add no capacity.
+ * Computes the highest rate of jobs for each mitigation. The figures come from the model of load, because the nodes of
+ * a live cluster share the cores of one machine, so that more standbys would add no capacity.
  */
 
 import { estimateCapacity, jobTime, scaleServiceTimes, TIME_PERCENT } from '@fourtwelve/comparison'
