@@ -4,7 +4,7 @@ import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { Command, InvalidArgumentError, type OptionValues } from 'commander'
 import { showProgress } from './result.ts'
 
-/** `isComplete`: no option was given, so the result is worth keeping. */
+/** Parses the options and runs a benchmark. `isComplete` is true if no option was given, so the result can be saved. */
 export async function run<Options extends OptionValues>(
   script: string,
   define: (command: Command) => Command,

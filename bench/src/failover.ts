@@ -19,9 +19,9 @@ const CRASHES = 4
 const SIMULATED_RUNS = 200
 /** A node that has stepped down does not become active for 10 s. */
 const STEP_DOWN_PERIOD_MS = 10_000
-/** A node that has started checks for its leader later than usual, for so long. */
+/** For this long after its start, a node detects a lost leader later than usual. */
 const SETTLING_MS = 30_000
-/** Faults come at a random time within this, so that they fall in step with no timer and no other cluster. */
+/** Each fault is delayed by a random time up to this, so that it does not synchronize with timers or other clusters. */
 const JITTER_MS = 4_000
 const OUTAGE_MS_MAX = 90_000
 const NEAR: Target = { within: 0.3 }
@@ -41,7 +41,7 @@ async function startVault(): Promise<Subject> {
   return { nodes, kill: (at) => node(at).kill(), restart: (at) => node(at).restart() }
 }
 
-/** Like the real one, its standbys forward every request. */
+/** Starts `serve` as the Community edition, whose standbys forward every request like those of the real Vault. */
 async function startServe(): Promise<Subject> {
   const cluster = await startCluster({ standbys: 2, lag: 'raft', flags: ['--set', 'switches.edition=community'] })
   return {
@@ -51,7 +51,7 @@ async function startServe(): Promise<Subject> {
   }
 }
 
-/** Without retries or redirects. */
+/** Sends one write without retries or redirects, and returns whether it succeeded. */
 async function tryWrite({ address, token }: Server): Promise<boolean> {
   const request = { method: 'POST', headers: { 'X-Vault-Token': token }, body: '{"data":{"v":1}}' }
   try {

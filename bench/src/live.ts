@@ -13,12 +13,12 @@ import { startCluster } from './clone-cluster.ts'
 import { showProgress } from './result.ts'
 
 const ROUND_MS = 600
-/** Until then, V8 still compiles. */
+/** Each server gets load for this long before it is measured, because V8 is still compiling during that time. */
 const WARM_UP_MS = 2000
 
 export interface LiveOptions {
   readonly rounds: number
-  /** A part of a contest's title. */
+  /** Only the contests whose title contains this text are run. */
   readonly only: string
 }
 
@@ -55,7 +55,7 @@ export async function measureLive(options: LiveOptions): Promise<readonly Sectio
   return [...(await playContests(contests, options)), ...listMissingRivals().map((title) => ({ title, rows: [] }))]
 }
 
-/** The same requests to any Vault or OpenBao. The tokens are children of `token`. */
+/** Measures any running Vault or OpenBao. The tokens that it creates are children of `token`. */
 export async function measureServer(address: string, token: string, options: LiveOptions): Promise<readonly Section[]> {
   const server: Server = { pid: null, address, token }
   const contests = [

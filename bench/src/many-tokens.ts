@@ -16,16 +16,16 @@ const EXPIRY_MS_MAX = 120_000
 const WARM_UP_MS = 2000
 /** A node gets its tokens in five parts. The first is a warm-up, two have one parent, and two expire within an hour. */
 const PARTS = 5
-/** Versions take so many turns in each part. */
+/** The versions alternate this many times while each part is created. */
 const TURNS = 4
 
 interface FilledNode {
   readonly version: Version
   readonly cluster: ClusterProcess
-  /** So many tokens are children of `parent`, and as many expire within an hour. */
+  /** The number of tokens that are children of `parent`. The same number expire within an hour. */
   readonly ending: number
   readonly parent: Server
-  /** Of all threads, for each token, in each turn. */
+  /** The CPU time of all threads per created token, with one value for each turn. */
   readonly cpuMicros: number[]
   readonly probe: MemoryProbe
   /** The heap in use after the warm-up. */
@@ -37,7 +37,7 @@ interface FilledNode {
 const startNode = ({ bin, env }: Version, data?: string): Promise<ClusterProcess> =>
   startCluster({ bin, env, standbys: 0, ...(data !== undefined && { data }) })
 
-/** Resolves when the nodes are stopped. */
+/** Starts a node for each version, fills it with tokens, and stops it. */
 async function fill(versions: readonly Version[], tokens: number): Promise<readonly FilledNode[]> {
   const slice = Math.ceil(tokens / PARTS / TURNS)
   const nodes: FilledNode[] = []
@@ -45,7 +45,7 @@ async function fill(versions: readonly Version[], tokens: number): Promise<reado
     const probe = createMemoryProbe()
     const cluster = await startNode({ ...version, env: { ...version.env, ...probe.env } })
     const parent = await withNewToken(cluster.active, create({ policies: ['root'] }))
-    // After these, the code is compiled and the history is full: only tokens take more memory.
+    // After this warm-up, the code is compiled and the history is full, so only tokens add to the memory.
     await playRound(cluster.active, create({ ttl: '24h' }), forRequests(TURNS * slice))
     const bytesBefore = await probe.measure(cluster)
     const ending = 2 * TURNS * slice
@@ -64,7 +64,10 @@ async function fill(versions: readonly Version[], tokens: number): Promise<reado
   return nodes
 }
 
-/** Each version has its own node, and a second version is the rival. Stalls are measured only without one. */
+/**
+ * Measures one node for each version, and compares the first with the second. Stalls are measured only for a single
+ * version.
+ */
 export async function measureManyTokens(
   versions: readonly Version[],
   tokens: number,
@@ -86,7 +89,7 @@ export async function measureManyTokens(
   return { title, rows }
 }
 
-/** Until the node has counted all tokens, and accepted an old one. */
+/** Returns the milliseconds from a restart until the node reports all its tokens and accepts one of them. */
 async function timeRestart({ version, cluster: { data }, stored, parent }: FilledNode): Promise<number> {
   const began = performance.now()
   const cluster = await startNode(version, data)
@@ -97,7 +100,9 @@ async function timeRestart({ version, cluster: { data }, stored, parent }: Fille
   return ms
 }
 
-/** They follow a restart, so they show any work that the restart has put off. */
+/**
+ * Measures stalls during mass revocation and expiry. It restarts the node first, to include work that a restart defers.
+ */
 async function measureStalls({ version, cluster: { data }, stored, ending, parent }: FilledNode): Promise<Row[]> {
   showProgress('revoking')
   const cluster = await startNode(version, data)
@@ -114,7 +119,7 @@ async function measureStalls({ version, cluster: { data }, stored, ending, paren
   ]
 }
 
-/** In milliseconds, of lookups that follow each other. */
+/** Sends one lookup after another while `work` runs, and returns the highest latency in milliseconds. */
 async function slowestDuring(server: Server, work: Promise<unknown>): Promise<number> {
   let isDone = false
   const [{ maxMs }] = await Promise.all([
@@ -124,7 +129,7 @@ async function slowestDuring(server: Server, work: Promise<unknown>): Promise<nu
   return maxMs
 }
 
-/** The clock jumps, so that all tokens of one hour expire at the same moment. */
+/** Moves the clock forward so that all one-hour tokens expire at once, and waits until only `left` tokens remain. */
 async function expireDownTo(cluster: ClusterProcess, left: number): Promise<void> {
   await cluster.inject('clock-skew', { node: 'n0', by: '2h' })
   const hasTime = forMs(EXPIRY_MS_MAX)

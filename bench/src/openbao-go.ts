@@ -9,7 +9,9 @@ import { promisify } from 'node:util'
 
 const MODULE = new URL('../../test/openbao/go/', import.meta.url)
 
-/** Returns the Go function `newClient(name, cfg)`, in which the lines of that name stand where `compare` says. */
+/**
+ * Returns the Go function `newClient(name, cfg)`, which runs the snippets of `name` where `compare` says to put them.
+ */
 export function writeNewClient(lines: Readonly<Record<string, readonly Snippet[]>>): string {
   const writeCases = (place: string): string =>
     Object.entries(lines)

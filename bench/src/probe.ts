@@ -16,7 +16,7 @@ import { measureDelays, prepareNodes } from './write-and-poll.ts'
 const LAGS_MS = [20, 100, 1000]
 const ERROR_MS_MAX = 15
 const ERROR_SHARE_MAX = 0.15
-/** What the probe asks for if its default rate is too rough. */
+/** The rate that the probe recommends when its default rate is too imprecise. */
 const EXACT = ['--rate', '50']
 
 interface Probed {
@@ -87,7 +87,7 @@ async function measureOpenBao(seconds: number): Promise<Section> {
       ),
     )
   const watched = await watching
-  // One after the other, because each write tells the standbys that the one before is committed.
+  // These probes run one at a time, because each write shows the standbys that the previous write is committed.
   const written: Probed[] = []
   for (const rate of [EXACT, []])
     written.push(await probe([...nodes.addresses, '--write', 'plain', ...rate], nodes.active.token, seconds))

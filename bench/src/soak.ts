@@ -15,7 +15,7 @@ import { printRows, showProgress, writeResult } from './result.ts'
 
 const MIB = 2 ** 20
 const STANDBYS = 2
-/** Of the soak. A token lives for one of them. */
+/** The soak test is divided into this many steps. Each token lives for one step. */
 const STEPS = 60
 const ROUNDS = 9
 

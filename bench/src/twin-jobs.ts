@@ -1,4 +1,4 @@
-/** Plays the jobs of `compare --dialect openbao` on a real cluster, with OpenBao's Go client. */
+/** Runs the jobs of `compare --dialect openbao` on a real cluster, with OpenBao's Go client. */
 
 import type { Snippet } from '@fourtwelve/comparison'
 import { execFile } from 'node:child_process'
@@ -12,19 +12,21 @@ export interface Counts {
 }
 
 export interface Play {
-  /** The name of its lines. */
+  /** The name of the mitigation whose snippets configure the client. */
   readonly client: string
-  /** Each attempt goes to a random one, as behind a load balancer. */
+  /** Each attempt goes to a random one of these addresses, as behind a load balancer. */
   readonly addresses: readonly string[]
   readonly token: string
   readonly jobs: number
-  /** Jobs in a second, which arrive at random times. */
+  /** The mean number of jobs per second. Jobs arrive at random times. */
   readonly rate: number
   readonly isShared: boolean
   readonly hasRetries: boolean
 }
 
-/** A job has read an old value if the version is below the one that it wrote. Any error fails it. */
+/**
+ * Returns the Go program. A read is stale if its version is below the one that the job wrote. Any error fails the job.
+ */
 const writeProgram = (lines: Readonly<Record<string, readonly Snippet[]>>): string => `package main
 import ("encoding/json"; "fmt"; "math/rand"; "net/http"; "os"; "strings"; "sync"; "sync/atomic"; "time")
 import "github.com/openbao/openbao/api/v2"

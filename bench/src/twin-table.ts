@@ -66,9 +66,9 @@ export const describeLoad = (load: number): string =>
 export interface ImportedRow {
   readonly title: string
   readonly predicted: Counted
-  /** By the jobs themselves. */
+  /** The counts that the real jobs themselves reported. */
   readonly measured: Counted
-  /** The old and missing reads that `import` found in the audit log. */
+  /** The number of stale and missing reads that `import` found in the audit log. */
   readonly logged: number
 }
 

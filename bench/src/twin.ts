@@ -40,18 +40,18 @@ const RATE = 25
 const BATCH_JOBS = 200
 /** Jobs are added until the 95% interval of each share is at most this to each side. */
 const SPREAD_MAX = { measured: 0.05, predicted: 0.03 }
-/** Longer than the default of `await-state`, and shorter than a retry. */
+/** The delay of one standby. It is longer than the default wait of `await-state`, and shorter than a retry's pause. */
 const DELAY_MS = 300
 
 interface Case {
   readonly name: string
-  /** Like hvac and curl. */
+  /** The client does not retry, like hvac and curl. */
   readonly lacksRetries?: true
 }
 
 const NO_RETRIES: Case = { name: 'await-state', lacksRetries: true }
 
-/** With `longer-wait` alone, no client asks for a wait. */
+/** `longer-wait` is left out, because by itself it makes no client ask for a wait. */
 const HEALTHY: readonly Case[] = [
   ...MITIGATIONS.openbao.filter(({ name }) => name !== 'longer-wait').map(({ name }) => ({ name })),
   NO_RETRIES,
@@ -64,7 +64,7 @@ function findMitigation(name: string): Mitigation {
   return mitigation
 }
 
-/** The clients are on the same machine as the nodes. */
+/** Loads the workload with a short network delay, because the real clients run on the same machine as the nodes. */
 function loadWorkload(lag: string, client: 'go' | 'hvac'): Workload {
   const settings = { dialect: 'openbao', lag, client, rate: `${RATE}/s`, 'network.client': '100us' }
   const read = builtInWorkload(DEFAULT_FLOWS.openbao, Object.entries(settings))

@@ -9,7 +9,7 @@ export interface Nodes {
 }
 
 export const ROUNDS = 50
-/** Longer than any commit timer, so that the cluster is idle again. */
+/** The pause between writes is longer than any commit timer, so that the cluster is idle again. */
 const PAUSE_MS = 200
 const PROBES_MAX = 300
 const SHOWN_MS_MAX = 10_000
@@ -24,7 +24,7 @@ export async function write({ address, token }: Server, path: string, body: obje
 const read = async ({ address, token }: Server): Promise<string> =>
   (await fetch(`${address}/v1/plain/counter`, { headers: { 'X-Vault-Token': token } })).text()
 
-/** A standby that has just joined may forward reads. A stale one shows that it answers from its own state. */
+/** Waits for a stale read, which proves that the standby serves reads itself. A new standby may still forward them. */
 async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
   for (let probe = 0; probe < PROBES_MAX; probe++) {
     await write(active, 'plain/counter', { probe })

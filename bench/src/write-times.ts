@@ -3,7 +3,7 @@
 export type FailoverKind = 'step-down' | 'crash'
 
 export const WRITTEN_PATH = 'secret/data/failover'
-/** Between a response and the client's next write. */
+/** The pause between a response and the client's next write. */
 export const PAUSE_MS: Readonly<Record<FailoverKind, number>> = { 'step-down': 25, crash: 100 }
 /** Vault responds to `sys/step-down` before it stops, so a write that is sent just after that can still succeed. */
 const STOPS_WITHIN_MS = 300
@@ -11,12 +11,12 @@ const STOPS_WITHIN_MS = 300
 /** The longest time between two successful writes. */
 export interface Outage {
   readonly anyNode: number
-  /** Of the former standby for which it is longest. */
+  /** The longest such time on any one of the former standbys. */
   readonly allStandbys: number
 }
 
 export class WriteTimes {
-  /** By node. */
+  /** The successful writes of each node. */
   readonly #writes: { readonly sentAt: number; readonly doneAt: number }[][]
   readonly #active: number
   #failedAt = Number.POSITIVE_INFINITY

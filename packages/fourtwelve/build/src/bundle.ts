@@ -18,14 +18,16 @@ const ENTRIES = [
   'checking/mutants/dist/all-mutants.js',
 ].map((path) => join(PACKAGES, path))
 
-/** What a live cluster starts. Each is one file, because it needs all of its code. */
+/** The entry points that a live cluster starts. Each is bundled into one file, because it needs all of its code. */
 const NODE_WORKER = join(PACKAGES, 'tools/test-cluster/dist/cluster/node-worker.js')
 const READ_DISK = join(PACKAGES, 'runtimes/live/dist/setup/read-disk.js')
 
 /** `bench` starts its clusters with the command itself. */
 const COMMAND = '../../bin/fourtwelve.js'
 
-/** Data files have other paths in the package than in a clone. An entry that is not listed fails the build. */
+/**
+ * Rewrites the paths of files, which differ between the package and a clone. An unlisted entry point fails the build.
+ */
 const locateFiles: Plugin = {
   name: 'locate-files',
   transform: {
@@ -55,7 +57,7 @@ const withoutPageBuild: Plugin = {
   load: { filter: { id: /update-pages\.js$/ }, handler: () => 'export function updatePages() {}' },
 }
 
-/** One copy of it for a thread, which knows every file that was loaded. */
+/** Keeps `code-cache.js` out of the bundles, so that a thread has one instance of it that knows every loaded file. */
 const shareCodeCache = (path: string): Plugin => ({
   name: 'share-code-cache',
   resolveId: (id) => (id === './code-cache.js' ? { id: path, external: true } : null),
@@ -72,7 +74,7 @@ const SLOW_TO_LOAD: Exports = {
 /** What every command loads is one file, because each file has to be read, checked and compiled. */
 const EVERY_COMMAND = { name: 'start', test: (id: string) => id === compiled('main.js') }
 
-/** V8 reads a text without other characters several times as fast, and keeps it in half the memory. */
+/** Escapes all non-ASCII characters. V8 reads pure ASCII several times as fast, and keeps it in half the memory. */
 const onlyAscii: Plugin = {
   name: 'only-ascii',
   generateBundle(_, files) {
@@ -87,15 +89,18 @@ const onlyAscii: Plugin = {
 
 const LOCATES_ITSELF = /node_modules.(lmdb|tinypool)[/\\]/
 
-/** Finding and compiling their files takes a fifth of a node's start. Only the native part of LMDB stays outside. */
+/**
+ * Bundles the dependencies too, except LMDB's native part. Finding and compiling their files would take a fifth of a
+ * node's start.
+ */
 const withDependencies: Plugin = {
   name: 'with-dependencies',
   options: (options) => ({ ...options, external: [] }),
   resolveId(id) {
-    // Without its native part, which is optional.
+    // This entry point of msgpackr does not load its optional native part.
     if (id === 'msgpackr') return join(ROOT, 'node_modules/msgpackr/index.js')
     if (id !== 'ordered-binary') return null
-    // It calls `eval`, so its variables must keep their names.
+    // ordered-binary is copied instead of bundled. It calls `eval`, so its variables must keep their names.
     cpSync(createRequire(import.meta.url).resolve(id), join(TO, 'dist/ordered-binary.cjs'))
     return { id: './ordered-binary.cjs', external: true }
   },
@@ -133,7 +138,7 @@ async function bundle(
 
 /** Returns the paths of all bundled modules. */
 export async function bundleAll(): Promise<string[]> {
-  // For `require`, also in jest, which cannot load ES modules. Strict, as the modules that it is made of are.
+  // CommonJS is for `require`, and for jest, which cannot load ES modules. It is strict, like the original modules.
   const commonJs = {
     format: 'cjs',
     strict: true,
@@ -157,7 +162,7 @@ export async function bundleAll(): Promise<string[]> {
   const ofReader = await bundle([READ_DISK], oneFile, [withDependencies])
   await bundle([inStart('code-cache.js')], oneFile, [])
   await bundle([inStart('node-worker.js')], oneFile, [shareCodeCache('./code-cache.cjs')])
-  // Before any `require`, which may already fail on an old Node.js.
+  // The version check comes before any `require`, which could already fail on an old Node.js.
   const intro = readFileSync(join(PACKAGES, 'fourtwelve/bin/check-node.cjs'), 'utf8')
   await bundle([inStart('bin.js')], { format: 'cjs', intro, dir: join(TO, 'bin'), entryFileNames: 'fourtwelve.js' }, [
     shareCodeCache('../dist/code-cache.cjs'),

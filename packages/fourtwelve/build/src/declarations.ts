@@ -30,7 +30,7 @@ export function copyTypes(file: string, copied: Set<string> = new Set()): void {
   writeFileSync(target(file), text)
 }
 
-/** The same types for `require`, which TypeScript keeps apart. */
+/** Returns the declarations for `require`, which TypeScript resolves separately from those for `import`. */
 export async function declareForRequire(): Promise<string> {
   const from = `from './fourtwelve/index.js' with { 'resolution-mode': 'import' }`
   const values = Object.keys(await import(pathToFileURL(compiled('index.js')).href))

@@ -1,6 +1,7 @@
 /**
- * A mutant replaces a function in the text of its file. The bundle has other files, and renames functions, so it gets a
- * table of them: a statement with their names goes through the bundler, and into the table.
+ * Writes a table with the file and name that each mutant's target function has in the bundle. A mutant patches source
+ * text, but the bundler moves and renames functions. A marker statement with the names therefore goes through the
+ * bundler, and is then read back.
  */
 
 import { ALL_MUTANTS, findTarget } from '@fourtwelve/mutants'

@@ -7,7 +7,7 @@ export type Exports = Readonly<Record<string, readonly string[]>>
 
 const PREFIX = '\0load-on-use:'
 
-/** A bundle fails if it imports another name from one of these modules. */
+/** Makes the listed exports load lazily. The build fails if code imports an unlisted name from one of these modules. */
 export const loadOnUse = (modules: Exports): Plugin => ({
   name: 'load-on-use',
   resolveId: (id, importer = '') => (Object.hasOwn(modules, id) && !importer.startsWith(PREFIX) ? PREFIX + id : null),

@@ -8,7 +8,6 @@ export const ROOT: string = fileURLToPath(new URL('../../../../', import.meta.ur
 export const PACKAGES: string = join(ROOT, 'packages')
 export const TO: string = resolve(process.argv[2] ?? join(ROOT, 'release'))
 
-/** Paths have backslashes on Windows. */
 export const withSlashes = (path: string): string => path.replaceAll(sep, '/')
 export const compiled = (path: string): string => join(PACKAGES, 'fourtwelve/dist', path)
 export const inStart = (name: string): string => join(PACKAGES, 'fourtwelve/build/dist/start', name)

@@ -15,14 +15,14 @@ import {
 /** The output of `--json`. */
 export interface IndexFields {
   readonly product: 'vault' | 'openbao'
-  /** Null for OpenBao, as are the replicated index and the HMAC. */
+  /** The version of the header's format. It is null for OpenBao, as are `replicated_index` and `hmac`. */
   readonly version: string | null
   readonly cluster_id: string
   /** The index that a node must have applied: of the WAL in Vault, and of the Raft log in OpenBao. */
   readonly local_index: Uint64
-  /** The same for the log of the primary cluster. 0 on a primary. */
+  /** The required index in the primary cluster's log. It is 0 in a header from the primary itself. */
   readonly replicated_index: Uint64 | null
-  /** Hexadecimal. */
+  /** The HMAC in hexadecimal. */
   readonly hmac: string | null
 }
 
@@ -66,7 +66,7 @@ export function decodeIndex(header: string): DecodedIndex {
   }
 }
 
-/** It starts like a header, but does not end with an HMAC of 32 bytes and the padding of base64. */
+/** Whether a text starts like Vault's header, but is not padded base64 that ends in an HMAC of 32 bytes. */
 function isDamaged(header: string): boolean {
   const bytes = header.length % 4 === 0 ? fromBase64(header) : null
   return header.startsWith(VAULT_START) && !/:[0-9a-f]{64}$/.test((bytes === null ? null : fromUtf8(bytes)) ?? '')

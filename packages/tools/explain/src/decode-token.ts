@@ -19,11 +19,11 @@ import {
 
 /** The output of `--json`. Fields that a format does not have are null. */
 export interface TokenFields {
-  /** Null if the format is one that both write. */
+  /** The product that created the token, or null if the token does not show which. */
   readonly product: 'vault' | 'openbao' | null
   readonly type: 'service' | 'batch' | 'recovery'
   readonly format: 'server-side consistent' | 'short' | 'batch' | 'legacy'
-  /** Of the format. */
+  /** The version of the token's format. */
   readonly version: Uint64 | null
   /** The ID under which Vault stores the token. As secret as the token. */
   readonly inner: string | null
@@ -32,9 +32,9 @@ export interface TokenFields {
   /** The index that a node must have applied: of the WAL in Vault, and of the Raft log in OpenBao. */
   readonly local_index: Uint64 | null
   readonly index_epoch: Uint64 | null
-  /** Characters. */
+  /** The number of characters in the token. */
   readonly length: number
-  /** Hexadecimal. */
+  /** The HMAC in hexadecimal. */
   readonly hmac: string | null
 }
 
@@ -92,7 +92,7 @@ function fieldsOf(token: string, known: Partial<TokenFields> & Pick<TokenFields,
 
 const namespaceOfToken = (token: string): string => namespaceOf(token) || 'root'
 
-/** `Service token (short form, root namespace, 28 characters)` */
+/** Returns a title such as `Service token (short form, root namespace, 28 characters)`. */
 function title(type: string, form: string, namespace: string, token: string): string {
   const place = namespace === 'root' ? 'root namespace' : `namespace ${namespace}`
   return `${type} token (${[form, place, `${token.length} characters`].filter((part) => part !== '').join(', ')})`

@@ -14,7 +14,7 @@ import { findLegacyName } from './legacy-names.ts'
 import { measureDistances, type Distance, type Requirement } from './measure-distances.ts'
 import { readOutputs, type CommandOutput } from './read-outputs.ts'
 
-/** What every finding answers. */
+/** The fields that all findings share: what it means, whether lag causes it, and whether a retry helps. */
 export interface Finding {
   readonly meaning: string
   readonly lag: LagRole
@@ -29,14 +29,14 @@ export interface ExplainedError extends Finding {
   /** The name of the error in release 1.1.0. */
   readonly legacy_name: string | null
   readonly title: string
-  /** The words of the text that show it. A status alone has none. */
+  /** The passages of the text that matched the error. There are none if only its status was found. */
   readonly quotes: readonly string[]
   /** What the server's log gives as the reason. It is quoted, not interpreted. */
   readonly reasons: readonly string[]
   readonly status: number | null
   readonly count: number
   readonly status_only: boolean
-  /** Otherwise nothing in the text shows that Vault has sent it, and all that is said holds only if it has. */
+  /** Whether the text shows that Vault sent the error. If not, the explanation applies only if Vault did. */
   readonly from_vault: boolean
   readonly causes: readonly string[]
   readonly page: string
@@ -70,7 +70,7 @@ export interface Explanation {
 
 /** With these statuses sys/health reports a role, so next to its body they are no errors. */
 const HEALTH_STATUSES: ReadonlySet<number | null> = new Set(HEALTH_CODES.map(({ status }) => status))
-/** Lines are joined early, because each of them keeps its whole chunk of the file in memory. */
+/** Lines are joined in groups of this size, because each separate line keeps its whole chunk of the file in memory. */
 const LOOSE_LINES_MAX = 64
 
 /** Takes a text line by line. It counts the lines of access logs, and keeps only the others. */
@@ -100,7 +100,7 @@ export class Explainer {
     this.#lines = []
   }
 
-  /** Call it once, after the last line. */
+  /** Returns the findings. Call this only once, after the last line. */
   explain(): Explanation {
     return explainText(unquote([...this.#blocks.splice(0), ...this.#lines].join('\n')), this.#counter.summarize())
   }
@@ -163,7 +163,7 @@ function explainText(text: string, accessLog: AccessLog | null): Explanation {
 
 const isHealth = (text: string): boolean => text.includes('server_time_utc')
 
-/** Nothing was recognized. The text may still have errors that are unknown, or another service's. */
+/** Whether nothing was recognized. The text may still have errors that are unknown, or another service's. */
 export const isEmpty = ({ errors, access_log, nodes, outputs, tokens, indexes, ...rest }: Explanation): boolean =>
   [...errors, ...nodes, ...outputs, ...tokens, ...indexes].length + (access_log?.requests ?? 0) === 0 &&
   !rest.has_audit_hashes &&
@@ -216,7 +216,9 @@ const toFinding = (
 const RETRY_412 = ['safe', 'Nothing is executed before a 412.'] as const
 const RETRY_403 = ['safe', 'Clients do not retry a 403 by themselves.'] as const
 
-/** Enough to find a token in a log. What follows the prefix of a short token is its secret, so less of that shows. */
+/**
+ * Keeps just enough of a token to find it in a log. A short token keeps less, because its secret follows the prefix.
+ */
 function shorten(token: string): string {
   const isLong = /^(?:hvs\.CAES|(?:hv)?b\.AAAA)/.test(token)
   return `${token.slice(0, token.indexOf('.') + 1 + (isLong ? 12 : 2))}…`

@@ -22,7 +22,7 @@ export function formatExplanation(explanation: Explanation, bold: (text: string)
   const { distances, errors, unrecognized, access_log, nodes, tokens, indexes, has_audit_hashes } = explanation
   const isLogged = ({ retry }: ExplainedError): boolean => retry === 'none'
   const isRoutine = (error: ExplainedError): boolean => ROUTINE_EVENTS.some(({ name }) => name === error.name)
-  // The requests that are counted in an access log at least have the paths of Vault's API.
+  // A status from an access log gets the full explanation, because its requests have the paths of Vault's API.
   const describe = (error: ExplainedError): Paragraph =>
     error.status_only && !error.from_vault && access_log === null ? describeStrayStatus(error) : describeError(error)
   const unknown = unrecognized.filter(({ subject }) => subject === null)
@@ -134,7 +134,10 @@ function describeError(error: ExplainedError): Paragraph {
 
 const formatStatus = (status: number | null): string => (status === 502 ? '502 or 504' : String(status))
 
-/** Every service uses these statuses, so Vault's whole explanation would more often mislead than help. */
+/**
+ * Briefly describes a status from an unknown service. Vault's full explanation would often mislead, since every service
+ * uses these statuses.
+ */
 const describeStrayStatus = ({ title, status, page }: ExplainedError): Paragraph => [
   `Status ${formatStatus(status)}, from a service that the text does not show`,
   '  Nothing in the text shows that this is about Vault, and other services use this status for other things. ' +

@@ -1,4 +1,4 @@
-/** Finds what nodes say of themselves: in sys/health, sys/leader, sys/ha-status, and the table of `vault status`. */
+/** Finds the statuses of nodes in a text: sys/health, sys/leader, sys/ha-status, and the table of `vault status`. */
 
 export interface NodeStatus {
   readonly role:
@@ -21,11 +21,11 @@ export interface NodeStatus {
   readonly clock_skew_ms: number | null
 }
 
-/** Of a text with more statuses, only the first are read. */
+/** At most this many statuses are read from one text. */
 const NODES_MAX = 100
-/** A brace that is never closed, as in a cut line of a log, would otherwise keep its fields forever. */
+/** The nesting of braces is limited, because an unclosed brace, as in a truncated log line, would stay open forever. */
 const DEPTH_MAX = 32
-/** curl -v prints about so much between a request and its answer. */
+/** A response's request is searched for in this many preceding characters, about what `curl -v` prints between them. */
 const REQUEST_REACH = 3_000
 
 /** The labels of `vault status`, with the names that the same values have in JSON. */
@@ -65,7 +65,7 @@ const OLD_STATUS = /High-Availability Enabled: (\w{4,5})(?:\s{1,40}Mode: (\w{1,1
 
 type Fields = Map<string, string>
 
-/** The text must be unquoted. */
+/** Call `unquote` on the text first. */
 export function findNodes(text: string): readonly NodeStatus[] {
   const nodes: NodeStatus[] = []
   const finish = (fields: Fields | undefined): void => {
@@ -87,7 +87,7 @@ export function findNodes(text: string): readonly NodeStatus[] {
   return nodes
 }
 
-/** The address of the last request before this place, unless another answer stands between them. */
+/** Returns the address of the `sys/leader` request before `at`, or '' if there is none since the previous response. */
 function findAsked(text: string, at: number): string {
   const before =
     text

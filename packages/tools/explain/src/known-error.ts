@@ -10,25 +10,25 @@ export type RetryAdvice = 'safe' | 'reads-only' | 'unsafe' | 'useless' | 'unknow
 
 export interface KnownError {
   readonly name: string
-  /** As Vault words it. */
+  /** The error message in Vault's own words. */
   readonly title: string
   readonly status: number | null
   /** Matches text in which every run of whitespace is one space. It must have no capturing group. */
   readonly pattern?: RegExp
-  /** Whether it also explains its status when the text has no message, as with clients that drop the body. */
+  /** Whether this error is assumed when a text has only its status, as with clients that drop the body. */
   readonly explainsStatus?: true
   /** Other programs use the same words, so they count as Vault's only if the text around them says so. */
   readonly isGeneric?: true
-  /** A client says this whatever has failed below it, so any other message in the text outranks it. */
+  /** Marks a message that a client wraps around any failure, so that any other message in the text takes precedence. */
   readonly isWrapper?: true
-  /** It applies only if the request, or the line of the log, matches this. */
+  /** The error applies only if the request or the log line matches this pattern. */
   readonly near?: RegExp
   readonly meaning: string
   /** If several causes give the same text: each of them, with a way to tell it from the others. */
   readonly causes?: readonly string[]
   readonly lag: readonly [LagRole, string]
   readonly retry: readonly [RetryAdvice, string]
-  /** A file in scenarios/, without its ending. */
+  /** The scenario that shows the error, as a file name in scenarios/ without its extension. */
   readonly scenario: string | null
   /** The page of the manual that says more. */
   readonly page: string

@@ -17,7 +17,7 @@ export interface Distance {
   readonly log: Requirement['log']
   readonly required_index: number
   readonly applied_index: number
-  /** Entries of the log. 0 if the standby had reached the index. */
+  /** The number of log entries that the standby lacked, or 0 if it had reached the index. */
   readonly behind: number
   /** Even the active node has not reached the index, so waiting may never help. */
   readonly beyond_active_node: boolean
@@ -26,7 +26,9 @@ export interface Distance {
 const positionIn = (log: Requirement['log'], node: NodeStatus): number | null =>
   log === 'wal' ? node.wal_index : node.raft_applied_index
 
-/** Of several tokens or headers, the newest decides, because a standby that has it has the others too. */
+/**
+ * Among several tokens or headers, only the highest index is used, because a standby that has it has the others too.
+ */
 export function measureDistances(pasted: readonly Requirement[], nodes: readonly NodeStatus[]): readonly Distance[] {
   const required = [...pasted, ...nodes.flatMap(listPositions)]
   return nodes.flatMap((node, at) => {

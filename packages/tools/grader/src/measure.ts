@@ -11,9 +11,9 @@ import { truncate } from '@fourtwelve/text'
 import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
 import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
 
-/** Requests of one trial in a report. */
+/** A report lists at most this many requests for each trial. */
 const REPORTED_REQUESTS_MAX = 100
-/** Of those, so many are from before the fault. */
+/** A shortened list starts this many requests before the first injected fault. */
 const REQUESTS_BEFORE = 3
 const TEXT_LENGTH_MAX = 200
 
@@ -39,7 +39,7 @@ export function listRequests({ verdict, run }: CompletedTrial): readonly GradedR
   }))
 }
 
-/** Of many, those that were to meet the fault come first. */
+/** Lists the result for each request. If there are too many, those that were chosen for a fault are kept first. */
 export function listPositionResults({ outcomes }: CompletedTrial): readonly GradedPosition[] {
   const chosen = outcomes.filter(({ reason }) => reason !== BEYOND_LIMIT)
   return [...new Set([...chosen, ...outcomes])]
@@ -58,13 +58,13 @@ export function listPositionResults({ outcomes }: CompletedTrial): readonly Grad
 const listRetried = ({ run, verdict }: CompletedTrial): readonly Exchange[] =>
   findLongestRetries(run?.ending.exchanges ?? [], verdict.met)
 
-/** Before each retry of the request that was repeated most often after the fault. */
+/** Returns the wait before each retry of the request that was retried most often after the fault. */
 export const listWaits = (completed: CompletedTrial): readonly number[] =>
   listRetried(completed)
     .slice(1)
     .map(({ waitMs }) => Math.round(waitMs))
 
-/** A lag is survived if the last attempt comes after it. Null if the trials do not show it. */
+/** Returns the longest lag that the client's retries outlast, or null if the trials do not show it. */
 export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagSurvived | null {
   const stuck = trials.get('stuck-standby')
   if (stuck === undefined || stuck.verdict.met.length === 0) return null

@@ -39,13 +39,13 @@ const FIRST_LOOK_MS = 2_000
 const LAST_WRITES_MS_MAX = 6_000
 
 export interface ProbeOptions {
-  /** Without any, the address comes from `env`. */
+  /** The addresses to probe. If the list is empty, the address comes from `env`. */
   readonly addresses: readonly string[]
   readonly env: Environment
   readonly durationMs: number
-  /** Requests a second, to each address. */
+  /** The most requests per second to each address. */
   readonly rate: number
-  /** The path below which it writes a key. */
+  /** The KV path below which the probe writes a key, or null to read only status endpoints. */
   readonly write: string | null
   /** Ends the probe early. It still removes its key. */
   readonly signal: AbortSignal
@@ -60,7 +60,7 @@ export class KeyRemainsError extends Error {}
 export interface Progress {
   readonly elapsedMs: number
   readonly writes: number
-  /** Of the slowest standby. Null before the first sample. */
+  /** The median lag of the slowest standby, or null before the first sample. */
   readonly medianMs: number | null
   readonly isRemovingKey: boolean
 }
@@ -177,7 +177,7 @@ async function measure(
   return collectResult(watch, { startedAt, durationMs: measuredMs, rate, isInterrupted: signal.aborted, key })
 }
 
-/** Whether more time would change nothing. During an election it might. */
+/** Whether the probe can measure nothing, however long it runs. Returns false while an election may be under way. */
 function isFutile(watch: Watch): boolean {
   const { nodes, active, activeAddress, method } = watch
   const isUnsure = nodes.some((node) => {

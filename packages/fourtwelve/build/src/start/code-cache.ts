@@ -19,19 +19,21 @@ const KEEP_AFTER_MS = 2_000
 
 const requireFromNode = createRequire(import.meta.url)
 
-/** One for each file that was loaded without a cache. */
+/** The functions that write a cache, one for each file that was loaded without a valid one. */
 const pendingWrites: (() => void)[] = []
 const writePending = (): void => pendingWrites.splice(0).forEach((write) => write())
 
-/** Writes the caches that are missing: after a while, or at a successful exit. Then they have the code of a whole start. */
+/**
+ * Writes the missing caches after a delay or at a successful exit, so that they contain the code of the whole startup.
+ */
 export function keepCode(): void {
   setTimeout(writePending, KEEP_AFTER_MS).unref()
   process.on('exit', (code) => code === 0 && writePending())
 }
 
 /**
- * Also loads the files beside it that it requires. Each `purpose` has a cache of its own, because it calls other
- * functions; null has none.
+ * Loads a file, and the sibling files that it requires. Each `purpose` has its own cache, because it calls different
+ * functions. With null, no cache is used.
  */
 export function loadFile<Exports>(file: string, purpose: string | null, edit?: (text: string) => string): Exports {
   const loaded = requireFromNode.cache[file]
@@ -50,7 +52,7 @@ export function loadFile<Exports>(file: string, purpose: string | null, edit?: (
 
 function compile(file: string, purpose: string, source: Uint8Array, wrapped: string): Script {
   const cacheFile = join(dirname(file), 'code-cache', `${process.version}-${process.arch}`, purpose, basename(file))
-  // V8 compares only the length of the source, and crashes on a damaged cache.
+  // A checksum is needed because V8 compares only the length of the source, and crashes on a damaged cache.
   const computeChecksum = (code: Uint8Array): number => crc32(code, crc32(source))
   const cachedData = readCache(cacheFile, computeChecksum)
   const script = new Script(wrapped, { filename: file, cachedData })
@@ -59,7 +61,10 @@ function compile(file: string, purpose: string, source: Uint8Array, wrapped: str
   return script
 }
 
-/** V8 accepts a cache only with the flags that it was written with, and `compare` changes them while it runs. */
+/**
+ * Writes the pending caches before V8's flags change, as they do in `compare`. V8 accepts a cache only under the flags
+ * with which it was written.
+ */
 function watchFlags(id: string, exports: unknown): unknown {
   if (id !== 'node:v8') return exports
   const v8 = exports as typeof import('node:v8')
@@ -84,12 +89,12 @@ function readCache(file: string, computeChecksum: ComputeChecksum): Buffer | und
   }
 }
 
-/** Under another name first, because other threads and processes may read or write it at the same time. */
+/** Writes a temporary file and renames it, because other threads and processes may use the cache at the same time. */
 function writeCache(file: string, script: Script, computeChecksum: ComputeChecksum): void {
   const unfinished = `${file}.${process.pid}-${Math.random()}`
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o755 })
-    // Before the code is collected, so that a read-only installation does not pay for that at each start.
+    // The file is created first, so that a read-only installation does not serialize the code in vain at each start.
     writeFileSync(unfinished, '', { flag: 'wx', mode: 0o644 })
   } catch {
     return

@@ -10,15 +10,15 @@ import { watchCpu, type Process } from './cpu-time.ts'
 import { Latencies } from './latencies.ts'
 
 export interface Server extends Process {
-  /** `http://127.0.0.1:8200` */
+  /** The base URL, such as `http://127.0.0.1:8200`. */
   readonly address: string
   readonly token: string
 }
 
 export interface Request {
-  /** Below `/v1/`. */
+  /** The path after `/v1/`. */
   readonly path: string
-  /** Null for a GET. */
+  /** The body of a POST, or null for a GET. */
   readonly body: object | null
   readonly headers?: Readonly<Record<string, string>>
 }
@@ -136,7 +136,9 @@ function sendWhile(
   })
 }
 
-/** In bytes; null until all headers are here, NaN if they do not say it. */
+/**
+ * Returns the response's total length in bytes, null while its headers are incomplete, or NaN without Content-Length.
+ */
 function responseLength(received: string): number | null {
   const headersEnd = received.indexOf('\r\n\r\n')
   if (headersEnd < 0) return null

@@ -11,13 +11,13 @@ export const SERVICE: Request = create({ ttl: '1h' })
 export const BATCH: Request = create({ ttl: '1h', type: 'batch' })
 export const LOOKUP: Request = { path: 'auth/token/lookup-self', body: null }
 
-/** The same server, for requests with a new token. */
+/** Creates a token with `request`, and returns a copy of `server` that uses this token. */
 export async function withNewToken(server: Server, request: Request): Promise<Server> {
   const { auth } = JSON.parse(await ask(server, request)) as { auth: { client_token: string } }
   return { ...server, token: auth.client_token }
 }
 
-/** Of a cluster of fourtwelve: those that have expired count until they are deleted. */
+/** Counts the service tokens of a fourtwelve cluster. Expired tokens count until they are deleted. */
 export async function countTokens(server: Server): Promise<number> {
   const text = await ask(server, { path: 'sys/internal/counters/tokens', body: null })
   return (JSON.parse(text) as { data: { counters: { service_tokens: { total: number } } } }).data.counters

@@ -5,8 +5,8 @@ import { textTable, type Column } from '@fourtwelve/text/table'
 import { median } from './result.ts'
 
 /**
- * A ratio is the value divided by the rival's. `within`: how far it may be from 1. `atMost` limits the value
- * itself.
+ * A target for a row. A ratio is `value` divided by `rival`, and `within` is how far it may be from 1. `atMost` limits
+ * the value itself.
  */
 export type Target =
   | { readonly ratioAtLeast: number }
@@ -14,29 +14,31 @@ export type Target =
   | { readonly within: number }
   | { readonly atMost: number }
 
-/** Of a cost that must not grow: two runs of the same server differ by this much. */
+/**
+ * The target for the growth factor of a cost that must stay flat. Two runs of one server already differ by this much.
+ */
 export const FLAT: Target = { atMost: 1.2 }
 
 export interface Row {
   readonly name: string
   readonly value: number
   readonly unit: 'requests/s' | 'seeds/s' | 'ms' | 'µs' | 'bytes' | 'MB' | 'MiB' | 'times'
-  /** The same figure of the rival. */
+  /** The same figure for the system that the row is compared with. */
   readonly rival?: number
   /** A quarter of the rounds gave less than the first value, and a quarter more than the second. */
   readonly middleHalf?: readonly [number, number]
   readonly target?: Target
-  /** Why it misses its target. */
+  /** The explanation that is printed if the row misses its target. */
   readonly reason?: string
 }
 
 export interface Section {
-  /** What the rows have in common, and their rival. */
+  /** What the rows have in common, and what they are compared with. */
   readonly title: string
   readonly rows: readonly Row[]
 }
 
-/** It divides the figures as they are printed, so that a reader gets the same. */
+/** Divides the rounded figures, so that a reader who divides the printed numbers gets the same ratio. */
 const ratioOf = ({ value, rival }: Row): number | null =>
   rival === undefined ? null : roundFigure(value) / roundFigure(rival)
 
@@ -50,7 +52,7 @@ function isMet(row: Row): boolean | null {
   return 'ratioAtMost' in target ? ratio <= target.ratioAtMost : ratio >= target.ratioAtLeast
 }
 
-/** The medians of our rounds and of the rival's, if it has any. */
+/** Returns the median and the quartiles of `own`, and the median of `rival` if that has values. */
 export function figuresOf(
   own: readonly number[] = [],
   rival: readonly number[] = [],
@@ -73,7 +75,7 @@ const COLUMNS: readonly Column[] = [
   { title: 'target', align: 'right' },
   { title: '', align: 'left' },
 ]
-/** With all columns. */
+/** The default width of the table, which has room for all columns. */
 export const WIDTH = 100
 
 /** One table, with the title of each section above its rows, and the reason below a row that misses its target. */
@@ -94,7 +96,6 @@ export function tableText(sections: readonly Section[], columns: number = WIDTH)
   return [...(titles === '' ? [] : [titles]), ...body].join('\n')
 }
 
-/** Name, the spread of the value, value, that of the rival, ratio, target, and whether that is met. */
 function cellsOf(row: Row): readonly string[] {
   const { name, value, unit, rival, middleHalf = [] } = row
   const met = isMet(row)
@@ -119,7 +120,7 @@ function targetText({ target }: Row): string {
   return 'ratioAtMost' in target ? `<${target.ratioAtMost.toFixed(2)}` : `>${target.ratioAtLeast.toFixed(2)}`
 }
 
-/** Three digits, or all that stand before the point. */
+/** Rounds to three significant digits, or to a whole number from 100 on. */
 export const roundFigure = (value: number): number => (value < 100 ? Number(value.toPrecision(3)) : Math.round(value))
 
 export const rounded = (value: number): string =>

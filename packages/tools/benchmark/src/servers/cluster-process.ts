@@ -11,20 +11,20 @@ import { firstLine, newFolder, startProcess, stopProcess } from './processes.ts'
 
 export interface ClusterProcess {
   readonly active: Server
-  /** The first one. */
+  /** The first standby. */
   readonly standby: Server
   /** All nodes, from `n0`. */
   readonly nodes: readonly Server[]
   readonly addresses: readonly string[]
   readonly balancer: string | null
   readonly data: string
-  /** A request to the control API. */
+  /** Injects a fault through the control API. */
   inject(fault: string, parameters: object): Promise<void>
   /** Resident memory, without the files that LMDB maps: the kernel drops those when it needs room. */
   memoryBytes(): number
-  /** Of all nodes, or of one. */
+  /** Returns the size of the data files of one node, or by default of all nodes. */
   fileBytes(node?: string): number
-  /** Of the log of `n0`. */
+  /** Returns the last index that `n0` has persisted. */
   countEntries(): Promise<number>
   stop(): Promise<void>
 }

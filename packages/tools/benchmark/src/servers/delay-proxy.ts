@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface DelayProxy {
   readonly port: number
-  /** For the bytes that arrive from now on. They keep their order. */
+  /** Delays the bytes that arrive from now on, and keeps their order. */
   delay(ms: number): void
   hold(): void
   release(): void

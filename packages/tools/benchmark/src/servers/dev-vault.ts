@@ -12,14 +12,14 @@ const POLL_MS = 5
 export const NO_VAULT = 'To compare with Vault, put `vault` in PATH.'
 export const hasVault = (): boolean => versionOf(VAULT) !== null
 
-/** Returns a sentence for each rival that is not installed. */
+/** Returns a sentence for each of Vault and OpenBao that is not installed. */
 export const listMissingRivals = (): readonly string[] => [
   ...(hasVault() ? [] : [NO_VAULT]),
   ...(hasOpenBao() ? [] : ['To compare with OpenBao, put `bao` in PATH.']),
 ]
 
 interface DevVault extends Server {
-  /** Until it accepted the root token. */
+  /** The time from the start until the server accepted the root token. */
   readonly startMs: number
   readonly stop: () => Promise<void>
 }

@@ -36,7 +36,9 @@ export function newFolder(): string {
   return folder
 }
 
-/** Variables such as NODE_EXTRA_CA_CERTS and VAULT_ADDR would change how a server starts. */
+/**
+ * Returns a minimal environment, because variables such as NODE_EXTRA_CA_CERTS and VAULT_ADDR affect a server's start.
+ */
 export const cleanEnv = (): NodeJS.ProcessEnv => ({ PATH: process.env['PATH'], HOME: newFolder() })
 
 export function startProcess(
@@ -57,7 +59,7 @@ export async function firstLine(child: Child): Promise<string> {
   throw new Error(`this command ended before it was ready: ${child.spawnargs.join(' ')}`)
 }
 
-/** By default with SIGINT, so that a profile is written. */
+/** Stops a process and waits for its exit. The default is SIGINT, so that the process can write its profile. */
 export async function stopProcess(child: Child, signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
   if (!running.has(child)) return
   child.kill(signal)

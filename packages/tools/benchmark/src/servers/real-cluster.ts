@@ -27,7 +27,7 @@ const PORT_ATTEMPTS_MAX = 100
 
 const givenPorts = new Set<number>()
 
-/** Such as `Vault v1.19.0`; null if the program does not run. */
+/** Returns a text such as `Vault v1.19.0`, or null if the program does not run. */
 export function versionOf(binary: string): string | null {
   const { status, stdout } = spawnSync(binary, ['version'], { encoding: 'utf8' })
   return status === 0 ? stdout.split(/[\s,]/).slice(0, 2).join(' ') : null
@@ -49,19 +49,22 @@ export interface RealClusterOptions {
   readonly hcl?: (node: number) => string
   /** Puts a proxy before each cluster port, for `delay` and `hold`. */
   readonly delayable?: boolean
-  /** Default: true. Until the standbys vote, the leader commits alone, they hardly lag, and none can take over. */
+  /**
+   * Whether to wait until the standbys are voters (default: true). Before that, the leader commits alone, the standbys
+   * hardly lag, and none can take over.
+   */
   readonly waitsForVoters?: boolean
 }
 
 /** `delay` and `hold` act on all that the leader sends to this node. Held for over 5 s, it forgets who leads. */
 interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
   kill(): Promise<void>
-  /** After `kill`. Resolves when the node serves requests. */
+  /** Starts and unseals a killed node. Resolves when the node serves requests. */
   restart(): Promise<void>
 }
 
 export interface RealCluster extends AsyncDisposable {
-  /** The first is active at the start. Each has the root token. */
+  /** All nodes, each with the root token. The first is active at the start. */
   readonly nodes: readonly RealNode[]
   readonly addresses: readonly string[]
   readonly active: RealNode
@@ -142,7 +145,7 @@ async function createNode(binary: string, at: number, options: RealClusterOption
   writeFileSync(hcl, options.hcl?.(at) ?? '')
   const files = options.hcl === undefined ? [config] : [config, hcl]
   const env = { PATH: process.env['PATH'], HOME: folder }
-  // It logs errors about its lock at every start and stop.
+  // The server's stderr is ignored, because it logs errors about its lock at every start and stop.
   const spawn = (): ReturnType<typeof startProcess> =>
     startProcess(binary, ['server', ...files.map((file) => `-config=${file}`), '-log-level=error'], 'ignore', env)
   let child = spawn()
@@ -185,14 +188,14 @@ const waitForVoters = (active: Server): Promise<void> =>
     if (JSON.stringify(data).includes('"voter":false')) throw new Error('a node is no voter yet')
   })
 
-/** Resolves when it serves requests. */
+/** Resolves when the node serves requests. */
 async function unseal(node: Server, key: string): Promise<void> {
   await until(() => ask(node, 'PUT', 'sys/unseal', { key }))
   await until(() => ask(node, 'GET', 'sys/policies/acl/default'))
 }
 
 export async function ask(node: Server, method: string, path: string, body?: object): Promise<Record<string, unknown>> {
-  // With `consistency_missing_header_forward`, a sealed node would try to forward a request without the second one.
+  // Under `consistency_missing_header_forward`, a sealed node tries to forward requests without X-Vault-Inconsistent.
   const headers = { 'X-Vault-Token': node.token, 'X-Vault-Inconsistent': 'fail' }
   const response = await fetch(`${node.address}/v1/${path}`, { method, headers, body: JSON.stringify(body) ?? null })
   if (!response.ok) throw new Error(`${path} returned ${response.status}: ${await response.text()}`)
@@ -213,7 +216,7 @@ export async function until(attempt: () => Promise<unknown>): Promise<void> {
   }
 }
 
-/** Returns the HCL of one more listener with these lines, so that one cluster can try several options. */
+/** Returns the HCL of one more listener with the given settings, so that one cluster can try several options. */
 export async function planListener(lines: string): Promise<{ readonly address: string; readonly hcl: string }> {
   const [port, clusterPort] = [await freePort(), await freePort()]
   const hcl = `listener "tcp" {

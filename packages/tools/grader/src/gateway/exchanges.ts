@@ -20,16 +20,18 @@ export interface Arrival {
   /** Milliseconds since the client started. */
   readonly at: number
   readonly method: string
-  /** Without `/v1/` and the query. */
+  /** The path, without `/v1/` and the query. */
   readonly path: string
-  /** The same for a request and its retries. */
+  /** The method and path, which a request shares with its retries. */
   readonly key: string
   /** `status` asks a node about itself, such as `sys/health`. No fault is aimed at it. */
   readonly kind: 'login' | 'read' | 'write' | 'status'
   readonly token: string | null
-  /** Whether its token is a service token that was created in this trial. On Vault, it must carry an index. */
+  /**
+   * Whether the request has a service token that was created in this trial. On Vault, only one with an index counts.
+   */
   readonly hasNewToken: boolean
-  /** Whether it has X-Vault-Index. */
+  /** Whether the request has an X-Vault-Index header. */
   readonly hasIndex: boolean
   /** The values of X-Vault-Index, joined. */
   readonly index: string
@@ -38,17 +40,17 @@ export interface Arrival {
   readonly userAgent: string
   /** The command lines of the client's processes, if they were listed when the request came. */
   readonly processes: readonly (readonly string[])[]
-  /** The request of the baseline that it corresponds to. A retry has that of its first attempt. */
+  /** The matching request of the baseline run. A retry has the position of its first attempt. */
   readonly position: Position | null
-  /** The failed request that it repeats. */
+  /** The failed request that this request retries. */
   readonly previous: Exchange | null
-  /** From 1. */
+  /** The number of the attempt, from 1. */
   readonly attempt: number
-  /** Between the response to `previous` and this request; 0 for a first attempt. */
+  /** The time between the response to `previous` and this request, or 0 for a first attempt. */
   readonly waitMs: number
   /** The sum of the waits of all attempts so far. */
   readonly waitedMs: number
-  /** How many of them were shorter than WAIT_MS_MIN. */
+  /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number
 }
 
@@ -57,13 +59,13 @@ export interface Exchange extends Arrival {
   readonly answeredAt: number
   /** The client closed the connection before the response, as it does after a timeout of its own. */
   readonly isAbandoned: boolean
-  /** 0 if the response broke off. */
+  /** The HTTP status, or 0 if the response was cut off or lost. */
   readonly status: number
   /** The first of Vault's errors, or nothing. */
   readonly error: string
-  /** The node has refused it, because it lacks an index. */
+  /** Whether the node refused the request because it lacked a required index. */
   readonly isBehind: boolean
-  /** It looks like Vault's answer, but the node lacked a write that would have changed it. */
+  /** Whether the response looks normal, although the node lacked a write that would have changed it. */
   readonly isWrong: boolean
   readonly served: ServeInfo
   readonly createsToken: boolean
@@ -71,9 +73,9 @@ export interface Exchange extends Arrival {
 
 /** A request of the baseline, at which a trial can inject its fault. */
 export interface Position {
-  /** From 1, in the order of the baseline. */
+  /** The request's number in the baseline run, from 1. */
   readonly number: number
-  /** From 1, among the requests with the same method and path. */
+  /** The request's number among those with the same method and path, from 1. */
   readonly occurrence: number
   /** The request as it went without faults. */
   readonly usual: Exchange
@@ -88,7 +90,9 @@ interface Answer {
   readonly isWrong: ((exchange: Exchange) => boolean) | undefined
 }
 
-/** A little less than 100 ms, so that a client with that wait is not judged by the precision of its timer. */
+/**
+ * The shortest acceptable wait before a retry. It is just below 100 ms, so that timer jitter does not fail that wait.
+ */
 export const WAIT_MS_MIN = 90
 
 /** A busy gateway can notice a closed connection a moment after the retry that came on another one. */
@@ -97,7 +101,10 @@ const CLOSE_DELAY_MS = 250
 const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
 const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 
-/** Any other response is Vault's answer. A client may expect a 403 or a 404, and ask again later for another reason. */
+/**
+ * Whether a later, identical request counts as a retry. A plain 403 or 404 does not, except for a login, because a
+ * client may expect it and ask again later for another reason.
+ */
 export const isFailure = (exchange: Exchange): boolean =>
   exchange.isBehind ||
   exchange.isWrong ||
@@ -107,7 +114,7 @@ export const isFailure = (exchange: Exchange): boolean =>
 /** Whether the client has got Vault's answer. */
 export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
 
-/** A client renews in the background, and may be done before it would repeat that. */
+/** Matches renewals. A client sends them in the background, and may exit before it would retry one. */
 const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
 export const isRenewal = ({ path }: Exchange): boolean => RENEWAL.test(path)
 
@@ -119,7 +126,7 @@ export class ExchangeLog {
   readonly #newTokens = new Set<string>()
   /** By key: the failed requests that were not repeated yet. */
   readonly #unrepeated = new Map<string, Exchange[]>()
-  /** Whether the request that is being handled can meet a fault. */
+  /** Whether a fault may be injected into the request that is being handled. */
   #isAtRisk = false
   readonly #dialect: Dialect
   readonly #locate: (key: string) => Position | null
@@ -201,7 +208,7 @@ export class ExchangeLog {
   }
 }
 
-/** All attempts that lead to this one, the first one first. */
+/** Returns all attempts of a request up to `last`, in order. */
 function listAttempts(last: Exchange): readonly Exchange[] {
   const attempts: Exchange[] = []
   for (let each: Exchange | null = last; each !== null; each = each.previous) attempts.push(each)

@@ -1,25 +1,28 @@
-/** Tells from the times at which jobs began how they arrive. All times are in milliseconds. */
+/** Infers the arrival pattern of jobs from their start times. All times are in milliseconds. */
 
 import { isEven } from '../reads/even-times.ts'
 
 export interface Arrival {
-  /** Jobs in a second. */
+  /** The number of jobs per second. */
   readonly rate: number
-  /** Whether they come at even intervals. */
+  /** Whether the jobs, or their bursts, come at even intervals. */
   readonly isRegular: boolean
-  /** How many start together. */
+  /** The number of jobs that start together. */
   readonly burst: number
-  /** The most that began within one second. */
+  /** The most jobs that began within one second. */
   readonly peak: number
 }
 
-/** Jobs belong to a burst if they are closer than this share of their mean gap. Chance gives bursts of 1.2 then. */
+/**
+ * Jobs form a burst if they are closer than `share` of their mean gap, and at most `max` apart. Random arrivals then
+ * average only 1.2 jobs per burst.
+ */
 const BURST_GAP = { share: 0.2, max: 2_000 }
 const BURST_MIN = 3
-/** Jobs at even intervals have that rate if they go on for this share of the log. */
+/** If evenly spaced jobs span at least this share of the log, their rate is measured over that span alone. */
 const STEADY_SHARE = 1 / 3
 
-/** The times are sorted. */
+/** `times` must be sorted. */
 export function measureArrival(times: Float64Array, logTime: number): Arrival {
   const closeGap = Math.min(BURST_GAP.max, (BURST_GAP.share * logTime) / times.length)
   const leaders = times.filter((time, at) => time - (times[at - 1] ?? -Infinity) > closeGap)
@@ -31,7 +34,7 @@ export function measureArrival(times: Float64Array, logTime: number): Arrival {
   return { rate: (1_000 * times.length) / time, isRegular, burst, peak: countPeak(times, 1_000) }
 }
 
-/** Returns the most of the sorted times that are within one window. */
+/** Returns the highest number of times that fall into any one window. `times` must be sorted. */
 export function countPeak(times: Float64Array, window: number): number {
   let [peak, first] = [0, 0]
   for (const [at, time] of times.entries()) {

@@ -5,16 +5,19 @@ export interface Gap {
   readonly length: number
 }
 
-/** A gap lasts this long, and as many times the mean time between the jobs around it. Chance gives no such gap. */
+/**
+ * A silence is a gap only if it lasts `lengthMin`, and `factorMin` times the mean time between jobs. Random arrivals do
+ * not cause such a silence.
+ */
 const GAP = { lengthMin: 30_000, factorMin: 20 }
-/** A silence that is as many times longer than the next may have another cause. */
+/** A silence that is this many times as long as the next shorter one may have a different cause. */
 const STEP_FACTOR = 4
-/** Between gaps, a sample has this many jobs over this time. Less is the burst of a timer. */
+/** A part between gaps is a sample if it has at least this many jobs and this duration. Less may be a timer's burst. */
 const SAMPLE = { jobsMin: 10, timeMin: 5_000 }
-/** Beside a part with this share of all jobs, the others are stray lines. */
+/** A part also counts as a sample if it has this share of all jobs. The rest are then stray log lines. */
 const MAIN_PART = { jobsMin: 3, share: 0.75 }
 
-/** The times of the requests and the starts of the jobs are sorted, and so is the result. */
+/** Returns the gaps in order of time. The times of the requests and the start times of the jobs must be sorted. */
 export function findGaps(requests: Float64Array, starts: Float64Array): readonly Gap[] {
   const silences: Gap[] = []
   for (const [at, from] of requests.entries()) {
@@ -41,7 +44,7 @@ export function findGaps(requests: Float64Array, starts: Float64Array): readonly
   return found
 }
 
-/** Without a sample, the silences belong to the jobs, as those of a timer do. */
+/** Whether any part between the gaps is a sample. If none is, the silences are real pauses, as between timed jobs. */
 function hasSample(starts: Float64Array, gaps: readonly Gap[]): boolean {
   let first = 0
   return [...gaps.map(({ from }) => from), Infinity].some((end) => {

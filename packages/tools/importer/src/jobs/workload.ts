@@ -16,31 +16,31 @@ import type { Holding } from './pauses.ts'
 
 export interface LogSummary extends Findings, Omit<Settled, 'rows' | 'failedRows' | 'history'> {
   readonly lagErrors: LagErrors
-  /** In milliseconds since 1970. */
+  /** The times of the first and last successful request, in milliseconds since 1970. */
   readonly from: number
   readonly to: number
-  /** Long times without a request, which do not count for the rates. */
+  /** The number of long periods without a request, which do not count for the rates. */
   readonly gaps: number
-  /** Of all gaps together, in milliseconds. */
+  /** The total length of the gaps, in milliseconds. */
   readonly gapTime: number
-  /** With the failed ones. */
+  /** The number of requests, including those that failed. */
   readonly requests: number
   readonly failed: number
   readonly jobs: number
   readonly observed: Observed
-  /** Whether it has an entry that only a standby writes. */
+  /** Whether the log has an entry that only a standby writes. */
   readonly hasStandby: boolean
-  /** The rates of the clients are those of the log, times this. */
+  /** The factor by which the log's average rates are raised, so that the clients model its peak. */
   readonly peakFactor: number
-  /** The share of its time that an active node would need for the requests that no client plays. */
+  /** The share of its time that an active node would need for the requests that no client simulates. */
   readonly otherLoad: number
 }
 
 export interface LoggedWorkload {
   readonly clients: readonly Client[]
-  /** They play the writes that a client waits for, where no client of the log can. */
+  /** Extra clients that send the writes that another client waits for, if no client from the log does. */
   readonly addedWriters: readonly Client[]
-  /** Null without a log. */
+  /** The summary of the audit logs, or null without a usable log. */
   readonly log: LogSummary | null
 }
 
@@ -97,12 +97,12 @@ function settleAndBlame(log: RequestLog, worstLag: number): Omit<Settled, 'histo
 
 const SERVICE_TIMES = scaleServiceTimes('approle')
 
-/** In seconds. */
+/** Returns the service time of a request, in seconds. */
 const estimateWork = (action: Action): number => SERVICE_TIMES[isRead(action) ? 'read' : 'write'] / MICROS_PER_SECOND
 
 /**
- * Without a log, the jobs are those of the usual CI pipeline. On OpenBao they have a token already, because a standby
- * forwards the requests of a new one, which would hide its old values.
+ * Returns the jobs of a typical CI pipeline, for an import without a log. On OpenBao they already have a token, because
+ * a standby forwards the requests of a new token, which would hide stale reads.
  */
 export function createExampleWorkload(dialect: DialectName): LoggedWorkload {
   const inKv = (action: Action, key: string): Operation => ({

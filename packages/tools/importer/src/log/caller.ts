@@ -1,4 +1,4 @@
-/** Tells from an entry of an audit log whose token it is, and which program sent it. */
+/** Infers from an audit entry whose token was used, and which program sent the request. */
 
 import { recognizeChildToken, recognizeUserAgent, type ProgramName } from '@fourtwelve/client'
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
@@ -9,7 +9,7 @@ export interface Caller {
   /** The role or the user. A token without one has its display name, or its first policy. */
   readonly role: string
   readonly isBatch: boolean
-  /** In seconds. It is 0 if the log does not tell. */
+  /** The TTL of a login's token in seconds, or 0 if it is unknown. */
   readonly ttl: number
   /** `bare-go` is any program that keeps Go's own User-Agent. */
   readonly program: ProgramName | 'bare-go' | null
@@ -21,7 +21,7 @@ const ROLE_KEYS = ['role_name', 'role', 'username', 'cert_name']
 /** An Agent or a Proxy retries like the Go client, which it is built on. */
 const SIDECAR = /^(?:Vault|OpenBao) (?:Agent|Proxy)/i
 
-/** Describes the token that a login issues, or else the token of the request. The role is still the log's text. */
+/** Describes the token that a login issues, or else the token of the request. The role's name is not yet sanitized. */
 export function readCaller(entry: JsonObject, { action, key }: Operation): Caller {
   const auth = asObject(action === 'login' ? asObject(entry['response'])['auth'] : entry['auth'])
   const ttl = auth['token_ttl'] ?? auth['lease_duration']

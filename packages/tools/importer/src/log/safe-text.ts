@@ -1,4 +1,4 @@
-/** Cleans the names and paths of a log, which are all of it that reaches the output. */
+/** Sanitizes the names and paths of an audit log, which are its only texts that reach the output. */
 
 const NAME_LENGTH_MAX = 128
 const PATH_LENGTH_MAX = 200
@@ -41,5 +41,8 @@ export const cleanPath = (text: string): string =>
     .filter((part) => part !== '')
     .join('/')
 
-/** Mounts and namespaces keep their IDs, because the lines of `compare` name them. */
+/**
+ * Replaces the IDs and IP addresses in a path. Do not use it on mounts and namespaces, which the snippets of `compare`
+ * name.
+ */
 export const hideIds = (path: string): string => path.replaceAll(IDS, ID).replaceAll(IPV4_ADDRESSES, ID)

@@ -10,7 +10,7 @@ export const ALLOW_ALL = 'path "*" { capabilities = ["create", "read", "update",
 const PASSWORD = 'example'
 
 const encode = (value: JsonObject): string => Buffer.from(JSON.stringify(value)).toString('base64url')
-/** Without keys, the Kubernetes method checks no signature. */
+/** This JWT needs no valid signature, because the Kubernetes method checks none unless keys are configured. */
 const POD_JWT = [
   encode({ alg: 'RS256' }),
   encode({ 'kubernetes.io': { namespace: 'a', serviceaccount: { name: 'a', uid: 'a' } } }),
@@ -21,7 +21,7 @@ const LOGIN_TYPES = ['approle', 'userpass', 'jwt', 'oidc', 'kubernetes'] as cons
 type LoginType = (typeof LOGIN_TYPES)[number]
 type EngineType = 'kv1' | 'kv2' | 'database' | 'transit'
 
-/** Other logins are played as AppRole, which also stores a token and nothing else. */
+/** Other auth methods are simulated as AppRole, whose login also stores only a token. */
 export const findLoginType = (engine: string): LoginType => LOGIN_TYPES.find((type) => type === engine) ?? 'approle'
 
 export const inNamespace = (namespace: string, path: string): string =>
@@ -30,17 +30,17 @@ export const inNamespace = (namespace: string, path: string): string =>
 export interface Role {
   readonly name: string
   readonly isBatch: boolean
-  /** In seconds. */
+  /** The TTL of the role's tokens, in seconds. */
   readonly ttl: number
 }
 
 export class Setup {
-  /** By their path, in the order in which they must be written. */
+  /** The bodies of the `given` requests by path, in the order in which they must be sent. */
   readonly requests: Map<string, JsonObject> = new Map()
   readonly values: Map<string, string> = new Map()
-  /** By the whole path, what is there. Every cluster starts with `secret`. */
+  /** The type of each mount or namespace, by its full path. Every cluster starts with `secret`. */
   readonly #mounts = new Map<string, EngineType | LoginType | 'namespace'>([['secret', 'kv2']])
-  /** By their path in lowercase, the names of roles and users. */
+  /** The first spelling of each role or user name, by its mount and its lowercase name. */
   readonly #roles = new Map<string, string>()
   readonly #denied = new Set<string>()
   readonly #policyNamespaces = new Set<string>()
@@ -88,7 +88,9 @@ export class Setup {
     return OLD_TOKEN
   }
 
-  /** Returns the whole path of the mount. It gets a number if something else is in its way. */
+  /**
+   * Adds a mount, and returns its full path. The name gets a number if the path is reserved or conflicts with another.
+   */
   addMount(namespace: string, mount: string, type: EngineType | LoginType): string {
     const others = [...this.#mounts.keys()].filter((path) => path.startsWith(inNamespace(namespace, '')))
     const isAuth = LOGIN_TYPES.some((known) => known === type)
@@ -111,7 +113,7 @@ export class Setup {
     this.#put(path, isVersioned ? { data: { value: 'old' } } : { value: 'old' })
   }
 
-  /** The request creates or restores the key. */
+  /** Adds a request that creates or restores a transit key. */
   addTransitKey(path: string, body: JsonObject): void {
     this.#put(path, body)
   }
@@ -125,7 +127,7 @@ export class Setup {
     return `${path}/creds/${role}`
   }
 
-  /** Vault ignores the case of a role's name, so all its spellings get the first. */
+  /** Returns the first spelling that was seen of a role's name, because Vault ignores its case. */
   #nameRole(mountPath: string, name: string): string {
     const key = `${mountPath} ${name.toLowerCase()}`
     if (!this.#roles.has(key)) this.#roles.set(key, name)

@@ -11,7 +11,7 @@ import type { Setup } from './setup.ts'
 export interface TransitState {
   readonly setup: Setup
   readonly signingKeys: ReadonlySet<string>
-  /** By the key in the log, what the job has done with it. */
+  /** The transit keys that the job has used, by their mount and their name in the log. */
   readonly transitKeys: Map<string, UsedKey>
 }
 
@@ -26,7 +26,9 @@ const KEY = Buffer.alloc(32)
 const NONCE = Buffer.alloc(12)
 const SIGNING_TYPE = { type: 'ed25519' }
 
-/** `given` cannot save a ciphertext, so a key is restored from this backup, for which one is known. */
+/**
+ * Returns the backup of a fixed key. `given` cannot save a ciphertext, but for this key one can be computed in advance.
+ */
 function writeBackup(): string {
   const version = { key: KEY.toString('base64'), hmac_key: KEY.toString('base64'), time: '2000-01-01T00:00:00Z' }
   const versions = { latest_version: 1, archive_version: 1, min_decryption_version: 1 }
@@ -43,7 +45,7 @@ const ENCRYPTING = new Set(['encrypt', 'decrypt', 'rewrap', 'datakey'])
 
 const nameKey = (name: string): string => cleanName(name) || 'example'
 
-/** The log hides the type of a key. One that signs gets a type that can, unless a key of its name also encrypts. */
+/** Returns the names of the keys that sign and never encrypt. The log hides a key's type, so its use must decide. */
 export function findSigningKeys(kinds: readonly Kind[]): ReadonlySet<string> {
   const requests = kinds.flatMap(({ steps }) => steps).flatMap(({ operation }) => readTransitRequest(operation) ?? [])
   const keys = new Set(requests.flatMap(({ verb, name }) => (verb === 'sign' ? nameKey(name) : [])))
@@ -97,7 +99,7 @@ interface KeyUse {
   readonly action: Action
   readonly mount: string
   readonly key: UsedKey
-  /** Among the keys of the job. */
+  /** The key's number among the job's keys, from 1. */
   readonly number: number
 }
 

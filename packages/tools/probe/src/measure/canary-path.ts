@@ -24,7 +24,10 @@ export function readCanaryPath(text: string): string {
   throw new UserError('--write needs an API path of a KV engine, such as secret/data/canary, without wildcards or ".."')
 }
 
-/** `mount` ends with a slash. The path may begin with a namespace, which the mount lacks. Throws UserError. */
+/**
+ * Chooses a random key below `path`, which may begin with a namespace. `mount` has no namespace, and ends with a slash.
+ * Throws UserError if a KV version 2 path lacks `data/`.
+ */
 export function placeCanary(path: string, mount: string, kvVersion: 1 | 2): CanaryPaths {
   const name = PREFIX + randomBytes(12).toString('hex')
   if (kvVersion === 1) return { kvVersion, key: `${path}/${name}`, removal: `${path}/${name}` }
@@ -43,13 +46,13 @@ export function placeCanary(path: string, mount: string, kvVersion: 1 | 2): Cana
   return { kvVersion, key: whole + name, removal }
 }
 
-/** For a token that may not look up the mount. */
+/** Guesses the KV version from the path, for when no token can look up the mount. */
 export function guessCanary(path: string): CanaryPaths {
   const mount = /^(.+?\/)data(?:\/|$)/.exec(path)?.[1]
   return placeCanary(path, mount ?? '', mount === undefined ? 1 : 2)
 }
 
-/** It covers the keys of all probes below the path, and nothing else. */
+/** Returns a policy that covers the keys of all probes below the path, and nothing else. */
 export function writePolicy({ kvVersion, key, removal }: CanaryPaths): string {
   const writeRule = (path: string, ...capabilities: readonly string[]): string =>
     `path "${path.replace(/[\da-f]+$/, '*')}" {\n  capabilities = [${capabilities.map((name) => `"${name}"`).join(', ')}]\n}`

@@ -24,18 +24,18 @@ import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { guessCanary, placeCanary, writePolicy, type CanaryPaths } from './canary-path.ts'
 
-/** Long enough for the election after a crash. */
+/** The removal is retried for this long, which outlasts the election after a crash. */
 const REMOVAL_MS_MAX = 45_000
 const CHECK_MS_MAX = 15_000
 const RETRY_MS = 250
-/** A write without a response may still be on its way when the key is removed. */
+/** The removal waits this long after a write with an unknown outcome, because that write may still be on its way. */
 const LATE_WRITE_MS = 2_000
 
 export interface Canary {
   readonly paths: CanaryPaths
   /** Throws UserError if the server refuses to create the key. */
   write(target: Target, position: number): Promise<Timed | Failure>
-  /** The position is 0 before the key exists. */
+  /** Reads the counter in the key. The position is 0 if the node does not have the key yet. */
   read(target: Target, signal: AbortSignal): Promise<(Timed & { readonly position: number }) | Failure>
   /** Whether an OpenBao standby admits that it lacks the last write. */
   isMissing(target: Target, signal: AbortSignal): Promise<boolean>
@@ -47,14 +47,14 @@ interface CanaryOptions {
   readonly path: string
   readonly credentials: Credentials
   readonly server: Server
-  /** The active node first. */
+  /** The addresses to use, with the active node first. */
   readonly targets: readonly Target[]
   readonly durationMs: number
   readonly signal: AbortSignal
 }
 
 const isSuccess = (reply: Reply | Failure): boolean => 'status' in reply && reply.status >= 200 && reply.status < 300
-/** Another node, or the same one later, would answer alike. */
+/** Whether an error is final, so that neither another node nor a retry would help. */
 const isRefusal = (reply: Reply | Failure): boolean => 'status' in reply && [400, 403, 404, 405].includes(reply.status)
 const readData = (reply: Reply | Failure): Reply['body'] => ('body' in reply ? asObject(reply.body['data']) : {})
 const toFailure = (reply: Reply | Failure): Failure => ({ error: describeReply(reply) })
@@ -80,7 +80,7 @@ async function sendToAny(
       reply = await send(target, request)
       if (isSuccess(reply) || isRefusal(reply) || isUnsent(reply) || !hasTime()) return reply
       if (!('status' in reply && isQuotaRefusal(reply))) continue
-      // Only a key that exists is worth another request.
+      // Only the removal waits for a quota, because it must not leave the key behind.
       if (!waitsForQuota) return reply
       wait = Math.max(wait, measureQuotaWait(reply))
     }
@@ -115,7 +115,7 @@ export async function prepareCanary(options: CanaryOptions): Promise<Canary> {
   return createCanary(paths, options, 'index' in mount ? mount.index : null)
 }
 
-/** A token that may not look itself up passes. */
+/** Throws UserError if the token could run out before the key is removed. A token that cannot look itself up passes. */
 function checkLifetime({ ttl, num_uses: uses }: Reply['body'], durationMs: number): void {
   if (typeof uses === 'number' && uses !== 0)
     throw new UserError('the token has a limited number of uses, so it could not remove the key: use another token')
@@ -135,7 +135,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
   let needsCas = false
   let version = 0
   let lastIndex: string | null = null
-  /** When the last write ended that may or may not have happened. */
+  /** This is the end time of the last write whose outcome is unknown. */
   let doubtedAt: number | null = null
   const noteVersion = (seen: unknown): void => {
     if (typeof seen === 'number') version = Math.max(version, seen)

@@ -4,16 +4,19 @@ import { readStatus } from '@fourtwelve/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hasReader, noteFailure, noteStatus, type Watch, type Watched } from './watch.ts'
 
-/** Where only the role matters, the polls are this many times rarer. */
+/** A node whose position is not being measured is polled this many times less often, only for its role. */
 const ROLE_ONLY_FACTOR = 12
 const ROLE_ONLY_MS_MAX = 2_000
 export const AFTER_ERROR_MS = 250
 
-/** Ends early at the signal. */
+/** Sleeps for `ms`, or until the signal aborts. The promise never rejects. */
 export const pause = (ms: number, signal: AbortSignal): Promise<void> =>
   sleep(Math.max(0, ms), undefined, { signal }).catch(() => undefined)
 
-/** A little more on average. With less spread, a round-robin load balancer would round all samples the same way. */
+/**
+ * Returns a random time from 0.6 to 1.6 times `ms`. With less jitter, a round-robin load balancer would bias all
+ * samples in the same way.
+ */
 export const vary = (ms: number): number => ms * (0.6 + Math.random())
 
 export async function pollStatus(watch: Watch, node: Watched, signal: AbortSignal): Promise<void> {

@@ -11,7 +11,10 @@ import {
 import { createLagRecord, type LagRecord } from '../samples/lag-record.ts'
 import { createTracker, type Tracker, type Write } from '../samples/tracker.ts'
 
-/** Behind a load balancer, one slow standby among four is missed in 1 of 100 samples. */
+/**
+ * Behind a load balancer, this many responses in a row must show a write. One slow standby among four is then missed in
+ * only 1 of 100 samples.
+ */
 const CONFIRMATIONS_SHARED = 16
 /** In a failover, two nodes can claim to be active. The new one counts once the old one has stopped for this long. */
 const HANDOVER_MS = 500
@@ -23,7 +26,7 @@ export type Method = 'index' | 'write'
 export interface Watched extends Target {
   readonly tracker: Tracker
   readonly record: LagRecord
-  /** Of its last answer. */
+  /** The role in the last status response, or null if there is none or the last request failed. */
   role: 'active' | 'standby' | null
   servesReads: boolean
   hasServedReads: boolean
@@ -51,13 +54,13 @@ export interface Watch {
   activeAddress: string | null
   /** Whether the active node's position and Raft's index have ever been equal, so that they count the same entries. */
   isPositionOfRaft: boolean
-  /** False at the end, while the standbys get time for the last writes. */
+  /** This becomes false at the end of the probe, while the standbys get time to show the last writes. */
   isTakingWrites: boolean
   writes: number
   failedWrites: number
   lastWriteError: string | null
   failoverCount: number
-  /** Milliseconds since the start. */
+  /** The times of failovers, in milliseconds since the start. */
   readonly failovers: number[]
 }
 
@@ -135,7 +138,7 @@ export function noteStatus(watch: Watch, node: Watched, status: Status): void {
   node.tracker.observe(status.position, status)
 }
 
-/** Lag begins at the commit, but a position can include entries that still wait for theirs. */
+/** Caps the active node's position at its commit index, because lag counts from the commit. */
 function limitToCommitted(watch: Watch, status: Status): Status {
   const { position, committed } = status
   if (position === null || committed === null) return status
@@ -153,7 +156,7 @@ function noteActive(watch: Watch, status: Status): void {
   if (watch.method === 'write' || !watch.isTakingWrites || position === null) return
   const known = isNewTerm ? null : (before?.position ?? null)
   if (before === null || known === null) {
-    // A standby may be stuck behind an idle cluster.
+    // The standbys must also reach the initial position, so that a stuck standby is found in an idle cluster.
     for (const { tracker } of watch.nodes) tracker.expect({ position, earliest: latest, latest, at: null })
   } else if (position > known) {
     // Of several new entries, the one in the middle was written nearest to the middle of the time.

@@ -7,10 +7,16 @@ import type { Canary } from './canary.ts'
 import { AFTER_ERROR_MS, pause, vary } from './poll-status.ts'
 import { hasReader, noteFailure, noteWrite, type Watch, type Watched } from './watch.ts'
 
-/** With Raft, a write tells the standbys that the one before is committed. So writes must be rare to change nothing. */
+/**
+ * The shortest pause between writes. In Raft, each write carries the commit of the previous one to the standbys, so
+ * frequent writes would shorten the lag that is being measured.
+ */
 const WRITE_PAUSE_MS_MIN = 250
 export const WRITE_RATE_MAX: number = 1000 / WRITE_PAUSE_MS_MIN
-/** At a load balancer, writes and reads share one rate, and a read that must wait is a gap in the measurement. */
+/**
+ * Behind a load balancer, writes leave room for this many reads. Both share one rate limit, and a delayed read is a gap
+ * in the measurement.
+ */
 const READS_PER_WRITE_MIN = 4
 /** A standby that is far behind is read less often, because each read is two lines in the audit log. */
 const READS_PER_LAG = 40
@@ -20,7 +26,7 @@ const READ_INTERVAL_FACTOR = 1.15
 /** This share of the writes through a load balancer is taken to be free of any wait for a standby. */
 const QUICK_WRITES_SHARE = 0.25
 
-/** Only an address that has just answered like a node gets the token. The active node comes first. */
+/** Lists the addresses whose last status request succeeded, with the active node first. No other gets the token. */
 export function listWritable({ nodes }: Watch): readonly Watched[] {
   const rank = ({ role, isShared }: Watched): number => (isShared ? 1 : role === 'active' ? 0 : 2)
   return nodes.filter(({ role }) => role !== null).toSorted((a, b) => rank(a) - rank(b))
@@ -33,7 +39,10 @@ interface Round {
   firstSeenAt: number
 }
 
-/** Each loop ends at the signal, but a write is never abandoned. The writing loop rejects with UserError. */
+/**
+ * Starts the loops, which end when the signal aborts. A write in flight is always awaited. The writing loop can reject
+ * with UserError.
+ */
 export function writeAndRead(watch: Watch, canary: Canary, signal: AbortSignal): readonly Promise<void>[] {
   const events = new EventEmitter().setMaxListeners(0)
   /** The position of the last write that was confirmed. */

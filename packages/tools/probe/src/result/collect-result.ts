@@ -21,10 +21,10 @@ import {
 /** A standby never catches up if it lacks a write at the end for this long, and for clearly longer than is usual. */
 const STUCK_MS_MIN = 5_000
 const STUCK_MEDIAN_FACTOR = 1.5
-/** It must also be about as far behind as it ever was. Otherwise this is one more stall. */
+/** A stuck standby must also be behind by this share of its highest lag. Otherwise, this is just another stall. */
 const STUCK_MAX_SHARE = 0.9
 
-/** One read can fall into the moment between a write and its index. */
+/** This many reads must look forwarded, because a single read can fall between a write and the update of its index. */
 const FORWARDED_READS_MIN = 2
 
 interface Run {

@@ -81,7 +81,10 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
   return steps
 }
 
-/** Null if an address may hide several nodes. A node that is down counts, because it will come back. */
+/**
+ * Counts the standbys that serve reads, or returns null if an address may hide several nodes. A node that is down
+ * counts, because it will come back.
+ */
 export function countStandbys({ addresses, standbys }: Measured): number | null {
   if (addresses.length === 1 || standbys.some(({ balancer }) => balancer)) return null
   const active = addresses.some(({ role }) => role === 'active') ? 1 : 0

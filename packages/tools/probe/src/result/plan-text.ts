@@ -11,7 +11,7 @@ export interface ProbePlan {
   readonly addresses: readonly string[]
   readonly durationMs: number
   readonly rate: number
-  /** Null if it only reads. */
+  /** The paths of the key that the probe writes, or null if the probe only reads. */
   readonly paths: CanaryPaths | null
   readonly skipsVerification: boolean
 }

@@ -21,9 +21,9 @@ export interface StandbyResult extends SavedStandby {
   readonly margin_ms: number | null
   /** The share of the status requests to this address that a standby answered. */
   readonly standby_share: number
-  /** Null without `--write`. */
+  /** The number of stale reads, or null without `--write`. */
   readonly stale_reads: number | null
-  /** For how long it had lacked a write at the end. */
+  /** How long the standby had lacked its oldest missing write when the probe ended. */
   readonly behind_ms: number
   readonly stall_count: number
   readonly stalls: readonly { readonly at_s: number; readonly lag_ms: number }[]
@@ -32,7 +32,7 @@ export interface StandbyResult extends SavedStandby {
 
 export interface AddressResult {
   readonly address: string
-  /** At the end. */
+  /** The role at the end of the probe. */
   readonly role: 'active' | 'standby' | 'balancer' | 'unreachable'
   readonly requests: number
   readonly failures: number
@@ -65,7 +65,7 @@ export interface Measured extends Omit<SavedProbe, 'summary'> {
   readonly writes: number
   readonly failover_count: number
   readonly failovers_at_s: readonly number[]
-  /** As the cluster names it. */
+  /** The active node's address, as `sys/leader` reports it. */
   readonly active_address: string | null
   readonly addresses: readonly AddressResult[]
   readonly standbys: readonly StandbyResult[]

@@ -20,7 +20,7 @@ const BARS = '▁▂▃▄▅▆▇█'
 const NO_SAMPLE = '·'
 const CHART_WIDTH_MAX = 30
 
-/** Null for a standby that was measured. */
+/** Describes why a standby has no ordinary result, or returns null if it has one. */
 export function describeState({ state, behind_ms: behind }: StandbyResult): string | null {
   switch (state) {
     case 'measured':
@@ -44,7 +44,7 @@ const FIGURES =
   'A sample is the time that one write took to show on a standby. Each bar is the highest lag of its part of the probe.'
 const INFERRED_HINT = 'this lag is inferred from WAL positions; --write checks it with reads'
 
-/** The plan of the probe has already said what was run, so the screen has no subject. */
+/** Formats the result. It does not say what was probed, because the plan has already printed that. */
 export function writeResultText(result: ProbeResult, { savedAs, isVerbose }: ProbeView, style: TextStyle): string {
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const rows = result.standbys.map((standby) => createRow(standby, result, style))
@@ -87,7 +87,7 @@ function createRow(standby: StandbyResult, result: ProbeResult, style: TextStyle
   }
 }
 
-/** Each bar is the highest lag of its time. All standbys have one scale. */
+/** Draws a sparkline in which each bar is the highest lag of its period. All standbys share one scale. */
 function drawChart({ timeline }: StandbyResult, { standbys, duration_s: duration }: ProbeResult): string {
   const top = Math.max(1, ...standbys.map(({ lag_ms: lag }) => lag?.max ?? 0))
   const width = Math.max(1, Math.min(CHART_WIDTH_MAX, Math.round(duration)))

@@ -3,13 +3,13 @@
 import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { FinishedRecord, UsualLag } from './lag-record.ts'
 
-/** Both are shares of the time between the bounds of a sample. `npm run bench:probe` checks the margin. */
+/** The bias and the noise, as shares of the distance between a sample's bounds. `npm run bench:probe` checks them. */
 const BIAS_SHARE = 0.1
 const NOISE_SHARE = 0.75
 /** A lag that is much shorter than the time between two polls comes out as about a quarter of that time. */
 const BIAS_INTERVAL_SHARE = 0.3
 
-/** With three digits, and in whole milliseconds. */
+/** Formats a duration, rounded to three significant digits and to whole milliseconds. */
 export const formatMs = (ms: number): string =>
   ms < 0.5 ? '0ms' : formatDuration(micros(Math.round(Number(ms.toPrecision(3))) * MICROS_PER_MS))
 
@@ -21,7 +21,9 @@ export function estimateMargin({ lag, low, high }: UsualLag, intervalMs: number)
   return bias + (NOISE_SHARE * width) / Math.sqrt(Math.max(1, lag.count()))
 }
 
-/** `5s/1h`: the longest stall, as often as any stall came. Null without stalls. */
+/**
+ * Returns a value for `--stalls`, such as `5s/1h`: the longest stall, at the rate of all stalls. Null means no stalls.
+ */
 export function fitStalls({ usual, stalls, stallCount }: FinishedRecord, durationMs: number): string | null {
   if (stallCount === 0) return null
   const length = Math.max(...stalls.map(({ lag }) => lag)) - usual.lag.quantile(0.5)

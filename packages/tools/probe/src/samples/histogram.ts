@@ -1,8 +1,8 @@
-/** Percentiles of any number of times, in flat memory. */
+/** Computes percentiles of any number of durations in constant memory. */
 
 /** The buckets grow by this factor, so a percentile is off by half a percent at most. */
 const GROWTH = Math.log(1.01)
-/** They reach from 0 to more than a year, in milliseconds. */
+/** This many buckets cover durations from 0 ms to more than a year. */
 const BUCKETS = 2_500
 
 export interface Histogram {

@@ -1,4 +1,4 @@
-/** All samples of one standby, in flat memory: their percentiles, their course, and the stalls among them. */
+/** Summarizes a standby's samples in bounded memory: their percentiles, their timeline, and the stalls among them. */
 
 import { createHistogram, type Histogram } from './histogram.ts'
 import { createTimeline, type TimelinePoint } from './timeline.ts'
@@ -12,9 +12,9 @@ const STALL_MS_MIN = 1_000
 const STALL_FACTOR = 4
 
 interface Stall {
-  /** The time of its first write. */
+  /** The time of the first write that the stall delayed. */
   readonly at: number
-  /** The highest lag in it. */
+  /** The highest lag during the stall. */
   readonly lag: number
 }
 
@@ -25,7 +25,7 @@ export interface FinishedRecord {
   readonly all: Histogram
   readonly usual: UsualLag
   readonly stallCount: number
-  /** The longest ones, in order of time. */
+  /** The longest stalls, in order of time. */
   readonly stalls: readonly Stall[]
   readonly timeline: readonly TimelinePoint[]
 }
@@ -50,7 +50,7 @@ export function createLagRecord(): LagRecord {
 
   function judge(sample: Sample): void {
     const { at, lag, low, weight } = sample
-    // At a low rate, the noise of polling alone can lift an estimate that far.
+    // The lower bound decides, because at a low rate, polling noise alone can lift the estimate above the threshold.
     const isHigh = low > findStallThreshold(all.quantile(0.5))
     // The last writes of a stall wait only briefly, but they are no part of the usual lag.
     if (at < stallEnd) current.lag = Math.max(current.lag, lag)

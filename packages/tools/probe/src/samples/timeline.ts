@@ -1,4 +1,4 @@
-/** The lag over time, in flat memory: when the points run out, each comes to stand for twice the time. */
+/** Records the lag over time in bounded memory. When the points run out, each pair of neighbors is merged. */
 
 const POINTS_MAX = 480
 const FIRST_STEP_MS = 250
@@ -12,7 +12,7 @@ export interface TimelinePoint {
 
 export interface Timeline {
   add(at: number, ms: number): void
-  /** In order. A time without samples has no point. */
+  /** Returns the points in order of time. A period without samples has no point. */
   listPoints(): readonly TimelinePoint[]
 }
 

@@ -6,11 +6,11 @@
 import type { Timed } from '@fourtwelve/real-cluster'
 import { createHistogram } from './histogram.ts'
 
-/** Past this number, every second write that a standby lacks stands for its neighbor, too. */
+/** When this many writes are pending, every second one is dropped, and its weight goes to its neighbor. */
 const PENDING_MAX = 1_024
-/** A standby can show a write before the probe has learned of it. */
+/** This many recent responses are kept, because a standby can show a write before the probe learns of it. */
 const RECENT_MAX = 256
-/** A sample that is this many times less exact than most of them has met a gap in the polling. */
+/** A sample whose bounds are this many times wider than usual fell into a gap in the polling. */
 const GAP_FACTOR = 4
 
 /** A position that the active node has reached between `earliest` and `latest`. */
@@ -26,10 +26,10 @@ export interface Sample {
   /** The time of the write. */
   readonly at: number
   readonly lag: number
-  /** The true lag lies between these two. */
+  /** The true lag lies between `low` and `high`. */
   readonly low: number
   readonly high: number
-  /** The number of writes that it stands for. */
+  /** The number of writes that the sample represents. */
   readonly weight: number
 }
 
@@ -39,9 +39,9 @@ export interface Tracker {
   isWaiting(): boolean
   /** For how long the standby has certainly lacked its oldest missing write. */
   measureBehind(): number
-  /** When that write was known to exist. */
+  /** Returns the time by which the oldest missing write was known to exist, or 0 if none is missing. */
   findOldestWrite(): number
-  /** Gives up the missing writes. */
+  /** Forgets the missing writes, without making samples of them. */
   reset(): void
 }
 

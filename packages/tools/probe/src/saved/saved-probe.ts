@@ -21,7 +21,7 @@ interface Percentiles {
 export interface SavedStandby {
   readonly address: string
   readonly samples: number
-  /** Null without samples. */
+  /** The percentiles of the lag, or null without samples. */
   readonly lag_ms: Percentiles | null
   /** How far the median may be off, in milliseconds. Files of format 1 lack it. */
   readonly margin_ms?: number | null | undefined
@@ -42,19 +42,21 @@ export interface SavedProbe {
   readonly version: string
   readonly enterprise?: boolean | undefined
   readonly standbys: readonly SavedStandby[]
-  /** The standbys that serve reads. After a failover, `standbys` has more rows. Null behind a load balancer. */
+  /**
+   * The number of standbys that serve reads, or null behind a load balancer. After a failover, `standbys` is longer.
+   */
   readonly standby_count?: number | null | undefined
-  /** Null if nothing was measured. */
+  /** The measured lag, or null if nothing was measured. */
   readonly lag: LagValue | null
   /** The range that the lag may really have, if the rate was too low to tell. */
   readonly rough_lag?: string | undefined
-  /** As for `compare --stalls`: `5s/1h`. */
+  /** The stalls in the notation of `compare --stalls`, such as `5s/1h`. */
   readonly stalls?: string | undefined
   /** The answer in one sentence. It says why, if `lag` is null. */
   readonly summary?: string | undefined
 }
 
-/** Half of the longest lag of a scenario leaves room to add a margin of error. */
+/** A time may be at most half of a scenario's longest lag, which leaves room to add a margin of error. */
 const time = z
   .number()
   .min(0)
