@@ -7,7 +7,7 @@
  * - No message repeats a token.
  */
 
-// Only the text module: the whole package takes longer to load than most commands run.
+// Help and errors need only text formatting. Import nothing large here, because every command would wait for it.
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { CommanderError, type Command } from 'commander'
 import type { CommandContext } from './terminal/command.ts'
@@ -57,10 +57,10 @@ async function runCommand(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** Returns the exit code. */
+/** Prints an error, and returns its exit code. */
 function reportError(error: unknown, argv: readonly string[], io: Io): number {
   if (error instanceof InterruptedError) return EXIT.interrupted
-  // Commander has already printed it.
+  // Commander has already printed its own errors.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.pass : EXIT.badInput
   if (error instanceof UserError) {
     io.stderr.write(`fourtwelve: ${error.message}\n`)

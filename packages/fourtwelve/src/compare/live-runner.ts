@@ -22,11 +22,11 @@ const LIVE_NAMES: readonly string[] = [
   'await-state+longer-wait',
 ]
 
-/** One of each kind: a live run takes as long as its workload. */
+/** Lists only one mitigation of each kind, because each live run takes real time. */
 export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =>
   listMitigations(scenario).filter(({ name }) => LIVE_NAMES.includes(name))
 
-/** Clusters that run at the same time. Each has a few threads that mostly wait. */
+/** The most clusters that run at the same time. Each has a few threads, which mostly wait. */
 const CLUSTERS_MAX = 4
 
 /** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
@@ -40,7 +40,7 @@ export function createLiveRunner(): WorkloadRunner {
     if (running >= CLUSTERS_MAX) await new Promise<void>((resolve) => void waiting.push(resolve))
     running += 1
     try {
-      // Only now, because a simulated comparison would wait for the server's code to load.
+      // The live runtime is imported on demand, so that a simulated comparison does not wait for it to load.
       const { runLive } = await import('../run/live-run.ts')
       return totalsOf((await runLive(scenario, {}, ending.signal)).run, scenario)
     } finally {

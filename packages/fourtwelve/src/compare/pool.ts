@@ -1,4 +1,4 @@
-/** Threads that run workloads, one after the other each. */
+/** A pool of threads, each of which runs one workload at a time. */
 
 import { countRunsInRound, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
@@ -18,8 +18,8 @@ const ENTRY = new URL('./workload-worker.js', import.meta.url)
 const YOUNG_MB = 192
 
 /**
- * A comparison takes seconds, of which V8 spends a third on compiling functions with all that they call inlined. Less
- * inlining makes a sweep of minutes no slower.
+ * This V8 flag limits inlining, on which V8 otherwise spends a third of a short comparison. A sweep of several minutes
+ * is no slower with it.
  */
 const COMPILE_SOONER = '--max-inlined-bytecode-size-cumulative=60'
 
@@ -44,7 +44,10 @@ function unwrap(result: WorkloadResult): JobTotals {
   return result.totals
 }
 
-/** Each thread loads and compiles the simulation again, which takes longer than a shortlist with so few jobs. */
+/**
+ * A short comparison with up to this many jobs uses no threads, because each thread would take longer to load and
+ * compile the simulation than to run the jobs.
+ */
 const JOBS_IN_THIS_THREAD_MAX = 500
 
 export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean =>
@@ -52,7 +55,9 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
     scenario.clients.reduce((jobs, { flowsMax }) => jobs + (flowsMax ?? Infinity), 0) <=
   JOBS_IN_THIS_THREAD_MAX
 
-/** Another core is free to compile, which saves this thread a sixth of its time. Only Node 20 has the flag. */
+/**
+ * This V8 flag optimizes functions sooner, on an idle core, which saves a sixth of the time. Only Node.js 20 has it.
+ */
 const COMPILE_EAGERLY = '--interrupt-budget=5000'
 
 export function runInThisThread(): WorkloadRunner {

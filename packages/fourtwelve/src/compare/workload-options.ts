@@ -11,7 +11,7 @@ import { jobsOption } from '../terminal/jobs-option.ts'
 import { platformOption } from '../inputs/platform-option.ts'
 import { listFlags, type WorkloadOptions } from '../inputs/workload.ts'
 
-/** A workload, and the mitigations to play. */
+/** The options of a workload, and the mitigations to simulate. */
 export interface PlayedWorkload extends WorkloadOptions {
   readonly only?: readonly Mitigation[]
 }
@@ -57,7 +57,7 @@ function readMitigations(text: string, before: readonly Mitigation[] = []): read
   })
 }
 
-/** The command with the options of its workload. `rest` are its other words. */
+/** Returns the command line that repeats a run with the same workload options. `rest` is appended to it. */
 export function workloadWords(
   command: string,
   file: string | undefined,

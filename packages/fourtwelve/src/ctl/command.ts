@@ -42,7 +42,7 @@ Errors are {"errors": [...]}: 400 for an invalid command, 409 for one that is im
 ${FAULT_NAMES.map(httpExample).join('\n')}
 `
 
-/** `POST /slow-disk  { "node": "n1", "by": "20ms" }` */
+/** Returns a line for the help, such as `POST /slow-disk { "node": "n1", "by": "20ms" }`. */
 function httpExample(name: FaultName): string {
   const body = JSON.stringify(exampleBody(name), null, 1).replaceAll(/\s+/g, ' ')
   return `  POST /${name.padEnd(20)}${body === '{}' ? '' : body}`.trimEnd()
@@ -55,7 +55,7 @@ function exampleBody(name: FaultName): JsonObject {
   return key === null || faultSpec(name).target === 'leader' ? parameters : { [key]: 'n1', ...parameters }
 }
 
-/** `slow-disk n1 20ms` */
+/** Returns example arguments for `ctl`, such as `slow-disk n1 20ms`. */
 function ctlExample(name: FaultName): string {
   const words = positionalKeys(name)
   const parts = Object.entries(exampleBody(name)).map(([key, value]) => {

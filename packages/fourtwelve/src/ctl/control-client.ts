@@ -33,7 +33,7 @@ export function controlAddress(given: string | undefined, { env, readText }: Pic
   return control
 }
 
-/** `body` null sends a GET. Throws UserError. */
+/** Sends a POST, or a GET if `body` is null, and returns the JSON response. Throws UserError if the call fails. */
 export async function callControl(address: string, path: string, body: JsonObject | null): Promise<JsonObject> {
   let text = ''
   await readControl(address, path, body, (chunk) => {

@@ -84,7 +84,7 @@ const LINK_COLUMNS: readonly TableColumn[] = [
   whenTrue('cut', 'cut', 'cut'),
 ]
 
-/** With performance replication: which cluster copies which. */
+/** Formats the table of primary and secondary clusters. Without performance replication, there is none. */
 function clusterLines(clusters: JsonValue | undefined, style: TextStyle): string[] {
   const lines = table(CLUSTER_COLUMNS, clusters, style)
   return lines.length === 0 ? [] : [...lines, '']

@@ -9,7 +9,7 @@ import { keyOf, type CoordinatesOf } from './sweep.ts'
 export interface SweepRuns {
   /** Points that differ only in their lag share a scenario, because the page can set a lag. */
   readonly scenarios: Readonly<Record<string, Scenario>>
-  /** By `keyOf`. `scenario` is a key of `scenarios`. */
+  /** The runs, with keys from `keyOf`. Each `scenario` is a key of `scenarios`. */
   readonly points: Readonly<Record<string, Omit<PointRun, 'scenario'> & { readonly scenario: string }>>
 }
 

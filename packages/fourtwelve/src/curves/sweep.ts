@@ -31,22 +31,24 @@ export interface SweepOptions {
   readonly axis: Axis
   readonly scenarioAt: (at: Coordinates) => Scenario
   readonly run: (scenario: Scenario) => Promise<JobTotals>
-  /** From an earlier run of the same sweep. */
+  /** The points from an earlier run of the same sweep, which are not simulated again. */
   readonly known: readonly SweepPoint[]
   /** Gets each new point, in no particular order. */
   readonly onPoint: (point: SweepPoint, progress: SweepProgress) => void
 }
 
 interface SweepProgress {
-  /** With the known ones. */
+  /** The number of finished points, including those from an earlier run. */
   readonly points: number
   readonly finishedCurves: number
 }
 
-/** A point has the total rate; the axis sets the rate per client. */
+/**
+ * Returns a point's values on the axes. They can differ: a point has the total rate, and the axis the rate per client.
+ */
 export type CoordinatesOf = (point: SweepPoint) => Coordinates
 
-/** Each running curve keeps the scenarios of its points in memory. */
+/** Only this many curves run at once, because each keeps the scenarios of its points in memory. */
 const RUNNING_CURVES_MAX = 32
 
 export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
@@ -93,7 +95,7 @@ async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<
 
 async function runRange(range: Range, measure: (x: number) => Promise<FigureRow>): Promise<void> {
   let points: Parameters<typeof nextValues>[1] = []
-  // Ends, because a curve has a limited number of points.
+  // This loop ends, because `nextValues` limits the number of points of a curve.
   for (let values = nextValues(range, points); values.length > 0; values = nextValues(range, points)) {
     const added = await Promise.all(
       values.map(async (x) => {
@@ -105,7 +107,6 @@ async function runRange(range: Range, measure: (x: number) => Promise<FigureRow>
   }
 }
 
-/** The mitigations times the other axes. */
 export const isList = (values: Axis['values']): values is readonly number[] => Array.isArray(values)
 
 type Place = Omit<SweepPoint, 'rows'>
@@ -123,6 +124,6 @@ function placeOf(scenario: Scenario): Place {
   }
 }
 
-/** As flags of the workload. */
+/** Converts coordinates to the values of `--lag`, `--standbys` and `--rate`. */
 export const flagsOf = (at: Coordinates): Readonly<Partial<Record<AxisName, string>>> =>
   Object.fromEntries(Object.entries(at).map(([name, value]) => [name, AXES[name as AxisName].format(value)]))

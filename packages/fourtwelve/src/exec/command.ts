@@ -57,7 +57,7 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
     .argument('<command...>', 'the command with its arguments, after --')
     .passThroughOptions()
   addClusterOptions(command)
-    // A reset keeps it, because the command has got it already.
+    // The root token is fixed by default, so that the command's VAULT_TOKEN stays valid after a reset.
     .option('--root-token <token>', 'root token to use', 'root')
     .option(
       '--setup <command>',

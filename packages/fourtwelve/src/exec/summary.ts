@@ -4,7 +4,7 @@ import type { Dialect } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { RequestCounts } from '@fourtwelve/test-cluster'
 
-/** Several HTTP libraries retry a GET but not a POST. */
+/** Warns that no write was refused. That matters because several HTTP libraries retry a GET, but not a POST. */
 const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
   `fourtwelve: note: only reads got a ${behind.status}, but a standby refuses writes too.`,
   `hint: send a write with a new ${newToken === 'behind' ? 'token' : 'index'} to an address in FOURTWELVE_STANDBYS`,

@@ -24,7 +24,7 @@ const NOTHING =
   'The text has no Vault token, X-Vault-Index header, status of a node, or known error. ' +
   'Known errors are those around lag and failovers. Paste the whole message of the client, or the output of curl -v.'
 
-/** A word with a dot or a slash is more likely a mistyped file name than an error message. */
+/** Explains why nothing was found. A single word with a dot or a slash is probably a mistyped file name. */
 function describeNothing(inputs: readonly StreamedInput[]): string {
   const [mistake] = inputs.flatMap(({ name, head }) => {
     if (head?.trim() === '' && inputs.length === 1) return `There is nothing to explain: ${name} is empty.`

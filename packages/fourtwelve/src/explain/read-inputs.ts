@@ -13,7 +13,7 @@ import {
 import { UserError } from '@fourtwelve/text'
 import type { Io } from '../terminal/io.ts'
 
-/** A misspelled file name must not be explained as a text in which nothing is found. */
+/** An argument that matches this must be a readable file, so that a misspelled name is not explained as a text. */
 const FILE_NAME = /^\S+\.(?:log|txt|json|ndjson|out|err|hcl|ya?ml|gz|csv)$/i
 
 export async function readInput(input: string, io: Io): Promise<string> {
@@ -27,7 +27,7 @@ export async function readInput(input: string, io: Io): Promise<string> {
   return input
 }
 
-/** So much of a file tells whether it is meant for another command. */
+/** The first characters of a file, up to this many, are kept to recognize a file that is meant for another command. */
 const HEAD_LENGTH = 1 << 18
 
 export interface StreamedInput {
@@ -36,7 +36,10 @@ export interface StreamedInput {
   readonly head: string | null
 }
 
-/** An access log may have any size, because the explainer keeps none of its lines. Throws UserError. */
+/**
+ * Feeds the inputs to the explainer. Throws UserError for an unreadable or oversized file. An access log may have any
+ * size, because its lines are only counted.
+ */
 export async function streamInputs(
   inputs: readonly string[],
   explainer: Explainer,

@@ -26,7 +26,10 @@ export const outOption = (): Option =>
 
 const NAMES_TRIED_MAX = 1_000
 
-/** The user may have edited an earlier finding, so a different one goes next to it: `a-1.2.yaml` after `a-1.yaml`. */
+/**
+ * Chooses a file name that overwrites no earlier finding, which the user may have edited: `a-1.2.yaml` after
+ * `a-1.yaml`.
+ */
 function findPlace(path: string, scenario: string, io: Io): { readonly file: string; readonly isWritten: boolean } {
   for (let nth = 1; nth <= NAMES_TRIED_MAX; nth += 1) {
     const file = nth === 1 ? path : path.replace(/\.yaml$/, `.${nth}.yaml`)

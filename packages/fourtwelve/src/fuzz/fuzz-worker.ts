@@ -11,7 +11,7 @@ const port = parentPort
 if (port === null) throw new Error('this module is the entry of a thread: start it as a worker')
 const post = (message: FuzzMessage | FileSeedRun | FileFound): void => port.postMessage(message)
 
-/** The package has this module as CommonJS, which has no `await` outside of functions. */
+/** This is a function because the npm package has this module as CommonJS, which lacks top-level `await`. */
 async function runTask(): Promise<void> {
   const task = workerData as FuzzTask | FileTask
   if (task.mutant !== null) loadMutant(task.mutant)

@@ -9,23 +9,22 @@ import type { FuzzFinding, SeedRun } from '@fourtwelve/fuzzer'
 import { z } from 'zod'
 import { PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 
-/** Without what its scenario violates after shrinking. */
 export type SeedFinding = Omit<FuzzFinding, 'kind' | 'stillViolated'>
 
 interface Violations {
   readonly invariant: string
-  /** How many seeds violate it. */
+  /** The number of seeds that violate the invariant. */
   readonly count: number
-  /** The lowest ones. */
+  /** The lowest of these seeds, up to SEEDS_LISTED_MAX. */
   readonly seeds: readonly number[]
 }
 
 export interface SeedRangeJson extends Part {
   readonly kind: 'fuzz'
   readonly version: 1
-  /** Null for the unmodified node. */
+  /** The name of the injected mutant, or null for the unmodified node. */
   readonly mutant: string | null
-  /** Of all shards. */
+  /** The whole range of seeds, across all shards. */
   readonly seeds: { readonly from: number; readonly to: number }
   /** The seeds of a shard are run in their order, so this number tells which are done. */
   readonly scenarios: number
@@ -33,13 +32,13 @@ export interface SeedRangeJson extends Part {
   readonly operations: number
   /** Runs that threw an error. */
   readonly unfinished: number
-  /** By name. */
+  /** The violations, sorted by the name of their invariant. */
   readonly violations: readonly Violations[]
-  /** Of the lowest seed that violates an invariant. */
+  /** The counterexample of the lowest seed that violates an invariant. */
   readonly finding: SeedFinding | null
 }
 
-/** For each invariant. */
+/** The most seeds that are listed for each violated invariant. */
 export const SEEDS_LISTED_MAX = 100
 
 export function addSeed(range: SeedRangeJson, { seed, totals }: SeedRun): SeedRangeJson {
@@ -71,13 +70,13 @@ function addViolations(a: readonly Violations[], b: readonly Violations[]): read
   return [...sums.values()].toSorted((x, y) => (x.invariant < y.invariant ? -1 : 1))
 }
 
-/** Null if all invariants held. */
+/** Returns null if all invariants held. */
 export function lowestViolatingSeed({ violations }: SeedRangeJson): number | null {
   const seeds = violations.flatMap(({ seeds: [lowest] }) => lowest ?? [])
   return seeds.length === 0 ? null : Math.min(...seeds)
 }
 
-/** `parts` are all parts of one range. */
+/** Merges the results of all shards of one range of seeds. */
 export function joinSeedRanges([first, ...others]: readonly [
   SeedRangeJson,
   ...(readonly SeedRangeJson[]),

@@ -18,7 +18,7 @@ import { flagsOf } from './task-flags.ts'
 import { describeFinding, seedRangeText } from './text.ts'
 import { runFuzzThread, startFuzzThread } from './threads.ts'
 
-/** Both are included. */
+/** A range of seeds that includes both of its ends. */
 export type Seeds = SeedRangeJson['seeds']
 
 interface SeedRangeOptions extends PrintOptions {
@@ -83,7 +83,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
   return printSeedRange(range, options, io)
 }
 
-/** Writes the scenario of the finding, too. */
+/** Prints the result, and writes the counterexample's scenario and the JUnit file. */
 export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
   const { finding, mutant } = range
   const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }

@@ -20,17 +20,17 @@ import type { Switches } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { runAndCheck } from '../run/simulate-scenario.ts'
 
-/** Runs to shrink one scenario. */
+/** The most runs that are spent on shrinking one scenario. */
 const SHRINK_TRIES = 500
-/** Below this size, no smaller scenario is looked for. */
+/** Once a counterexample has at most this many steps, no other seeds are searched for a smaller one. */
 const STEPS_WANTED = 10
-/** Scripts that are tried instead of a load that violates the invariant. */
+/** This many following seeds are tried as scripts (scenarios with only steps), to replace a large counterexample. */
 const SCRIPTS_TRIED = 120
-/** Share of the budget for shrinking a load, before scripts are tried. */
+/** The share of the budget for shrinking a scenario with clients. The rest is left for trying scripts. */
 const LOAD_SHARE = 0.4
-/** Time for shrinking if no time is left. */
+/** Shrinking gets at least this long, even if the search has used up its time. */
 const SHRINK_MS = 8_000
-/** Takes about as long. */
+/** The budget in simulated events, which take about as long as SHRINK_MS. */
 const SHRINK_EVENTS = 300_000
 
 /** What shrinking may cost: time, or simulated events if the result has to be the same on every machine. */
@@ -40,7 +40,7 @@ interface Budget {
   spent(): number
 }
 
-/** `end` is a time of `performance.now()`. Null: count events. */
+/** `end` is a deadline on the clock of `performance.now()`. With null, the budget counts events instead of time. */
 export function startBudget(end: number | null): Budget {
   if (end === null) {
     let events = 0
@@ -57,7 +57,7 @@ export function startBudget(end: number | null): Budget {
 
 export type Failover = Switches['failover']
 
-/** What decides the scenario of a seed. */
+/** The options that, together with a seed, determine the generated scenario. */
 export type Variant = Pick<FuzzTask, 'failover' | 'dialect' | 'wide' | 'liveness'>
 
 export function generateDraft(seed: number, kind: DraftKind | null, { dialect, wide, liveness }: Variant): Draft {
@@ -98,6 +98,6 @@ export function shrinkOrReplace(
   return best
 }
 
-/** A load is always larger than a script. */
+/** Measures a counterexample. A client counts as 1,000 steps, so that scenarios with only steps are preferred. */
 const sizeOf = ({ draftRun: { file } }: Shrunk): number =>
   stepsOf(file).length + 1000 * (file.clients?.length ?? 0) + (file.faults?.length ?? 0)

@@ -2,7 +2,7 @@
 
 import type { FuzzTask } from '@fourtwelve/fuzzer'
 
-/** Empty, or with a space before each flag. */
+/** Returns the flags as text to append to a command, with a space before each flag. */
 export const flagsOf = ({
   mutant,
   failover,

@@ -7,12 +7,12 @@ import { count, formatHint, formatVerdict, textWidth, wrapText, type TextStyle }
 import type { FindingFile } from './finding-file.ts'
 import type { SeedFinding, SeedRangeJson } from './seed-range-json.ts'
 
-/** The seeds that were run. Threads take turns, at different speeds. */
+/** The seeds that were run. There can be gaps at the end, because the threads run at different speeds. */
 export interface SeedsRun {
   readonly first: number
-  /** Every seed of the shard up to this one. Null: not even the first. */
+  /** All seeds of the shard up to this one were run. It is null if the first seed was not. */
   readonly all: number | null
-  /** The highest seed. Null: none. */
+  /** The highest seed that was run, or null if none was. */
   readonly last: number | null
 }
 
@@ -26,7 +26,7 @@ export interface FuzzResult {
   readonly isInterrupted: boolean
 }
 
-/** With its last newline. */
+/** Formats the result of a timed search, with a final newline. */
 export function fuzzText(result: FuzzResult, style: TextStyle): string {
   const { totals, finding, isInterrupted } = result
   const { scenarios, violated } = totals
@@ -45,7 +45,7 @@ export function fuzzText(result: FuzzResult, style: TextStyle): string {
   ].join('\n')
 }
 
-/** With its last newline. `finding` is that of the range. */
+/** Formats the result of `fuzz --seeds`, with a final newline. */
 export function seedRangeText(
   range: SeedRangeJson,
   finding: (SeedFinding & FindingFile) | null,
@@ -66,7 +66,7 @@ const formatPass = (style: TextStyle): readonly string[] => ['', ...formatVerdic
 export const describeFinding = ({ seed, invariant, explanation, repro }: SeedFinding & FindingFile): string =>
   `seed ${seed} violates ${invariant}: ${explanation}\n${repro}`
 
-/** The JSON has more. */
+/** The text shows this many seeds for each invariant. The JSON lists more. */
 const SEEDS_SHOWN = 5
 
 function describeViolations({ invariant, count: all, seeds }: SeedRangeJson['violations'][number]): string {
@@ -143,7 +143,7 @@ export function fuzzJson({ totals, seeds, shard, jobs, mutant, finding, isInterr
   }
 }
 
-/** Has the text of the scenario if it could not be written. */
+/** The JSON includes the text of the scenario if its file could not be written. */
 function findingJson(finding: FuzzFinding & FindingFile): object {
   const { kind: _, scenario, file, problem, stillViolated, withoutMutant, ...rest } = finding
   return {
@@ -154,7 +154,6 @@ function findingJson(finding: FuzzFinding & FindingFile): object {
   }
 }
 
-/** The progress line. */
 export const formatFuzzProgress = ({ scenarios, violated }: FuzzTotals, milliseconds: number, time: Micros): string =>
   violated.length > 0
     ? `${count(scenarios, 'scenario')}: ${violated[0]} violated, shrinking`

@@ -15,7 +15,7 @@ import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
 
 interface TimedFuzzOptions {
   readonly time: Micros
-  /** The first one. */
+  /** The first seed. */
   readonly seed: number
   readonly jobs: number
   readonly shard: Shard

@@ -117,7 +117,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       const only = trials.filter((name) => !flags.skip?.includes(name))
       finish(await runGrade(words, { ...flags, only }, plan, withServer, protection, io))
     })
-  // They are accepted, so that `grade` can replace `exec` in a command line.
+  // `--lag` and `--balancer` have no effect, but are accepted so that `grade` can replace `exec` in a command line.
   for (const option of command.options) if (option.long === '--lag' || option.long === '--balancer') option.hideHelp()
 }
 

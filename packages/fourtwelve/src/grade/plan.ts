@@ -15,7 +15,7 @@ export interface GradeFlags extends Pick<
 > {
   readonly only?: readonly TrialName[]
   readonly skip?: readonly TrialName[]
-  /** Milliseconds. */
+  /** The value of `--timeout`, in milliseconds. */
   readonly timeout?: number
   readonly setup?: string
   readonly until?: string
@@ -42,10 +42,15 @@ export const POSITIONS_DEFAULT = 20
 export const TIMEOUT_MS_DEFAULT = 60_000
 export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
 
-/** No quick failover waits for it, and a busy machine must not cause an election in the middle of another trial. */
+/**
+ * This long timeout keeps a busy machine from causing an election during a trial. Quick failovers do not wait for it.
+ */
 const QUIET_ELECTION_TIMEOUT = seconds(60)
 
-/** A reset restores a backup, whose log is shorter. In the same epoch, the tokens of a setup would then get a 412. */
+/**
+ * A restore must start a new epoch. A reset restores a backup with a shorter log, so the tokens from `--setup` would
+ * otherwise get a 412.
+ */
 const RESTORE_SETTING = ['switches.epoch_on_restore', 'incremented'] as const
 
 /** Throws UserError for a flag or a file that cannot be used. */

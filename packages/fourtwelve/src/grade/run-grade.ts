@@ -29,7 +29,7 @@ export async function runGrade(
   let grades: Grades | null = null
   const variables: Record<string, string> = {}
   try {
-    // They are opened first, so that a path that cannot be written is reported at once.
+    // The output files are opened first, so that a path that cannot be written is reported at once.
     junit = flags.junit === undefined ? null : io.createFile(flags.junit, 'replace')
     page = openReport(flags.report, io)
     grades = await gradeOnCluster(

@@ -79,7 +79,7 @@ function listInvariants({ json }: CheckOptions, { stdout, env }: Io): ExitCode {
 function check(files: readonly string[], { json, verbose, report: page }: CheckOptions, io: Io): ExitCode {
   const { stdout, env } = io
   const pageFile = openReport(page, io)
-  /** Of the last run. */
+  /** This list holds only the page of the last run. */
   const pages: RunData[] = []
   const codes: ExitCode[] = []
   const textOptions = { showsFile: files.length > 1, isVerbose: verbose === true }
@@ -143,7 +143,7 @@ interface PartialRun {
 
 interface CheckedRun {
   readonly report: CheckReport
-  /** With --report. */
+  /** The recorder for `--report`, or null without that flag. */
   readonly recorder: RunRecorder | null
 }
 

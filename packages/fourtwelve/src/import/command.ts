@@ -81,7 +81,7 @@ function findStats(path: string): Stats | null {
   }
 }
 
-/** Throws UserError before a long log is read in vain. */
+/** Checks `--output` before a long log is read, and throws UserError if it cannot be used. */
 function checkOutput(paths: readonly string[], { output, force }: ImportOptions): 'replace' | 'refuse' {
   const existing = output === undefined ? null : findStats(output)
   if (existing === null) return 'refuse'

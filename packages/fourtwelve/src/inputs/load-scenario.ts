@@ -9,14 +9,14 @@ import { readScenario } from './shipped-scenarios.ts'
 export interface LoadOptions {
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
-  /** Null: the seed in the file. */
+  /** With null, the seed in the file is used. */
   readonly seed: number | null
   readonly readText: ReadText
   /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
 }
 
-/** `problems`: one message for each error in the file. */
+/** Returns the scenario, or one message for each error in the file. */
 export function loadScenario(
   file: string,
   { set, seed, readText, warn }: LoadOptions,

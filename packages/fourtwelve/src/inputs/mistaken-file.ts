@@ -4,10 +4,10 @@ import { explainMistake, INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { UserError } from '@fourtwelve/text'
 import type { Io } from '../terminal/io.ts'
 
-/** No lag and no address looks like this. */
+/** Matches file names, but no valid lag or address. */
 const FILE_NAME = /^(?!https?:).*\.(?:json|hcl|log)$/i
 
-/** Throws UserError, which says what the file is and what to run. */
+/** If `word` names a file from a real Vault, throws a UserError that says what the file is and what to run. */
 export function refuseVaultFile(word: string | undefined, readText: Io['readText']): void {
   if (word === undefined || !FILE_NAME.test(word)) return
   const read = readText(word, INPUT_BYTES_MAX)

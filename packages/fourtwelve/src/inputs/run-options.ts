@@ -6,7 +6,7 @@ import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError } from 'commander'
 
 export interface RunOptions {
-  /** Instead of the seeds in the files. */
+  /** Overrides the seeds in the files. */
   readonly seed?: number
   readonly set: readonly Setting[]
   /** The value of `--lag`. It is also the last lag in `set`. */
@@ -21,12 +21,12 @@ export interface RunOptions {
   readonly trace?: true
   readonly updateExpected?: true
   readonly live?: true
-  /** Each has one address, or several with commas. */
+  /** The values of `--against`. Each is one address, or several that are separated by commas. */
   readonly against?: readonly string[]
   readonly yes?: true
   readonly mitigation?: string
   readonly rate?: number
-  /** `main.ts` loads it before the modules that it changes. */
+  /** `main.ts` loads the mutant before the modules that it changes. */
   readonly mutant?: string
 }
 
@@ -78,7 +78,7 @@ export function readSeed(text: string): number {
   throw new InvalidArgumentError('Use an integer from 0 to 2^53-1.')
 }
 
-/** `a.b=c`. The value can contain `=`. */
+/** Parses `a.b=c`, and appends it to the earlier settings. The value may contain `=`. */
 export function readSetting(text: string, before: readonly Setting[] = []): readonly Setting[] {
   const at = text.indexOf('=')
   if (at > 0) return [...before, [text.slice(0, at), text.slice(at + 1)]]

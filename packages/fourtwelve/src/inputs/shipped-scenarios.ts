@@ -7,7 +7,7 @@ import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const FOLDER = new URL('../../../../scenarios/', import.meta.url)
-/** How they are named, also in other directories. */
+/** Matches the path by which users name a bundled scenario from any directory, such as `scenarios/01*.yaml`. */
 const SHIPPED = /^scenarios[/\\]([\w*?[\]!-]+)(?:\.yaml)?$/
 
 /** Returns the scenarios of this package that a name or a pattern such as `scenarios/01*` stands for. */

@@ -19,7 +19,7 @@ import { refuseVaultFile } from './mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface WorkloadOptions extends DialectFlag {
-  /** Not with a file. */
+  /** The built-in workload. It cannot be combined with a file. */
   readonly flow?: WorkloadName
   readonly lag?: string
   readonly standbys?: string
@@ -68,7 +68,7 @@ export const listFlags = ({
     cores,
   }).flatMap(([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]))
 
-/** Throws UserError. Flags override the file. */
+/** Loads a file or a built-in workload, and lets the flags override it. Throws UserError if it is invalid. */
 export function loadWorkload(
   file: string | undefined,
   options: WorkloadOptions,
@@ -101,7 +101,7 @@ function unwrap(read: { readonly scenario: Workload } | { readonly problems: rea
   return read.scenario
 }
 
-/** The user wrote `--lag 5`, not `--set lag=5`. */
+/** Rewrites an error to name the flag that the user typed, such as `--lag 5` instead of `--set lag=5`. */
 const nameFlag = (problem: string): string =>
   problem.replace(
     /^--set (dialect|lag|standbys|rate|client|can_change|platform|balancing|active_busy|cores)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,

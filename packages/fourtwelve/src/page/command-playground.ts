@@ -67,7 +67,7 @@ async function playground(scenario: string | undefined, options: PlaygroundOptio
   return EXIT.pass
 }
 
-/** The address has the text of a file, or the name of a built-in workload. Throws UserError. */
+/** Returns the URL hash that opens a file or a built-in workload, and the parsed file. Throws UserError. */
 async function packWorkload(
   file: string | undefined,
   options: PlaygroundOptions,
@@ -90,7 +90,9 @@ async function packWorkload(
   return { hash: `#${parts.join('&')}`, ...(written === null ? {} : { file: { text, written } }) }
 }
 
-/** The page learns the platform from the key of a file, so a built-in workload becomes one. */
+/**
+ * Adds the key `platform` to a scenario's text, where the page reads it. A built-in workload is first written as text.
+ */
 function addPlatform(text: string, isBuiltIn: boolean, options: PlaygroundOptions): string {
   const [read] = readYamlDocuments(isBuiltIn ? writeWorkload(text as WorkloadName, listFlags(options)) : text)
   if (read === undefined || 'excess' in read || read.document.errors.length > 0)

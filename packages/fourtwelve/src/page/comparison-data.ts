@@ -48,7 +48,7 @@ import { keyOf } from '../curves/sweep.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { readPlayground } from './write-page.ts'
 
-/** `commandWithLag`: repeats it in one run at another lag, which follows. */
+/** `commandWithLag` ends in `--lag`. The page appends a lag, to show how to repeat the comparison at that lag. */
 export function comparisonData(report: ComparisonReport, commandWithLag: string): ComparisonData {
   const { scenario, runtime, results } = report
   const { workload, seed, rows, recommendation, command } = comparisonJson(report)
@@ -108,14 +108,14 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
   }
 }
 
-/** The playground has computed most of what the strips of the usual job show. */
+/** For the default workload, the charts reuse the playground's precomputed results. */
 const againOf = (scenario: Scenario, command: string): ComparedAgain => ({
   scenario,
   command,
   sweep: isUsualJob(scenario) ? sweepOfPlayground(scenario) : {},
 })
 
-/** With any constant lag. */
+/** Whether a scenario is the built-in workload `job`, with any constant lag. */
 function isUsualJob(scenario: Scenario): boolean {
   const usual = builtInWorkload('job', [])
   return (
@@ -146,7 +146,7 @@ function record({ mitigation }: MitigationResult, scenario: Scenario): RecordedR
   return { recording: recorder.recording(), changed }
 }
 
-/** Returns the row whose problem the pictures show: today's, or else another one in which jobs go wrong. */
+/** Returns the row whose problem the timelines show: the baseline, or else another row with failed or stale jobs. */
 function chooseLead(results: readonly MitigationResult[]): MitigationResult | undefined {
   const wrong = results.filter((result) => countWrong(result.totals) > 0)
   return (
@@ -154,7 +154,7 @@ function chooseLead(results: readonly MitigationResult[]): MitigationResult | un
   )
 }
 
-/** Returns the scenario with the seed of the first run in which that row has its problem. */
+/** Returns the scenario with the seed of the first run that shows the problem of the row `lead`. */
 function findTellingRun(lead: MitigationResult | undefined, scenario: Scenario, runs: number): Scenario {
   if (lead === undefined || runs === 1) return scenario
   const seeded = Array.from({ length: Math.min(runs, RUNS_SEARCHED_MAX) }, (_, nth) => ({
@@ -164,12 +164,12 @@ function findTellingRun(lead: MitigationResult | undefined, scenario: Scenario, 
   return seeded.find((one) => !lacksProblem(record(lead, one).recording, lead.totals)) ?? scenario
 }
 
-/** Of more jobs that went wrong, only the first are compared with each other. */
+/** At most this many jobs are considered for the timelines. */
 const CANDIDATES_MAX = 200
 
 /**
- * Of the worst jobs in the `lead`, it returns the one that most mitigations do not help, or that takes longest under
- * all of them together. It is in the first half of them, so that others follow it in the picture.
+ * Chooses the job that the timelines show. Among the worst jobs in `lead`, it prefers the one that the fewest
+ * mitigations help, and then the slowest. Only the first half is considered, so that other jobs follow it.
  */
 function chooseJob(lead: Recording | undefined, recordings: readonly Recording[]): JobName | undefined {
   const worst = lead === undefined ? [] : listWorstJobs(lead)

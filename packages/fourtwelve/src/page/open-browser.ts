@@ -5,14 +5,16 @@ import type { Io } from '../terminal/io.ts'
 
 type Opener = readonly [program: string, ...words: string[]]
 
-/** Returns null if there is no screen. No opener is a shell, which would end the address at its first `&`. */
+/**
+ * Returns the program that opens a URL, or null without a display. It is never a shell, which would cut the URL at `&`.
+ */
 export function chooseOpener(platform: NodeJS.Platform, env: Io['env']): Opener | null {
   if (platform === 'darwin') return ['open']
   if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler']
   return env['DISPLAY'] || env['WAYLAND_DISPLAY'] ? ['xdg-open'] : null
 }
 
-/** On a machine without a browser, the printed address has to do. */
+/** Failures are ignored, because the user can still open the printed URL. */
 export function openBrowser(address: string, { env }: Io): void {
   const opener = chooseOpener(process.platform, env)
   if (opener === null) return

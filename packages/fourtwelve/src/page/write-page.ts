@@ -14,8 +14,8 @@ const PLAYGROUND = fileURLToPath(import.meta.resolve('@fourtwelve/page/playgroun
 export const readPlayground = (): PlaygroundData => JSON.parse(readFileSync(PLAYGROUND, 'utf8')) as PlaygroundData
 
 /**
- * Opens the file before a long run, so that an invalid path is reported first, and names it when it is written. Throws
- * UserError.
+ * Opens the report's file before a long run, so that an invalid path throws UserError early. Closing the file prints
+ * its path.
  */
 export function openReport(path: string | undefined, io: Io): TextSink | null {
   if (path === undefined) return null

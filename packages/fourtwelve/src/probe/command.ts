@@ -142,7 +142,7 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
   return deliver(result, flags, io)
 }
 
-/** A wrong path must not cost hours. The file is replaced only at the end, so a failed probe keeps the last. */
+/** Checks an output path before a probe that may take hours. The file is left as it is, so a failed probe keeps it. */
 function checkWritable(path: string, io: Io): void {
   const problem = io.dirError(dirname(path))
   if (problem !== null) throw new UserError(`${path} cannot be written: ${dirname(path)} ${problem}`)

@@ -36,7 +36,7 @@ interface CheckedFile {
   readonly run: PreparedRun
 }
 
-/** No file is played unless all can be, and the user has agreed to all plans. */
+/** Runs the files on a real cluster, but only if all of them pass the checks and the user has confirmed all plans. */
 export async function runAgainst(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
   if (files.some((file) => /^https?:\/\//.test(file)))
     throw new UserError('--against takes its addresses as one word: join them with commas, without spaces')
@@ -94,7 +94,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   }
 }
 
-/** Prints what is wrong with the file, and returns null then. */
+/** Runs `act`. If that throws an error about the user's input, prints it with the file's name and returns null. */
 async function inFile<Result>(file: string, io: Io, act: () => Result | Promise<Result>): Promise<Result | null> {
   try {
     return await act()

@@ -1,4 +1,7 @@
-/** Stops a run before Node would crash: at once if its rates show that, and otherwise when the heap is nearly full. */
+/**
+ * Stops a run before Node.js runs out of memory: at the start if its rates predict that, or when the heap is nearly
+ * full.
+ */
 
 import { seconds } from '@fourtwelve/protocol'
 import { findJobRate, type Scenario } from '@fourtwelve/scenario'
@@ -7,10 +10,13 @@ import { getHeapStatistics } from 'node:v8'
 
 const MIB = 2 ** 20
 const HEAP_PERCENT_MAX = 85
-/** This allows 256 bytes for each flow of a minute. A flow with a single read was measured at about 450. */
+/** This limit allows 256 bytes for each flow that starts within a minute. A flow with one read takes about 450. */
 const FLOWS_PER_MIB_MAX = 4_096
 
-/** V8's own limit includes the young generation, which a small heap never gets to fill before Node crashes. */
+/**
+ * Returns the heap limit, and prefers `--max-old-space-size`. V8's own figure includes the young generation, which a
+ * small heap cannot fill before Node.js crashes.
+ */
 function readHeapMib(): number {
   const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ')
   const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1])

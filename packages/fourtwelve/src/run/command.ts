@@ -104,7 +104,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   }
   const mitigate = await loadMitigation(options.mitigation)
   const began = io.now()
-  // Opened first, so that an invalid path is reported before a long run.
+  // The output files are opened first, so that an invalid path is reported before a long run.
   const history = options.history === undefined ? null : openHistory(options.history, io)
   const junit = openFile(options.junit, io)
   if (options.report !== undefined && files.length > 1)

@@ -27,7 +27,7 @@ export function compareRuns(first: RecordedRun, second: RecordedRun): string | n
   return runJsonLine(first.report, '') === runJsonLine(second.report, '') ? null : 'the reports differ'
 }
 
-/** From 1. Null if there is none. */
+/** Returns the number of the first line that differs, from 1, or null if all are equal. */
 function firstDifference(first: readonly number[], second: readonly number[]): number | null {
   const longer = Math.max(first.length, second.length)
   for (let at = 0; at < longer; at++) if (first[at] !== second[at]) return at + 1

@@ -12,15 +12,15 @@ import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRu
 import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
 
-/** At least 100 bytes each. */
+/** A live run keeps all its records in memory, at 100 bytes or more each. */
 const RECORDS_MAX = 5_000_000
-/** A timer of Node that is set for longer fires at once. */
+/** A Node.js timer overflows at about 24.8 days, and then fires at once. */
 const LIVE_DAYS_MAX = 24
 const PROGRESS_MS = 500
-/** When a run ends, the last records of the worker threads have not arrived yet. */
+/** A finished run waits this long for the last records of the worker threads. */
 const LAST_RECORDS_MS = 100
 
-/** After `signal`, it stops the cluster, and rejects with the signal's reason. */
+/** If `signal` aborts, this stops the cluster and rejects with the signal's reason. */
 export async function runLive(
   scenario: Scenario,
   { observe, onJob, onExchange, onProgress, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
@@ -51,7 +51,7 @@ export async function runLive(
   signal?.addEventListener('abort', interrupt)
   try {
     signal?.throwIfAborted()
-    // Read now, because a promotion or a restore replaces them.
+    // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
     const prepared = prepareRun(scenario, onJob, onExchange)
     const cluster = adaptLiveCluster(serving, scenario.seed, began, records)

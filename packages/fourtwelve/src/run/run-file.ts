@@ -120,7 +120,7 @@ function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): File
 interface OneRun extends RecordedRun {
   /** The text of the golden file. Empty without --update-expected. */
   readonly transcript: string
-  /** With --report. */
+  /** The recording for `--report`, or null without that flag. */
   readonly recording: Recording | null
   readonly wrongJobs: readonly WrongJob[]
 }
@@ -193,7 +193,7 @@ async function updateExpected(file: string, { report, transcript }: OneRun, io: 
   sink.write(transcript)
   sink.close()
   io.stderr.write(`${path}: ${change}\n`)
-  // Closing a file holds signals back, and the next simulation would keep them waiting.
+  // Closing a file defers signals. They are delivered now, because the next simulation would block them.
   await deliverSignals()
 }
 

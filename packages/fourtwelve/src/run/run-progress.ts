@@ -6,7 +6,7 @@ import type { Io } from '../terminal/io.ts'
 import { startProgressLine, type ProgressLine } from '../terminal/output.ts'
 
 const QUIET_MS = 2_000
-/** A log keeps the line, so it gets one only if this much is still to come. */
+/** Without a terminal, progress is printed only if the elapsed or remaining time reaches this, since a log keeps it. */
 const LOGGED_REST_MS = 30_000
 
 export async function showRunProgress<T>(

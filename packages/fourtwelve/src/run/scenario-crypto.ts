@@ -10,7 +10,7 @@ import { createRandomStreams, createFakeCrypto, type RandomStream } from '@fourt
 
 const KEY_BYTES = 32
 
-/** Create it for each run. Null for `crypto: fake`. */
+/** Returns a factory for one run's cryptography, or null for `crypto: fake`. Call this again for each run. */
 export async function realCryptoFor(scenario: Scenario): Promise<((random: RandomStream) => CryptoPort) | null> {
   if (scenario.crypto === 'fake') return null
   const keys = createRandomStreams(scenario.seed).stream('keys of the cluster')

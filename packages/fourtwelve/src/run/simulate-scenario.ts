@@ -8,12 +8,15 @@ import { startRun, type Listeners, type StartedRun } from '@fourtwelve/scenario/
 import { evaluateRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
 import { checkHeap, checkPlannedFlows } from './check-heap.ts'
 
-/** Simulated time: 10 years. */
+/** A run may take at most 10 years of simulated time. */
 const RUN_MAX = micros(10 * 365 * 86_400 * 1_000_000)
-/** Simulated time of `runAndCheck`: 10 minutes. */
+/** A run of `runAndCheck` may take at most 10 minutes of simulated time. */
 const CHECKED_RUN_MAX = micros(10 * 60 * 1_000_000)
 
-/** Throws GivenError, UserError without memory, ViolationError after a violation, or another error for a bug. */
+/**
+ * Throws GivenError for rejected `given` data, UserError if memory runs out, and ViolationError if the run crashes
+ * after an invariant was violated. Any other error is a bug.
+ */
 export function simulateScenario(scenario: Scenario, listeners: Listeners): RunReport {
   checkPlannedFlows(scenario)
   const checks = createHistoryChecker(INVARIANTS)

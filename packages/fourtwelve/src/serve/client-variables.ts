@@ -10,7 +10,7 @@ const REMOVED_VARIABLES = ['ADDR', 'TOKEN', 'CACERT', 'NAMESPACE', 'AGENT_ADDR',
 
 type Variables = Readonly<Record<string, string | undefined>>
 
-/** Undefined ones are not passed on: they would lead to another Vault. */
+/** Returns the variables for a client. Those that could lead to another Vault are undefined, which unsets them. */
 export const listVaultVariables = (
   dialect: Dialect,
   address: string,
@@ -38,7 +38,7 @@ export const listClientVariables = (
   FOURTWELVE_READY_FILE: readyFile,
 })
 
-/** Those of the first cluster. */
+/** Returns the addresses of the first cluster's standbys. */
 const standbysOf = ({ active: [first], addresses, control }: RunningCluster): readonly string[] =>
   control.nodes.flatMap((node) =>
     node !== first && clusterOf(node) === clusterOf(first) ? [addresses[node] ?? ''] : [],

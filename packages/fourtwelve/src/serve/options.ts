@@ -104,7 +104,7 @@ function findDialect(set: readonly Setting[]): DialectName | 'detect' {
 const COMMUNITY_IMAGE =
   'The image is Vault Community, whose standbys forward every request and cause no 412. Vault Enterprise is simulated.'
 
-/** Returns the same settings as a file of `serve`. */
+/** Converts a real server's configuration into the text of a configuration file for `serve`. */
 function translateVaultConfig(
   path: string,
   text: string,

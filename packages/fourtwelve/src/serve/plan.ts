@@ -22,7 +22,7 @@ export interface ServePlan {
   readonly flags: ServeFlags
   readonly served: ServeConfig
   readonly listening: Listening
-  /** The certificate of the user. Null: none, or a self-signed one, which is created later because that is slow. */
+  /** The user's own certificate, or null. A self-signed one is created later, because that is slow. */
   readonly ownTls: TlsFiles | null
   /** The root token of a new cluster if the flags name none. Only `serve` sets it, from the environment. */
   readonly defaultRootToken?: string | undefined

@@ -16,9 +16,11 @@ export interface Ready {
   readonly cluster_id: string
   /** With performance replication: all clusters. `cluster_id` and `vault_addr` are those of the first. */
   readonly clusters?: readonly { readonly cluster: string; readonly cluster_id: string; readonly vault_addr: string }[]
-  /** Of every cluster. Null if they wait for `sys/init`, or are from a data directory, which has only a hash of it. */
+  /**
+   * The root token of all clusters. It is null before `sys/init`, or if only a data directory's hash of it is known.
+   */
   readonly root_token: string | null
-  /** Likewise. */
+  /** The unseal key, or null before `sys/init` and for a cluster from an existing data directory. */
   readonly unseal_key: string | null
   /** For VAULT_ADDR: the load balancer if there is one, otherwise the first active node. */
   readonly vault_addr: string
@@ -53,7 +55,7 @@ export function toReady(
   }
 }
 
-/** Throws UserError if it cannot be written. */
+/** Throws UserError if the file cannot be written. */
 export function writeReadyFile(path: string, ready: Ready): void {
   checkReadyFile(path)
   try {
@@ -63,7 +65,7 @@ export function writeReadyFile(path: string, ready: Ready): void {
   }
 }
 
-/** Creates its directory. Throws UserError if the file cannot be written there. */
+/** Creates the ready file's directory. Throws UserError if the file cannot be written there. */
 export function checkReadyFile(path: string): void {
   const problem = createDir(dirname(path), 0o777)
   if (problem !== null) throw new UserError(`--ready-file ${path} cannot be written: ${dirname(path)} ${problem}`)

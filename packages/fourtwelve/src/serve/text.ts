@@ -91,7 +91,7 @@ const noteLines = (texts: readonly string[], style: TextStyle): readonly string[
   ...texts.flatMap((text) => wrapText(text, textWidth(style, 2))).map((line) => `  ${line}`),
 ]
 
-/** From the primary to each secondary. */
+/** Returns a row for the link from the primary to each secondary. */
 const linkRows = ({ active, primary }: RunningCluster, { lag }: ServeConfig): readonly Row[] =>
   active.map(clusterOf).flatMap((name) => {
     if (primary === null || name === primary) return []
@@ -115,7 +115,7 @@ const row = (name: string, address: string, note: string): Row => ({
   note,
 })
 
-/** Not a `textTable`, which may cut an address. */
+/** Wraps a row's note. `textTable` is not used, because it could cut an address. */
 const rowLines = ({ start, note }: Row, { columns }: TextStyle): readonly string[] =>
   wrapText(note, columns - start.length).map((line, at) => (at === 0 ? start : ' '.repeat(start.length)) + line)
 

@@ -13,7 +13,7 @@ import { withCluster } from './with-cluster.ts'
 
 export function serveUntilSignal(plan: ServePlan, io: Io): Promise<ExitCode> {
   const { flags, served } = plan
-  // First, so that a signal during the start also stops the cluster.
+  // The signal handler is installed first, so that a signal during the start also stops the cluster.
   const signal = io.untilSignal()
   return withCluster(plan, io, {
     onReset(after) {
@@ -24,7 +24,7 @@ export function serveUntilSignal(plan: ServePlan, io: Io): Promise<ExitCode> {
     },
     async use(running, caFile) {
       printReady(running, flags, served, caFile, io)
-      // A cluster whose address nobody has read would only hold its ports.
+      // If standard output is closed, nobody has read the address, so the cluster stops instead of holding its ports.
       if ((await io.flush?.()) !== 'closed') await signal
       return EXIT.pass
     },

@@ -23,7 +23,9 @@ export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void
   readonly watchRecords?: (records: readonly HistoryRecord[]) => void
   readonly tokenLog?: string
-  /** The cluster stops when it resolves. `caFile` has the CA certificate, or is null without TLS. */
+  /**
+   * The cluster runs until this function's promise settles. `caFile` has the CA certificate, or is null without TLS.
+   */
   readonly use: (running: RunningCluster, caFile: string | null) => Promise<Result>
 }
 

@@ -6,7 +6,7 @@ import type { Io } from '../terminal/io.ts'
 
 export const WHOLE: Shard = { place: 1, of: 1 }
 
-/** Kubernetes gives it to each pod of an indexed job. It counts from 0. */
+/** Kubernetes sets this variable in each pod of an indexed job, and counts from 0. */
 const KUBERNETES_INDEX = 'JOB_COMPLETION_INDEX'
 
 export const shardOption = (env: Io['env']): Option =>

@@ -10,27 +10,27 @@ import { z } from 'zod'
 export interface Part {
   readonly kind: 'sweep' | 'fuzz' | 'fuzz-file'
   readonly version: number
-  /** Repeats the work. The same for all parts. */
+  /** The command that repeats the work. It is the same in all parts. */
   readonly command: string
   /** Identifies the scenario, which the command only names. */
   readonly digest: string
   /** The digests that earlier releases gave to the same scenario. */
   readonly earlier_digests?: readonly string[]
-  /** Null: everything. */
+  /** The shard that this part covers, or null if it covers all the work. */
   readonly shard: Shard | null
-  /** False while it runs, and after it was stopped. */
+  /** This is false while the work runs, and if it was interrupted. */
   readonly finished: boolean
 }
 
 /** Reads the parts of one kind. */
 export interface PartFormat<P extends Part> {
   readonly kind: P['kind']
-  /** For messages. Default: the kind. */
+  /** The command's name in error messages. The default is `kind`. */
   readonly command?: string
   readonly schema: z.ZodType<P>
 }
 
-/** For schemas. Results have the order of their schema, so that a part that was read is written as before. */
+/** The schema fields that all parts share. Their order matters, so that a parsed part is written back unchanged. */
 export const PART_FIELDS: {
   readonly [Key in Exclude<keyof Part, 'kind' | 'earlier_digests'>]: z.ZodType<(Part & { readonly version: 1 })[Key]>
 } = {
@@ -48,14 +48,14 @@ export interface PartFile {
 
 const anyPart = z.object({ kind: z.enum(['sweep', 'fuzz', 'fuzz-file']) })
 
-/** Throws UserError. */
+/** Returns which command wrote a file. Throws UserError if the file is not a part. */
 export function kindOf({ path, text }: PartFile): Part['kind'] {
   const parsed = anyPart.safeParse(parseFile({ path, text }))
   if (parsed.success) return parsed.data.kind
   throw new UserError(`${path} is not a result of \`fourtwelve sweep\` or \`fourtwelve fuzz --seeds\``)
 }
 
-/** Throws UserError. */
+/** Throws UserError if the file does not match the format. */
 export function parsePart<P extends Part>(file: PartFile, { kind, command = kind, schema }: PartFormat<P>): P {
   const parsed = schema.safeParse(parseFile(file))
   if (parsed.success) return parsed.data
@@ -86,7 +86,10 @@ function findEqualDigests(first: Part, parts: readonly Part[]): ReadonlySet<stri
   return digests
 }
 
-/** Throws UserError unless there is each part of one work, once, and finished. At least one file. */
+/**
+ * Parses one or more files. Throws UserError unless they are all the parts of one command, each finished and given
+ * once.
+ */
 export function parseAllParts<P extends Part>(
   files: readonly PartFile[],
   format: PartFormat<P>,

@@ -7,14 +7,14 @@ import { dirname } from 'node:path'
 import { listDigests, parsePart, type Part, type PartFormat } from './part.ts'
 
 export interface SavedPart<P extends Part> {
-  /** From an earlier run, or null. */
+  /** The part that an earlier run saved, or null. */
   readonly earlier: P | null
-  /** Writes the file if the last time is long enough ago. */
+  /** Writes the file, at most once in WRITE_INTERVAL_MS. */
   update(part: () => P): void
   finish(part: P): void
 }
 
-/** A crash loses the results of this time. */
+/** The shortest time between two writes of the file. A crash loses the results since the last write. */
 const WRITE_INTERVAL_MS = 1_000
 
 /** Without a path, nothing is saved. Throws UserError if the file has something else, or cannot be written. */

@@ -71,7 +71,7 @@ interface SweepOptions extends PlayedWorkload {
   readonly report?: string
 }
 
-/** What people choose between. `compare` has more. */
+/** A sweep covers the most common mitigations by default. `compare` has more. */
 const DEFAULT_MITIGATIONS: readonly string[] = [
   'none',
   'go',
@@ -133,7 +133,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const origin = { ...others[0], [axis.name]: first }
   const { name: workload, scenario, written } = load(origin)
   checkGiven(scenario)
-  // A value that cannot be played is refused now, not after the points before it.
+  // The highest values are loaded first, so that an invalid one is refused before any point is simulated.
   for (const { name, values } of over) load({ ...origin, [name]: isList(values) ? Math.max(...values) : values.to })
 
   const mitigations = options.only ?? chooseMitigations(scenario)
@@ -233,7 +233,7 @@ export function printSweep(
 const POINT_SECONDS = 0.3
 /** More points than this get an estimate of their time. */
 const QUICK_POINTS_MAX = 2_000
-/** The points of one machine. Their results stay in memory. */
+/** The most points that one machine may run, because their results stay in memory. */
 export const POINTS_MAX = 50_000
 
 const countPoints = ({ values }: Axis): number => (isList(values) ? values : nextValues(values, [])).length
@@ -251,7 +251,10 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
   )
 }
 
-/** A user who has described her situation gets what she can follow, instead of the usual selection for Vault. */
+/**
+ * Returns the mitigations that the user can apply. On Vault, a user who has stated no constraints gets the default
+ * list.
+ */
 const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
   const { programs, canChange, platform } = getSituation(workload)
   if (workload.server.dialect === 'openbao')
@@ -261,7 +264,7 @@ const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
     : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)
 }
 
-/** A range gets more points where a curve bends. */
+/** Describes the size of a curve. For a range it is a minimum, because points are added where the curve bends. */
 const pointsText = ({ values }: Axis): string =>
   isList(values) ? count(values.length, 'point') : `${nextValues(values, []).length} points or more`
 

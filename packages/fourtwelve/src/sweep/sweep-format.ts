@@ -7,7 +7,7 @@ import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
 import type { SweepRuns } from '../curves/sweep-runs.ts'
 
 export interface SweepPart extends SweepJson {
-  /** Only in a finished shard. */
+  /** What the page needs to repeat each point. Only a finished shard has it. */
   readonly runs?: SweepRuns | undefined
 }
 
@@ -37,7 +37,7 @@ const row = z.object({
 })
 
 const runs = z.object({
-  // Only the page runs them.
+  // The scenarios are not validated in depth, because only the page runs them.
   scenarios: z.record(
     z.string(),
     z.custom<Scenario>((value) => typeof value === 'object' && value !== null),
@@ -75,7 +75,7 @@ const sweep: z.ZodType<SweepPart> = z.object({
 
 export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
 
-/** `parts` are all parts of one sweep. */
+/** Merges the results of all shards of one sweep. */
 export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
   const { points: _, break_points: __, runs: ___, ...head } = parts[0]
   return sweepJson(

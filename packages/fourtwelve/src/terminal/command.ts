@@ -1,4 +1,4 @@
-/** Passed to every command. */
+/** The context that every command receives. */
 
 import type { Io } from './io.ts'
 

@@ -57,7 +57,7 @@ const RESULTS: readonly (readonly [ExitCode, string])[] = [
   [EXIT.internalError, 'stopped by an internal error'],
 ]
 
-/** `29 passed, 2 failed` */
+/** Counts exit codes, as in `29 passed, 2 failed`. */
 export const summarize = (codes: readonly ExitCode[]): string =>
   RESULTS.flatMap(([code, result]) => {
     const count = codes.filter((other) => other === code).length

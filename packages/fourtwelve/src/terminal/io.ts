@@ -17,7 +17,7 @@ export interface Output {
 export interface TextSink {
   /** Text is written as UTF-8. */
   write(part: string | Uint8Array): void
-  /** The file appears only now. After a write that has failed, it does not. */
+  /** Finishes the file, which appears at its path only now. If a write has failed, the file does not appear. */
   close(): void
   /** Leaves the path as it was. Devices and pipes are only closed. */
   discard(): void
@@ -49,12 +49,15 @@ export interface Io {
    * ended. Another signal at least a second later exits at once, unless `mayExit` returns false.
    */
   readonly untilSignal: (mayExit?: () => boolean) => Promise<NodeJS.Signals>
-  /** Aborts with InterruptedError when `untilSignal` would resolve. For a command that has no result then. */
+  /**
+   * Returns a signal that aborts with InterruptedError when `untilSignal` would resolve. Use it in commands that have
+   * no partial result.
+   */
   readonly watchSignals?: () => AbortSignal
   /** Ends `watchSignals`, for a program that goes on after `main`. */
   readonly close?: () => void
   /** Prints a question to standard error, and reads a line. Absent unless standard input is a terminal. */
   readonly ask?: (question: string) => Promise<string>
-  /** Monotonic, in milliseconds. */
+  /** Returns the time of a monotonic clock, in milliseconds. */
   now(): number
 }

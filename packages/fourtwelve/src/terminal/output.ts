@@ -5,7 +5,7 @@ import type { Io, Output } from './io.ts'
 
 const CSI = '\u001B['
 
-/** No file or response can know this number, so only our own colors and progress lines begin with it. */
+/** Our own control sequences begin with this random prefix, which no file or response can imitate. */
 const OWN_PREFIX = `${CSI}${Math.random().toString().slice(2)};`
 
 /** All output of commands passes through here, where control characters in users' text are made visible. */
@@ -80,6 +80,6 @@ export function startProgressLine(
 
 const BAR_WIDTH = 20
 
-/** `[####....]` for a share of the work that is done. */
+/** Draws a bar such as `[####....]`. `done` is the finished share, from 0 to 1. */
 export const progressBar = (done: number): string =>
   `[${'#'.repeat(Math.floor(done * BAR_WIDTH)).padEnd(BAR_WIDTH, '.')}]`

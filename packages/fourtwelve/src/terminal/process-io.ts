@@ -64,7 +64,7 @@ const outputOf = (stream: NodeJS.WriteStream): Output => ({
   columns: [Number(process.env['COLUMNS']), stream.columns].find(isWidth) ?? DEFAULT_COLUMNS,
 })
 
-/** People read files and pipes in pagers, tickets and the logs of CI. */
+/** The width without a terminal. It fits the pagers, tickets and CI logs in which such output is read. */
 const DEFAULT_COLUMNS = 80
 /** Some terminals report 0 columns. */
 const COLUMNS_MIN = 20
