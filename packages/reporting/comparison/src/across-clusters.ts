@@ -7,8 +7,9 @@ import { NO_JOBS } from './results.ts'
 import type { RunWorkload } from './sample.ts'
 
 /**
- * `token` takes its token to the secondary when everything has arrived there. `secret` has a token in each cluster, and
- * reads in the secondary at once what it wrote in the primary. Each is played on both nodes of a cluster.
+ * The job `token` uses the primary's token in the secondary, after replication has caught up. The job `secret` has a
+ * token in each cluster, and immediately reads in the secondary what it wrote in the primary. Each job runs on both
+ * nodes of a cluster.
  */
 const TOKEN_JOBS = `
 duration: 1s
@@ -55,7 +56,7 @@ interface TwoClusterJobs {
   readonly workload: Scenario
 }
 
-/** Two workloads for each mitigation. `switches` are those of the workload that is compared. */
+/** Returns up to two workloads for each mitigation. `switches` come from the workload that is being compared. */
 function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switches): readonly TwoClusterJobs[] {
   const scenarios = [JOBS, HAND_OVER_JOBS].map((text) => {
     const parsed = parseScenario(text, { file: 'jobs in two clusters' })
@@ -76,7 +77,7 @@ function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switche
   })
 }
 
-/** Names of mitigations. Those in either set work across clusters. */
+/** The names of the mitigations that work across clusters, in each of two ways. */
 export interface AcrossClusters {
   /** The secondary accepts tokens of the primary. */
   readonly token: ReadonlySet<string>
@@ -84,7 +85,7 @@ export interface AcrossClusters {
   readonly secret: ReadonlySet<string>
 }
 
-/** Plays a few more jobs under each mitigation, in two clusters. */
+/** Simulates a few more jobs under each mitigation, in two clusters. */
 export async function compareAcrossClusters(
   mitigations: readonly Mitigation[],
   switches: Switches,

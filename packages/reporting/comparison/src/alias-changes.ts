@@ -13,14 +13,17 @@ const listClaims = ({ user_claim, claim_mappings }: JsonObject): readonly string
   ...(isJsonObject(claim_mappings) ? Object.keys(claim_mappings) : []),
 ]
 
-/** Returns such a claim, if a role in `given` keeps it in the alias. */
+/** Returns a claim that differs for each job, if a role in `given` stores one in the entity alias. */
 const findClaimOfJob = ({ given }: Scenario): string | undefined =>
   given.requests
     .filter(({ path }) => /(?:^|\/)auth\/.+\/role\//.test(path))
     .flatMap(({ body }) => listClaims(body))
     .find((claim) => CLAIM_OF_A_JOB.test(claim))
 
-/** A file has the same JWT for all jobs, so the switch stands for the claims that real ones differ in. */
+/**
+ * Makes every login change its alias if a role stores a per-job claim. A scenario has one JWT for all jobs, so the
+ * switch `alias_metadata` must stand in for the differing claims.
+ */
 export function playClaimsOfJobs<S extends Scenario>(scenario: S): S {
   if (findClaimOfJob(scenario) === undefined) return scenario
   const { server } = scenario
@@ -29,7 +32,7 @@ export function playClaimsOfJobs<S extends Scenario>(scenario: S): S {
 
 const WRITES = 'writes on the active node, and a standby waits for that write'
 
-/** Returns a sentence for the price of batch tokens. It is empty for logins that have no metadata. */
+/** Returns a sentence for the cost of batch tokens, or an empty text for logins that have no metadata. */
 export function describeAliasWrites(scenario: Scenario, isExample: boolean): string {
   const logins = rehearse(scenario).jobs.flatMap((steps) => steps.filter((step) => step.kind === 'login'))
   if (!isExample && logins.every(({ role }) => role?.type === 'userpass')) return ''

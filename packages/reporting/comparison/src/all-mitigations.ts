@@ -1,4 +1,4 @@
-/** The mitigations that `compare` plays, and the names that `--only` accepts. */
+/** The mitigations that `compare` simulates, and the names that `--only` accepts. */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf, type DialectName } from '@fourtwelve/protocol'
@@ -24,7 +24,7 @@ const COMBINED: readonly string[] = [
   'await-state+longer-wait',
 ]
 
-/** Any changes that decide different things, joined with `+`. */
+/** Parses names of changes that are joined with `+`. No two of the changes may have the same `decides`. */
 export function parseMitigation(name: string): Mitigation | { readonly error: string; readonly unknown?: string } {
   const changes = []
   const deciding = new Map<string, string>()
@@ -52,12 +52,12 @@ export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> =
   openbao: ALL.filter((mitigation) => isFor(mitigation, 'openbao')),
 }
 
-/** Those of Vault. */
+/** The mitigations for Vault, without those for OpenBao. */
 export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
 
 export const MITIGATION_NAMES: readonly string[] = ALL.map(({ name }) => name)
 
-/** Lists what `compare` plays by default. Mitigations that would only repeat others for these clients are left out. */
+/** Lists what `compare` simulates by default, without mitigations that would only repeat others for these clients. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
   const programs = listPrograms(workload)
   return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {

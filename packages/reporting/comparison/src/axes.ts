@@ -13,10 +13,10 @@ export interface Axis {
 
 interface AxisSpec {
   readonly parse: (text: string) => number | null
-  /** As the flag of the same name takes it. */
+  /** Formats a value for the flag that has the axis's name. */
   readonly format: (value: number) => string
   readonly example: string
-  /** Of values between those that the user names. */
+  /** The values that a sweep adds inside a range are multiples of this. */
   readonly precision: number
 }
 
@@ -55,7 +55,7 @@ const isAxisName = (text: string): text is AxisName => Object.hasOwn(AXES, text)
 const RANGE = '..'
 const VALUES_MAX = 100
 
-/** `name=a..b` or `name=a,b,c` */
+/** Parses a range such as `name=a..b`, or a list such as `name=a,b,c`. */
 export function parseAxis(text: string): Axis | { readonly error: string } {
   const [name = '', values = ''] = text.split('=', 2)
   if (!isAxisName(name))
@@ -76,7 +76,7 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
   const [from, to] = parsed
   if (from === undefined || to === undefined || parsed.length !== 2 || from >= to)
     return { error: `Use a range from a smaller to a larger value, as in ${example}.` }
-  // There is no half of a standby.
+  // A number of standbys is an integer, so its range becomes a list.
   if (name === 'standbys') return { name, values: Array.from({ length: to - from + 1 }, (_, at) => from + at) }
   return { name, values: { from, to, precision } }
 }
@@ -84,7 +84,7 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
 /** Where a point is. Axes that are not swept are absent. */
 export type Coordinates = Readonly<Partial<Record<AxisName, number>>>
 
-/** All combinations of listed values. One without coordinates if there are no axes. */
+/** Returns all combinations of the axes' values. Without axes, that is one empty combination. */
 export const combinations = (
   axes: readonly (Axis & { readonly values: readonly number[] })[],
 ): readonly Coordinates[] =>

@@ -1,7 +1,6 @@
 /**
- * The changes that mitigations consist of. `compare` plays each of MITIGATIONS, `--only` any combination.
- *
- * To add one, add an entry to CHANGES. Table, code, `compare --help` and documentation derive from it.
+ * The changes that mitigations consist of. `compare` simulates each of MITIGATIONS, and `--only` any combination.
+ * To add a change, add an entry to CHANGES. The table, the snippets, `compare --help` and the manual derive from it.
  */
 
 import { PROGRAMS, selectPrograms, type RetryPreset } from '@fourtwelve/client'
@@ -19,7 +18,7 @@ import { hasStep } from './rehearsal.ts'
 import { eachClient, withReplication } from './workload-changes.ts'
 import { WRITERS_INDEX } from './writers-index.ts'
 
-/** People choose a round number above the lag that they know of. */
+/** The pause of the mitigation `sleep`. People typically choose a round number above the lag that they have seen. */
 const SLEEP: Micros = seconds(5)
 /** The wait must stay well below the timeouts of clients. That of hvac is 30 s. */
 const WAL_WAIT: Micros = seconds(10)

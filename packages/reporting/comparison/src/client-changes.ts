@@ -23,7 +23,7 @@ export const setPreset = (client: ClientLoad, mitigation: ClientPreset): ClientL
   retry: { max: null, min: null, maxWait: null },
 })
 
-/** The headers that ask for forwarding need a setting of the servers, or are answered with 400. */
+/** Adds `allow_forwarding_via_header` if the preset asks for forwarding, because servers otherwise return 400. */
 function addForwarding(preset: ClientPreset, change: Change): Change {
   if (CLIENT_PRESETS[preset].forward === 'never') return change
   return {
@@ -45,7 +45,9 @@ export const KV_PREFLIGHT =
 
 const mayUseCli = ({ clients }: Scenario): boolean => clients.some(({ program = 'cli' }) => program === 'cli')
 
-/** Finds the programs that have lines for their preset. `usual` stands in where none of them is known. */
+/**
+ * Finds the programs that have snippets for their preset. If a workload has none of them, `usual`'s snippet is shown.
+ */
 export function offerLines(
   presetOf: (program: ProgramName) => ClientPreset,
   usual?: ProgramName,
@@ -89,7 +91,7 @@ const routeThroughProxy = (client: ClientLoad, scenario: Scenario): ClientLoad =
 
 const GITLAB_ADDRESS = ' GitLab takes its address from VAULT_SERVER_URL, not from VAULT_ADDR.'
 
-/** Agent for each job, or one Proxy for all: `api_proxy` is the same in both. */
+/** Defines the change that adds an Agent for each job, or one Proxy for all. Both have the same `api_proxy` block. */
 function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Change {
   const isShared = kind === 'proxy'
   const preset = `${kind}-${when}` as const

@@ -8,7 +8,7 @@
 export interface CurvePoint {
   readonly x: number
   readonly failedShare: number
-  /** With the jobs that missed a hand-over. */
+  /** The share of jobs that read a stale value or missed a hand-over. */
   readonly oldValueShare: number
   /** Whether a node has more work than it can do. */
   readonly isFull?: boolean
@@ -21,7 +21,7 @@ export interface Range {
   readonly precision: number
 }
 
-/** For each point. The 95 % interval of a share is then at most 5 points to each side. */
+/** The number of jobs wanted at each point. The 95% interval of a share is then at most 5 points to each side. */
 const JOBS_MIN = 400
 const RUNS_MAX = 4
 
@@ -31,14 +31,14 @@ const RUNS_MAX = 4
  */
 export const isSampleTooSmall = (runs: number, jobs: number): boolean => runs < RUNS_MAX && jobs < JOBS_MIN
 
-/** Next to the ends. */
+/** The approximate limit on the number of values with which a curve starts. */
 const FIRST_VALUES_MAX = 13
 const POINTS_MAX = 40
-/** Values closer than this share of the range are not told apart. */
+/** A curve is not refined between values that are closer than this share of the range. */
 const RESOLUTION = 1 / 200
-/** Between two neighbors, the share of failed jobs may change by so much without a value between them. */
+/** A point is added between two neighbors whose shares of failed jobs differ by more than this. */
 const FAILED_STEP = 0.15
-/** The curve of old values matters less. */
+/** The same limit as FAILED_STEP for the share of stale jobs. It is higher, because that curve matters less. */
 const OLD_VALUE_STEP = 0.4
 
 /** The values to run next, in increasing order. None if the curve is finished. */
@@ -56,7 +56,7 @@ export function nextValues(range: Range, points: readonly CurvePoint[]): readonl
     .slice(0, Math.max(0, POINTS_MAX - points.length))
 }
 
-/** Through the inverse of the precision, because 0.07 is not 7 * 0.01. */
+/** Rounds to a multiple of `precision`. It divides by the inverse, because multiplying by 0.01 adds rounding errors. */
 const roundTo = (precision: number, value: number): number => Math.round(value / precision) / Math.round(1 / precision)
 
 function bends(a: CurvePoint, b: CurvePoint): boolean {
@@ -76,7 +76,7 @@ function roundValues({ from, to, precision }: Range): readonly number[] {
   return [from, ...inner, to]
 }
 
-/** The next higher of 1, 2, 5, 10, 20, 50, ... times the precision. */
+/** Returns the smallest of 1, 2, 5, 10, 20, 50, ... times the precision that is at least `least`. */
 function roundStep(least: number, precision: number): number {
   let power = precision
   while (power * 10 < least) power *= 10
@@ -84,11 +84,11 @@ function roundStep(least: number, precision: number): number {
 }
 
 /**
- * `stops-being-enough`: the highest value below which no job fails.
- * `never-enough`: jobs fail at the lowest value already.
- * `half-of-jobs-fail`: interpolated between two neighbors.
- * `old-values`: the lowest value at which jobs were seen to read an old value.
- * `node-full`: the lowest value at which a node was seen to have more work than it can do.
+ * - `stops-being-enough`: the highest value up to which no job fails.
+ * - `never-enough`: jobs already fail at the lowest value.
+ * - `half-of-jobs-fail`: the value at which half of the jobs fail, interpolated between two points.
+ * - `old-values`: the lowest value at which jobs read a stale value.
+ * - `node-full`: the lowest value at which a node had more work than it can do.
  */
 export type BreakPointKind = 'stops-being-enough' | 'never-enough' | 'half-of-jobs-fail' | 'old-values' | 'node-full'
 
@@ -97,7 +97,9 @@ export interface BreakPoint {
   readonly x: number
 }
 
-/** Where a mitigation ends to work, from the measured points alone. Empty if all jobs are right everywhere. */
+/**
+ * Finds where a mitigation stops working, from the measured points alone. The list is empty if it works at all of them.
+ */
 export function breakPoints(points: readonly CurvePoint[]): readonly BreakPoint[] {
   const sorted = points.toSorted((a, b) => a.x - b.x)
   const old = sorted.find(({ oldValueShare }) => oldValueShare > 0)
@@ -120,7 +122,9 @@ function failurePoints(sorted: readonly CurvePoint[]): readonly BreakPoint[] {
   ]
 }
 
-/** Two points that are further apart, in x and in failed jobs, do not tell where between them half of the jobs fail. */
+/**
+ * No break point is interpolated between points that exceed both limits: NEAR in x, and FAILED_STEP_MAX in failures.
+ */
 const NEAR = 2 * RESOLUTION
 const FAILED_STEP_MAX = 0.5
 

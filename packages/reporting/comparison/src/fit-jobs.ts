@@ -13,22 +13,24 @@ import { changeLags, listLags, rateOf, type SampledLag, type Workload } from './
 
 /** Fewer jobs than this are no basis for advice. */
 export const JOBS_MIN = 100
-/** A run with as many jobs fits a heap of 512 MB. */
+/** A run with this many jobs fits a heap of 512 MB. */
 const RUN_JOBS_MAX = 25_000
-/** Jobs in a second. No real active node handles as many. */
+/** The highest rate, in jobs per second. No real active node handles that many. */
 export const RATE_MAX = 10_000
-/** In less time, a node that has more to do than it can would not fall behind visibly. */
+/** A run lasts at least this long, so that an overloaded node visibly falls behind. */
 const RUN_TIME_MIN: Micros = seconds(5)
-/** Idle nodes cost heartbeats, so jobs that rarely meet are played closer together. */
+/** Rare jobs, which hardly overlap, are compressed into this time, because simulating idle heartbeats is slow. */
 const SPARSE_RUN_TIME: Micros = seconds(500)
-/** A longer round of the lag is played faster. */
+/** A round, in which a changing lag takes all its values, is sped up if it would last longer than this. */
 const ROUND_TIME_MAX: Micros = seconds(3_600)
-/** With a lag that changes, a run has the jobs that arrive in this time. They are spread over a whole round. */
+/** With a changing lag or stalls, a run has at least the jobs that arrive in this time, spread over all lag values. */
 const CHANGING_LAG_TIME: Micros = seconds(50)
 const STALLS_IN_RUN = 2
-/** The calm time between played stalls is no round number, so that jobs at even intervals meet every phase. */
+/** The time between simulated stalls is not a round number, so that evenly spaced jobs hit every phase of a stall. */
 const BETWEEN_STALLS: Micros = micros(7_309_000)
-/** Jobs arrive at random times: 100 of them hardly ever need one and a half times as long as they should. */
+/**
+ * A run's duration has this margin, because jobs arrive at random. 100 jobs hardly ever need 1.5 times their mean time.
+ */
 const SPARE_TIME = 1.5
 
 const isChanging = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist !== 'constant'
@@ -57,7 +59,7 @@ const countJobs = ({ clients, duration }: Scenario): number =>
     return sum + Math.min(flowsMax ?? Infinity, jobs)
   }, 0)
 
-/** Says why the workload cannot be played in bounded memory. Null if it can. */
+/** Returns why the workload cannot be simulated in bounded memory, or null if it can. */
 export function checkSize(workload: Workload): string | null {
   const rate = rateOf(workload) ?? 0
   return rate > RATE_MAX
@@ -82,7 +84,7 @@ export function thinJobs(scenario: Scenario): Workload {
   return { ...scenario, clients: scenario.clients.map(thin), stated: { rate, lag: scenario.lag, weight: 1 } }
 }
 
-/** A file keeps its length if that is a fair sample, or if something in it depends on the length. */
+/** Whether a scenario's duration must change to give a fair sample. It never does if something depends on it. */
 export function needsFitting(scenario: Scenario): boolean {
   const { clients, faults, steps, lag } = scenario
   const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
@@ -133,10 +135,13 @@ export function fitJobs(scenario: Scenario): Workload {
   }
 }
 
-/** A lag falls by at most a second in a second, so a short slice would cut the tail off above the 99th percentile. */
+/**
+ * The top of a lag's distribution, and how many such parts one lag value (a slice) has. A lag falls by at most a second
+ * per second, so changing it too quickly would cut off this tail.
+ */
 const TAIL = { from: 0.99, to: 0.995, partsOfSlice: 5 }
 
-/** Makes a round of the lag last about this long, unless the user has said how fast it changes. */
+/** Makes a changing lag take all its values in about `time`, unless the user has said how fast it changes. */
 function fitRound(model: SampledLag, time: number): SampledLag {
   const stated = isChanging(model) ? statedLag(model) : null
   if (stated === null) return model

@@ -1,4 +1,4 @@
-/** Tells from a request and its response what a step of a job does. */
+/** Classifies a step of a job by its request and its response. */
 
 import { seconds, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { valueAt, type Exchange, type Given } from '@fourtwelve/scenario'
@@ -6,12 +6,12 @@ import type { LoginRole } from './lines/index.ts'
 
 export interface Login {
   readonly kind: 'login'
-  /** Null if `given` does not enable the auth method. */
+  /** The role that the job logs in with, or null if `given` does not enable the auth method. */
   readonly role: LoginRole | null
   readonly isBatch: boolean
   readonly ttl: Micros
   readonly entityId: string
-  /** The metadata that it gives its alias, as text. */
+  /** The metadata that the login gives its entity alias, as text. */
   readonly metadata: string
 }
 
@@ -39,7 +39,7 @@ export function classifyStep(example: Exchange | null, given: Given): JobStep {
     isBatch: readAuth('token_type') === 'batch',
     ttl: seconds(Number(readAuth('lease_duration') ?? 0)),
     entityId: JSON.stringify(readAuth('entity_id') ?? ''),
-    // The role of Kubernetes is in the metadata of the token only.
+    // Kubernetes auth puts the role into the token's metadata only, and not into the alias.
     metadata: mount?.type === 'kubernetes' ? '' : JSON.stringify(readAuth('metadata') ?? null),
   }
 }

@@ -1,4 +1,4 @@
-/** Changes of how the clients of a workload log in. A rehearsal shows where they do, and what needs a service token. */
+/** Changes how the clients of a workload log in. A dry run shows where they log in, and what needs a service token. */
 
 import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
@@ -48,7 +48,9 @@ export const pauseAfterLogin = (scenario: Scenario, pause: Micros): Scenario | N
 
 const BATCH_TTL_STEP: Micros = seconds(600)
 
-/** Chooses a TTL that covers a job twice. It never lengthens that of a role, since the token cannot be revoked. */
+/**
+ * Chooses a TTL that covers a job twice. It never exceeds the role's current TTL, since the token cannot be revoked.
+ */
 export function chooseBatchTtl(scenario: Scenario): string {
   const wanted = Math.max(1, Math.ceil((2 * rehearse(scenario).time) / BATCH_TTL_STEP)) * BATCH_TTL_STEP
   return formatDuration(micros(Math.min(wanted, ...listServiceLogins(scenario).map(({ ttl }) => ttl || wanted))))
@@ -87,7 +89,7 @@ export const childBatchTokens = (scenario: Scenario, hcl: string): Scenario | No
         }
       })
 
-/** Rehearses the changed jobs, so that Vault itself says what else a batch token cannot do. */
+/** Tries the changed jobs in a dry run, so that the simulated Vault reports what a batch token cannot do. */
 function tryBatchTokens(scenario: Scenario, change: (ttl: string) => Scenario): Scenario | NotApplicable {
   if (!hasStep(scenario, 'login')) return NO_LOGIN
   if (listServiceLogins(scenario).length === 0) return { reason: 'the jobs have batch tokens already' }

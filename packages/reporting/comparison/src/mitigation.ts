@@ -13,7 +13,7 @@ import { findPlatform, listPrograms } from './situation.ts'
 import { explainLack, type Feature } from './versions.ts'
 import { getSituation, type Workload } from './workload.ts'
 
-/** What a change decides. Two that decide the same cannot be combined: the second would undo the first. */
+/** The aspect that a change controls. Two changes with the same one cannot be combined, as one would undo the other. */
 type Subject =
   | 'retries'
   | 'forwarding of new tokens'
@@ -55,7 +55,7 @@ export interface NotApplicable {
 }
 
 export interface Change {
-  /** The servers that it is for. Default: Vault. */
+  /** The products that the change applies to. The default is Vault. */
   readonly dialects?: readonly DialectName[]
   /** The feature that the servers must have. It is absent if every version and edition will do. */
   readonly needs?: Feature | ((workload: Workload) => Feature)
@@ -65,24 +65,24 @@ export interface Change {
   readonly like?: string
   /** Every part that has to change. */
   readonly parts: readonly Part[]
-  /** The programs that can follow it. Absent if all can. */
+  /** The programs that can use the change. It is absent if all can. */
   readonly programs?: readonly ProgramName[]
   readonly effort: number
-  /** People try it, so the full table shows what it does, but a similar change is always at least as good. */
+  /** Marks a change that never beats a similar one. The full table still shows it, because people try it. */
   readonly isInferior?: true
   readonly losesRevocation?: true
   /** The real tool keeps the index of one cluster, whereas the simulated client carries it to others. */
   readonly coversOneCluster?: true
   readonly decides: Subject
-  /** The line to change. At most 30 characters, so that the table fits 100 columns. */
+  /** A summary of the edit, in at most 30 characters, so that the table fits 100 columns. */
   readonly line: string
-  /** Returns the lines to paste, for the workload's own programs and roles. */
+  /** Returns the snippets to paste, for the workload's own programs and roles. */
   readonly code: (workload: Workload) => readonly Snippet[]
   /** Returns instructions in words for the programs for which `code` has no snippet. The text may be empty. */
   readonly instructions?: (workload: Workload) => string
-  /** Returns what the results of a run do not show, in sentences. May be empty. */
+  /** Returns sentences about the costs that a run's figures do not show. The text may be empty. */
   readonly price: (workload: Workload) => string
-  /** Returns the `line` of the workload's platform, or why that cannot do it. */
+  /** Returns the value of `line` for the workload's platform, or why the change is impossible there. */
   readonly onPlatform?: (workload: Workload) => Pick<Routing, 'line' | 'obstacle'>
   /** Returns the same workload with this change. */
   readonly apply: (workload: Workload) => Workload | NotApplicable
@@ -109,16 +109,16 @@ export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
 export const isAlwaysShown = ({ name }: Mitigation): boolean =>
   ['new-token-forwarding', 'batch', 'writers-index'].includes(name)
 
-/** Returns the lines to paste. Programs that need the same lines get them once. */
+/** Returns the snippets to paste, without duplicates. */
 export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly Snippet[] => [
   ...new Map(changes.flatMap(({ code }) => code(workload)).map((one) => [one.text, locate(one, workload)])).values(),
 ]
 
-/** A value replaces the chart's whole text, so these lines alone would leave a server without storage. */
+/** A Helm value replaces the chart's whole configuration, so the snippet alone would leave a server without storage. */
 const IN_HELM_VALUES =
   "added to server.ha.raft.config of your Helm values; if you have none, copy the chart's default first"
 
-/** In Kubernetes, nobody edits a file on a node. */
+/** On Kubernetes, directs a server snippet to the Helm values instead of a file on each node. */
 const locate = (snippet: Snippet, workload: Workload): Snippet =>
   findPlatform(workload) === 'kubernetes'
     ? { ...snippet, where: snippet.where.replace(ON_EVERY_NODE, IN_HELM_VALUES) }
@@ -153,7 +153,7 @@ export function tryMitigation(mitigation: Mitigation, workload: Workload): Workl
   return reason === null ? tryChanges(mitigation, workload) : { reason }
 }
 
-/** Null if one of the changes does not apply. */
+/** Returns null if one of the changes does not apply. */
 export function applyMitigation(mitigation: Mitigation, workload: Workload): Workload | null {
   const changed = tryMitigation(mitigation, workload)
   return 'reason' in changed ? null : changed
@@ -165,7 +165,7 @@ export const listFixedParts = (mitigation: Mitigation, workload: Workload): read
 export const listPlatformObstacles = ({ changes }: Mitigation, workload: Workload): readonly string[] =>
   changes.flatMap(({ onPlatform }) => onPlatform?.(workload).obstacle ?? [])
 
-/** Says why the user cannot follow the mitigation, although it can be played. Null if she can. */
+/** Returns why the user cannot deploy a mitigation that can be simulated, or null if nothing prevents it. */
 export function findObstacle(mitigation: Mitigation, workload: Workload): string | null {
   const { changes } = mitigation
   const fixed = listFixedParts(mitigation, workload)
@@ -186,7 +186,7 @@ export function findObstacle(mitigation: Mitigation, workload: Workload): string
     : null
 }
 
-/** Tells whether the mitigation could be the advice for these programs, if every part could change. */
+/** Whether the mitigation could be recommended for these programs, if the user could change every part. */
 export const isContender = (mitigation: Mitigation, workload: Workload): boolean =>
   mitigation.changes.every(({ isInferior }) => isInferior !== true) &&
   findObstacle(mitigation, { ...workload, situation: { ...getSituation(workload), canChange: PARTS } }) === null

@@ -10,7 +10,7 @@ import { describeOwnCode, needsOwnCode, OWN_CODE_PROGRAMS } from './own-code.ts'
 import { warnOfDroppedSetting } from './versions.ts'
 import { eachClient } from './workload-changes.ts'
 
-/** As in `LINES.baoLongerIndexWait`. It is ten times the lag of a healthy standby. */
+/** This wait must match `LINES.baoLongerIndexWait`. It is ten times the lag of a healthy standby. */
 const INDEX_WAIT: Micros = seconds(1)
 
 const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Scenario => ({
@@ -20,7 +20,7 @@ const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Sc
 
 interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInferior' | 'price'> {
   readonly go: OpenBaoPreset
-  /** For all other programs, and for one that is not known. They do not retry. Default: that of Go. */
+  /** The preset for unknown programs and all programs except Go, which do not retry. The default is `go`. */
   readonly others?: OpenBaoPreset
 }
 

@@ -17,10 +17,10 @@ export interface MitigationResult {
   readonly totals: JobTotals
 }
 
-/** Of 100 jobs, so many have to be done. A median would hide the jobs that never end. */
+/** Job times are compared at this percentile, because a median would hide the jobs that never finish. */
 export const TIME_PERCENT = 95
 
-/** By failed jobs, then old values and missed hand-overs, then time, then load on the active node. */
+/** Sorts by failed jobs, then stale reads and missed hand-overs, then time, then load on the active node. */
 export const rank = <Result extends MitigationResult>(results: readonly Result[]): readonly Result[] =>
   results.toSorted(
     ({ totals: a }, { totals: b }) =>
@@ -30,7 +30,7 @@ export const rank = <Result extends MitigationResult>(results: readonly Result[]
       activeShare(a) - activeShare(b),
   )
 
-/** Infinity if more than 5 of 100 jobs fail. Equal times would be NaN apart. */
+/** Returns MAX_VALUE if more than 5% of the jobs fail. Infinity would break the sort, as Infinity - Infinity is NaN. */
 const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? Number.MAX_VALUE
 
 /** A smaller difference does not matter to anybody who chooses a mitigation. */

@@ -25,17 +25,19 @@ import { leavesReadsToStandbys } from './standby-reads.ts'
 import type { Workload } from './workload.ts'
 
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
-  /** Up to this lag no job fails, and none reads an old value unless some did in the sample. Null if some failed. */
+  /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */
   readonly limit: LagLimit | null
   /** Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in evidence.ts decides this. */
   readonly isUnconfirmed?: boolean
 }
 
 /**
- * From best to worst. `safe`: it holds well above the worst lag. `no-margin`: it holds at that lag, but not far above,
- * or a node cannot keep up with the jobs.
- * `unconfirmed`: it holds for the played jobs, but the audit log leaves a gap, or the limit is unknown.
- * `by-luck`: no job of the sample went wrong, but an unlucky one would. `not-enough`: some went wrong.
+ * The verdicts, from best to worst:
+ * - `safe`: the mitigation works well above the worst lag.
+ * - `no-margin`: it works at that lag, but not far above, or a node cannot keep up with the jobs.
+ * - `unconfirmed`: it works for the simulated jobs, but the audit log leaves a gap, or the limit is unknown.
+ * - `by-luck`: no job of the sample failed or read a stale value, but a worst-case job would.
+ * - `not-enough`: some jobs failed or read a stale value.
  */
 const VERDICTS = ['safe', 'no-margin', 'unconfirmed', 'by-luck', 'not-enough'] as const
 export type Verdict = (typeof VERDICTS)[number]
@@ -43,7 +45,7 @@ export type Verdict = (typeof VERDICTS)[number]
 export interface Recommendation {
   readonly best: ComparedMitigation
   readonly verdict: Verdict
-  /** As good as `best` by every criterion. */
+  /** The results that are as good as `best` by every criterion. */
   readonly equal: readonly ComparedMitigation[]
   /** What to take when the active node gets too busy for `best`. Null if `best` leaves work to the standbys. */
   readonly whenBusy: ComparedMitigation | null
@@ -53,27 +55,30 @@ export interface Recommendation {
   readonly outOfReach: ComparedMitigation | null
   /** The best way for somebody who can change one part only. */
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
-  /** All that the user can follow, in the order of this rule. */
+  /** All results that the user can deploy, from best to worst. */
   readonly order: readonly ComparedMitigation[]
   /** The baseline, `best` and a few alternatives in the order of importance, then those that are always shown. */
   readonly main: readonly ComparedMitigation[]
 }
 
-/** Gets each choice on which anything but `order` rests. Earlier choices may have decided who takes part in it. */
+/**
+ * Is called for each choice that affects the recommendation, apart from its `order`. `dependsOnEarlier` says that
+ * earlier choices may have determined the candidates in `among`.
+ */
 type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean) => void
 
 const ALTERNATIVES_MAX = 5
 
-/** Above this, queues on the active node grow quickly. */
+/** If the active node is busy for more than this share of its time, its queues grow quickly. */
 export const BUSY_MAX = 0.7
 const MARGIN = 2
-/** Any cluster stalls now and then. A change that does not outlast such a stall is not worth its effort. */
+/** A mitigation must outlast a stall of this length to count as safe, because every cluster stalls now and then. */
 const STALL: Micros = seconds(3)
-/** Above this share of the operations, the standbys have next to nothing to do. */
+/** If the active node handles more than this share of the operations, the standbys are nearly idle. */
 const ACTIVE_SHARE_MAX = 0.9
-/** Batch tokens are worth their price if they take this share of the jobs' work off a busy active node. */
+/** Batch tokens are worth their cost if they take this share of the jobs' work off a busy active node. */
 const BATCH_RELIEF_MIN = 0.25
-/** Smaller differences do not matter: in how busy the node is, and as factors of shares and of times. */
+/** Differences within these tolerances count as ties. `busy` is absolute, and `share` and `time` are factors. */
 const TOLERANCE = { busy: 0.05, share: 1.1, time: 1.1 }
 
 type Results = readonly ComparedMitigation[]
@@ -100,14 +105,17 @@ function judgeLag(
   return hasMargin ? 'safe' : 'no-margin'
 }
 
-/** A mitigation that asks for more effort than such a result, or for batch tokens, cannot win against it. */
+/**
+ * Whether a result is safe, leaves the active node spare capacity, and keeps tokens revocable. No mitigation that needs
+ * more effort or batch tokens can beat it.
+ */
 export const isFlawless = (result: ComparedMitigation, workload: Workload): boolean =>
   judge(result, workload) === 'safe' && estimateBusy(result, workload) <= BUSY_MAX && !losesRevocation(result)
 
-/** Null if every result needs a part that must not change. */
+/** Returns null if every result needs a change that the user or the platform rules out. */
 export function recommend(results: Results, workload: Workload, onChoice?: OnChoice): Recommendation | null {
   const possible = results.filter(({ mitigation }) => findObstacle(mitigation, workload) === null)
-  // `--only` can ask for the lines of another client alone.
+  // If `--only` names only mitigations for other clients, one of those is still recommended.
   const offered =
     possible.length > 0
       ? possible
@@ -193,7 +201,7 @@ function choose(results: Results, workload: Workload): Results {
 function keepCorrect(results: Results, workload: Workload): Results {
   const graded = keepLowest(results, (result) => VERDICTS.indexOf(judge(result, workload)))
   const reliable = keepLowest(graded, ({ totals }) => failedShare(totals), TOLERANCE.share)
-  // Where jobs read old values whatever is done, a few more or fewer are chance. That no job fails is what counts.
+  // If every result has stale reads, small differences are chance, so those in which no job can fail are preferred.
   const lasting = reliable.filter(
     (result) =>
       judgeLag({ ...result, totals: { ...result.totals, oldValue: 0, missedHandOver: 0 } }, workload) === 'safe',
@@ -207,7 +215,7 @@ function keepCorrect(results: Results, workload: Workload): Results {
   return keepLowest(fresh, (result) => Number(isOverloaded(result, workload)))
 }
 
-/** Keeps what leaves the active node room. If nothing does, it keeps what burdens the node least. */
+/** Keeps the results that leave the active node spare capacity, or else those that load it least. */
 function keepRoomy(results: Results, workload: Workload): Results {
   const hasRoom = (result: ComparedMitigation): boolean => estimateBusy(result, workload) <= BUSY_MAX
   const findLeast = (among: Results): number => Math.min(...among.map(({ totals }) => totals.activeLoad))

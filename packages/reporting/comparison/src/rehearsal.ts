@@ -1,4 +1,4 @@
-/** Plays one job of each client without lag, to learn what the jobs do. */
+/** A dry run simulates one job of each client without lag, to learn what the jobs do. */
 
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
@@ -42,7 +42,7 @@ export function removeLag(scenario: Scenario): Scenario {
   }))
 }
 
-/** The session keeps the name of the client's first session, because paths may contain it. */
+/** Reduces a client to one job. That job keeps the name of the client's first session, because paths may contain it. */
 export const playOnce = (client: ClientLoad): ClientLoad => ({
   ...client,
   arrival: client.arrival.kind === 'per-hand-over' ? { ...client.arrival, count: 1, ahead: [] } : { kind: 'once' },
@@ -50,7 +50,7 @@ export const playOnce = (client: ClientLoad): ClientLoad => ({
   sessions: client.sessions === 1 ? 1 : null,
 })
 
-/** Each job takes its longest pauses, so that the time of the rehearsal covers every job. */
+/** Reduces a client to one job with its longest pauses, so that the dry run's duration covers every job. */
 function playSlowest(client: ClientLoad): ClientLoad {
   const once = playOnce(client)
   const { arrival } = client

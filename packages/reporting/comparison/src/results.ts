@@ -7,28 +7,28 @@ import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from '
 import { estimateLoad, type Load } from './node-load.ts'
 import type { Workload } from './workload.ts'
 
-/** Plain data: it crosses threads, and partial results are files. */
+/** The totals must stay plain data, because they are sent between threads and saved in files. */
 export interface JobTotals extends Load {
   readonly jobs: number
   readonly failed: number
   readonly oldValue: number
   readonly missedHandOver: number
-  /** Whoever wrote what they lacked, and whether or not a job depends on it. */
+  /** The number of all stale reads, whoever made the missed write, and whether or not a job depends on it. */
   readonly staleReads: number
-  /** Those of them that an audit log would show, because they read the data of KV version 2. */
+  /** The stale reads that an audit log would show, which are those of KV version 2 data. */
   readonly staleSecretReads: number
-  /** Those of these that lacked a write which their job depends on. */
+  /** The stale reads of KV version 2 data that missed a write which their job depends on. */
   readonly missedSecretReads: number
   /** The reads that lacked a write which their job depends on, even where the value happened to be the same. */
   readonly missedWrites: number
-  /** The same counts for each client, by its name. */
+  /** The counts of jobs and stale reads for each client, by its name. */
   readonly clients: Readonly<Record<string, JobCounts>>
   /** With rare stalls, shares and times come from runs with and without stalls, each by its weight. */
   readonly strata?: readonly Stratum[] | undefined
-  /** Of the jobs that did not fail, in increasing order. */
+  /** The durations of the jobs that did not fail, in increasing order. */
   readonly times: readonly Micros[]
   readonly operations: number
-  /** Handled by the active node, completely or in part. */
+  /** The number of operations that the active node handled, completely or in part. */
   readonly onActive: number
   /** Keys that were written or deleted. */
   readonly writes: number
@@ -36,11 +36,11 @@ export interface JobTotals extends Load {
   readonly rejections: Readonly<Record<string, number>>
   /** For each of the workload's `lagErrors`, what happened to the requests that stand for it. */
   readonly lagErrors: readonly Rejections[]
-  /** What requests needed that is not simulated. */
+  /** The features that requests needed, but that are not simulated. */
   readonly unsupported: readonly string[]
   /** Measured replication lags of all standbys, evenly spread over their distribution. */
   readonly lags: readonly Micros[]
-  /** Of a simulated run. Null for several runs, and for a live one. */
+  /** The fingerprint of a single simulated run. It is null for several runs, and for a live one. */
   readonly fingerprint: string | null
 }
 
@@ -233,7 +233,7 @@ export const outdatedInterval = (totals: JobTotals): Interval => weighInterval(t
 export const missedHandOverInterval = (totals: JobTotals): Interval =>
   weighInterval(totals, ({ missedHandOver }) => missedHandOver)
 
-/** The time in which this percentage of all jobs is done. Null if more than the rest fail: those are never done. */
+/** Returns the time within which `percent` of all jobs finish, or null if too many fail for that. */
 export function jobTime({ times, jobs, strata }: JobTotals, percent: number): Micros | null {
   if (strata === undefined) return times[rankOf(percent, jobs)] ?? null
   const weighted = strata.flatMap(({ weight, totals }) =>
@@ -243,7 +243,7 @@ export function jobTime({ times, jobs, strata }: JobTotals, percent: number): Mi
   return weighted.sort((a, b) => a.time - b.time).find(({ weight }) => (done += weight) >= percent / 100)?.time ?? null
 }
 
-/** Null if no standby applied a write. */
+/** Returns a percentile of the measured lag, or null if no standby applied a write. */
 export const measuredLag = ({ lags }: JobTotals, percent: number): Micros | null =>
   lags[rankOf(percent, lags.length)] ?? null
 

@@ -7,11 +7,11 @@ import { CLIENT_PRESETS, type ClientPreset, type RetryPolicy } from '@fourtwelve
 import type { Scenario } from '@fourtwelve/scenario'
 import type { JobTotals } from './results.ts'
 
-/** Workloads with the same text differ at most in the mitigations of their clients. */
+/** Returns a key that is equal for workloads that differ only in the mitigations of their clients. */
 export const withoutMitigations = (scenario: Scenario): string =>
   JSON.stringify({ ...scenario, clients: scenario.clients.map((client) => ({ ...client, mitigation: null })) })
 
-/** Whether `other` has the run that `played` has had. Both have the same text `withoutMitigations`. */
+/** Whether `other` would run exactly as `played` did. `withoutMitigations` must give the same key for both. */
 export function isSameRun(played: Scenario, { failed }: JobTotals, other: Scenario): boolean {
   const { clients, faults, steps } = played
   // Without expectations, a job fails unless each of its responses is a success. With a fault, a client may follow

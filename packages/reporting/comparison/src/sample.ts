@@ -1,4 +1,4 @@
-/** Plays the runs that make up the sample of a workload. */
+/** Simulates the runs that make up the sample of a workload. */
 
 import { micros } from '@fourtwelve/protocol'
 import { findStalls, measureRound } from './fit-jobs.ts'
@@ -7,10 +7,10 @@ import { changeLags, type Workload } from './workload.ts'
 
 export type RunWorkload = (workload: Workload) => Promise<JobTotals>
 
-/** A round of a random lag has as many slices, so that one run in each meets them all. */
+/** A random lag cycles through this many slices of its distribution, so one run for each slice covers them all. */
 const ROUND_RUNS_MAX = 40
 
-/** Counts the runs that cover a round of the lag together. A fitted workload needs one. */
+/** Returns how many runs it takes to cover all values of a changing lag. A workload from `fitJobs` needs one. */
 export function countRunsInRound({ stated, lag, clients, duration }: Workload): number {
   const round = measureRound(lag)
   if (round === 0 || (stated !== undefined && round <= (duration ?? 0))) return 1
@@ -18,7 +18,7 @@ export function countRunsInRound({ stated, lag, clients, duration }: Workload): 
   return Math.min(ROUND_RUNS_MAX, lasts ? Math.ceil(round / (duration ?? round)) : Infinity)
 }
 
-/** Plays the run with this number, from 0. Each has its own seed, and starts in another part of the lag's round. */
+/** Simulates the run with this number, from 0. Each has its own seed, and starts in another part of the lag's cycle. */
 export async function playRun(workload: Workload, nth: number, run: RunWorkload): Promise<JobTotals> {
   const runs = countRunsInRound(workload)
   const startsAt =

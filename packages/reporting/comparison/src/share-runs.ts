@@ -1,4 +1,4 @@
-/** Runs a workload only if an earlier one does not have the same run. Of the default comparison, that is a fifth. */
+/** Reuses the totals of an earlier workload that runs identically. This saves a fifth of the default comparison. */
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { NO_JOBS, type JobTotals } from './results.ts'
@@ -9,7 +9,7 @@ interface Played {
   readonly totals: Promise<JobTotals>
 }
 
-/** Workloads whose totals are kept, apart from the mitigations of their clients. */
+/** The cache is cleared at this many workloads. Those that differ only in their clients' mitigations count as one. */
 const WORKLOADS_MAX = 1_000
 
 export function shareRuns(run: (scenario: Scenario) => Promise<JobTotals>): typeof run {
@@ -21,7 +21,7 @@ export function shareRuns(run: (scenario: Scenario) => Promise<JobTotals>): type
     )
     if (equal !== undefined) return equal.totals
     for (const earlier of similar) {
-      // Without waiting for it, if no totals could make it the same.
+      // An earlier run is not awaited if even a run without failures could not be reused.
       if (!isSameRun(earlier.scenario, NO_JOBS, scenario)) continue
       const totals = await earlier.totals
       if (isSameRun(earlier.scenario, totals, scenario)) return totals

@@ -1,6 +1,6 @@
 /**
- * Measures only the mitigations that can appear in the advice. The others enter the choice with the best result that
- * they could still have. One that loses even so, to a flawless result, would also lose if it were measured.
+ * Simulates only the mitigations that can appear in the advice. The others take part in the choice with the best result
+ * that they could still have. If that loses to a result for which `isFlawless` is true, the real one would, too.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
@@ -12,11 +12,17 @@ import { NO_JOBS, type JobTotals } from './results.ts'
 import type { Workload } from './workload.ts'
 
 interface Measuring<Candidate> {
-  /** Plays the sample, and finds the limit. */
+  /** Simulates the whole sample, and finds the lag limit. */
   measure(candidate: Candidate): Promise<ComparedMitigation>
-  /** Plays only a few unlucky jobs. Returns an upper bound of their limit, of which `isEnough` says the same. */
+  /**
+   * Simulates only a few worst-case jobs. Returns an upper bound of their lag limit, for which `isEnough` gives the
+   * same answer as for the limit itself.
+   */
   screen(candidate: Candidate, isEnough: IsEnough): Promise<LagLimit>
-  /** Plays the first runs. Returns a time for each job of the sample, 0 where it is unknown. Null: play all runs. */
+  /**
+   * Simulates the first runs, and returns a time for each job of the sample, with 0 where it is unknown. Null means
+   * that all runs must be simulated.
+   */
   preview(candidate: Candidate, runs: number): Promise<readonly Micros[] | null>
 }
 
@@ -68,7 +74,9 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
   }
 }
 
-/** `leading` win a choice with their assumed result. `needed` have to be measured whatever their limit is. */
+/**
+ * Finds what to measure next. `leading` win a choice with their assumed result, and `needed` must be measured in full.
+ */
 function findOpen(
   results: readonly ComparedMitigation[],
   workload: Workload,

@@ -19,7 +19,9 @@ export function applySituation(scenario: Scenario): Scenario {
   return { ...scenario, clients: clients.map((client) => balance(client, balancing)) }
 }
 
-/** The program that a preset tells. Other programs are built on Vault's Go client, so its settings tell none. */
+/**
+ * Returns the program that a preset implies. Most presets of Vault's Go client imply none, as other programs use it.
+ */
 export function findOwner(preset: ClientPreset): ProgramName | undefined {
   if (preset in PROGRAMS.go.lines) return preset === 'go' || preset.startsWith('bao-') ? 'go' : undefined
   return selectPrograms(({ lines }) => preset in lines)[0]
@@ -31,7 +33,9 @@ function guessProgram({ name, mitigation }: ClientLoad, stated: readonly Program
   return guess !== undefined && (stated.length === 0 || stated.includes(guess)) ? guess : undefined
 }
 
-/** A flow that the file describes for Go must not lend its retries to hvac. A sidecar serves any program. */
+/**
+ * Whether a program can keep the client's mitigation: hvac must not get Go's retries, but a sidecar serves any program.
+ */
 function canBehave(program: ProgramName, { program: stated, name, mitigation }: ClientLoad): boolean {
   if (stated === program || name === program || /^(agent|proxy)-/.test(mitigation)) return true
   const isBuiltOnGo = program === 'go' || (program === 'terraform' && mitigation.startsWith('read-your-writes'))

@@ -4,15 +4,15 @@ import type { LagModel, LagPlan } from '@fourtwelve/runtime-contract'
 import { findJobRate, USUAL_SITUATION, type Scenario, type Situation } from '@fourtwelve/scenario'
 
 export interface Workload extends Scenario {
-  /** What the user stated, where a run plays something else to get a fair sample in little time. */
+  /** What the user stated, if a run simulates something else to get a fair sample quickly. */
   readonly stated?: {
-    /** Jobs in a second. */
+    /** The number of jobs per second. */
     readonly rate: number
     readonly lag: LagPlan
-    /** The share of the user's time that a run stands for. It is below 1 if the run plays stalls more often. */
+    /** The share of real time that a run represents. It is below 1 if the run has more frequent stalls than stated. */
     readonly weight: number
   }
-  /** The role of a built-in workload is only an example, so the lines to paste have a placeholder. */
+  /** The role of a built-in workload is only an example, so its snippets have a placeholder. */
   readonly isBuiltIn?: true
   /** Whether `thinSample` has lowered the simulated rate. */
   readonly isThinned?: true
@@ -22,10 +22,10 @@ export const getSituation = ({ situation }: Scenario): Situation => situation ??
 
 export const getStatedLag = ({ stated, lag }: Workload): LagPlan => stated?.lag ?? lag
 
-/** 0.1/s is not exactly a tenth of a second in microseconds. */
+/** Rates are rounded to this many digits, to remove the floating-point error of their conversion from microseconds. */
 const RATE_DIGITS = 12
 
-/** Flows of all clients together, in a second. Null if none has a rate. */
+/** Returns the jobs per second of all clients together, or null if no client has a rate. */
 export function rateOf({ clients, stated }: Pick<Workload, 'clients' | 'stated'>): number | null {
   if (stated !== undefined) return stated.rate
   const rate = clients.reduce((sum, client) => sum + findJobRate(client, clients), 0)

@@ -19,9 +19,10 @@ function writeServiceTimes(login: 'approle' | 'jwt'): string {
 }
 
 /**
- * A CI job. Each request needs what the one before returned, so that a job ends with its first failure, as a real one
- * does; that is the use of `query`. Service times are those of Vault on a small machine. The login in `given` creates
- * the identity of the user: without it, standbys ask the active node about each login until the first has arrived.
+ * A CI job. Each request uses a value from the previous response, so that the job ends at its first failure, as a real
+ * one does. That is the only purpose of `query`. Service times are those of Vault on a small machine. The login in
+ * `given` creates the user's entity; without it, standbys would ask the active node about each login until they have
+ * the entity.
  */
 const JOB = `
 question: Which mitigation keeps CI jobs from failing with 412?
@@ -49,7 +50,7 @@ clients:
       - { get: secret/data/build, token: tok, query: { after: '\${version}' } }
 `
 
-/** The shortest job that meets a 412, on the node that is most likely to return it. */
+/** The shortest job that gets a 412, on the node that is most likely to return it. */
 const LOGIN_AND_READ = `
 question: Which mitigation lets a standby accept a token that was created a moment ago?
 topology: { standbys: 2 }
@@ -97,8 +98,8 @@ clients:
 `
 
 /**
- * A standby of OpenBao forwards a token that it lacks, so lag harms the jobs whose token every node has. A read that
- * misses a change returns the old value, and one that misses a new secret gets a 404. The pauses are the job's own
+ * An OpenBao standby forwards a token that it lacks, so lag harms the jobs whose token every node has. A read that
+ * misses a change returns a stale value, and one that misses a new secret gets a 404. The pauses are the job's own
  * work, during which another job can replace the index of a shared client.
  */
 const WRITE_AND_READ = `
@@ -166,11 +167,13 @@ export const WORKLOADS: Readonly<Record<WorkloadName, { readonly text: string; r
 
 export const DEFAULT_FLOWS: Readonly<Record<DialectName, WorkloadName>> = { vault: 'job', openbao: 'write-and-read' }
 
-/** Returns the dialect that settings as of `--set` give to a built-in workload. */
+/** Returns the dialect that `--set` values select for a built-in workload. */
 export const readDialect = (settings: readonly Setting[]): DialectName =>
   settings.findLast(([path]) => path === 'dialect')?.[1] === 'openbao' ? 'openbao' : 'vault'
 
-/** A healthy OpenBao lags like Raft itself, and that is enough to harm these jobs. */
+/**
+ * Returns a built-in workload's text. OpenBao gets `lag: raft`, because even a healthy cluster's lag harms its jobs.
+ */
 export function writeWorkload(name: WorkloadName, settings: readonly Setting[]): string {
   const { text } = WORKLOADS[name]
   return readDialect(settings) === 'openbao' ? text.replace(/^lag: .*/m, 'lag: raft') : text
@@ -178,7 +181,9 @@ export function writeWorkload(name: WorkloadName, settings: readonly Setting[]):
 
 type Prepared = { readonly scenario: Workload } | { readonly problems: readonly string[] }
 
-/** A built-in workload with settings as of `--set`. Without a `duration`, it has as many jobs as it needs. */
+/**
+ * Loads a built-in workload with `--set` values. Unless they set `duration`, it gets as many jobs as a sample needs.
+ */
 export function builtInWorkload(name: WorkloadName, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }

@@ -20,7 +20,7 @@ const SHARES: readonly Column[] = [
   { title: 'stale', align: 'right' },
 ]
 
-/** The shares are those of the client as it comes, and those with the setting before them. */
+/** The first two shares are for the client's defaults, and the last two for the setting in "what helps". */
 export const CLIENT_COLUMNS: readonly Column[] = [
   { title: 'client', align: 'left' },
   ...SHARES,
@@ -29,8 +29,8 @@ export const CLIENT_COLUMNS: readonly Column[] = [
 ]
 
 /**
- * There are no rows if the comparison lacks the mitigations of these clients, if the advice is for the user's own, or
- * if the log has shown that the simulated jobs are not those that fail.
+ * Returns a row for each well-known client. There are none if the user's own programs are known, if a result is
+ * unconfirmed, or if the comparison lacks these clients' mitigations.
  */
 export function clientCells({ results, scenario }: ComparisonReport): readonly (readonly string[])[] {
   const areKnown = scenario.clients.every(({ program }) => program !== undefined)
@@ -65,7 +65,6 @@ export function clientLines(report: ComparisonReport, style: TextStyle): readonl
       )
 }
 
-/** For JSON. */
 export const clientRows = ({ results, scenario }: ComparisonReport): readonly ClientRow[] =>
   clientResults(results, scenario).map((result) => ({
     client: result.client,
@@ -80,7 +79,7 @@ export interface ClientRow {
   readonly client: string
   readonly failed_share: number
   readonly old_value_share: number
-  /** Null: it has none that could help. */
+  /** The setting that could help this client, or null if it has none. */
   readonly setting: string | null
   readonly failed_share_with_setting: number | null
   readonly old_value_share_with_setting: number | null

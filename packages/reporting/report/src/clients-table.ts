@@ -10,7 +10,7 @@ interface Figure {
   readonly title: string
   readonly metric: MetricName
   readonly aggregate: Aggregate
-  /** Omitted if it is 0 for every client. */
+  /** Whether the column is omitted when it is 0 for every client. */
   readonly rare: boolean
 }
 
@@ -47,7 +47,7 @@ const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   latency('max', { kind: 'max' }),
 ]
 
-/** No lines without clients. On a narrow terminal, each client has a column instead of a row. */
+/** Returns no lines if there are no clients. On a narrow terminal, each client has a column instead of a row. */
 export function clientsTable({ scenario, run }: RunReport, style: TextStyle): string[] {
   if (scenario.clients.length === 0) return []
   const valueOf = (client: string, { metric, aggregate }: Figure): number =>
@@ -73,7 +73,7 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
   return fits(columns, rows, style) ? textTable(columns, rows, { style }) : transposed(columns, rows, style)
 }
 
-/** No client is less important than another, so those that do not fit get another table. */
+/** Gives each client a column. Clients that do not fit go into another table, so that none is dropped. */
 function transposed(figures: readonly Column[], clients: readonly Row[], style: TextStyle): string[] {
   const columns: readonly Column[] = [
     { title: 'client', align: 'left' },

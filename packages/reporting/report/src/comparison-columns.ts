@@ -11,7 +11,7 @@ export interface Figure extends Column {
   readonly text: (row: ComparisonRow) => string
 }
 
-/** Zero is no share: it only says that the sample had none. */
+/** Prints 0 as "none of N", because a sample without failures does not prove that there are none. */
 const formatShare = (jobs: number, share: number, interval: readonly [number, number]): string =>
   share === 0 ? `none of ${jobs}` : percent(share, interval)
 
@@ -22,7 +22,7 @@ const MISSED: Figure = {
   text: (row) => formatShare(row.jobs, row.missed_hand_over_share, row.missed_hand_over_interval),
 }
 
-/** A limit beside jobs that go wrong would read as an all-clear. */
+/** Leaves the limit empty if jobs failed or read a stale value, because it would read as an all-clear. */
 export function formatLimit({
   wrong_share: wrong,
   holds_at_any_lag: isAny,

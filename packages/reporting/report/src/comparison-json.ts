@@ -39,14 +39,14 @@ export interface ComparisonJson {
   readonly lag: JsonValue
   readonly measured_lag_ms: { readonly p10: number | null; readonly p50: number | null; readonly p90: number | null }
   readonly standbys: number
-  /** Flows of all clients together. Null if none has a rate. */
+  /** The total rate of all clients, or null if none has a rate. */
   readonly jobs_per_second: number | null
   readonly seed: number
   readonly runs: number
-  /** Best first. */
+  /** One row for each mitigation, with the best first. */
   readonly rows: readonly ComparisonRow[]
   readonly not_applicable: readonly string[]
-  /** What it means for programs that people run. */
+  /** The results for well-known client programs. */
   readonly clients: readonly ClientRow[]
   /** The lag of all links, with stalls and faults, in words. `lag` is only the default of the links. */
   readonly lag_text: string
@@ -60,12 +60,12 @@ export interface ComparisonJson {
   }
   readonly assumptions: readonly string[]
   readonly fails_without_lag: { readonly jobs: number; readonly failed: number; readonly error: string } | null
-  /** One for each client that has counts from an audit log. */
+  /** Has one element for each client that has counts from an audit log. */
   readonly observed: readonly ObservedJson[]
   /** Has one element for each kind of request in which lag has caused errors in an audit log. */
   readonly lag_errors: readonly LagErrorJson[]
   readonly gaps: readonly Gap[]
-  /** Null if the command exits with 2. */
+  /** The recommendation is null if the command exits with 2. */
   readonly recommendation: RecommendationJson | null
   readonly command: string
 }
@@ -75,9 +75,11 @@ interface ObservedJson {
   readonly jobs: number
   readonly old_reads: number
   readonly missing_reads: number
-  /** The old and missing reads of as many simulated jobs: those that a job depends on, and all. */
+  /**
+   * The stale and missing reads that the simulation predicts for as many jobs: those that a job depends on, and all.
+   */
   readonly predicted_reads: readonly [number, number]
-  /** False if they differ by more than chance. */
+  /** This is false if the observed and predicted reads differ by more than chance. */
   readonly agrees: boolean
 }
 
@@ -97,7 +99,7 @@ interface RecommendationJson {
   readonly equal: readonly string[]
   /** What to take when the active node gets too busy for the recommendation. */
   readonly when_busy: string | null
-  /** Null for a cluster without standbys. */
+  /** How long reads stop in a failover, or null for a cluster without standbys. */
   readonly failover: FailoverJson | null
   /** `only`: the one part that has to be changed, or `load` if the active node has to carry everything. */
   readonly alternatives: readonly { readonly only: string; readonly mitigation: string }[]
@@ -158,7 +160,7 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
   }
 }
 
-/** Programs know the parts of `alternatives` by these longer names. */
+/** The JSON field `alternatives` keeps these longer names, because users' programs depend on them. */
 const LONG_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
 
 function formatRecommendation(
@@ -224,7 +226,7 @@ const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boo
 /** These follow `recommended`, so that no column moves for a program that reads them by position. */
 const LAST_COLUMNS = ['missed_hand_over', 'missed_hand_over_share', 'wrong_share', 'stale_reads'] as const
 
-/** RFC 4180, with a header. An empty field is a time that never comes. */
+/** Writes RFC 4180 with a header. Null values, such as the time of jobs that never finish, are empty fields. */
 export function comparisonCsv(report: ComparisonReport): string {
   const rows = report.results.map((result) => comparisonRow(result, report))
   const best = report.recommendation?.best.mitigation.name

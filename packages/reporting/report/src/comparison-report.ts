@@ -1,4 +1,4 @@
-/** Says what a comparison has played: the jobs, the lag, and every assumption that decides the result. */
+/** Says what a comparison has simulated: the jobs, the lag, and every assumption that decides the result. */
 
 import { nameProgram, PROGRAMS } from '@fourtwelve/client'
 import { describeLag, statedLag, type LagModel } from '@fourtwelve/runtime-contract'
@@ -29,16 +29,16 @@ import { formatJobTime, percent } from './comparison-rows.ts'
 export interface ComparisonReport extends Comparison {
   /** The file, or the name of a built-in workload. */
   readonly workload: string
-  /** Without any mitigation. */
+  /** The workload before any mitigation is applied. */
   readonly scenario: Workload
   readonly runtime: 'simulation' | 'live'
-  /** Null if not measured. */
+  /** Which mitigations work across clusters, or null if that was not measured. */
   readonly acrossClusters: AcrossClusters | null
   /** The recommendation for jobs that only log in and read, if it was looked for and is safe. */
   readonly readOnlyFix?: Mitigation | null
   /** Says that the machine was too busy for the figures of live runs to count. */
   readonly machineWarning?: string | null
-  /** Repeats the comparison. */
+  /** The command that repeats the comparison. */
   readonly command: string
 }
 
@@ -110,7 +110,7 @@ export function workloadText({ workload, scenario, runtime }: ComparisonReport):
   return `${jobText(workload)} ${arrivals} ${runtime === 'live' ? 'live ' : ''}cluster has ${count(standbys, 'standby')}.`
 }
 
-/** It is empty for a known program as it comes. */
+/** Describes a client's retries. The text is empty for a known program with its default settings. */
 function describeBehavior({ program, mitigation, retry }: ClientLoad): string {
   if (retry.max !== null) return ` with ${retry.max} retries`
   if (program !== undefined && PROGRAMS[program].preset === mitigation) return ''
@@ -199,7 +199,7 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
   return `${jobText(workload).replace('The jobs', jobs)} ${facts.join(', ')}.`
 }
 
-/** For people with performance replication. Names the mitigations of the table, in its order. */
+/** Names the mitigations that work across clusters with performance replication, in the order of the table. */
 export function acrossClustersText({ scenario, results, acrossClusters: across }: ComparisonReport): string {
   if (scenario.server.dialect === 'openbao') return ''
   if (across === null) return 'Whether they work across clusters is not measured on live clusters.'

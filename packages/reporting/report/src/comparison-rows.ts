@@ -35,9 +35,9 @@ export interface FigureRow {
   readonly mitigation: string
   readonly jobs: number
   readonly failed: number
-  /** 0 to 1, as all shares. */
+  /** Like all shares, this is a number from 0 to 1. */
   readonly failed_share: number
-  /** The true share is between the two with a probability of 95 %. */
+  /** The 95% confidence interval of `failed_share`. */
   readonly failed_interval: readonly [number, number]
   /** Jobs that succeeded, but missed their own write. */
   readonly old_value: number
@@ -46,13 +46,13 @@ export interface FigureRow {
   /** Jobs that succeeded, but missed the write of another job. Parts of sweeps before format 3 lack these two. */
   readonly missed_hand_over?: number
   readonly missed_hand_over_share?: number
-  /** The time in which so many of 100 jobs are done. Null if they never are, because more jobs fail. */
+  /** The times within which 50% and 95% of the jobs finish. A time is null if too many jobs fail. */
   readonly job_time_ms: { readonly p50: number | null; readonly p95: number | null }
-  /** Operations that the active node handled, completely or in part. */
+  /** The share of operations that the active node handled, completely or in part. */
   readonly active_share: number
-  /** Keys written to storage. */
+  /** The mean number of storage keys that a job writes or deletes. */
   readonly writes_per_job: number
-  /** The line to change. */
+  /** A short summary of the edit that the mitigation needs. */
   readonly change: string
 }
 
@@ -64,22 +64,22 @@ export interface SituationFigures {
   readonly standby_busy: number
   /** The rate of jobs at which the first node is full. Null if the jobs caused no work. */
   readonly max_jobs_per_second: number | null
-  /** Every part that has to change. */
+  /** The parts of the deployment that the mitigation changes. */
   readonly parts: readonly Part[]
 }
 
 export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
   readonly missed_hand_over_interval: readonly [number, number]
-  /** Jobs that failed, read an old value or missed a hand-over. */
+  /** The share of jobs that failed, read a stale value or missed a hand-over. */
   readonly wrong_share: number
-  /** Whether or not a job depends on them. */
+  /** The number of stale reads, whether or not a job depends on them. */
   readonly stale_reads: number
   readonly by_client: readonly { readonly name: string; readonly jobs: number; readonly wrong_share: number }[]
-  /** The lag up to which the counts that are 0 stay so. Null if jobs fail, and if they hold at any lag. */
+  /** The lag up to which the row's counts that are 0 remain 0. It is null if jobs fail, or if no lag changes them. */
   readonly holds_up_to_ms: number | null
   readonly holds_at_any_lag: boolean
   readonly verdict: Verdict
-  /** Why the user cannot follow it. Null if she can. */
+  /** Why the user cannot deploy the mitigation, or null. */
   readonly obstacle: string | null
   /** The clients that behave like this by default. Null if none does. */
   readonly clients: string | null
@@ -91,7 +91,7 @@ export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
    * Null with `--live`.
    */
   readonly works_across_clusters: boolean | null
-  /** Of the only run, as the playground shows it. Null for several runs, and with `--live`. */
+  /** The run's fingerprint, which the playground also shows. It is null for several runs, and with `--live`. */
   readonly fingerprint: string | null
 }
 
@@ -150,7 +150,7 @@ export function figureRow(
   }
 }
 
-/** A flow that several programs share has made-up names, so there the program tells them apart. */
+/** Labels a client by its program if several programs share one flow, because their names are then generated. */
 export function labelClient({ name, sessionName = name, program }: ClientLoad, { clients }: Workload): string {
   const sharing = clients.filter((client) => (client.sessionName ?? client.name) === sessionName).length
   if (sharing === 1 || program === undefined) return name
@@ -162,7 +162,7 @@ export const addOutdatedShares = ({ old_value_share: old, missed_hand_over_share
   old + missed
 
 const DIGITS = 10_000
-/** A rare failure must not be rounded to none. */
+/** Rounds a share. Small shares keep two significant digits, so that a rare failure does not become 0. */
 const rounded = (share: number): number =>
   share < 0.001 ? Number(share.toPrecision(2)) : Math.round(share * DIGITS) / DIGITS
 
@@ -170,7 +170,9 @@ const roundInterval = ({ low, high }: Interval): readonly [number, number] => [r
 
 const toMs = (time: Micros | null): number | null => (time === null ? null : time / MICROS_PER_MS)
 
-/** `28%`, and `28 ±5%` if the interval is wider than the digits that are shown. Small shares keep one digit. */
+/**
+ * Formats a share as `28%`, or as `28 ±5%` if its interval is wide enough to show. A share below 1% keeps one digit.
+ */
 export function percent(share: number, [low, high]: readonly [number, number] = [share, share]): string {
   if (share < 0.01) return `${Number((share * 100).toPrecision(1))}%`
   const whole = share >= 1 ? Math.round(share * 100) : Math.min(99, Math.round(share * 100))

@@ -7,7 +7,7 @@ import { formatLatency } from './clients-table.ts'
 import type { RunReport } from './run-report.ts'
 import { LABEL_WIDTH, labelled } from './verdict-text.ts'
 
-/** Singular and plural. */
+/** The counters to report, with their singular and plural nouns. */
 const COUNTED: readonly (readonly [count: CountName, one: string, several: string])[] = [
   ['faults', 'fault', 'faults'],
   ['faults_skipped', 'skipped', 'skipped'],
@@ -16,10 +16,10 @@ const COUNTED: readonly (readonly [count: CountName, one: string, several: strin
   ['elections', 'election', 'elections'],
 ]
 
-/** Each write takes a moment. Only what is longer is reported as an outage. */
+/** A shorter time without successful writes is not reported as an outage, because every write takes a moment. */
 const OUTAGE_REPORTED_FROM = 10 * MICROS_PER_MS
 
-/** No lines for a run without faults. */
+/** Returns no lines for a run without faults. */
 export function faultSummary(report: RunReport, style: TextStyle): string[] {
   const planned = report.scenario.faults.toSorted((a, b) => startOf(a) - startOf(b)).map(describeFaultRow)
   return [...planned, ...describeFaultEffects(report)]

@@ -24,7 +24,7 @@ interface Suite {
   readonly name: string
   readonly seconds: number
   readonly cases: readonly Case[]
-  /** Added to every failure of the suite. */
+  /** A text that is added to every failure of the suite. */
   readonly hint: string
 }
 

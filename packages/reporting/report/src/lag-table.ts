@@ -48,8 +48,8 @@ export function lagsOf({ scenario: { topology, lag }, run }: RunReport): readonl
 }
 
 /**
- * No lines if no standby applied a write. A stated percentile is in brackets, unless the lag is constant. On a narrow
- * terminal, the stated lag is below the row.
+ * Formats the table, which is empty if no standby applied a write. Stated percentiles follow in parentheses, unless the
+ * lag is constant. On a narrow terminal, the stated lag is below the row.
  */
 export function lagTable(report: RunReport, style: TextStyle): string[] {
   const lags = lagsOf(report)
@@ -84,7 +84,7 @@ export function lagTable(report: RunReport, style: TextStyle): string[] {
   ]
 }
 
-/** Null for a constant lag and `raft`. */
+/** Returns the distribution of a lag that changes, or null for a constant lag and for `raft`. */
 function changingLag(model: LagModel): StatedLag | null {
   const stated = statedLag(model)
   return stated === null || stated.values === 1 ? null : stated

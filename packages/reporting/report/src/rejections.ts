@@ -5,9 +5,9 @@ import { count, oneLine, textWidth, truncate, wrapText, type TextStyle } from '@
 import type { RunReport } from './run-report.ts'
 import { LABEL_WIDTH, labelled } from './verdict-text.ts'
 
-/** Reasons that are printed for each client. */
+/** At most this many reasons are printed for each client. */
 const REASONS_SHOWN = 3
-/** Longest reason. */
+/** A reason is cut to this many characters. */
 const REASON_MAX = 120
 
 /** What to change in the scenario, by the start of the reason. */
@@ -15,7 +15,7 @@ const HINTS: readonly (readonly [reason: string, hint: string])[] = [
   ['forwarding via header', 'to allow it: server.replication.allow_forwarding_via_header: true'],
 ]
 
-/** No lines if nothing was rejected. */
+/** Returns no lines if nothing was rejected. */
 export function rejectionLines({ scenario, run }: RunReport, style: TextStyle): string[] {
   const texts = scenario.clients.flatMap(({ name }) =>
     run.measurements

@@ -32,7 +32,7 @@ export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>
 export const fuzzCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
   commandOf(['fuzz', named(file), ...flagsOf(set.filter(([path]) => !/^lag(\.|$)/.test(path)))])
 
-/** Otherwise it would be parsed as an option. */
+/** Puts `./` before a file name that would otherwise be parsed as an option. */
 const named = (file: string): string => (file.startsWith('-') ? `./${file}` : file)
 const flagsOf = (set: readonly Setting[]): string[] => set.flatMap(([path, value]) => ['--set', `${path}=${value}`])
 const commandOf = (words: readonly string[]): string => ['npx', 'fourtwelve', ...words].map(shellQuote).join(' ')

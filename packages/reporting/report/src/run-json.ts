@@ -28,7 +28,7 @@ export interface RunJson {
   readonly question: string | null
   readonly seed: number
   readonly runtime: 'simulation' | 'live'
-  /** Null in a live run. */
+  /** The digest of all events, or null in a live run. */
   readonly fingerprint: string | null
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
   /** What requests needed that is not simulated. If there is anything, the run is inconclusive. */
@@ -37,7 +37,7 @@ export interface RunJson {
   readonly invariants: readonly InvariantJson[]
   readonly thresholds: readonly ConditionJson[]
   readonly must_happen: readonly ConditionJson[]
-  /** Described in METRICS. */
+  /** METRICS describes each counter. */
   readonly counters: Readonly<Record<CountName, number>>
   /** The clients in `clients`, not those of steps. */
   readonly clients: readonly ClientJson[]
@@ -47,7 +47,7 @@ export interface RunJson {
   readonly lag: readonly LagJson[]
   /** Longest time in which clients tried to write, and none could. */
   readonly write_outage_ms: number
-  /** Events of the simulation. */
+  /** The number of simulated events, or of history records in a live run. */
   readonly events: number
   /** The command that repeats the run. */
   readonly repro: string
@@ -55,29 +55,29 @@ export interface RunJson {
 
 /** The fields of the response are null in steps without a request, and after a timeout. */
 interface StepJson {
-  /** From 1. */
+  /** The step's number, from 1. */
   readonly step: number
   readonly at_ms: number
   readonly action: string
   /** The node that the request was sent to. */
   readonly node: string | null
-  /** 0: no response. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number | null
   readonly errors: readonly string[]
-  /** The node that handled it. */
+  /** The node that handled the request. */
   readonly served_by: string | null
-  /** The WAL index that this node had applied. */
+  /** The WAL index that the node in `served_by` had applied. */
   readonly applied: number | null
   /** The WAL index that the token and `X-Vault-Index` required; 0 for none. */
   readonly required: number | null
   /** What the request needs and only a real Vault has, such as `auth/ldap`: the response is not Vault's. */
   readonly unsupported: string | null
-  /** The reason. Null: not forwarded. */
+  /** Why the request was forwarded, or null if it was not. */
   readonly forwarded: string | null
   readonly attempts: number | null
   readonly took_ms: number | null
   readonly note: string | null
-  /** `done`: nothing was expected. `inconclusive`: it needs what is not simulated. */
+  /** `done` means that the step expects nothing, and `inconclusive` that it needs a feature that is not simulated. */
   readonly verdict: 'pass' | 'fail' | 'done' | 'inconclusive'
   readonly failures: readonly string[]
 }
@@ -86,7 +86,7 @@ export interface InvariantJson {
   readonly name: string
   readonly verdict: 'held' | 'violated' | 'not-exercised'
   readonly checked: number
-  /** What a reader should know, although it is correct. */
+  /** Remarks on behavior that is notable, but does not violate the invariant. */
   readonly notes?: readonly string[]
   readonly counterexample?: {
     readonly at_ms: number
@@ -130,7 +130,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
   }
 }
 
-/** One line, without its newline. */
+/** Returns the result as one line of JSON, without a newline. */
 export const runJsonLine = (report: RunReport, repro: string): string =>
   exactJson(addLegacyFields(runJson(report, repro), LEGACY_RUN_JSON))
 
@@ -188,14 +188,16 @@ function latencies({ run }: RunReport): RunJson['latency_ms'] {
 
 interface LagJson {
   readonly node?: string
-  /** Between clusters, instead of `node`. */
+  /** A lag between clusters has `link` instead of `node`. */
   readonly link?: string
-  /** As in the scenario file. */
+  /** The configured lag, in the notation of scenario files. */
   readonly stated: JsonValue
-  /** Null for `raft`. */
+  /** The percentiles of the configured lag, or null for `raft`. */
   readonly stated_ms: Percentiles | null
   readonly measured_ms: Percentiles
-  /** How often order forced the lag to fall by only 1 s per second. */
+  /**
+   * How often the lag fell more slowly than configured. Entries apply in order, so it falls by at most 1 s per second.
+   */
   readonly slow_falls: number
   readonly longest_slow_fall: { readonly ended_at_ms: number; readonly took_ms: number } | null
 }
@@ -221,12 +223,12 @@ interface ClientJson {
   readonly name: string
   readonly mitigation: string
   readonly counters: Readonly<Record<string, number>>
-  /** Why its requests were rejected, without 412s. The most frequent reason is first. */
+  /** Why the client's requests were rejected, without 412s. The most frequent reason is first. */
   readonly rejections: readonly Rejection[]
   readonly latency_ms: Readonly<Record<string, number>>
 }
 
-/** Without the counters of the whole cluster. */
+/** Returns one client's figures, without the counters that exist only for the whole cluster. */
 function clientJson({ run }: RunReport, client: string, mitigation: string): ClientJson {
   const counters: Record<string, number> = {}
   for (const name of METRIC_NAMES) {

@@ -6,7 +6,7 @@ import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
 
-/** Longest response in a row. */
+/** A response is cut to this many characters. */
 const RESPONSE_MAX = 60
 
 const SERVED_BY: Column = { title: 'served by', align: 'left', importance: 3 }
@@ -23,10 +23,7 @@ const COLUMNS: readonly Column[] = [
 ]
 const REQUEST_COLUMN = 4
 
-/**
- * No lines without steps.
- * On a narrow terminal, the reasons of rejections are below the rows.
- */
+/** Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. */
 export function stepsTable(steps: readonly StepResult[], style: TextStyle): string[] {
   if (steps.length === 0) return []
   const clients = new Set(steps.flatMap(({ reply }) => (reply === null ? [] : [reply.client])))
@@ -84,7 +81,9 @@ function formatBriefSteps(steps: readonly StepResult[], style: TextStyle): reado
   return textTable(columns, createRows(width), { style, indentAt: REQUEST_COLUMN })
 }
 
-/** Many scenarios are about forwarding, so it stays visible without its column. */
+/**
+ * Notes a forward below its row when the column "served by" does not fit, since many scenarios are about forwarding.
+ */
 const withForwarding = (row: Row, step: StepResult | undefined): Row =>
   step?.reply?.forwarded == null || step.reply.servedBy === null
     ? row

@@ -21,15 +21,15 @@ import {
 } from './sweep-json.ts'
 
 const CHART_WIDTH_MAX = 60
-/** Has room for the first and the last value. */
+/** The narrowest chart still has room for the labels of its first and last value. */
 const CHART_WIDTH_MIN = 12
-/** From a few failed jobs to all. */
+/** The bars show the share of failed jobs, from a few to all. */
 const BARS = '▁▂▃▄▅▆▇█'
 const RIGHT = '·'
 const OLD_VALUE = '░'
 const FULL = '!'
 const OLDER_LOAD = '?'
-/** Columns of the table. */
+/** The table has columns for at most this many values of the axis. */
 const VALUES_MAX = 9
 
 const AXIS_VALUES: Readonly<Record<AxisName, (value: number) => string>> = {
@@ -38,7 +38,7 @@ const AXIS_VALUES: Readonly<Record<AxisName, (value: number) => string>> = {
   rate: (rate) => `${rate}/s`,
 }
 
-/** Has one chart for each combination of the other axes. The verbose text adds a table to each. */
+/** Formats one chart for each combination of the other axes. The verbose text adds a table to each. */
 export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean): string {
   const { axis, break_points: breakPoints, points, shard } = sweep
   const key = AXIS_KEYS[axis]
@@ -125,13 +125,13 @@ function listNotes(sweep: SweepJson): readonly string[] {
   ]
 }
 
-/** One for each curve on which a job is not right: `go: jobs fail above 3.05s of lag` */
+/** Maps the name of each curve that has break points to a text such as `jobs fail above 3.05s of lag`. */
 export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
   const nameOf = nameCurves(sweep)
   const lines = new Map<string, string[]>()
   for (const point of sweep.break_points) {
     const curve = nameOf(point.mitigation, point)
-    // Comes last, so it is the first of a curve on which no job fails.
+    // `old-values` follows the break points of failures, so if it is a curve's first, no job fails on that curve.
     const before =
       lines.get(curve) ??
       (point.kind === 'old-values' ? [`no job fails ${describeNone(sweep, [point.mitigation])}`] : [])
@@ -142,7 +142,7 @@ export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
 
 type Place = Omit<SweepPoint, 'rows'>
 
-/** `go`, or `go (3 standbys)` if there are curves at other places of the other axes. */
+/** Returns a function that names a curve `go`, or `go (3 standbys)` if the other axes have several values. */
 export function nameCurves({ axis, points }: SweepJson): (mitigation: string, place: Place) => string {
   const placeOf = (place: Place): string => placeText({ ...place, [AXIS_KEYS[axis]]: null }, axis)
   const hasPlaces = new Set(points.map(placeOf)).size > 1
@@ -239,7 +239,7 @@ function table(
     : textTable(columns, rows, { style })
 }
 
-/** The values that are nearest to evenly spread ones. */
+/** Picks at most `limit` of the sorted values, spread as evenly as possible. */
 function evenly(values: readonly number[], limit: number): readonly number[] {
   const [from = 0, to = 0] = [values[0], values.at(-1)]
   const nearest = (wanted: number): number =>

@@ -11,7 +11,7 @@ import {
 } from '@fourtwelve/protocol'
 import { oneLine, truncate } from '@fourtwelve/text'
 
-/** Characters of errors in a line. */
+/** The errors of a response are cut to this many characters. */
 const ERRORS_MAX = 100
 const GAP = '  '
 

@@ -30,23 +30,21 @@
 import { clusterOf, type HistoryRecord, type NodeId, type RunRecord } from '@fourtwelve/protocol'
 import { recordDetails, recordLabel } from './transcript-details.ts'
 
-/** Events in a golden file. */
+/** A golden file has at most this many events. */
 export const TRANSCRIPT_LINES_MAX = 400
 const TRANSCRIPT_VERSION = 1
 
 export interface Transcript {
   /** Takes the next record of the history. */
   observe(record: HistoryRecord): void
-  /** Writes the last lines. Null: the run was live. */
+  /** Writes the last lines. The fingerprint is null for a live run. */
   end(fingerprint: string | null): void
 }
 
-/**
- * Calls `write` for each line, without its newline, while the run continues. `linesMax`: events, the rest is counted.
- */
+/** Calls `write` for each line, without a newline, as the run proceeds. Events beyond `linesMax` are only counted. */
 export function startTranscript(write: (line: string) => void, linesMax: number = TRANSCRIPT_LINES_MAX): Transcript {
   let columns: Columns | null = null
-  /** Of the clusters whose first entries have not all been applied. */
+  /** This list has the clusters whose nodes have not all applied the initial entries yet. */
   let bootstraps: readonly Bootstrap[] = []
   let nodes: readonly NodeId[] = []
   const nodesOfCalls = new Map<number, NodeId>()
@@ -173,7 +171,7 @@ const MICROS_DIGITS = 6
 
 const labelText = (label: string): string => label.padEnd(LABEL_WIDTH)
 
-/** Integer arithmetic: a division would round long times. */
+/** Formats microseconds as seconds. It uses integer arithmetic, because a division would round long times. */
 function timeText(time: number): string {
   const rest = time % 10 ** MICROS_DIGITS
   const whole = (time - rest) / 10 ** MICROS_DIGITS

@@ -120,7 +120,7 @@ function unitOf(scenario: Scenario, { text }: ConditionResult): Unit {
   return threshold?.aggregate.kind === 'rate' ? 'share' : 'count'
 }
 
-/** `412.5ms`, `0.0312`, `17` */
+/** Formats a condition's measured value in its unit, such as `412.5ms`, `0.0312` or `17`. */
 export function formatCondition(scenario: Scenario, condition: ConditionResult): string {
   switch (unitOf(scenario, condition)) {
     case 'duration':
@@ -132,7 +132,7 @@ export function formatCondition(scenario: Scenario, condition: ConditionResult):
   }
 }
 
-/** For JSON: durations are in milliseconds. */
+/** Returns a condition's measured value for JSON, with durations in milliseconds. */
 export const conditionValue = (scenario: Scenario, condition: ConditionResult): number =>
   unitOf(scenario, condition) === 'duration' ? condition.value / MICROS_PER_MS : condition.value
 

@@ -1,4 +1,4 @@
-/** Lines that give jobs batch tokens. Each sets a TTL, because nobody can revoke such a token. */
+/** Snippets that give jobs batch tokens. Each sets a TTL, because nobody can revoke such a token. */
 
 import { shellQuote } from '@fourtwelve/text'
 import type { Snippet } from '@fourtwelve/client'
@@ -16,8 +16,8 @@ export interface LoginRole {
 }
 
 /**
- * The lines read the role first, because a write to a mistyped name would create a role. The JWT and OIDC methods reset
- * some settings that a write leaves out, so their lines write back all that they read.
+ * The snippet reads the role first, because a write to a mistyped name would create a role. The JWT and OIDC methods
+ * reset some settings that a write leaves out, so their snippet writes back all that it read.
  */
 export function writeBatchRoleLines({ type, mount, role, namespace }: LoginRole, ttl: string): Snippet {
   const path = `auth/${mount}/${type === 'userpass' ? 'users' : 'role'}/${role}`
@@ -45,7 +45,7 @@ export const CHILD_BATCH_POLICY: Snippet = {
   tested: TESTED,
 }
 
-/** In one line, `export` would hide a failure even under `set -e`, and the job would go on without a token. */
+/** The `export` has its own line, because `export X=$(...)` hides a failure even under `set -e`. */
 export const writeChildBatchLines = (ttl: string): Snippet => ({
   where: 'your script, after the login',
   text: `batch=$(vault token create -type=batch -ttl=${shellQuote(ttl)} -field=token) || exit

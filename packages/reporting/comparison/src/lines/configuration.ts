@@ -1,4 +1,4 @@
-/** Lines for the configuration files of servers, and of Agent and Proxy. */
+/** Snippets for the configuration files of servers, and of Agent and Proxy. */
 
 import type { Snippet } from '@fourtwelve/client'
 
@@ -37,7 +37,7 @@ consistency_fallback_behavior = "forward-active-node"`),
 export const writeWalWaitLines = (duration: string): Snippet =>
   configureServers(`replication { best_effort_wal_wait_duration = ${JSON.stringify(duration)} }`)
 
-/** With `forward`, the servers also need the lines `forwardingByHeader`. */
+/** With `forward`, the servers also need the snippet `forwardingByHeader`. */
 export const writeSidecarLines = (kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Snippet => ({
   where: `${kind}.hcl, with a listener that the jobs use as VAULT_ADDR`,
   text: `api_proxy {

@@ -15,36 +15,38 @@ import type { PageAdvice } from '../simulator/advise.ts'
 
 export interface ComparisonData {
   readonly view: 'comparison'
-  /** `compare job` */
+  /** The title in the top bar, such as `compare job`. */
   readonly title: string
   readonly seed: number
   /** What was compared. */
   readonly workload: string
-  /** Null in a sweep. */
+  /** The recommendation, or null in a sweep. */
   readonly advice: PageAdvice | null
   /** What well-known clients would do with these jobs. Null in a sweep. */
   readonly clients: ClientTableProps | null
   /** Names the baseline, the recommendation and a few alternatives. The other rows are folded. Empty in a sweep. */
   readonly main: readonly string[]
-  /** Says which mitigations could not be played, or cannot be followed. */
+  /** Sentences about the mitigations that could not be simulated, or that the user cannot apply. */
   readonly exclusions: readonly string[]
   readonly rows: readonly ComparedRow[]
   readonly hasHandOver: boolean
-  /** What the curves are over. Null without curves. */
+  /** The x axis of the curves, or null if there are no curves. */
   readonly range: Range | null
-  /** Repeats it. */
+  /** The command that repeats the comparison or sweep. */
   readonly command: string
-  /** Null in a sweep, which has several. */
+  /** The compared lag, or null in a sweep. */
   readonly lag: HandleLag | null
-  /** To compare at other lags in the page. Null in a sweep, and for a live cluster. */
+  /** What the page needs to compare at other lags. It is null in a sweep, and for a live cluster. */
   readonly again: ComparedAgain | null
-  /** Those of the points of a sweep. Empty after `merge` of a result without `--shard`, which has figures only. */
+  /**
+   * The scenarios of a sweep's points. The list is empty if `merge` read a result without `--shard`, which has none.
+   */
   readonly scenarios: readonly Scenario[]
 }
 
 export interface ComparedAgain {
   readonly scenario: Workload
-  /** Repeats it at another lag, which follows. */
+  /** The command that repeats the comparison, once a lag is appended to it. */
   readonly command: string
   /** What is known of other lags, by mitigation. */
   readonly sweep: SweepData['answers']
@@ -53,26 +55,26 @@ export interface ComparedAgain {
 export interface Range {
   readonly from: number
   readonly to: number
-  /** `lag` */
+  /** The name of the swept value, such as `lag`. */
   readonly name: string
-  /** Labels of its axis. */
+  /** The labels of the axis. */
   readonly ticks: readonly { readonly at: number; readonly text: string }[]
 }
 
 const TICKS = 5
 
-/** The values of a short list. Those of a range are where its curves change: then round ones. */
+/** Returns the values themselves if they are few, or else round ticks, because a range's values are irregular. */
 export function ticksOf(values: readonly number[]): readonly number[] {
   const listed = [...new Set(values)]
   return listed.length <= TICKS ? listed : ticks(Math.min(...listed), Math.max(...listed), TICKS - 1)
 }
 
-/** With shares of all jobs, from 0 to 1. */
+/** The fields of WrongJobs are shares of all jobs here, from 0 to 1. */
 export interface RowFigures extends WrongJobs {
-  /** Until 95 of 100 jobs are done, in milliseconds. Null: never. */
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
   readonly time: number | null
   readonly jobs: number
-  /** Null if a saved sweep lacks the figure. */
+  /** The share of its time that the active node is busy, or null if a saved sweep lacks this figure. */
   readonly busy: number | null
   /** The share of its time that the busiest standby is busy, in the runs of the command. */
   readonly standbyBusy?: number | undefined
@@ -82,13 +84,13 @@ export interface ComparedRow extends RowFigures {
   readonly mitigation: string
   /** What to do; in a sweep, from where on jobs fail. */
   readonly phrase: string
-  /** The line to change. */
+  /** The change of configuration or code, in short. */
   readonly change: string
   readonly code: readonly Snippet[]
   readonly price: string
-  /** The counts that are 0 stay so up to this lag. */
+  /** The lag up to which the row's figures that are 0 remain 0. */
   readonly limit: Limit
-  /** One and the same job in every row. Null in a sweep, and in a folded row. */
+  /** The timeline of one job, which is the same job in every row. It is null in a sweep, and in a folded row. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]
   /** The parts of a sweep's range in which a node is full. */
@@ -96,18 +98,18 @@ export interface ComparedRow extends RowFigures {
 }
 
 export interface RowPicture {
-  /** It has only the job that is drawn. */
+  /** A recording of only the job that is drawn. */
   readonly recording: Recording
   readonly window: JobWindow
   readonly zones: ZoneKinds
 }
 
 export interface CurvePoint extends WrongJobs {
-  /** Between the ends of the range. */
+  /** The swept value at this point. */
   readonly at: number
-  /** `3.5s` */
+  /** The swept value as text, such as `3.5s`. */
   readonly text: string
-  /** Null without scenarios. */
+  /** How to repeat this point, or null if the report has no scenarios. */
   readonly run: PointRun | null
 }
 
@@ -115,19 +117,22 @@ export interface CurvePoint extends WrongJobs {
 export interface PointRun {
   /** An index of `scenarios`. */
   readonly scenario: number
-  /** In milliseconds. Absent: as in the scenario. */
+  /** The lag in milliseconds. If it is absent, the scenario's own lag applies. */
   readonly lag?: number | undefined
   readonly mitigation: string
-  /** Repeats it. */
+  /** The command that repeats the run. */
   readonly command: string
 }
 
-/** In milliseconds, at the usual lags. */
+/** The length of a row's timeline at typical lags, in milliseconds. */
 const PICTURE_LENGTH = 7_200
-/** A pixel is a 400th of the picture, and much finer times would take much of the file. */
+/**
+ * In a timeline of at least this length, times are rounded to whole milliseconds to keep the file small. A pixel is a
+ * 400th of the timeline, so the difference is invisible.
+ */
 const WHOLE_MS_FROM = 1_000
 
-/** Null: the run has no such job. */
+/** Returns the data for a row's timeline of a job, or null if the run has no such job. */
 export function drawJob(
   recording: Recording,
   job: JobName | undefined,
@@ -139,7 +144,7 @@ export function drawJob(
   const lag = measureLag(recording, stated)
   const window = fitJob(recording, drawn, lag, PICTURE_LENGTH)
   const { begin, length } = window
-  // An entry of this long ago can still be on its way at the left edge.
+  // The cut starts two lags early, because such entries can still be on their way at the left edge.
   const cut = cutRecording(recording, drawn, begin - length / 20 - 2 * lag, begin + length + 2 * lag)
   const round = (time: number): number => (length < WHOLE_MS_FROM ? time : Math.floor(time))
   const written = cut.written.filter((time) => time <= begin + length).map(round)
@@ -162,10 +167,10 @@ export function groupOf(figures: RowFigures): Group {
   return Math.max(figures.busy ?? 0, figures.standbyBusy ?? 0) > 1 ? 'full' : 'right'
 }
 
-/** For a job that went wrong, a report searches at most so many of the runs that its figures add up. */
+/** A report searches at most this many runs for a job that failed or read a stale value. */
 export const RUNS_SEARCHED_MAX = 20
 
-/** Tells whether the figures of several runs have failed jobs, or else other wrong ones, and this run has none. */
+/** Whether this run lacks the worst problem that the figures of all runs show: a failed job, or else a missed write. */
 export const lacksProblem = ({ jobs }: Recording, figures: WrongJobs): boolean =>
   figures.failed > 0
     ? jobs.every(({ outcome }) => outcome !== 'failed')

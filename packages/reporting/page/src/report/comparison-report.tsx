@@ -69,7 +69,7 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
   )
 }
 
-/** Both texts keep their room, so that the table does not move during a drag. */
+/** The hidden one of the two texts still takes up space, so that the table does not move during a drag. */
 function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
   const { range, lag, again, scenarios } = state.data
   const isAsCompared = state.isAsCompared.value
@@ -122,11 +122,11 @@ function countWords(right: number, all: number): string {
 
 interface WordsProps {
   readonly state: ComparisonState
-  /** The lag. Null in a sweep. */
+  /** The element or text that shows the lag, or null in a sweep. */
   readonly children: ComponentChildren
 }
 
-/** To do nothing is no mitigation. */
+/** Says under how many mitigations every job worked. The row `none` is not counted. */
 function Words({ state, children }: WordsProps): JSX.Element {
   const { range } = state.data
   const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none')
@@ -161,7 +161,7 @@ function Words({ state, children }: WordsProps): JSX.Element {
   )
 }
 
-/** What prints the figures that are shown. */
+/** Shows the command that reproduces the displayed figures. */
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
   const { command, again } = state.data
   const lag = micros(Math.round(state.lag.value * MICROS_PER_MS))

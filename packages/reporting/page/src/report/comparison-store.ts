@@ -21,7 +21,7 @@ import {
 
 interface LaterPicture {
   readonly lag: number
-  /** Null: the run had fewer jobs. */
+  /** The timeline, or null if this run lacks the job. */
   readonly picture: RowPicture | null
 }
 
@@ -33,16 +33,16 @@ export interface RunChoice {
 
 export interface ComparisonState extends LagControl {
   readonly data: ComparisonData
-  /** The lag is that of the command, and so are all figures. */
+  /** Whether the lag is the one that `compare` was run with, so that all figures come from that command. */
   readonly isAsCompared: ReadonlySignal<boolean>
   readonly sweep: Signal<SweepData>
   /** The pictures that the page has drawn, by mitigation. */
   readonly pictures: Signal<ReadonlyMap<string, LaterPicture>>
-  /** Why it cannot run in a page. */
+  /** Why the page cannot simulate the workload, or null. */
   readonly problem: Signal<string | null>
   /** The run that is shown in place of the table. */
   readonly opened: Signal<RunChoice | null>
-  /** Every picture is that of the lag. */
+  /** Whether the timelines of all visible rows show the current lag. */
   readonly isSettled: ReadonlySignal<boolean>
   readonly main: readonly ComparedRow[]
   readonly isUnfolded: Signal<boolean>
@@ -52,7 +52,7 @@ export interface ComparisonState extends LagControl {
   /** The rows that are not in `main`, best first. They stay where they are while somebody drags. */
   readonly groups: ReadonlySignal<Readonly<Record<Group, readonly ComparedRow[]>>>
   figuresOf(row: ComparedRow): RowFigures
-  /** Its figures are those of another lag. */
+  /** Whether a row's figures come from another lag, because the current one has not been simulated yet. */
   isEstimate(row: ComparedRow): boolean
 }
 
@@ -79,7 +79,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
   const figuresOf = (row: ComparedRow): RowFigures => {
     const found = isAsCompared.value ? null : figuresAt(sweep.value, row.mitigation, lag.value)
     if (found === null || found.jobs === 0) return row
-    // The command has measured a lag, too, which can be the nearest one.
+    // The command's own figures are used if its lag is at least as near as any lag that the page has simulated.
     const distance = Math.abs(lag.value - initial)
     if (
       !sweep.value.lags.some(
@@ -101,7 +101,9 @@ export function createComparison(data: ComparisonData): ComparisonState {
     return { right: inGroup('right'), full: inGroup('full'), old: inGroup('old'), failed: inGroup('failed') }
   }
   let latest = sortRows()
-  /** To sort them: another lag, and the last result at it. Null during a drag. */
+  /**
+   * The rows are sorted again when this key changes: at a new lag, and at its last result. It is null during a drag.
+   */
   const occasion = computed(() => (drag.value === null ? `${lag.value} ${isSettled.value}` : null))
   return {
     ...control,
@@ -122,7 +124,7 @@ export function createComparison(data: ComparisonData): ComparisonState {
   }
 }
 
-/** One run after the other, as long as there is something to find out. */
+/** Simulates the missing figures and timelines of the visible rows, one run after another. */
 export function keepComparing(state: ComparisonState, simulator: SimulatorClient): void {
   const { again, rows } = state.data
   if (again === null) return
@@ -161,7 +163,7 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
     })
 }
 
-/** At the lag that is shown: rows without figures come before those that lack only their picture. */
+/** Returns the next run that the current lag needs. Rows without figures come before rows that lack only a timeline. */
 function missingAtLag(state: ComparisonState): SweepRun | null {
   const { lag, isAsCompared, pictures } = state
   const shown = lag.peek()

@@ -25,12 +25,12 @@ const GROUPS: readonly { readonly group: Group; readonly title: string; readonly
   { group: 'failed', title: 'Jobs fail', kind: 'bad' },
 ]
 
-/** Where there is no browser to measure it. */
+/** The width of a chart when the page is prerendered, where no browser can measure it. */
 const STRIP_WIDTH = 330
 
 interface ComparisonTableProps {
   readonly state: ComparisonState
-  /** The main rows keep the order of the text. The rest is in groups. */
+  /** The main rows are in the same order as in the text report. The rest are grouped by their outcome. */
   readonly part: 'main' | 'rest'
 }
 
@@ -106,7 +106,7 @@ function StripHead({ state, width, measure }: StripHeadProps): JSX.Element {
   )
 }
 
-/** Half of a label. */
+/** Half the width of an axis label, in pixels. */
 const LABEL_REACH = 24
 
 const RangeAxis = ({ range, width }: { readonly range: Range; readonly width: number }): JSX.Element => (
@@ -141,7 +141,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
   const { mitigation, phrase, change, curve } = row
   const [showsLines, setShowsLines] = useState(false)
   const claim = chooseClaim([row], 'right')
-  /** At another lag, it can be another one. */
+  /** The badge appears only at the compared lag, because another lag may have another recommendation. */
   const isRecommended = mitigation === advice?.mitigation && state.isAsCompared.value
   return (
     <>
@@ -213,10 +213,10 @@ function Row({ row, state, width }: RowProps): JSX.Element {
 
 const PICTURE_WIDTH = 400
 const NO_TIME = signal(0)
-/** Of the length of a picture, before its job. */
+/** The margin before the job, as a share of the timeline's length. */
 const BEFORE = 1 / 24
 
-/** While a lag is simulated, the threads follow the hand. */
+/** Draws a row's timeline. While a new lag is being simulated, the lines of log entries already show that lag. */
 function SmallPicture({ row, state }: Omit<RowProps, 'width'>): JSX.Element | null {
   const lag = state.lag.value
   const later = state.pictures.value.get(row.mitigation)
@@ -257,7 +257,7 @@ interface CurveProps {
   readonly range: Range
   readonly name: string
   readonly width: number
-  /** Gets the point that is nearest to a click. The keyboard has `RunOpener`. */
+  /** Is called with the point nearest to a click. Keyboard users open a run with `RunOpener`. */
   readonly onOpen: ((at: number) => void) | null
 }
 

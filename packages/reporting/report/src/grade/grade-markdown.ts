@@ -73,7 +73,7 @@ const writeTable = (titles: readonly string[], rows: readonly (readonly string[]
     .map((cells) => `| ${cells.join(' | ')} |`)
     .join('\n')
 
-/** No run of backticks in the text can end it. */
+/** The fence is longer than any run of backticks in the text, so that the text cannot end the block. */
 function writeCodeBlock(text: string): string {
   const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1)
   return `${fence}\n${showControlCharacters(text)}\n${fence}`

@@ -1,4 +1,6 @@
-/** Reads the login that a client of OpenBao sends in the headers of a request (docs/openbao-reference.md#inline-auth). */
+/**
+ * Reads the login that a client of OpenBao sends in the headers of a request (docs/openbao-reference.md#inline-auth).
+ */
 
 import type { InlineAuth, JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { readJson } from './request-body.ts'
@@ -10,8 +12,8 @@ const NAMESPACE = 'X-Vault-Inline-Auth-Namespace'
 const PARAMETER_PREFIX = 'x-vault-inline-auth-parameter-'
 
 /**
- * Returns null if the request has no inline login. `headers` has alternating lowercase names and values. The error texts
- * are OpenBao's.
+ * Returns null if the request has no inline login. `headers` has alternating lowercase names and values. The error
+ * texts are OpenBao's.
  */
 export function readInlineAuth(headers: readonly string[], { token, namespace }: VaultHeaders): InlineAuth | null {
   const [path, ...otherPaths] = listValues(headers, PATH)

@@ -18,7 +18,7 @@ import { openTokenLog } from './token-log.ts'
 export interface WorkerExtra {
   readonly host: string
   readonly port: number
-  /** Earlier starts of this node. Keeps request ids unique. */
+  /** How often this node has started before. The number keeps request IDs unique across restarts. */
   readonly starts: number
   readonly addresses: Readonly<Record<NodeId, string>>
   readonly tls: { readonly key: string; readonly cert: string } | null
@@ -29,7 +29,7 @@ export interface WorkerExtra {
 }
 
 const REQUESTS_PER_START = 2 ** 30
-/** Health checks of load balancers would fill the history. */
+/** This path is not recorded, because the health checks of load balancers would fill the history. */
 const UNRECORDED_PATH = 'sys/health'
 
 /** Resolves when the node is ready; with false if the thread was not needed. A rejection ends the thread. */
@@ -61,7 +61,7 @@ async function startWorker(): Promise<boolean> {
   return true
 }
 
-/** Threads start before their node is known, and sometimes are not needed. */
+/** Waits for the thread's setup. Threads start before their node is known, and some turn out not to be needed. */
 function firstMessage(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {
   return new Promise((resolve) => port.once('message', (data: NodeThreadData | typeof NOT_NEEDED) => resolve(data)))
 }
