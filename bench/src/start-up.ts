@@ -86,6 +86,7 @@ export async function measureStartUp(own: Version, rounds: number): Promise<read
     'token decode': [own.bin, ...TOKEN_DECODE],
     'run, the first scenario': [own.bin, 'run', 'scenarios/01*.yaml'],
     compare: [own.bin, 'compare'],
+    'compare --lag 300ms..3s': [own.bin, 'compare', '--lag', '300ms..3s'],
     'startCluster and stop': ['--input-type=module', '-e', START_CLUSTER],
   }
   const ending: Row[] = []

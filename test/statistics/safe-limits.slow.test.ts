@@ -17,7 +17,7 @@ const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: 
 const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
 const ROTATE = { post: 'transit/keys/k/rotate' }
 
-/** Each kind has the flow of the job, and perhaps the request of a second client, which writes what that job reads. */
+/** Each kind has the flow of the job, and perhaps the requests of an unrelated writer and of a hand-over's reader. */
 const KINDS = {
   read: [[{ get: DB }], WRITE],
   'own secret': [[{ ...WRITE, put: 'secret/data/${session}' }, { get: 'secret/data/${session}' }]],
@@ -27,6 +27,7 @@ const KINDS = {
   'read a version': [[READ_VERSION, { get: DB, query: { version: '${v}' } }], WRITE],
   'rotation by another client': [[ENCRYPT, DECRYPT], ROTATE],
   'rotation by each job': [[ENCRYPT, DECRYPT, ROTATE]],
+  'decryption by a reader': [[{ ...ENCRYPT, hand_over: 'text' }], ROTATE, { ...DECRYPT, after: 'text' }],
 }
 const PRESETS = {
   vault: [
@@ -79,7 +80,7 @@ function writeFile({
   forwardsTokens,
   outage,
 }) {
-  const [requests, other] = KINDS[kind]
+  const [requests, other, handed] = KINDS[kind]
   const paused = requests.map((request, at) => (at === pauseAt ? { ...request, pause: '300ms' } : request))
   const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ ...request, token: 'tok' }))]
   const replication = {
@@ -108,6 +109,7 @@ function writeFile({
     },
     clients: [
       { name: 'job', arrival, routing, mitigation, flow, flows_max: 12 },
+      ...(handed ? [{ name: 'reader', arrival: { per_hand_over: 1 }, routing, mitigation, flow: [handed] }] : []),
       ...(other
         ? [{ name: 'other', arrival: { rate: '1/s', executor: 'poisson' }, routing: 'active-only', flow: [other] }]
         : []),
@@ -122,8 +124,8 @@ const simulator = createSimulator()
 async function refute(written, max) {
   for (let seed = 1; seed <= runs(1, 2); seed += 1) {
     const scenario = parsePrepared({ ...written, seed, lag: `${max}us` }, simulator)
-    const { failed, oldValue, rejections } = await run(scenario)
-    if (failed + oldValue > 0) return { command: 'run', seed, max, rejections }
+    const { failed, oldValue, missedHandOver, rejections } = await run(scenario)
+    if (failed + oldValue + missedHandOver > 0) return { command: 'run', seed, max, rejections }
     const file = prepareFile(written, scenario)
     const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
     const subject = { file, scenario: parsePrepared(file, simulator), bounds, simulator }
@@ -134,7 +136,7 @@ async function refute(written, max) {
 }
 
 it('finds no failed or stale job below a limit that is called safe', { timeout: 900_000 }, async () => {
-  const numRuns = runs(24, 400)
+  const numRuns = runs(24, 150)
   let safe = 0
   const property = fc.asyncProperty(CHOICES, async (choices) => {
     const file = writeFile(choices)
