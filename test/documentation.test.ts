@@ -181,7 +181,7 @@ function writeHeadlineFigures(): string {
   forwarding, and ${quoteJob('batch tokens')} ms with a batch token.
 - An installed \`serve\` with one node answers after ${quote(...start)} ms (${quote('start', 'serve, one node, cold')} ms the first time), and \`vault server -dev\` after ${quote(...start, 'rival')} ms.
 - That node stores ${quote(...tokens)} service tokens a second on disk, and \`vault server -dev\` ${quote(...tokens, 'rival')} in memory.
-- \`compare\` takes ${quote('start', 'compare, warm')} ms.
+- \`compare\` without flags takes ${quote('start', 'compare, warm')} ms.
 `
 }
 
