@@ -4,12 +4,12 @@ import { median, type Machine } from '@fourtwelve/benchmark/measuring/result'
 import { PLAIN } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
 
-/** Has the active node's CPU time for one job. */
+/** The predicted and the measured CPU time that the active node spends on one job. */
 interface LoadRow {
   readonly workload: string
   readonly mitigation: string
   readonly predictedMicros: number
-  /** Has one time for each round. */
+  /** The measured time of each round. */
   readonly measuredMicros: readonly number[]
 }
 

@@ -78,7 +78,7 @@ const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Measured>>> = {
     showSections([await measureManyTokens([getOwn()], tokens, rounds)], `--tokens ${tokens}`, `--rounds ${rounds}`),
 }
 
-/** Returns the path. */
+/** Writes a file into the output directory, and returns its path. */
 function writeOut({ out }: Flags, name: string, text: string): string {
   writeFileSync(join(out, name), text)
   return join(out, name)

@@ -12,7 +12,7 @@ export const writeResult = (name: string, result: object): void => writeFileSync
 export const readResult = <Result>(name: string): Result & { readonly date: string; readonly machine: Machine } =>
   JSON.parse(readFileSync(fileOf(name), 'utf8'))
 
-/** One line on a terminal, which an empty text clears. Elsewhere, a line for each call. */
+/** On a terminal, replaces the progress line, which an empty text clears. Elsewhere, prints a line for each call. */
 export function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`)
   else if (text !== '') process.stderr.write(`${text}\n`)

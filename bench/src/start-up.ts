@@ -43,7 +43,7 @@ interface Wait {
   readonly name: string
   readonly time: () => number | Promise<number>
   readonly timeRival?: () => Promise<number>
-  /** For the warm start. */
+  /** The target for the warm start. The cold start has none. */
   readonly target?: Target
 }
 

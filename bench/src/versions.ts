@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url'
 import { showProgress } from './result.ts'
 
 export interface Version {
-  /** Such as `fourtwelve 1.1.0`. */
+  /** A name such as `fourtwelve 1.1.0`. */
   readonly name: string
-  /** The project in which its package is installed. */
+  /** The directory of the project in which this version is installed. */
   readonly project: string
-  /** The packed file. */
+  /** The path of the package's tarball. */
   readonly file: string
   readonly bin: string
   /** It has no other variables than PATH and directories inside the project. NODE_EXTRA_CA_CERTS slows every start. */

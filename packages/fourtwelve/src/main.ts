@@ -7,7 +7,6 @@
  * - No message repeats a token.
  */
 
-// Help and errors need only text formatting. Import nothing large here, because every command would wait for it.
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { CommanderError, type Command } from 'commander'
 import type { CommandContext } from './terminal/command.ts'

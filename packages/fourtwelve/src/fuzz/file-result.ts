@@ -29,7 +29,6 @@ export interface FileResult extends Part, FileTotals {
   /** Format 2 leaves prose out of `digest`, and adds `earlier_digests`. */
   readonly version: 1 | 2
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
-  /** The name of the scenario. */
   readonly name: string
   readonly mutant: string | null
   readonly lag: string

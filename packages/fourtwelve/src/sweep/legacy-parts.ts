@@ -19,7 +19,9 @@ const LATER_SETTINGS = ['dialect', 'listener']
 const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover']
 const SWITCH_DEFAULTS = { ...DEFAULT_SERVER_CONFIG.switches, failover: 'real' }
 
-/** A later key with another value than its default stays, because then the file has changed. */
+/**
+ * Removes the `keys` that have their default value. Any other value stays, because it means that the file has changed.
+ */
 const dropDefaults = (values: object, keys: readonly string[], defaults: object): object =>
   Object.fromEntries(
     Object.entries(values).filter(
@@ -39,7 +41,7 @@ function asReleased(written: Scenario): object {
 
 interface Work {
   readonly name: string
-  /** As it is simulated. */
+  /** The scenario as it is simulated. */
   readonly scenario: Scenario
   /** As the file has it. Null for a built-in workload, which the command alone determines. */
   readonly written: Scenario | null

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The command in the package. */
+/** The entry point of the command `fourtwelve` in the npm package. */
 
 import { join } from 'node:path'
 import { keepCode, loadFile } from './code-cache.ts'

@@ -24,8 +24,8 @@ export interface SweepData {
 }
 
 /**
- * The lag in milliseconds up to which the unluckiest jobs of `compare` hold. Null if there is none to name, and
- * `unconfirmed` if the simulation cannot show up to which lag the jobs are safe.
+ * The lag in milliseconds up to which the worst-case jobs of `compare` are safe. It is null if no limit can be given,
+ * and `unconfirmed` if the simulation cannot show up to which lag the jobs are safe.
  */
 export type Limit = number | 'any' | 'unconfirmed' | null
 
