@@ -36,7 +36,7 @@ async function waitForStaleRead({ active, standby }: Nodes): Promise<void> {
   )
 }
 
-/** Mounts `plain/`, and resolves when the standbys lag as they will from then on. */
+/** Mounts `plain/`, and waits until the standby serves reads from its own state. */
 export async function prepareNodes(nodes: Nodes): Promise<void> {
   await write(nodes.active, 'sys/mounts/plain', { type: 'kv' })
   await waitForStaleRead(nodes)

@@ -46,7 +46,7 @@ export function wrapText(text: string, width: number): string[] {
   return [...lines, line]
 }
 
-/** With less room, the second column of a table moves below the first. */
+/** If the second column of a table would be narrower than this, it moves below the first. */
 const COLUMN_WIDTH_MIN = 18
 const BELOW_INDENT = ' '.repeat(6)
 

@@ -14,7 +14,7 @@ export const loadOnUse = (modules: Exports): Plugin => ({
   load(id) {
     if (!id.startsWith(PREFIX)) return null
     const module = id.slice(PREFIX.length)
-    // The bundler runs a module that is required only when `require` is called.
+    // The bundler evaluates a required module only when `require` is called.
     const exports = (modules[module] ?? []).map(
       (name) => `
         const _${name} = /* @__PURE__ */ new Proxy(() => {}, {

@@ -33,7 +33,7 @@ import { checkGiven, loadWorkload } from '../inputs/workload.ts'
 
 const NAME_WIDTH = 29
 
-/** A long name has its phrase on the next line. */
+/** Formats a mitigation for the help. After a long name, the description goes on the next line. */
 const describeMitigation = ({ name, changes }: Mitigation): string =>
   `  ${name.length < NAME_WIDTH ? name.padEnd(NAME_WIDTH) : `${name}\n  ${' '.repeat(NAME_WIDTH)}`}${changes.map(({ phrase }) => phrase).join(', and ')}`
 
@@ -105,7 +105,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const pages = options.report === undefined ? null : await import('../page/write-page.ts')
   const page = pages?.openReport(options.report, io) ?? null
   const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listMitigations(scenario))
-  // A live run takes as long as its workload.
+  // A live comparison has one run by default, because each run takes real time.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
   const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
   const isShort =

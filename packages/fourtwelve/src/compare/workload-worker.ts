@@ -4,7 +4,7 @@ import { totalsOf, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 
-/** An invalid workload is a result, because an error loses its class between threads. */
+/** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
 
 export function playWorkload(scenario: Scenario): WorkloadResult {

@@ -48,7 +48,6 @@ function httpExample(name: FaultName): string {
   return `  POST /${name.padEnd(20)}${body === '{}' ? '' : body}`.trimEnd()
 }
 
-/** The body of the first example of the fault. */
 function exampleBody(name: FaultName): JsonObject {
   const key = targetKey(name)
   const [parameters] = faultSpec(name).examples

@@ -32,7 +32,7 @@ const explainLinks = (links: readonly JsonObject[]): readonly string[] => [
   ...(links.some(({ held }) => held === true) ? [HOLD_TERM] : []),
 ]
 
-/** The control API has Vault's names in both dialects. */
+/** Translates roles for OpenBao, because the control API uses Vault's names in both dialects. */
 const OPENBAO_ROLES: Readonly<Record<string, string>> = {
   'performance-standby': 'standby',
   standby: 'standby, no reads',
@@ -90,7 +90,7 @@ function clusterLines(clusters: JsonValue | undefined, style: TextStyle): string
   return lines.length === 0 ? [] : [...lines, '']
 }
 
-/** Each fault that has not ended, also those that no column shows. */
+/** Formats the table of all active faults, including those that the other tables do not show. */
 function faultLines(faults: JsonValue | undefined, style: TextStyle): string[] {
   const lines = table([left('fault'), left('target'), left('parameters')], faults, style)
   return lines.length === 0 ? [] : [...lines, '']

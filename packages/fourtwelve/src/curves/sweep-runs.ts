@@ -1,4 +1,4 @@
-/** What the report of a sweep needs to run each point again. Parts carry it, because `merge` has no scenario file. */
+/** What a sweep's report needs to repeat each point. Saved shards include it, because `merge` has no scenario file. */
 
 import type { Coordinates } from '@fourtwelve/comparison'
 import type { PointRun } from '@fourtwelve/page'

@@ -9,7 +9,6 @@ import { simulateScenario } from '../run/simulate-scenario.ts'
 import { writeFile } from './result-files.ts'
 import type { Io } from '../terminal/io.ts'
 
-/** The scenario file of a finding. */
 export interface FindingFile {
   readonly file: string
   /** Why the file could not be written, or null. */

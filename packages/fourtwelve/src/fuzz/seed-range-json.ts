@@ -26,7 +26,7 @@ export interface SeedRangeJson extends Part {
   readonly mutant: string | null
   /** The whole range of seeds, across all shards. */
   readonly seeds: { readonly from: number; readonly to: number }
-  /** The seeds of a shard are run in their order, so this number tells which are done. */
+  /** The number of finished seeds. A shard counts its seeds in order, so this also shows which are done. */
   readonly scenarios: number
   readonly events: number
   readonly operations: number

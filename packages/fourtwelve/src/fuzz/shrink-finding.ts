@@ -73,7 +73,7 @@ export const runSeed = (
   run: RunScenario = runAndCheck,
 ): DraftRun => runDraft(withFailover(generateDraft(seed, kind, variant), variant.failover), run)
 
-/** If the scenario stays large, looks for a smaller one: a script of one of the next seeds. */
+/** Shrinks a counterexample. If it stays large, the next seeds are searched for a smaller one that has only steps. */
 export function shrinkOrReplace(
   first: DraftRun,
   invariant: string,

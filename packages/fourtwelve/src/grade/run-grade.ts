@@ -99,7 +99,7 @@ async function gradeOnCluster(
       client: flags.client ?? null,
       repeat: (trial) => joinWords(listRepeatWords(words, flags, trial)),
       onTrial(trial, done, all) {
-        // Without this, a trial that begins soon after another would never be named.
+        // Ending the line resets its throttle. Otherwise, a trial that begins soon after another would never be shown.
         progress.end()
         progress.update(() => `${progressBar(done / all)} ${trial}`)
       },

@@ -76,7 +76,7 @@ function findStats(path: string): Stats | null {
   try {
     return path === STANDARD_INPUT ? null : statSync(path)
   } catch {
-    // The attempt to read or write the file reports the reason.
+    // The error is ignored, because the later attempt to read or write the file reports it.
     return null
   }
 }

@@ -38,11 +38,13 @@ export interface WorkloadOptions extends DialectFlag {
 interface LoadedWorkload {
   readonly name: string
   readonly scenario: Workload
-  /** The file with the flags, before its runs are sized. Null for a built-in workload. */
+  /**
+   * The file's scenario with the flags applied, before its duration is adjusted. It is null for a built-in workload.
+   */
   readonly written: Scenario | null
 }
 
-/** Lists the flags that stand for a key of the file, by that key. */
+/** Converts the flags that override keys of a scenario into settings. */
 export const listFlags = ({
   dialect,
   lag,

@@ -54,7 +54,8 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
   const { workload, seed, rows, recommendation, command } = comparisonJson(report)
   const lag = getHandleLag(scenario.lag)
   const main = listMainResults(report)
-  // The page draws folded rows itself, which keeps it small. It cannot repeat live runs.
+  // Only the main rows are recorded, which keeps the page small. A live comparison needs all, as its page simulates
+  // nothing.
   const drawn = results.filter((result) => runtime === 'live' || main.length === 0 || main.includes(result))
   const lead = chooseLead(drawn)
   const seeded = findTellingRun(lead, scenario, report.runs)
@@ -187,7 +188,7 @@ function chooseJob(lead: Recording | undefined, recordings: readonly Recording[]
 }
 
 export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
-  // Sorted, so that the order of the parts does not change the page.
+  // The scenarios are sorted, so that the order of the shards does not change the page.
   const scenarios = Object.entries(runs.scenarios).toSorted(([a], [b]) => (a < b ? -1 : 1))
   const runAt = (point: SweepPoint, mitigation: string): PointRun | null => {
     const run = runs.points[keyOf(point, mitigation)]

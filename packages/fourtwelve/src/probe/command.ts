@@ -103,7 +103,7 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
   const warnOfKey = (): void => {
     if (removalPath !== null) io.stderr.write(`fourtwelve: the key may remain: delete ${removalPath}\n`)
   }
-  // A second Ctrl-C exits at once.
+  // A second Ctrl-C exits before the key is removed, so the user is warned at exit.
   process.once('exit', warnOfKey)
   const line = startProgressLine(io)
   let loggedAt = 0

@@ -10,7 +10,6 @@ export interface RecordedRun {
   readonly lines: readonly number[]
 }
 
-/** Collects the digests during a run. */
 export function startLineDigests(): { readonly lines: readonly number[]; observe(record: HistoryRecord): void } {
   const lines: number[] = []
   return { lines, observe: (record) => void lines.push(mixText(DIGEST_START, exactJson(record))) }

@@ -145,7 +145,7 @@ const flagOf = (choice: string): string => `--${choice.replaceAll(/[A-Z]/g, (let
 export const storageOf = ({ storage, dataDir }: ServeFlags): StorageMode =>
   storage ?? (dataDir === undefined ? 'nosync' : 'durable')
 
-/** `given`, or the port at this offset from `port`. With `--port 0`, any free port. */
+/** Returns `given`, or else `port` plus the offset. With `--port 0`, it returns 0, which means any free port. */
 export const derivedPort = (given: number | undefined, port: number, offset: number): number =>
   given ?? (port === 0 ? 0 : port + offset)
 

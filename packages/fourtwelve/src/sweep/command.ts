@@ -229,9 +229,9 @@ export function printSweep(
   return EXIT.pass
 }
 
-/** A point with the usual job takes about this long on one core. */
+/** A point of the default workload takes about this long on one core. */
 const POINT_SECONDS = 0.3
-/** More points than this get an estimate of their time. */
+/** A sweep with more points than this first prints how long it will take. */
 const QUICK_POINTS_MAX = 2_000
 /** The most points that one machine may run, because their results stay in memory. */
 export const POINTS_MAX = 50_000

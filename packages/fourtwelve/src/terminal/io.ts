@@ -35,7 +35,9 @@ export interface Io {
   readonly readText: ReadText
   /** Creates a file and its parent directories. Throws UserError if that fails, or if it exists with `refuse`. */
   createFile(path: string, ifExists: 'replace' | 'refuse'): TextSink
-  /** Null if a file can be written in the directory, which may be missing. Otherwise the text to put after its path. */
+  /**
+   * Returns null if files can be written in a directory, which need not exist yet, or else an error to follow its path.
+   */
   dirError(path: string): string | null
   /** Reads a file of any size. Throws UserError if it cannot be read. */
   readChunks(path: string): Iterable<Uint8Array>

@@ -81,7 +81,7 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
   return { name, values: { from, to, precision } }
 }
 
-/** Where a point is. Axes that are not swept are absent. */
+/** A point's value on each swept axis. */
 export type Coordinates = Readonly<Partial<Record<AxisName, number>>>
 
 /** Returns all combinations of the axes' values. Without axes, that is one empty combination. */

@@ -83,7 +83,7 @@ const changeJobs = (preset: ClientPreset, { price, ...change }: JobChange): Chan
     apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),
   })
 
-/** A Proxy has a pool of connections, so a job's requests no longer share one. */
+/** Ends sticky routing by connection, because a Proxy spreads a job's requests over its pool of connections. */
 const routeThroughProxy = (client: ClientLoad, scenario: Scenario): ClientLoad =>
   getSituation(scenario).balancing === 'connection' && client.routing.kind === 'sticky'
     ? { ...client, routing: { kind: 'random' } }

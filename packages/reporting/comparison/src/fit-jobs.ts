@@ -93,7 +93,7 @@ export function needsFitting(scenario: Scenario): boolean {
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }
 
-/** Gives a workload the length that its lag needs, and at least the jobs that it has. Each client must have a rate. */
+/** Sets a workload's duration and number of jobs so that a run samples its whole lag. Each client must have a rate. */
 export function fitJobs(scenario: Scenario): Workload {
   const rate = rateOf(scenario)
   if (rate === null) return scenario
@@ -110,7 +110,7 @@ export function fitJobs(scenario: Scenario): Workload {
   const round = measureRound(fitted)
   const time = round === 0 ? shortest : Math.ceil(shortest / round) * round
   const isCompressed = stalls !== null && every < stalls.every
-  // The first stall comes after one interval. Without this shift, a run would lack one.
+  // The lag starts one interval ahead, because its first stall comes only then, and a run would have one too few.
   const lag = changeLags(fitted, (model) =>
     model.spikes === null
       ? model

@@ -17,7 +17,7 @@ export interface Login {
 
 export type JobStep = Login | { readonly kind: 'renewal' | 'child' | 'lease' | 'write' | 'read' }
 
-/** A step that never succeeded counts as a read, which is what its rejection costs. */
+/** A step that never succeeded counts as a read, because rejecting it costs a node about as much as a read. */
 export function classifyStep(example: Exchange | null, given: Given): JobStep {
   if (example === null) return { kind: 'read' }
   const { request, reply, served } = example

@@ -59,7 +59,7 @@ export interface Change {
   readonly dialects?: readonly DialectName[]
   /** The feature that the servers must have. It is absent if every version and edition will do. */
   readonly needs?: Feature | ((workload: Workload) => Feature)
-  /** What to do, as an imperative for a sentence. */
+  /** A description in the imperative, such as "use batch tokens". */
   readonly phrase: string
   /** The clients that behave like this by default. */
   readonly like?: string
@@ -71,7 +71,7 @@ export interface Change {
   /** Marks a change that never beats a similar one. The full table still shows it, because people try it. */
   readonly isInferior?: true
   readonly losesRevocation?: true
-  /** The real tool keeps the index of one cluster, whereas the simulated client carries it to others. */
+  /** Marks a change whose real tool tracks the index of only one cluster, although the simulated client tracks all. */
   readonly coversOneCluster?: true
   readonly decides: Subject
   /** A summary of the edit, in at most 30 characters, so that the table fits 100 columns. */

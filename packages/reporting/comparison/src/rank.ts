@@ -33,10 +33,10 @@ export const rank = <Result extends MitigationResult>(results: readonly Result[]
 /** Returns MAX_VALUE if more than 5% of the jobs fail. Infinity would break the sort, as Infinity - Infinity is NaN. */
 const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? Number.MAX_VALUE
 
-/** A smaller difference does not matter to anybody who chooses a mitigation. */
+/** Shares of jobs that differ by less than this are not worth more runs to rank them. */
 const DIFFERENCE_MIN = 0.01
 
-/** Whether any two could change places with more jobs, because their difference may be chance. */
+/** Whether any two results could swap ranks in a larger sample, because their difference may be chance. */
 export const isUncertain = (ranked: readonly MitigationResult[]): boolean =>
   ranked.some(({ totals }, at) => ranked.slice(at + 1).some((later) => mayBeChance(totals, later.totals)))
 

@@ -51,9 +51,9 @@ export interface Recommendation {
   readonly whenBusy: ComparedMitigation | null
   /** The best safe choice that leaves reads to standbys in a failover. Null unless `best` takes them away. */
   readonly keepsReads: ComparedMitigation | null
-  /** What would be safe if more could change. Null if `best` is safe. */
+  /** The best safe result if the user could change every part. It is null if `best` is safe, or if there is none. */
   readonly outOfReach: ComparedMitigation | null
-  /** The best way for somebody who can change one part only. */
+  /** For each part, the best result that changes only this part, if it helps and is not `best`. */
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
   /** All results that the user can deploy, from best to worst. */
   readonly order: readonly ComparedMitigation[]

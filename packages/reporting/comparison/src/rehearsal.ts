@@ -18,7 +18,7 @@ interface Rehearsal {
 }
 
 const INSTANT = { dist: 'constant', value: micros(0) } as const
-/** Even without lag, an entry needs a few events to reach a standby. */
+/** Each request waits this long, because even without lag, an entry needs a moment to reach a standby. */
 const SETTLING_TIME: Micros = milliseconds(1)
 
 /** Removes the faults. Requests and waits stay, because the steps may write what the jobs need. */

@@ -80,7 +80,6 @@ export const NO_JOBS: JobTotals = {
 
 const LAG_PERCENTILES: readonly number[] = Array.from({ length: 20 }, (_, at) => 5 * at + 2.5)
 
-/** A live run has no fingerprint. */
 export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | null }, workload: Workload): JobTotals {
   const { measurements, fingerprint = null } = run
   const { topology, clients } = workload

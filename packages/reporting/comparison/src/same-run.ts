@@ -32,7 +32,7 @@ function onlyAddsRetries(few: ClientPreset, more: ClientPreset): boolean {
   return isEqual && beginsWith(b.retry, a.retry)
 }
 
-/** Whether a client with `more` does the same as one with `few`, until that one has no retries left. */
+/** Whether the policy `more` behaves like `few` until `few` has no retries left. */
 function beginsWith(more: RetryPolicy, few: RetryPolicy): boolean {
   if (few.kind === 'none') return true
   if (few.kind !== 'linear-jitter' || more.kind !== 'linear-jitter' || more.max < few.max) return false

@@ -32,7 +32,9 @@ export async function playRun(workload: Workload, nth: number, run: RunWorkload)
   return weighTotals(...(await Promise.all([run(played), run(calm)])), weight)
 }
 
-/** A run that would end before the first stall begins with one instead, and stands for that part of the time. */
+/**
+ * Starts a run with a stall if it would otherwise end before the first. `weight` is the share of time it represents.
+ */
 function includeStall(workload: Workload): { readonly played: Workload; readonly weight: number } {
   const stalls = findStalls(workload.lag)
   const duration = workload.duration ?? 0

@@ -43,7 +43,7 @@ function canBehave(program: ProgramName, { program: stated, name, mitigation }: 
   return stated === undefined && (owner === undefined ? isBuiltOnGo : owner === program)
 }
 
-/** Each program runs an equal share of the jobs. A mitigation that the file states stays where the program has it. */
+/** Splits a client's jobs equally among programs. Each keeps the file's mitigation only if that program supports it. */
 function shareFlow(client: ClientLoad, programs: readonly ProgramName[]): readonly ClientLoad[] {
   if (programs.length === 0) return [client]
   const { name, arrival, mitigation } = client

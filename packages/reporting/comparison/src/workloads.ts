@@ -12,7 +12,7 @@ import { fitToVersion } from './versions.ts'
 import { addStalls } from './stalls.ts'
 import type { Workload } from './workload.ts'
 
-/** A login by password stands for any machine's login here, so it costs what AppRole does, without bcrypt. */
+/** The userpass login of the built-in jobs stands in for a machine login, so it gets AppRole's time, without bcrypt. */
 function writeServiceTimes(login: 'approle' | 'jwt'): string {
   const times = scaleServiceTimes(login)
   return `{ read: ${times.read}us, write: ${times.write}us, login: ${times.login}us }`

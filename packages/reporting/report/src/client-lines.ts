@@ -1,4 +1,4 @@
-/** What a comparison means for the programs that people run: as they come, and with the setting that helps them. */
+/** The results of well-known clients, with their defaults and with the setting that helps them. */
 
 import {
   clientResults,

@@ -89,5 +89,4 @@ function transposed(figures: readonly Column[], clients: readonly Row[], style: 
 
 const LATENCY_DIGITS = 4
 
-/** A duration with LATENCY_DIGITS digits. */
 export const formatLatency = (time: number): string => formatDuration(micros(Number(time.toPrecision(LATENCY_DIGITS))))

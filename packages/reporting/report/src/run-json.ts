@@ -31,7 +31,7 @@ export interface RunJson {
   /** The digest of all events, or null in a live run. */
   readonly fingerprint: string | null
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
-  /** What requests needed that is not simulated. If there is anything, the run is inconclusive. */
+  /** The features that requests needed, but that are not simulated. Any of them makes the run inconclusive. */
   readonly unsupported: readonly string[]
   readonly steps: readonly StepJson[]
   readonly invariants: readonly InvariantJson[]
@@ -39,7 +39,7 @@ export interface RunJson {
   readonly must_happen: readonly ConditionJson[]
   /** METRICS describes each counter. */
   readonly counters: Readonly<Record<CountName, number>>
-  /** The clients in `clients`, not those of steps. */
+  /** The results of the scenario's `clients`, without the clients that only send steps. */
   readonly clients: readonly ClientJson[]
   /** Durations of operations. 0 if there were none. */
   readonly latency_ms: Readonly<Record<'min' | 'avg' | 'p50' | 'p90' | 'p99' | 'max', number>>

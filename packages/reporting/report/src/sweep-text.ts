@@ -205,7 +205,7 @@ function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): string {
   return hasOlderLoad(row) ? OLDER_LOAD : RIGHT
 }
 
-/** Failed jobs at the values that all curves have. A narrow terminal gets fewer values of the same range. */
+/** Tabulates failed jobs at the axis values that all curves share. A narrow terminal gets fewer of these values. */
 function table(
   curves: readonly SweepCurve[],
   axis: AxisName,

@@ -101,7 +101,6 @@ export function verdictReason(report: RunReport): string {
   }
 }
 
-/** Identifies the run. */
 export function runSummary({ seed, runtime, fingerprint, events, run }: RunReport): string {
   const duration = formatDuration(run.ended)
   return runtime === 'live'

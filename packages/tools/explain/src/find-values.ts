@@ -25,7 +25,7 @@ const unquoteSlice = (text: string): string =>
     .replaceAll(/\\{1,7}(["'/])/g, '$1')
     .replaceAll(/%3D|\\u003d/gi, '=')
 
-/** A namespace's ID has five characters, so the next sentence after a missing space is rarely taken for one. */
+/** Matches a token's namespace suffix. It needs exactly five characters, so a word after a period rarely matches. */
 const NAMESPACE = String.raw`(?:\.[0-9A-Za-z]{5}(?![\w-]))?`
 const TOKEN = new RegExp(
   String.raw`(?<![0-9A-Za-z])hv[sbr]\.[\w-]{8,${VALUE_LENGTH_MAX}}${NAMESPACE}|` +
@@ -64,7 +64,7 @@ function findValues(text: string, start: RegExp, rest: RegExp, isWhole: (value: 
   return [...found]
 }
 
-/** The value alone, then joined with one, two or more of the lines that follow. */
+/** Returns the candidates for a wrapped value: `first` alone, and joined with one or more of the following lines. */
 function listUnwrapped(text: string, first: string, end: number, rest: RegExp): readonly string[] {
   const joined = [first]
   rest.lastIndex = end

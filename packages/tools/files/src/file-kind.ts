@@ -14,7 +14,7 @@ const HEAD_BYTES = 1 << 18
 /** Only this many compressed bytes are unpacked. Deflate expands at most a thousandfold, which gives 16 MiB. */
 const GZIP_HEAD_BYTES = 1 << 14
 
-/** These keys of Vault's configuration are in no file of ours. */
+/** These keys occur in a Vault server's configuration, but in none of fourtwelve's own files. */
 const SERVER_KEYS = `storage backend ha_storage listener seal service_registration telemetry ui api_addr cluster_addr
   cluster_name disable_mlock license_path log_level default_max_request_duration disable_standby_reads
   disable_ssct_tokens`.split(/\s+/)

@@ -97,7 +97,7 @@ function findHeader(whole: string, column: string, mayQuote: boolean): Header {
   for (const { line, text, offset } of readFilledLines(whole)) {
     for (const delimiter of DELIMITERS) {
       const names = splitNames(text, [delimiter])
-      // Otherwise the column `salary,lag_ms` would read two fields as one number with a decimal comma.
+      // A header with commas is never one column, or two fields could be read as one number with a decimal comma.
       if (names.length === 1 && splitNames(text, [',']).length > 1) continue
       const at = names.includes(column)
         ? names.indexOf(column)

@@ -23,7 +23,9 @@ import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
 export interface VaultConfig {
   /** The dialect whose keys `server` has. */
   readonly dialect: DialectName
-  /** Keys of `server` in a scenario. The file of `serve` has them at its top level. */
+  /**
+   * The settings, as keys of a scenario's `server`. A configuration file of `serve` has the same keys at its top level.
+   */
   readonly server: JsonObject
   /** The type of the storage backend, such as `raft`. */
   readonly storage: string | null

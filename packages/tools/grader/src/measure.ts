@@ -70,7 +70,7 @@ export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagS
   if (stuck === undefined || stuck.verdict.met.length === 0) return null
   const attempts = listRetried(stuck)
   const last = attempts.at(-1)
-  // With a new token, the lag begins again.
+  // Only the attempts with the last token count, because each new token must be replicated anew.
   const first = attempts.find(({ token }) => token === last?.token)
   const keepsToken = first === attempts[0]
   const measured = first === undefined || last === undefined ? 0 : Math.max(0, last.at - first.answeredAt)

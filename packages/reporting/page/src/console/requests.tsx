@@ -1,4 +1,4 @@
-/** The last requests: 100 as marks, and the newest of them in words. */
+/** Shows the last 100 requests as a grid of marks, and the newest of them as a table. */
 
 import type { JSX } from 'preact'
 import { hasFailed, isOutdated, type RecordedRequest } from '../recording/recording.ts'

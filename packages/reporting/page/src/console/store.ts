@@ -43,7 +43,6 @@ export interface Console {
   readonly lost: ReadonlySignal<number | null>
   /** Why the last command was rejected. */
   readonly error: Signal<string | null>
-  /** Calls the control API. */
   send(command: Command): Promise<void>
   /** Connects to the cluster and starts drawing. Call this only in a browser. */
   start(): void
@@ -77,7 +76,7 @@ export function createConsole(data: ConsoleData): Console {
     batch(() => {
       lost.value = isLost ? Math.round((time - heard) / 1000) : null
       if (run === null || offset === null) return
-      // Without a connection, the picture stands still where it was lost.
+      // Without a connection, the timeline stops at the time of the last event.
       const now = (isLost ? heard : time) + offset - DELAY_MS - run.t / 1000
       if (now === frame.peek().now) return
       frame.value = { recording: feed.recording(cluster.peek()), now, forwardsTokens: run.forwarding?.token === true }

@@ -1,4 +1,4 @@
-/** The top of every view. */
+/** The bar at the top of every page. */
 
 import type { ComponentChildren, JSX } from 'preact'
 

@@ -1,4 +1,4 @@
-/** Copies the address, which keeps the state of the playground. */
+/** A button that copies the URL, which contains the page's state. */
 
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

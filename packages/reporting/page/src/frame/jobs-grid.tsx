@@ -1,4 +1,4 @@
-/** The 100 jobs in the order of their start. One of them is drawn in the picture. */
+/** A grid with a symbol for each job, in the order of their start. A click selects the job that the timeline shows. */
 
 import { joinWords } from '@fourtwelve/text'
 import type { JSX } from 'preact'

@@ -1,4 +1,4 @@
-/** What tables of mitigations have in common: a strip over the lag, and four figures at one lag. */
+/** The cells that all tables of mitigations share: a chart over the lag, and four figures at one lag. */
 
 import type { JSX } from 'preact'
 import { formatShare, formatTime } from '../frame/format.ts'

@@ -1,4 +1,4 @@
-/** A lag that can be changed in several places: in the sentence, in the picture, and in the table. */
+/** The state of a lag that the user can drag in several places: the summary, the timeline and the table. */
 
 import { signal, type Signal } from '@preact/signals'
 import type { PointerEventHandler } from 'preact'

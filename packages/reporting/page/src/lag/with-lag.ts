@@ -10,7 +10,7 @@ export function withLag(workload: Workload, lag: number | undefined): Workload {
   const median = micros(Math.round(lag * MICROS_PER_MS))
   const { stated, ...played } = workload
   if (stated === undefined) return { ...workload, lag: withMedianLag(workload.lag, median) }
-  // The length of a fitted run depends on its lag, so the jobs get their stated rate back and are fitted again.
+  // `fitJobs` sizes a run for its lag, so the jobs get their original rate back and are sized again.
   const pace = (rateOf(played) ?? stated.rate) / stated.rate
   const clients = played.clients.map(({ arrival, ...client }) => ({
     ...client,

@@ -1,4 +1,4 @@
-/** Where lanes and times are in the picture. All lengths are in pixels. */
+/** Computes the positions of lanes and times in a timeline. All lengths are in pixels. */
 
 import type { NodeId } from '@fourtwelve/protocol'
 

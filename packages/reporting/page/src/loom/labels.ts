@@ -1,4 +1,4 @@
-/** Words in the picture of a job. Invariant: labels of one kind do not overlap, and none is cut off. */
+/** Places the labels of a job's timeline. Invariant: labels of one kind do not overlap, and none is cut off. */
 
 import type { Geometry, Lane } from './geometry.ts'
 import { MARK_RADIUS, MARK_SPACE, type Label, type Mark, type Zone, type ZoneKind } from './marks.ts'

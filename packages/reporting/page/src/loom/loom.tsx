@@ -88,7 +88,7 @@ const LaneHeads = ({ lanes, cursor, ...props }: LaneHeadsProps): JSX.Element => 
   </>
 )
 
-/** What the standbys lack at the time cursor. */
+/** Highlights the lines of the entries that standbys have not applied at the time cursor. */
 function MissingThreads({ threads, cursor }: Moving & { readonly threads: readonly Thread[] }): JSX.Element {
   const missing = missingAt(threads, cursor.value)
   return <path class="thread missing" opacity={darknessOf(missing)} d={pathOf(missing)} />

@@ -29,7 +29,7 @@ export interface Flag {
   readonly text: string | null
 }
 
-/** The time in which a standby lacks the entry of a flag. */
+/** A hatched part of a standby's lane, during which the standby lacks the log entry in `flag`. */
 export interface Zone {
   readonly kind: ZoneKind
   readonly flag: Flag

@@ -1,4 +1,4 @@
-/** The time at which the pointer is. The page shows the nodes at that time, and a click keeps it. */
+/** Makes the time cursor follow the pointer. A click keeps the cursor at that time. */
 
 import { useComputed, useSignal, type ReadonlySignal } from '@preact/signals'
 import type { PointerEventHandler, MouseEventHandler } from 'preact'
@@ -30,7 +30,7 @@ export function usePointedTime(
     cursor,
     listen: (geometry, marks) => ({
       onPointerMove(event) {
-        // A finger scrolls, and a pressed button drags a handle.
+        // Touch moves scroll the page, and moves with a pressed button drag a handle, so both are ignored.
         if (event.pointerType === 'touch' || event.buttons !== 0) return
         const time = timeUnder(event, geometry, marks)
         pointed.value = time === null ? null : { time, kept: kept.peek() }

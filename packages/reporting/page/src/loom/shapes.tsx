@@ -1,4 +1,4 @@
-/** The parts of the picture as SVG. */
+/** The SVG shapes of a timeline. */
 
 import type { JSX } from 'preact'
 import {

@@ -21,10 +21,10 @@ export interface StillProps {
   readonly kinds: ZoneKinds
   /** A lag in milliseconds to draw instead of the recorded one, as a preview while that lag is being simulated. */
   readonly lag?: number | null
-  /** Lane heads at the left, or names inside the lanes. */
+  /** Where the names of the nodes are drawn: left of their lanes, inside them, or nowhere. */
   readonly heads?: 'left' | 'inside' | 'none'
   readonly hasWords?: boolean
-  /** Small marks for the requests of all other jobs. */
+  /** Whether the requests of all other jobs are drawn as small marks. */
   readonly hasOthers?: boolean
   readonly id: string
   /**

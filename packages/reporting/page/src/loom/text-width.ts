@@ -1,4 +1,4 @@
-/** How wide a text in Inter is at most. Labels are placed before they are drawn, also where there is no browser. */
+/** Estimates an upper bound of a text's width in the font Inter, because labels are placed even without a browser. */
 
 const WIDTHS: readonly (readonly [characters: string, width: number])[] = [
   ['ijlI ', 0.27],

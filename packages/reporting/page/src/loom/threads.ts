@@ -19,7 +19,7 @@ export const missingAt = (threads: readonly Thread[], cursor: number): readonly 
 
 const DARKEST = 0.5
 const BRIGHTEST = 0.22
-/** With more dark lines than this, each is brighter. */
+/** Above this number of highlighted lines, each line gets fainter. */
 const MANY = 120
 
 /** Returns an opacity that decreases with the number of lines, because many dark lines would hide the marks on them. */
@@ -32,7 +32,7 @@ const THREADS_MAX = 500
 interface ThreadOptions {
   /** Draws every entry with this lag, as a preview while it is being simulated. Null draws the recorded times. */
   readonly lag?: number | null
-  /** How far an entry that has not arrived is drawn, by its age. */
+  /** Returns the share of the way to its standby that is drawn for an unapplied entry of this age. */
   readonly progress?: (age: number) => number
   /** The most lines to draw for each standby. */
   readonly max?: number
@@ -81,11 +81,13 @@ function firstVisible(recording: Recording, { node }: Lane, from: number, lag: n
   return Math.max(recording.firstIndex, through + 1)
 }
 
-/** An entry that has not arrived ends at the right edge, on its way. */
+/**
+ * Returns the line of an entry that was not applied. It ends at the right edge, at `share` of the way to the standby.
+ */
 const unfinishedThread = (start: number, { source, edge }: Way, width: number, share: number): string =>
   `M${round(start)} ${source}L${round(width)} ${round(source + (edge - source) * share)}`
 
-/** How far an entry that never arrives is drawn. */
+/** The share of the way to its standby that is drawn for an entry that is never applied. */
 const UNFINISHED = 0.8
 
 /** Returns an SVG path with a tick for each log entry, on both edges of the active node's lane. */

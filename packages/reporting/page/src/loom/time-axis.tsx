@@ -1,4 +1,4 @@
-/** The axis below a picture, with the time cursor as a handle. */
+/** The axis below a timeline, with a handle for the time cursor. */
 
 import type { ReadonlySignal } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -17,7 +17,7 @@ const SHORT_WINDOW = 1_500
 export interface TimeAxisProps {
   readonly geometry: Geometry
   readonly window: TimeWindow
-  /** What the axis calls 0. All times are in milliseconds of the run. */
+  /** The time that the axis labels as 0. All times are in milliseconds of the run. */
   readonly zero: number
   readonly cursor: ReadonlySignal<number>
   readonly onMove: (time: number) => void

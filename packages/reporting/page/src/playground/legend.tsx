@@ -1,4 +1,4 @@
-/** Names the shapes of the jobs and the fills of the strips. In deuteranopia, their colors look alike. */
+/** The legend of the jobs' symbols and the charts' fills, whose colors look alike in deuteranopia. */
 
 import type { JSX } from 'preact'
 import { JobShape } from '../frame/jobs-grid.tsx'

@@ -31,7 +31,7 @@ export const openWorkload = (
   ),
 })
 
-/** The file that a page was written for. It comes parsed, because a page cannot read the traces that it names. */
+/** The user's scenario file. It is embedded already parsed, because a page cannot read the CSV traces that it names. */
 export interface ParsedFile {
   readonly text: string
   readonly written: Scenario

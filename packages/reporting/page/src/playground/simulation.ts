@@ -13,7 +13,7 @@ import { withResult } from '../lag/sweep.ts'
 
 export function keepSimulating(state: Playground, simulator: SimulatorClient): void {
   const { wanted, recorded, isStale, isShowing } = state
-  /** The last task, while its result is wanted. */
+  /** `asked` is the last task that was sent to the simulator, as long as its result is still needed. */
   let asked: (Wanted & { readonly isUrgent: boolean }) | null = null
   let stopSweep: (() => void) | undefined
   effect(() => {

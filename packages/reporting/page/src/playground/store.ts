@@ -1,4 +1,4 @@
-/** The state of the playground. Figures come from the sweep at once; the picture of the job from the simulator. */
+/** The state of the playground. Its figures come from the sweep, and the job's timeline from the simulator. */
 
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals'
@@ -20,7 +20,7 @@ export interface PlaygroundData {
   /** What the page shows first. */
   readonly initial: UrlState
   readonly facts: Facts
-  /** What `compare` recommends for the usual job at the first lag. */
+  /** What `compare` recommends for the default workload at the initial lag. */
   readonly advice: PageAdvice
   /** The page opens with this state if its address has none. */
   readonly hash?: string
@@ -43,10 +43,10 @@ export interface Wanted {
 interface Recorded extends Wanted {
   readonly recording: Recording
   readonly identity: RunIdentity
-  /** Absent for the recording in the page, whose lag is constant. */
+  /** The lag of the run. It is absent for the embedded initial recording, whose lag is constant. */
   readonly plan?: LagPlan
   readonly hasHandOver?: boolean
-  /** The recording in the page has one job only. */
+  /** This is false for the embedded initial recording, which has the requests of only one job. */
   readonly hasAllJobs: boolean
 }
 
@@ -65,7 +65,7 @@ export interface Playground extends LagControl {
   /** The caveat of the latest advice for this workload. It stays visible while another lag is compared. */
   readonly doubt: Signal<string>
   readonly job: Signal<number>
-  /** Milliseconds since the job began, or null for its first problem. */
+  /** The time cursor in milliseconds since the job began, or null to put it at the job's first problem. */
   readonly at: Signal<number | null>
   /** The encoded scenario from the URL. */
   readonly scenario: Signal<string | null>
@@ -73,7 +73,7 @@ export interface Playground extends LagControl {
   readonly dialect: Signal<UrlState['dialect']>
   /** The workload that the page simulates itself, or null while it shows the precomputed default. */
   readonly own: Signal<OwnWorkload | null>
-  /** Why the scenario of the address is not shown. */
+  /** Why the scenario from the URL cannot be shown, or null. */
   readonly problem: Signal<string | null>
   /** Whether the animation of the first visit is moving the lag. */
   readonly isShowing: Signal<boolean>
@@ -163,7 +163,7 @@ export function createPlayground(data: PlaygroundData): Playground {
   }
 }
 
-/** Draws another job, at its first problem. */
+/** Selects a job, and moves the cursor to its first problem. */
 export function selectJob({ job, at }: Playground, selected: number): void {
   batch(() => {
     job.value = selected

@@ -9,7 +9,7 @@ const WIDTH = 1286
 const HEIGHT = 190
 const MARGIN = { top: 12, right: 24, bottom: 26, left: 56 }
 const TICK_GAP_MIN = 76
-/** Round times in seconds, up to two days. */
+/** The possible distances between labels of the time axis, in seconds. */
 const TIME_STEPS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 28_800, 86_400, 172_800]
 /** If the highest lag is this many times the median, a linear axis would press the usual lag flat. */
 const LOGARITHMIC_FROM = 20

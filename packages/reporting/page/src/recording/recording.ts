@@ -99,7 +99,7 @@ export interface RecordedJob extends JobName {
   readonly operations: readonly number[]
 }
 
-/** What a node had applied at a time. */
+/** Returns the last index that a node had applied at a time. */
 export function appliedAt({ applied }: Recording, node: NodeId, time: number): number {
   const list = applied[node] ?? []
   let [low, high] = [0, list.length]
@@ -123,7 +123,7 @@ export function appliedTime({ applied }: Recording, node: NodeId, index: number)
   return list[low]?.[0] ?? null
 }
 
-/** The last entry that was written until a time. */
+/** Returns the index of the last entry that was written by a time. */
 export function lastWritten({ written, firstIndex }: Recording, time: number): number {
   let [low, high] = [0, written.length]
   while (low < high) {

@@ -48,7 +48,7 @@ export interface ComparedAgain {
   readonly scenario: Workload
   /** The command that repeats the comparison, once a lag is appended to it. */
   readonly command: string
-  /** What is known of other lags, by mitigation. */
+  /** Precomputed results at other lags, by mitigation. */
   readonly sweep: SweepData['answers']
 }
 
@@ -82,7 +82,7 @@ export interface RowFigures extends WrongJobs {
 
 export interface ComparedRow extends RowFigures {
   readonly mitigation: string
-  /** What to do; in a sweep, from where on jobs fail. */
+  /** A description of the mitigation. In a sweep, it says where jobs begin to fail. */
   readonly phrase: string
   /** The change of configuration or code, in short. */
   readonly change: string

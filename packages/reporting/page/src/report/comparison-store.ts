@@ -36,7 +36,7 @@ export interface ComparisonState extends LagControl {
   /** Whether the lag is the one that `compare` was run with, so that all figures come from that command. */
   readonly isAsCompared: ReadonlySignal<boolean>
   readonly sweep: Signal<SweepData>
-  /** The pictures that the page has drawn, by mitigation. */
+  /** The timelines that the page has simulated itself, by mitigation. */
   readonly pictures: Signal<ReadonlyMap<string, LaterPicture>>
   /** Why the page cannot simulate the workload, or null. */
   readonly problem: Signal<string | null>

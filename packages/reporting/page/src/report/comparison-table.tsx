@@ -1,4 +1,4 @@
-/** Mitigations side by side, each with the same job in time, and what becomes of all jobs at each lag. */
+/** The table of mitigations. Each row has a timeline of the same job, and a chart of all jobs at each lag. */
 
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'

@@ -4,7 +4,7 @@ import type { Micros } from '@fourtwelve/protocol'
 import type { Scenario, Step } from '@fourtwelve/scenario'
 import type { RecordedFault, Recording } from '../recording/recording.ts'
 
-/** The fault that ends another, and what happens in between. */
+/** For each lasting fault, the fault that ends it, and words for the node's state until then. */
 const ENDED_BY: Readonly<Record<string, { readonly end: string; readonly present: string; readonly past: string }>> = {
   hold: { end: 'release', present: 'applies nothing', past: 'stood still' },
   cut: { end: 'heal', present: 'is cut off', past: 'was cut off' },

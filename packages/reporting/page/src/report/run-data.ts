@@ -11,7 +11,7 @@ export interface RunData {
   readonly question: string | null
   readonly answer: string | null
   readonly seed: number
-  /** Null for a run of a comparison, which checks nothing. */
+  /** The verdict is null for a run that was opened from a comparison, which checks no expectations. */
   readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   /** The reason for the verdict. */
   readonly reason: string

@@ -1,4 +1,4 @@
-/** The report of a run: what happened to its jobs, one of them in time, and what would have saved it. */
+/** The report of a run: the outcomes of its jobs, one job's timeline, and the mitigations that would have helped. */
 
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
@@ -174,7 +174,7 @@ const SHORTEST = 2_000
 const SHORTEST_RUN = 500
 /** A timeline is extended up to this many milliseconds, to include the end of a fault that overlaps the job. */
 const WITH_FAULT_MAX = 10_000
-/** Room for a flag before the job, in pixels, and the same for a phone. */
+/** The room for a flag before the job, in pixels. */
 const BEFORE = 96
 const BEFORE_ON_PHONE = 52
 /** The room after the job, in pixels, for marks that are pushed to the right by their neighbors. */

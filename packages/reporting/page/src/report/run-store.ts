@@ -122,7 +122,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
   const job = signal(start.job)
   const cursor = signal(start.at)
   const whole = computed(() => recording.value.jobs[job.value])
-  // Most moves of the cursor change neither the part nor the request, and then only the picture is drawn again.
+  // Most moves of the cursor change neither the part nor the request, so that only the timeline is rendered again.
   const from = computed(() => (whole.value === undefined ? 0 : partStartAt(recording.value, whole.value, cursor.value)))
   const part = computed(() => (whole.value === undefined ? null : partFrom(recording.value, whole.value, from.value)))
   const requests = computed(() => (part.value === null ? [] : requestsOf(recording.value, part.value.job)))

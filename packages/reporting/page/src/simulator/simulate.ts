@@ -25,7 +25,7 @@ export interface SimulationTask extends WorkloadSource {
   readonly hasTexts?: boolean
 }
 
-/** What the command line prints of the same run. */
+/** The seed and fingerprint, which the command line prints for the same run. */
 export interface RunIdentity {
   readonly seed: number
   readonly fingerprint: string

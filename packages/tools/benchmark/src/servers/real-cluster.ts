@@ -56,7 +56,9 @@ export interface RealClusterOptions {
   readonly waitsForVoters?: boolean
 }
 
-/** `delay` and `hold` act on all that the leader sends to this node. Held for over 5 s, it forgets who leads. */
+/**
+ * `delay` and `hold` affect all that the leader sends to this node. After a hold of over 5 s, the node has no leader.
+ */
 interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
   kill(): Promise<void>
   /** Starts and unseals a killed node. Resolves when the node serves requests. */

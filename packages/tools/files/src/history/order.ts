@@ -39,7 +39,7 @@ export class HistoryOrder {
   }
 
   #call(id: number): string | null {
-    // Ids mostly increase, and the highest one is always new.
+    // IDs mostly increase, and an ID above all earlier ones needs no lookup.
     const state = id > this.#highest ? undefined : this.#stateOf(id)
     if (state === 'reply-only') return `call ${id} comes after its reply`
     if (state !== undefined) return `duplicate call ${id}: each attempt needs its own id`

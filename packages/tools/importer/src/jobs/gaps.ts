@@ -34,7 +34,7 @@ export function findGaps(requests: Float64Array, starts: Float64Array): readonly
     const [mean, next] = [rest / intervals, silences[at + 1]?.length ?? 0]
     const isLast = next <= GAP.factorMin * mean || next <= length / STEP_FACTOR
     if (length <= GAP.factorMin * mean || !isLast) continue
-    // The mean time between two jobs remains, so that the parts join without a burst.
+    // Each gap is shortened by the mean time between jobs, so that removing it creates no burst.
     const gaps = silences
       .slice(0, at + 1)
       .map((silence) => ({ from: silence.from, length: silence.length - mean }))

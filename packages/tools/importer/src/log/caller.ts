@@ -15,7 +15,7 @@ export interface Caller {
   readonly program: ProgramName | 'bare-go' | null
 }
 
-/** Each auth method has its own key in the metadata of a token. */
+/** The metadata keys under which the various auth methods store a token's role. */
 const ROLE_KEYS = ['role_name', 'role', 'username', 'cert_name']
 
 /** An Agent or a Proxy retries like the Go client, which it is built on. */

@@ -16,7 +16,7 @@ export interface TransitState {
 }
 
 interface UsedKey extends PlayedKey {
-  /** By the field of a response, the name under which the job has saved it. */
+  /** Maps each field of a response that the job has saved to the name of the saved value. */
   readonly saved: Map<string, string>
 }
 
