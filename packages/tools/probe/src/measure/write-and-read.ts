@@ -23,7 +23,7 @@ const READS_PER_LAG = 40
 const READ_PAUSE_MS_MAX = 1_000
 /** The reads leave a part of the rate to writes and status requests. */
 const READ_INTERVAL_FACTOR = 1.15
-/** This share of the writes through a load balancer is taken to be free of any wait for a standby. */
+/** This fastest share of the writes through a load balancer is assumed not to have waited for a standby. */
 const QUICK_WRITES_SHARE = 0.25
 
 /** Lists the addresses whose last status request succeeded, with the active node first. No other gets the token. */

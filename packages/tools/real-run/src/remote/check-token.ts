@@ -1,4 +1,4 @@
-/** Invariant: nothing is written before the user's token has shown that it can also remove it. */
+/** Checks the user's token. Invariant: a run writes nothing until the token has shown that it can also remove it. */
 
 import { describeReply, isQuotaRefusal } from '@fourtwelve/real-cluster'
 import { UserError } from '@fourtwelve/text'

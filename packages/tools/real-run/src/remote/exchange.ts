@@ -99,7 +99,7 @@ function writeRequest(
       [values].flat().map((value): [string, string] => [key, value]),
     ),
   )
-  // Some proxies do not know the method LIST, so Vault's own client sends this.
+  // Like Vault's own client, this sends a GET with `list=true`, because some proxies do not know the method LIST.
   if (method === 'LIST') query.set('list', 'true')
   const real =
     token === null ? null : token === ROOT ? senders[moved.sender ?? 'root'] : state.credentials.find('token', token)

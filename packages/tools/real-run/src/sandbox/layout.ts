@@ -80,7 +80,7 @@ export class Layout {
    * The policies that the run writes. The policy named like the prefix belongs to the token that stands in for root.
    */
   readonly policies: Set<string> = new Set([this.prefix, this.defaultPolicy])
-  /** The policies that tokens and roles get. They need not exist. */
+  /** The policies that the scenario assigns to tokens and roles. Such a policy need not exist. */
   readonly named: Set<string> = new Set([this.defaultPolicy])
   /** The scenario's namespaces, which become folders below the prefix. */
   readonly namespaces: string[] = []

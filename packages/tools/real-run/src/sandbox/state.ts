@@ -6,10 +6,12 @@ import { Credentials } from './credentials.ts'
 import type { Layout, Mount, ScopedPath } from './layout.ts'
 import { Refusal } from './refusal.ts'
 
-/** The scenario's root token. It is a token of the run that may use the run's mounts. */
+/**
+ * The alias of the scenario's root token. On the real cluster, a token that may use the run's mounts stands in for it.
+ */
 export const ROOT = 'root-token'
 
-/** An alias that a login may have given an entity, although no response has named that entity. */
+/** A login that may have created an entity. The entity can be found by its alias, even if no response has named it. */
 export interface Login {
   readonly mount: Mount
   /** The possible names of the entity alias. */

@@ -61,7 +61,7 @@ export async function freePorts(wanted: readonly WantedPort[]): Promise<readonly
     }
     return [...taken.keys()]
   } finally {
-    // Close them together: a port that is closed earlier can be found again.
+    // The servers are closed only at the end, because the system could assign a closed port a second time.
     await Promise.all(held.map((server) => new Promise((closed) => server.close(closed))))
   }
 }
