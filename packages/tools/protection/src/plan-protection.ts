@@ -80,20 +80,23 @@ export function planProtection(
     ...terraformCalls.flatMap(({ changesState, directory }) => (changesState ? [directory] : [])),
     ...(runsTerraform ? configurations : []),
   ]
-  const parsedCalls = { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) }
+  const parsedCalls = {
+    setup: setupCalls.flatMap((call) => listKnownCalls(call, env)),
+    main: mainCalls.flatMap((call) => listKnownCalls(call, env)),
+  }
   return { parsedCalls, search, changedDirectories: [...new Set(changed.map(resolveLinks))], warnings }
 }
 
 /**
- * Lists the calls of Terraform in a command, and those that its shell script makes by a path. The script's other calls
- * are left to the wrapper on `PATH`, which sees whether they really happen.
+ * Lists the calls of Terraform in a command, and those that its shell script makes by a path or with a `PATH` of its
+ * own. The script's other calls are left to the wrapper, which sees whether they really happen.
  */
-function listKnownCalls(call: ProgramCall): readonly TerraformCall[] {
+function listKnownCalls(call: ProgramCall, inherited: Environment): readonly TerraformCall[] {
   const direct = findTerraformCall(call)
   if (direct !== null) return [direct]
   return listCallsInScript(call)
     .flatMap((each) => findTerraformCall(each) ?? [])
-    .filter(({ program }) => basename(program) !== program)
+    .filter(({ program, env }) => basename(program) !== program || env['PATH'] !== inherited['PATH'])
 }
 
 /** Formats a path for a message: relative if it is inside the working directory, and unchanged otherwise. */

@@ -88,6 +88,8 @@ describe('a remote state', () => {
 describe('local files', () => {
   test.each([
     ['./setup.sh', 'deep/below/terraform.tfstate', { 'setup.sh': 'cd deep\n/bin/tofu -chdir=below apply' }],
+    ['./setup.sh', 'terraform.tfstate', { 'setup.sh': 'export PATH="$HOME/bin:$PATH"\ntofu apply' }],
+    ['PATH=/opt/bin ./setup.sh', 'terraform.tfstate', { 'setup.sh': 'tofu apply' }],
     ['tofu apply', 'terraform.tfstate.backup', {}],
     ['tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', { '.terraform/environment': 'prod' }],
     ['TF_WORKSPACE=prod tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
@@ -123,6 +125,7 @@ describe('local files', () => {
   test.each([
     ['pytest', 'terraform.tfstate', {}],
     ['tofu plan', 'terraform.tfstate', {}],
+    ['./run.sh', 'terraform.tfstate', { 'run.sh': 'if [ -n "$1" ]; then tofu apply; fi' }],
     ['tofu apply', 'below/terraform.tfstate', {}],
     ['tofu apply', 'other.tfstate', {}],
     ['tofu apply', 'terraform.tfstate.d/prod/terraform.tfstate', {}],
@@ -183,6 +186,18 @@ describe('local files', () => {
     protection.end()
     expect(files.map(read)).not.toContain(null)
     expect(said.at(-1)).toContain('another process has locked it')
+  })
+
+  test("a lock that outlasts one run of our Terraform does not make the next run's state the user's", () => {
+    const { protect, write, read, at } = createProject({ 'terraform.tfstate': 'mine' })
+    const protection = protect()
+    const reset = protection.endSetup()
+    write('.terraform.tfstate.lock.info', '{"Who":"me@a-container"}')
+    reset()
+    fs.rmSync(at('.terraform.tfstate.lock.info'))
+    write('terraform.tfstate', 'second run')
+    protection.end()
+    expect(read('terraform.tfstate')).toBe('mine')
   })
 
   test('the copies of a killed run in format 1 are reported', () => {
