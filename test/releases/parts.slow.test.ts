@@ -27,13 +27,18 @@ test.each(listSince('d0990ee'))('a continued sweep of %s merges with old parts a
   expect(continued).toBe(once)
   const fresh = (await runOnFiles(release, `${SWEEP} --shard 2/2 --jobs 1 --json`)).out
   const other = readReleased(release, 'sweep-2.part').replace('"digest":"', '$&0')
-  const merge = (names: string) => runOnFiles(release, `merge ${names} --json`, { continued, fresh, other })
+  const current = JSON.stringify({ ...JSON.parse(continued), release: JSON.parse(fresh).release })
+  const later = JSON.stringify({ ...JSON.parse(fresh), release: '99.0.0' })
+  const merge = (names: string) =>
+    runOnFiles(release, `merge ${names} --json`, { continued, fresh, other, current, later })
   const { points } = JSON.parse(readReleased(release, 'sweep-merged.part'))
   for (const names of ['continued sweep-2.part', 'sweep-2.part continued', 'fresh continued']) {
     const { code, out, err } = await merge(names)
-    expect({ code, err }).toEqual({ code: 0, err: '' })
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('another release began part') })
     expect(JSON.parse(out).points).toMatchObject(points)
   }
+  expect(await merge('current fresh')).toMatchObject({ code: 0, err: '' })
+  expect(await merge('current later')).toMatchObject({ code: 0, err: expect.stringContaining('began part 2, so') })
   expect(await merge('continued other')).toMatchObject({ code: 4, err: expect.stringContaining('different files') })
 })
 

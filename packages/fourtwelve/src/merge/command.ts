@@ -1,7 +1,7 @@
 /** `fourtwelve merge PART...` */
 
 import { explainMistake } from '@fourtwelve/files'
-import { UserError } from '@fourtwelve/text'
+import { joinWords, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../terminal/command.ts'
 import type { ExitCode } from '../terminal/exit-codes.ts'
@@ -13,9 +13,11 @@ import { printSeedRange } from '../fuzz/seed-range.ts'
 import { sweepData } from '../page/comparison-data.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { printSweep } from '../sweep/command.ts'
-import { joinSweeps, SWEEP_FORMAT } from '../sweep/sweep-format.ts'
+import { joinSweeps, SWEEP_FORMAT, type SweepPart } from '../sweep/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../curves/sweep-runs.ts'
 import type { Io } from '../terminal/io.ts'
+import { say } from '../terminal/say.ts'
+import { VERSION } from '../terminal/version.ts'
 import { kindOf, parseAllParts } from '../shards/part.ts'
 
 const EXAMPLES = `
@@ -75,6 +77,7 @@ function mergeParts(
   switch (kind) {
     case 'sweep': {
       const parts = parseAllParts(files, SWEEP_FORMAT)
+      warnOfOtherReleases(parts, io)
       const sweep = joinSweeps(parts)
       writeReport(openReport(options.report, io), () =>
         sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))),
@@ -86,4 +89,15 @@ function mergeParts(
     case 'fuzz':
       return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
   }
+}
+
+function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
+  // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.
+  if (parts.every(({ version }) => version < 5)) return
+  const names = parts.filter(({ release }) => release !== VERSION).map(({ shard }) => `part ${shard?.place ?? 1}`)
+  if (names.length === 0) return
+  say(
+    io.stderr,
+    `warning: another release began ${joinWords(names)}, so the curves may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
+  )
 }
