@@ -19,19 +19,19 @@ export interface SweepJson {
   readonly version: 1 | 2 | 3 | 4 | 5
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
-  /** Repeats the sweep. The same for all shards. */
+  /** The command that repeats the sweep. It is the same for all shards. */
   readonly command: string
-  /** Of the workload, so that results of different files are not joined. */
+  /** A digest of the workload, so that results of different files are not merged. */
   readonly digest: string
   /** The digests of the same workload in the earlier releases that have saved this part. */
   readonly earlier_digests?: readonly string[]
-  /** Null: everything. */
+  /** The shard that this result covers, or null for the whole sweep. */
   readonly shard: Shard | null
-  /** False while it runs, and after it was stopped. */
+  /** This is false while the sweep runs, and if it was interrupted. */
   readonly finished: boolean
   readonly workload: string
   readonly seed: number
-  /** In the order of the rows. */
+  /** The names of the mitigations, in the order of each point's rows. */
   readonly mitigations: readonly string[]
   readonly not_applicable: readonly string[]
   /** Why each mitigation that has no curve was left out. */
@@ -44,16 +44,16 @@ export interface SweepJson {
 }
 
 export interface Shard {
-  /** From 1. */
+  /** The shard's number, from 1. */
   readonly place: number
   readonly of: number
 }
 
 export interface SweepPoint {
-  /** Null if the lag is not constant. */
+  /** The lag, or null if it is not constant. */
   readonly lag_ms: number | null
   readonly standbys: number
-  /** Null if the clients have no rate. */
+  /** The total rate of jobs, or null if the clients have no rate. */
   readonly jobs_per_second: number | null
   readonly rows: readonly SweepRow[]
 }
@@ -69,7 +69,7 @@ export const hasFullNode = (row: SweepRow): boolean =>
 interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {
   readonly mitigation: string
   readonly kind: BreakPointKind
-  /** `jobs fail above 3.05s of lag` */
+  /** A description such as `jobs fail above 3.05s of lag`. */
   readonly text: string
 }
 
@@ -126,7 +126,7 @@ export function curvesOf(
 
 export interface SweepCurve {
   readonly mitigation: string
-  /** At least one, in the order of the axis. */
+  /** A curve has at least one point. The points are sorted along the axis. */
   readonly points: readonly (SweepPoint & { readonly row: SweepRow })[]
 }
 
@@ -142,7 +142,7 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
       isFull: hasFullNode(point.row),
     }))
     return breakPoints(measured).map(({ kind, x }): SweepBreakPoint => {
-      // There is no half of a standby.
+      // An interpolated number of standbys is rounded up to an integer.
       const value = head.axis === 'standbys' ? Math.ceil(x) : Math.round(x * 100) / 100
       return {
         mitigation,
@@ -189,7 +189,9 @@ function describeFullNode(curve: SweepCurve['points'], axis: AxisName): string {
 
 type JobBreakKind = Exclude<BreakPointKind, 'node-full'>
 
-/** Says what the jobs of these rows did that succeeded with stale data. JSON keeps this wording of the releases. */
+/**
+ * Names the kind of stale read in these rows. The wording is that of earlier releases, because it is part of the JSON.
+ */
 export function nameOutdated(rows: readonly FigureRow[]): string {
   if (rows.every(({ missed_hand_over: missed = 0 }) => missed === 0)) return 'read an old value'
   return rows.some(({ old_value: old }) => old > 0) ? 'read an old value or miss a hand-over' : 'miss a hand-over'
