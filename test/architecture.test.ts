@@ -192,6 +192,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
   'the responses of a server': [
     'runtimes/live/src/node/fetch-keys.ts',
     'tools/benchmark/',
+    'tools/grader/src/snippets.ts',
     'tools/real-cluster/src/endpoint.ts',
     'tools/real-run/src/sandbox/mount-requests.ts',
     'reporting/page/src/console/store.ts',

@@ -13,6 +13,7 @@ import type { Recording } from './effects/recording.ts'
 import { findUnrepeated, listPositions } from './gateway/positions.ts'
 import { readChanges } from './harm/changes.ts'
 import { withTokenLog } from './gateway/log-tokens.ts'
+import { findHarm } from './harm/find-harm.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
@@ -200,7 +201,7 @@ async function runAllTrials(options: GradeOptions, bypassAddress: string, runOnc
       }
       const compare: RunSetup['compare'] = async (recording, hasSucceeded) => {
         if (plan.checksHarm === true && !isInterrupted)
-          return baselines.findHarm(recording, await readChanges(recording, stage, bypassAddress))
+          return findHarm(await readChanges(recording, stage, bypassAddress), baselines.createComparison(recording))
         return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []
       }
       const aim = { baseline: baseline.ending, positions, targets, compare }

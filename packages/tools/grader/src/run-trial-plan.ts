@@ -53,7 +53,7 @@ export async function runTrialPlan(
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
   const ranked = [plan.preferred ?? [], plan.exposed].flatMap((each) => choosePositions(each, shares[plan.share]))
-  const chosen = [...new Set(ranked)].slice(0, shares[plan.share])
+  const chosen: readonly Position[] = [...new Set(ranked)].slice(0, shares[plan.share])
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
   // own, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [chosen]

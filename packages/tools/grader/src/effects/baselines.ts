@@ -3,12 +3,10 @@
  * against them (docs/grade.md#effects).
  */
 
-import type { Change } from '../harm/changes.ts'
-import { findHarm } from '../harm/find-harm.ts'
 import { compareAnswers } from './compare-answers.ts'
 import { compareCopies } from './compare-copies.ts'
 import { compareData } from './compare-data.ts'
-import { createGeneralizer, type Comparison, type Difference } from './difference.ts'
+import { createGeneralizer, DIFFERENCES_MAX, type Comparison, type Difference } from './difference.ts'
 import { comparePrinted, findSecrets } from './printed-secrets.ts'
 import type { Recording } from './recording.ts'
 import { listWritten } from './written-data.ts'
@@ -24,8 +22,6 @@ export interface ComparisonOptions {
  * difference.
  */
 const BASELINES_MAX = 8
-/** The maximum number of differences that a report shows for one run. */
-const DIFFERENCES_MAX = 10
 
 export class Baselines {
   readonly #runs: Recording[]
@@ -71,14 +67,7 @@ export class Baselines {
     )
   }
 
-  /** Returns the harm in the changes of a run that could not finish its work. */
-  findHarm(trial: Recording, changes: readonly Change[]): readonly Difference[] {
-    if (![...this.#runs, trial].every((run) => run.hasBodies))
-      return [{ kind: 'unknown', place: '', text: 'Its data was too large to compare.', ignore: null }]
-    return findHarm(changes, this.#createComparison(trial)).slice(0, DIFFERENCES_MAX)
-  }
-
-  #createComparison(trial: Recording): Comparison {
+  createComparison(trial: Recording): Comparison {
     const patterns = this.#options.ignored.map((name) => name.split('*'))
     return {
       baselines: this.#runs,
@@ -90,7 +79,7 @@ export class Baselines {
   }
 
   #compare(trial: Recording): readonly Difference[] {
-    const comparison = this.#createComparison(trial)
+    const comparison = this.createComparison(trial)
     const hasBodies = [...this.#runs, trial].every((run) => run.hasBodies)
     const answers = compareAnswers(comparison)
     const values = hasBodies

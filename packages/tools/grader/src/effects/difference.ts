@@ -31,6 +31,8 @@ export interface Comparison {
   readonly isIgnored: (name: string) => boolean
 }
 
+/** The maximum number of differences that a report shows for one run. */
+export const DIFFERENCES_MAX = 10
 const NAME_LENGTH_MAX = 80
 const VALUE_LENGTH_MAX = 40
 

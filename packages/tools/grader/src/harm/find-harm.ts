@@ -6,7 +6,14 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { isEmpty } from '../effects/compare-fields.ts'
-import { showName, showValue, writeIgnoreFlag, type Comparison, type Difference } from '../effects/difference.ts'
+import {
+  DIFFERENCES_MAX,
+  showName,
+  showValue,
+  writeIgnoreFlag,
+  type Comparison,
+  type Difference,
+} from '../effects/difference.ts'
 import type { Recording, Scalar } from '../effects/recording.ts'
 import { isAnswered } from '../gateway/exchanges.ts'
 import type { Change } from './changes.ts'
@@ -26,7 +33,9 @@ const DETAIL_FIELD = /(?:^|[._-])(?:at|time|timestamp|date|message|reason)$/i
 const BOOKKEEPING_FIELD = /^(?:updated_time|current_version|oldest_version|versions\..*)$/
 
 export function findHarm(changes: readonly Change[], comparison: Comparison): readonly Difference[] {
-  const { baselines, generalize, isIgnored } = comparison
+  const { baselines, trial, generalize, isIgnored } = comparison
+  if (![...baselines, trial].every((run) => run.hasBodies))
+    return [{ kind: 'unknown', place: '', text: 'Its data was too large to compare.', ignore: null }]
   const all = baselines.map((run) => ({ run, writes: listWrites(run) }))
   return changes
     .filter(({ path }) => !isIgnored(path))
@@ -40,6 +49,7 @@ export function findHarm(changes: readonly Change[], comparison: Comparison): re
       const losses = findLosses(change, usual, comparison)
       return losses.length > 0 ? losses : findSubstitutes(change, usual, comparison)
     })
+    .slice(0, DIFFERENCES_MAX)
 }
 
 /** Finds the existing data that the run has overwritten or deleted, although the runs without faults leave it alone. */
