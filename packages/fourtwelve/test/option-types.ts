@@ -84,6 +84,7 @@ export const readStatusAsJson = (status: ClusterStatus, key: string): unknown[] 
   status['links'] as Record<string, unknown>[],
   status['faults'] as JsonObject[],
   status['clusters'] as { mode: string }[],
+  Array.isArray(status['links']) && status['links'][1].held,
   Array.isArray(status['nodes']) && status['nodes'].map((node) => node[key]),
 ]
 
@@ -91,3 +92,15 @@ export const replaceStatus = (control: TestControl, json: JsonObject): TestContr
   ...control,
   status: async () => json,
 })
+
+export const stubStatus = (
+  live: TestCluster,
+  simulated: SimulatedCluster,
+  json: JsonObject,
+): [TestCluster, SimulatedCluster] => [
+  { ...live, status: async () => json },
+  { ...simulated, status: async () => json },
+]
+
+export const listRoles = async (cluster: TestCluster): Promise<(string | null)[]> =>
+  (await cluster.status()).nodes.map(({ role }) => role)
