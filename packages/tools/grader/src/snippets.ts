@@ -108,6 +108,7 @@ export const CLI_PROXY: Snippet = {
   where:
     'with-proxy.sh, and run "sh with-proxy.sh YOUR_COMMAND", because the CLI needs a Vault Proxy to send the index',
   text: `# ${MAY_RUN_TWICE}
+# Set VAULT_ADDR and TLS first: vault ignores what YOUR_COMMAND sets for them.
 d=$(mktemp -d) || exit
 cat >"$d/proxy.hcl" <<END
 listener "unix" { address = "$d/socket", tls_disable = true }

@@ -57,6 +57,18 @@ const HARMFUL = [
     `const r = await send('POST', 'auth/token/create'); await put('new', { t: r.ok ? (await r.json()).auth.client_token : 'none' })`,
     't is "none"',
   ],
+  [
+    `const copy = await get('db'); await (copy ? put('app', copy) : send('DELETE', 'secret/data/app'))`,
+    'It deleted secret/data/app',
+  ],
+  [
+    `const copy = await get('db'); await put('new', { code: copy?.pin ?? '', password: copy?.password ?? '' })`,
+    'password is ""',
+  ],
+  [
+    `await put('new', { id: crypto.randomUUID() }); await put('new', { id: (await get('new'))?.id ?? 'unknown' })`,
+    'id is "unknown"',
+  ],
 ] as const
 
 const HARMLESS = [
@@ -73,10 +85,12 @@ const HARMLESS = [
   `await put('app', { password: 'pending' }); await put('app', { password: (await get('db')).password })`,
   `const old = await get('app'); await put('app', { ...old, color: old.color + '!' }); await put('app', await get('db') ?? old)`,
   `await put('app', await get('db') ?? process.exit(1)); await send('POST', 'auth/token/revoke-self')`,
+  `await put('new', { id: crypto.randomUUID() }); await put('new', { ...await get('new') ?? process.exit(1), done: true })`,
+  `const id = crypto.randomUUID(); (await put('new', { id })).ok || process.exit(1); await get('new'); await put('app', { id })`,
 ]
 
 describe.concurrent('grade', { timeout: 300_000 }, () => {
-  test.for(sampleRows(12, HARMFUL))('finds the harm in %s', async ([code, text]) => {
+  test.for(sampleRows(HARMFUL.length, HARMFUL))('finds the harm in %s', async ([code, text]) => {
     expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
       result: 'fail',
       fix: { cause: 'harmful-fallback', lines: null },
@@ -84,7 +98,7 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
     })
   })
 
-  test.for(sampleRows(13, HARMLESS))('finds no harm in %s', async (code) => {
+  test.for(sampleRows(HARMLESS.length, HARMLESS))('finds no harm in %s', async (code) => {
     expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
       result: 'pass',
       coverage: 'full',

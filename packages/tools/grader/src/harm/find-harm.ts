@@ -17,7 +17,7 @@ import {
 import type { Recording, Scalar } from '../effects/recording.ts'
 import { isAnswered } from '../gateway/exchanges.ts'
 import type { Change } from './changes.ts'
-import { findSources, listFields, listWrites, type Fields, type Write } from './writes.ts'
+import { findOwnCopies, findSources, listFields, listWrites, type Fields, type Write } from './writes.ts'
 
 /** A run without faults, and its writes to one path. */
 interface Usual {
@@ -27,6 +27,7 @@ interface Usual {
 
 const FAILURE = /error|fail(?!over)|abort/i
 const STATUS_FIELD = /status|state|result|outcome|message/i
+const FLAG = /^(?:true|false|yes|no)$/i
 /** Matches the fields that say when and why a failure happened. */
 const DETAIL_FIELD = /(?:^|[._-])(?:at|time|timestamp|date|message|reason)$/i
 /** Matches the fields of a secret's metadata that Vault itself updates. */
@@ -52,7 +53,7 @@ export function findHarm(changes: readonly Change[], comparison: Comparison): re
     .slice(0, DIFFERENCES_MAX)
 }
 
-/** Finds the existing data that the run has overwritten or deleted, although the runs without faults leave it alone. */
+/** Finds the existing data that the run has overwritten or deleted, although the runs without faults do not. */
 function findLosses(change: Change, usual: readonly Usual[], comparison: Comparison): readonly Difference[] {
   const { path, before, after } = change
   const writes = usual.flatMap((each) => each.writes)
@@ -67,6 +68,8 @@ function findLosses(change: Change, usual: readonly Usual[], comparison: Compari
   const hasFailedRead = reads.some(({ exchange }) => !isAnswered(exchange))
   const isLeftAlone = (field: string, value: Scalar): boolean =>
     writes.every(({ transfer, fields }) => {
+      // Only a delete without faults excuses a delete, because an update leaves data that others can use.
+      if (after === null) return fields.size > 0
       const isCarriedOver = hasFailedRead && fields.get(field)?.includes(value) === true
       const isPatched = [...fields.keys()].some((name) => `${field}.`.startsWith(`${name}.`))
       return isCarriedOver || (transfer.exchange.method === 'PATCH' && !isPatched)
@@ -80,7 +83,8 @@ function findLosses(change: Change, usual: readonly Usual[], comparison: Compari
         !isExcused(field, left, comparison),
     ) ?? []
   if (lost === undefined) return []
-  const what = after === null ? 'deleted' : `${left.has(lost) ? 'overwrote' : 'removed'} the ${showName(lost)} of`
+  if (after === null) return describe('data', `It deleted ${showName(path)}, which it keeps without faults.`)
+  const what = `${left.has(lost) ? 'overwrote' : 'removed'} the ${showName(lost)} of`
   return describe('data', `It ${what} ${showName(path)}, which it leaves alone without faults.`)
 }
 
@@ -88,7 +92,8 @@ function findLosses(change: Change, usual: readonly Usual[], comparison: Compari
 function findSubstitutes(change: Change, usual: readonly Usual[], comparison: Comparison): readonly Difference[] {
   const { path } = change
   const { trial, generalize } = comparison
-  const write = listWrites(trial).findLast((each) => each.path === path)
+  const executed = listWrites(trial).filter((each) => each.path === path)
+  const write = executed.at(-1)
   if (change.sent === null || write === undefined) return []
   const [before, stored] = [listFields(change.before ?? null), listFields(change.sent)]
   const writes = usual.flatMap((each) => each.writes)
@@ -104,19 +109,25 @@ function findSubstitutes(change: Change, usual: readonly Usual[], comparison: Co
   const substitutes = [...(finals[0]?.keys() ?? [])].flatMap((field) => {
     if (isUsual(field) || isExcused(field, stored, comparison)) return []
     if (before.has(field) && isDeepStrictEqual(before.get(field), listFields(change.after).get(field))) return []
-    const received = findSources(trial, write, field).map(generalize)
-    const sources = usual.map(({ run, writes: own }) =>
-      own
-        .slice(-1)
-        .flatMap((last) => findSources(run, last, field))
-        .find((source) => isMissed(source) && !received.includes(generalize(source))),
-    )
+    const received = [...findSources(trial, write, field), ...findOwnCopies(trial, write, field)].map(generalize)
+    const sources = usual.map(({ run, writes: own }) => {
+      // A run that has stopped after the first of two writes to a path is compared with that first write.
+      const counterpart = [own[executed.length - 1], own.at(-1)].find((each) => each?.fields.has(field))
+      const origins = counterpart === undefined ? [] : findSources(run, counterpart, field)
+      return origins.find((source) => isMissed(source) && !received.includes(generalize(source)))
+    })
     const [source] = sources
     return source === undefined || sources.includes(undefined) ? [] : [{ field, source }]
   })
-  // A write that differs in another field too, such as `ok: false`, is a note that may lack the value from Vault.
+  const statesOutcome = (name: string): boolean => {
+    const text = stored.get(name)?.join() ?? ''
+    const isAdded = finals.every((fields) => !fields.has(name))
+    return !isEmpty(text) && (isAdded || FLAG.test(text) || STATUS_FIELD.test(name) || FAILURE.test(`${name} ${text}`))
+  }
+  // A write that states another outcome, such as `ok: false`, is a note that may lack the value from Vault.
   const isNote = [...stored.keys()].some(
-    (name) => !isUsual(name) && isConstant(name) && !substitutes.some(({ field }) => field === name),
+    (name) =>
+      statesOutcome(name) && !isUsual(name) && isConstant(name) && !substitutes.some(({ field }) => field === name),
   )
   return substitutes.flatMap(({ field, source }): Difference[] => {
     const [value] = stored.get(field) ?? []

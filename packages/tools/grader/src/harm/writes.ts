@@ -1,6 +1,7 @@
 /** Lists the writes of a run field by field, and traces their values to the responses that they were copied from. */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { isEmpty } from '../effects/compare-fields.ts'
 import { groupBy } from '../effects/difference.ts'
 import { TRACED_LENGTH_MIN } from '../effects/origins.ts'
 import { listSecretLeaves } from '../effects/printed-secrets.ts'
@@ -49,5 +50,15 @@ export function findSources({ transfers }: Recording, write: Write, field: strin
   return transfers
     .slice(0, transfers.indexOf(write.transfer))
     .filter((each) => listSecretLeaves(each).some((leaf) => values.some((value) => isOrigin(leaf, each.path, value))))
+    .map(({ path }) => path)
+}
+
+/** Returns the paths at which the run itself has stored a field's value earlier, so that it need not read the value. */
+export function findOwnCopies(run: Recording, write: Write, field: string): readonly string[] {
+  const values = (write.fields.get(field) ?? []).filter(
+    (value) => !isEmpty(value) && String(value).length >= TRACED_LENGTH_MIN,
+  )
+  return listWrites({ ...run, transfers: run.transfers.slice(0, run.transfers.indexOf(write.transfer)) })
+    .filter(({ fields }) => [...fields.values()].flat().some((value) => values.includes(value)))
     .map(({ path }) => path)
 }
