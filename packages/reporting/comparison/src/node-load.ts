@@ -5,9 +5,16 @@
 
 import { dialectOf, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { nodesOfCluster } from '@fourtwelve/runtime-contract'
-import { findJobRate, type ClientLoad, type Measurements, type NodeWork, type Scenario } from '@fourtwelve/scenario'
+import {
+  findFirstWriter,
+  findJobRate,
+  type ClientLoad,
+  type Measurements,
+  type NodeWork,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { classifyStep, type JobStep } from './job-steps.ts'
-import { CLUSTER_COSTS, findServiceTime, hasOwnServiceTimes } from './service-times.ts'
+import { CLUSTER_COSTS, findServiceTime, getCores, hasOwnServiceTimes } from './service-times.ts'
 import { getSituation, rateOf, type Workload } from './workload.ts'
 
 /** A load is the share of its time that a node needs for the jobs. Above 1, the node cannot keep up. */
@@ -46,13 +53,32 @@ function findCosts(step: JobStep, scenario: Scenario): Costs {
 const charge = (work: NodeWork | undefined, costs: Costs): number =>
   Object.entries(work ?? {}).reduce((sum, [kind, times]) => sum + times * costs[kind as keyof NodeWork], 0)
 
+/**
+ * Returns the factor by which real servers would slow down a client whose sessions run one job after another. Without
+ * service times, a simulated node answers at once, so such a client finishes more jobs than real servers would allow.
+ */
+function findSlowdown(client: ClientLoad, { flowSteps }: Measurements, workload: Workload): number {
+  const { given, duration, serviceTime } = workload
+  if (client.arrival.kind !== 'closed' || serviceTime.read + serviceTime.write + serviceTime.login > 0) return 1
+  const times = client.flow.flatMap((_, at) => {
+    const { example, onActive, onStandby } = flowSteps.find(client.name, at)
+    const costs = findCosts(classifyStep(example, given), workload)
+    return [...onActive.values(), ...onStandby.values()].map((work) => charge(work, costs))
+  })
+  // The costs are spread over all cores, but a session waits for a request that runs on one core.
+  const waitOfSession = (times.reduce((sum, time) => sum + time, 0) * getCores(workload)) / (client.sessions ?? 1)
+  return 1 + waitOfSession / (duration || Infinity)
+}
+
 export function estimateLoad(measurements: Measurements, workload: Workload): Load {
   const { clients, given, duration, topology } = workload
   const thinning = (rateOf(workload) ?? 1) / (rateOf({ clients }) ?? 1)
   const countJobs = ({ name }: ClientLoad): number =>
     measurements.value({ name: 'jobs', client: name }, { kind: 'count' })
+  const findRealDuration = (client: ClientLoad): number =>
+    (duration || Infinity) * findSlowdown(findFirstWriter(client, clients), measurements, workload)
   const findRate = (client: ClientLoad): number =>
-    findJobRate(client, clients) * thinning || (countJobs(client) * MICROS_PER_SECOND) / (duration || Infinity)
+    findJobRate(client, clients) * thinning || (countJobs(client) * MICROS_PER_SECOND) / findRealDuration(client)
   const steps = clients.flatMap((client) =>
     client.flow.map((_, at) => {
       const { example, onActive, onStandby } = measurements.flowSteps.find(client.name, at)

@@ -43,6 +43,16 @@ it('scales the highest rate with the cores and the room that other traffic leave
   expect(load('job', { cores: '7' }).serviceTime.read).toBe(200)
 })
 
+it.each([
+  [1, 0.5],
+  [4, 2],
+])('lets %i sessions that wait for each response use at most one core each', async (sessions, loadMax) => {
+  const client = { flow: [asRoot(READ)], routing: 'n0', arrival: { closed: true }, sessions }
+  const { activeLoad } = await run(load(jobs([], { client, network: { client: '200us' } }), { duration: '20ms' }))
+  expect(activeLoad).toBeLessThan(loadMax)
+  expect(activeLoad).toBeGreaterThan(loadMax / 2)
+})
+
 it("refuses cores that are no count, or that contradict the user's service times", () => {
   for (const cores of ['0', '1.5', 'many', '257']) expect(() => load('job', { cores })).toThrow('cores: must be')
   expect(() => load('job', { cores: '4', 'server.service_time.read': '1ms' })).toThrow('remove one')
