@@ -208,9 +208,8 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
           `Apart from any ${dialectOf(workload.server).behind.status}, the most frequent error is ${findMainError(totals)}.`,
         ]
   const isStranding = strandsClients(applyMitigation(mitigation, workload) ?? workload)
-  if (verdict === 'unconfirmed' && best.isLimitUnknown === true)
-    return [`But ${UNKNOWN_LIMIT}, so no lag is known to be safe.`]
-  if (verdict === 'unconfirmed')
+  if (best.isLimitUnknown === true) return [`But ${UNKNOWN_LIMIT}, so no lag is known to be safe.`]
+  if (best.isUnconfirmed === true && verdict !== 'by-luck')
     return isStranding ? ['But after a step-down, a job that has kept its connection reads on a standby again.'] : []
   if (best.weakness === 'step-down' && limit !== 'any')
     return [

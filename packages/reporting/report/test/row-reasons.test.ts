@@ -36,6 +36,21 @@ test('an unknown limit is not called safe, and is not blamed on a log', async ()
   expect(text).toMatch(/unknown.*Not confirmed: go.*jobs that share data may fail each other/)
 })
 
+const CHECK_AND_SET = [
+  { get: 'secret/data/db', save: { v: 'data.metadata.version' } },
+  { put: 'secret/data/db', body: { options: { cas: '${v}' }, data: {} } },
+]
+
+test.each([
+  ['an unknown limit', CHECK_AND_SET, {}],
+  ['a missing log', [{ put: 'secret/data/db', body: { data: {} }, node: 'n0' }], { guessed: ['nodes'] }],
+])('stale reads do not turn %s into a promise that no job fails', async (_, first, rest) => {
+  const client = { flow: [...first, { get: 'secret/data/db', node: 'n1' }], arrival: { rate: '1/s' } }
+  const [, markdown] = await print(jobs([], { client, lag: '100ms', ...rest }))
+  expect(markdown).toMatch(/fails, but \d+% read a stale value/)
+  expect(markdown).not.toContain('No job fails')
+})
+
 test.each([
   ['openbao', 'OpenBao 2.7 or later'],
   ['vault', 'Vault Enterprise 1.7 or later'],
