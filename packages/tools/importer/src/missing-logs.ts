@@ -33,7 +33,9 @@ export function findMissingLog(
   const logs = sources + empty
   if (logs < nodes)
     return `The cluster has ${nodes} nodes, but ${logs > 1 ? `there are only ${logs} logs` : 'the one log shows no sign of a standby'}.`
-  return empty === 0 && lagCount?.certain === null ? 'No entry is known to come from a standby.' : null
+  // A rotated file of the active node looks like a standby's log if that file has no write.
+  const lacksStandby = lagCount?.certain === null || (sources === 1 && lagErrors.showsNodes)
+  return empty === 0 && lacksStandby ? 'No entry is known to come from a standby.' : null
 }
 
 /** Returns a list with one warning if the audit log of some node seems to be missing, and otherwise an empty list. */

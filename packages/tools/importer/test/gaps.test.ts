@@ -107,6 +107,15 @@ test('the log of each standby is needed, but it may be empty', async () => {
     expect(await listGaps(logs)).toEqual([])
 })
 
+test('the rotated files of a node do not replace the log of another node', async () => {
+  const [active, first, second] = writeLogs('create kv data/a/#', 'read kv data/b')
+  const lines = active.split('\n')
+  const rotated = [lines.slice(0, -2).join('\n'), lines.slice(-2).join('\n')]
+  expect(await listGaps([...rotated, first])).toEqual(['missing-log'])
+  expect(await listGaps([...rotated, first, second])).toEqual([])
+  expect(findGaps(await importScenario(rotated), NO_CHECKS)).toEqual(['missing-log'])
+})
+
 test.each([
   ['the slowest standby', writeProbe(), 262],
   ['a standby that is usually faster', writeProbe([standby(70, 100), standby(35, 442)]), 522],

@@ -6,6 +6,7 @@
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 import { findAttempts, type Call } from './attempts.ts'
 import { digest } from './digest.ts'
+import { LogSources } from './log-sources.ts'
 import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.ts'
 import { FAILURES, OUTCOME, type Failure } from './outcome.ts'
 import { COLUMN, RowCodec, WIDTH } from './row-codec.ts'
@@ -18,9 +19,6 @@ export type { LoggedRequest }
  * Cutting by time, instead of sampling, keeps the remaining jobs complete.
  */
 export const REQUESTS_MAX = 1_500_000
-
-/** Files and hosts are counted up to this number, which is more than any cluster has nodes. */
-const SOURCES_MAX = 100
 
 /** Lists the rows of the log, sorted by time, for the search for lag errors. */
 export interface History {
@@ -49,7 +47,7 @@ export interface Settled {
    * node.
    */
   readonly forwardedAway: number
-  /** The number of files, or of hosts within files, that have entries. It is at most SOURCES_MAX. */
+  /** The number of files, or of hosts within files, that have entries. The rotated files of a log count once. */
   readonly sources: number
 }
 
@@ -69,7 +67,7 @@ export class RequestLog {
   readonly #rowsById: Int32Array
   readonly #codec: RowCodec
   readonly #lagRows = new Map<number, LagBlame>()
-  readonly #sources = new Set<number>()
+  readonly #sources = new LogSources()
   #rows = 0
   #cutOff = Infinity
 
@@ -95,7 +93,7 @@ export class RequestLog {
   add(entry: JsonObject, node: number = 0): boolean {
     const time = parseTime(asText(entry['time']))
     if (Number.isNaN(time)) return false
-    if (this.#sources.size < SOURCES_MAX) this.#sources.add(node)
+    this.#sources.add(node, time)
     const request = asObject(entry['request'])
     if (request['path'] === 'sys/audit/test') return true
     if (this.#rows === this.#rowsMax) this.#dropLaterHalf()
@@ -154,7 +152,7 @@ export class RequestLog {
       history: { all: inOrder, answered, twins },
       forwarded,
       forwardedAway,
-      sources: this.#sources.size,
+      sources: this.#sources.countNodes(),
     }
   }
 
