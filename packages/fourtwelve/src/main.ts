@@ -4,7 +4,7 @@
  * Invariants:
  * - It never throws. Errors of the user exit with 4, bugs with 5.
  * - A closed pipe changes no exit code. Standard output that fails otherwise exits with 4.
- * - No message repeats a token.
+ * - Commander's errors do not repeat a token such as `hvs.CAES...`.
  */
 
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
@@ -56,7 +56,6 @@ async function runCommand(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** Prints an error, and returns its exit code. */
 function reportError(error: unknown, argv: readonly string[], io: Io): number {
   if (error instanceof InterruptedError) return EXIT.interrupted
   // Commander has already printed its own errors.
@@ -108,7 +107,7 @@ function pointToHelp(command: Command, name: string): void {
   for (const sub of command.commands) pointToHelp(sub, `${name} ${sub.name()}`)
 }
 
-/** Commands without secrets in their arguments. Error messages repeat only these completely. */
+/** `reproOf` may repeat the arguments of these commands, because only `--set` can put a secret into them. */
 const WITHOUT_SECRETS: readonly string[] = ['check', 'export', 'fuzz', 'mutants']
 
 function reproOf(argv: readonly string[]): string {

@@ -45,7 +45,6 @@ export function formatScreen(
   return joinSections([subject, ...results, notes, verdict])
 }
 
-/** Joins the sections with blank lines, and leaves out the empty ones. */
 export const joinSections = (sections: readonly Section[]): string =>
   sections
     .filter((lines) => lines.length > 0)

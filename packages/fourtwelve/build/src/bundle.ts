@@ -136,7 +136,7 @@ async function bundle(
   return written.output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))
 }
 
-/** Returns the paths of all bundled modules. */
+/** Returns the paths of the modules for which license notices are collected. */
 export async function bundleAll(): Promise<string[]> {
   // CommonJS is for `require`, and for jest, which cannot load ES modules. It is strict, like the original modules.
   const commonJs = {

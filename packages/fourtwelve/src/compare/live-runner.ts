@@ -22,7 +22,7 @@ const LIVE_NAMES: readonly string[] = [
   'await-state+longer-wait',
 ]
 
-/** Lists only one mitigation of each kind, because each live run takes real time. */
+/** Lists only a selection of the mitigations, because each live run takes real time. */
 export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =>
   listMitigations(scenario).filter(({ name }) => LIVE_NAMES.includes(name))
 

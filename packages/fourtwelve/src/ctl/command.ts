@@ -79,7 +79,6 @@ export function addCtlCommand(program: Command, context: CommandContext): void {
   addReset(ctl, context)
 }
 
-/** Adds a command with the common options. */
 const command = (ctl: Command, name: string, help: string, example: string): Command =>
   ctl
     .command(name)
@@ -156,7 +155,7 @@ function addFault(ctl: Command, name: FaultName, context: CommandContext): void 
 /** The name that commander gives to an option. */
 const camelCase = (name: string): string => name.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase())
 
-/** Numbers and distributions are sent as JSON, everything else as text. The cluster validates them. */
+/** Parses an argument that is a whole number or a JSON object, such as a distribution. The cluster validates it. */
 function jsonValue(value: unknown): JsonValue {
   if (typeof value !== 'string') return value === true
   return /^(\d+$|\{)/.test(value) ? (tryJson(value) ?? value) : value

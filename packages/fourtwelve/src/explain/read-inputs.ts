@@ -27,7 +27,7 @@ export async function readInput(input: string, io: Io): Promise<string> {
   return input
 }
 
-/** The first characters of a file, up to this many, are kept to recognize a file that is meant for another command. */
+/** A file's first chunks are kept until they reach this length, to recognize a file meant for another command. */
 const HEAD_LENGTH = 1 << 18
 
 export interface StreamedInput {

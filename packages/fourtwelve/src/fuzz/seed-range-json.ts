@@ -30,7 +30,7 @@ export interface SeedRangeJson extends Part {
   readonly scenarios: number
   readonly events: number
   readonly operations: number
-  /** Runs that threw an error. */
+  /** The number of runs that threw an error, or did not end within the limit of simulated time. */
   readonly unfinished: number
   /** The violations, sorted by the name of their invariant. */
   readonly violations: readonly Violations[]
@@ -76,7 +76,6 @@ export function lowestViolatingSeed({ violations }: SeedRangeJson): number | nul
   return seeds.length === 0 ? null : Math.min(...seeds)
 }
 
-/** Merges the results of all shards of one range of seeds. */
 export function joinSeedRanges([first, ...others]: readonly [
   SeedRangeJson,
   ...(readonly SeedRangeJson[]),

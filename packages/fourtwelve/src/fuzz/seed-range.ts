@@ -83,7 +83,6 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
   return printSeedRange(range, options, io)
 }
 
-/** Prints the result, and writes the counterexample's scenario and the JUnit file. */
 export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
   const { finding, mutant } = range
   const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }

@@ -22,7 +22,7 @@ import { runAndCheck } from '../run/simulate-scenario.ts'
 
 /** The most runs that are spent on shrinking one scenario. */
 const SHRINK_TRIES = 500
-/** Once a counterexample has at most this many steps, no other seeds are searched for a smaller one. */
+/** Once `sizeOf` a counterexample is at most this, no other seeds are searched for a smaller one. */
 const STEPS_WANTED = 10
 /** This many following seeds are tried as scripts (scenarios with only steps), to replace a large counterexample. */
 const SCRIPTS_TRIED = 120

@@ -13,7 +13,6 @@ import { runSeed, shrinkOrReplace, startBudget } from './shrink-finding.ts'
 import { flagsOf } from './task-flags.ts'
 import type { FuzzMessage } from './threads.ts'
 
-/** The scenario of a seed depends only on the seed. */
 export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void): void {
   const end = task.milliseconds === null ? Number.POSITIVE_INFINITY : performance.now() + task.milliseconds
   for (let nth = 0; nth < task.count && performance.now() < end; nth += 1) {
@@ -35,7 +34,6 @@ export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void):
   }
 }
 
-/** The violation that ends the task. */
 function lastInvariant({ endsAt }: FuzzTask, violated: readonly string[]): string | undefined {
   if (endsAt === 'none') return undefined
   return endsAt === 'any' ? violated[0] : violated.find((name) => name === endsAt.invariant)

@@ -21,7 +21,7 @@ export type FuzzMessage<Run extends Ran = SeedRun, Finding extends Found = FuzzF
   | { readonly kind: 'refused' | 'failed'; readonly why: string }
 
 export interface FuzzThread<Finding> {
-  /** Resolves with the thread's finding, or with null if it ran out of seeds or time. Rejects if the thread fails. */
+  /** Resolves with the thread's finding, or with null if it ends without one. Rejects if the thread fails. */
   readonly found: Promise<Finding | null>
   stop(): Promise<void>
 }

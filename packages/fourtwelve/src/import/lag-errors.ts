@@ -141,7 +141,6 @@ export function listKinds({ kinds }: LagCount, shownMax: number, style: TextStyl
   return [...textTable(COLUMNS, rows, { style }), ...(more > 0 ? [`${flag} has ${more} more.`] : [])]
 }
 
-/** Returns the fields about errors caused by lag for the `log` object of the JSON output. */
 export const toLagErrorsJson = ({ certain, likely, kinds }: LagCount): object => ({
   lag_errors: certain,
   likely_lag_errors: likely,

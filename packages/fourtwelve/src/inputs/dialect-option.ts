@@ -17,6 +17,5 @@ function readDialect(text: string): DialectName {
   return name
 }
 
-/** Appends the value of `--dialect` to those of `--set`. */
 export const withDialect = (dialect: DialectName | undefined, set: readonly Setting[]): readonly Setting[] =>
   dialect === undefined ? set : [...set, ['dialect', dialect]]

@@ -74,7 +74,6 @@ export async function matchFiles(pattern: string, separator: string = sep): Prom
   return names.map((name) => pattern.slice(0, directoryLength) + name.replaceAll('/', separator))
 }
 
-/** Returns the sorted paths that match the pattern, relative to `directory`. */
 async function matchNames(pattern: string, directory: string): Promise<readonly string[]> {
   // The glob library is loaded on demand, because most commands get no pattern and should not wait for it.
   const { globSync } = await import('tinyglobby')

@@ -155,7 +155,9 @@ function chooseLead(results: readonly MitigationResult[]): MitigationResult | un
   )
 }
 
-/** Returns the scenario with the seed of the first run that shows the problem of the row `lead`. */
+/**
+ * Searches the first runs for one that shows the problem of the row `lead`, and gives the scenario its seed, if any.
+ */
 function findTellingRun(lead: MitigationResult | undefined, scenario: Scenario, runs: number): Scenario {
   if (lead === undefined || runs === 1) return scenario
   const seeded = Array.from({ length: Math.min(runs, RUNS_SEARCHED_MAX) }, (_, nth) => ({

@@ -40,7 +40,6 @@ export function checkPlannedFlows({ clients, duration }: Scenario): void {
     )
 }
 
-/** Throws UserError if the heap is nearly full. */
 export function checkHeap(): void {
   const limit = readHeapMib()
   if (getHeapStatistics().used_heap_size / MIB > (limit * HEAP_PERCENT_MAX) / 100)

@@ -4,10 +4,6 @@ import { MITIGATION_NAMES, listParts, parseMitigation, tryMitigation, type Mitig
 import { closestMatch, type Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 
-/**
- * Returns the mitigation with the given name. Throws UserError if the name is invalid, suggesting a similar name if
- * there is one.
- */
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
   if (!('error' in parsed)) return parsed

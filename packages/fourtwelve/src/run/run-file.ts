@@ -118,7 +118,7 @@ function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): File
 }
 
 interface OneRun extends RecordedRun {
-  /** The text of the golden file. Empty without --update-expected. */
+  /** The text of the golden file, which is collected only with --update-expected. */
   readonly transcript: string
   /** The recording for `--report`, or null without that flag. */
   readonly recording: Recording | null

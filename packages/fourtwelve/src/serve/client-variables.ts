@@ -38,7 +38,6 @@ export const listClientVariables = (
   FOURTWELVE_READY_FILE: readyFile,
 })
 
-/** Returns the addresses of the first cluster's standbys. */
 const standbysOf = ({ active: [first], addresses, control }: RunningCluster): readonly string[] =>
   control.nodes.flatMap((node) =>
     node !== first && clusterOf(node) === clusterOf(first) ? [addresses[node] ?? ''] : [],

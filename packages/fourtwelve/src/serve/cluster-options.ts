@@ -1,4 +1,4 @@
-/** The options of `serve` and `exec` that describe the cluster. */
+/** The options of `serve`, `exec` and `grade` that describe the cluster. */
 
 import { BALANCER_MODES } from '@fourtwelve/test-cluster/preflight'
 import type { Command } from 'commander'

@@ -55,7 +55,6 @@ export function toReady(
   }
 }
 
-/** Throws UserError if the file cannot be written. */
 export function writeReadyFile(path: string, ready: Ready): void {
   checkReadyFile(path)
   try {

@@ -91,7 +91,6 @@ const noteLines = (texts: readonly string[], style: TextStyle): readonly string[
   ...texts.flatMap((text) => wrapText(text, textWidth(style, 2))).map((line) => `  ${line}`),
 ]
 
-/** Returns a row for the link from the primary to each secondary. */
 const linkRows = ({ active, primary }: RunningCluster, { lag }: ServeConfig): readonly Row[] =>
   active.map(clusterOf).flatMap((name) => {
     if (primary === null || name === primary) return []

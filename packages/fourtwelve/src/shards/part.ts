@@ -55,7 +55,6 @@ export function kindOf({ path, text }: PartFile): Part['kind'] {
   throw new UserError(`${path} is not a result of \`fourtwelve sweep\` or \`fourtwelve fuzz --seeds\``)
 }
 
-/** Throws UserError if the file does not match the format. */
 export function parsePart<P extends Part>(file: PartFile, { kind, command = kind, schema }: PartFormat<P>): P {
   const parsed = schema.safeParse(parseFile(file))
   if (parsed.success) return parsed.data

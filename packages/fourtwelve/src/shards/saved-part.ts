@@ -14,7 +14,7 @@ export interface SavedPart<P extends Part> {
   finish(part: P): void
 }
 
-/** The shortest time between two writes of the file. A crash loses the results since the last write. */
+/** The shortest time between two writes by `update`. A crash loses the results since the last write. */
 const WRITE_INTERVAL_MS = 1_000
 
 /** Without a path, nothing is saved. Throws UserError if the file has something else, or cannot be written. */

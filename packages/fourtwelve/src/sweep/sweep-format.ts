@@ -75,7 +75,6 @@ const sweep: z.ZodType<SweepPart> = z.object({
 
 export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
 
-/** Merges the results of all shards of one sweep. */
 export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
   const { points: _, break_points: __, runs: ___, ...head } = parts[0]
   return sweepJson(

@@ -1,10 +1,10 @@
-/** Exit codes, the same for every command. */
+/** The exit codes that the commands share. */
 
 import type { Verdict } from '@fourtwelve/scenario'
 
 export const EXIT = {
   pass: 0,
-  /** A step failed, or an invariant was violated. */
+  /** Something failed, such as a step, an invariant or a trial. */
   fail: 1,
   inconclusive: 2,
   thresholdMissed: 3,

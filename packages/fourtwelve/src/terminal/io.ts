@@ -1,7 +1,4 @@
-/**
- * The input and output of commands: files, streams, environment, clock and signals.
- * Only live clusters and the fuzzer use the machine directly.
- */
+/** The input and output of commands: files, streams, environment, clock and signals. */
 
 import type { ReadText } from '@fourtwelve/scenario'
 

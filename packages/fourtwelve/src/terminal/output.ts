@@ -41,7 +41,6 @@ export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, 
 }
 
 export interface ProgressLine {
-  /** False without a terminal, and in CI. */
   readonly isVisible: boolean
   /** Calls `text` only if the line is due for an update. */
   update(text: () => string): void
@@ -53,8 +52,8 @@ const UPDATE_INTERVAL_MS = 200
 const clearLine = (prefix: string = CSI): string => `\r${prefix}K`
 
 /**
- * A line on standard error that shows the progress of a long command. Only on a terminal, and not in CI: there,
- * `beginning` is printed once.
+ * Starts a line on standard error that shows the progress of a long command. Where the line is not shown, as in CI or
+ * without a terminal, `beginning` is printed once instead.
  */
 export function startProgressLine(
   { stderr, env, now }: Pick<Io, 'stderr' | 'env' | 'now'>,

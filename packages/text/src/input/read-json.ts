@@ -62,10 +62,7 @@ function findExcess(text: string): JsonProblem | null {
   return null
 }
 
-/**
- * Returns true if the text is too short, or has too few brackets, to exceed a limit. This shortcut avoids scanning each
- * character of the millions of short lines in a log.
- */
+/** This shortcut avoids scanning each character of the millions of short lines in a log. */
 function isSurelyWithinLimits(text: string): boolean {
   if (text.length >= JSON_VALUES_MAX) return false
   return text.length <= JSON_DEPTH_MAX || countIn(text, '{') + countIn(text, '[') <= JSON_DEPTH_MAX

@@ -46,7 +46,6 @@ export function findStep<Result>(name: string, root: string = PAGE_FOLDER): Buil
   }
 }
 
-/** Returns the stored step if it is up to date. Otherwise, runs the step and stores it. */
 export async function runStep<Result>(
   name: string,
   run: () => Promise<BuildStep<Result>>,

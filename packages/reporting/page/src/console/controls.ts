@@ -96,7 +96,9 @@ function parseObject(text: string): JsonValue {
   return value === undefined ? text : value
 }
 
-/** Lists the active faults that no button of a node ends, such as a hold on a link from a former active node. */
+/**
+ * Lists the active faults that can be ended, but not with a node's button, such as a hold from a former active node.
+ */
 export const otherFaultsOf = (status: ClusterStatus): readonly FaultStatusJson[] =>
   status.faults.filter((fault) => {
     if (endOf(fault) === null || fault.fault === 'kill' || fault.fault === 'pause') return false

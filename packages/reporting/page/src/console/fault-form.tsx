@@ -99,7 +99,6 @@ function Field({ name, parameter, initial }: FieldProps): JSX.Element {
   )
 }
 
-/** Lists the active faults that the node table cannot end, each with a button that ends it. */
 export function LastingFaults({ state }: { readonly state: Console }): JSX.Element | null {
   const faults = otherFaultsOf(state.status.value)
   if (faults.length === 0) return null

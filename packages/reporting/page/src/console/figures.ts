@@ -23,7 +23,7 @@ export interface NodeFigures {
   readonly behind: number | null
   /** Whether the node has lacked an entry for much longer than its configured lag. */
   readonly isLate: boolean
-  /** The median of the configured lag, in milliseconds. */
+  /** The median of the configured lag in milliseconds. It is 0 for the active node, and for a lag without a median. */
   readonly lag: number
   readonly requestsPerSecond: number
   readonly refusedPerSecond: number
@@ -143,7 +143,6 @@ export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect
   }
 }
 
-/** The newest requests that have ended, oldest first. */
 export function lastRequests({ requests }: Recording, now: number, count: number): readonly RecordedRequest[] {
   const found: RecordedRequest[] = []
   for (let at = requests.length - 1; at >= 0 && found.length < count; at--) {

@@ -45,7 +45,7 @@ export function medianOf(lag: JsonValue): number | null {
   return 'error' in distribution ? null : quantileOf(distribution)(0.5) / 1000
 }
 
-/** Scales a lag to the median `ms`, in the notation of the control API. */
+/** Returns a lag with the median `ms`, in the control API's notation. A lag that cannot be scaled becomes constant. */
 export function withMedian(lag: JsonValue, ms: number): JsonValue {
   const median = medianOf(lag)
   const constant = formatDuration(micros(Math.round(ms * 1000)))

@@ -24,7 +24,7 @@ export function LagKnob({ state, node }: { readonly state: Console; readonly nod
   const status = state.status.value
   const actual = lagOf(status, node)
   const isHeld = followsBy(status, node, 'held')
-  /** The knob shows `wanted` during a drag, and afterward until the cluster's status has the new lag. */
+  /** The knob shows `wanted` during a drag, and until SETTLE_MS after the command's response. */
   const [wanted, setWanted] = useState<JsonValue | null>(null)
   const drag = useRef<{ readonly x: number; readonly lag: JsonValue } | null>(null)
   const lag = wanted ?? actual

@@ -10,7 +10,6 @@ export interface Span {
   readonly to: number
 }
 
-/** Returns the periods in which each node was active, in milliseconds of the run. */
 export const activeSpans = ({ active }: Recording, now: number): readonly Span[] =>
   active.map(([from, node], at) => ({ node, from, to: active[at + 1]?.[0] ?? now })).filter(({ to }) => to > 0)
 

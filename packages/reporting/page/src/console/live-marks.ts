@@ -1,4 +1,4 @@
-/** Draws the requests of the last seconds as marks on the lanes. Requests on the same pixel share one mark. */
+/** Draws the requests of the last seconds as marks on the lanes. Where marks would crowd, some are left out. */
 
 import type { NodeId } from '@fourtwelve/protocol'
 import type { Geometry } from '../loom/geometry.ts'
@@ -12,7 +12,7 @@ interface Refusal {
 }
 
 export interface LiveMarks {
-  /** The SVG path of the successful requests. The other strings are SVG paths, too. */
+  /** Each string of this interface is an SVG path. */
   readonly answered: string
   /** The lines from each request to its response, where they are long enough to see. */
   readonly waits: string
@@ -60,7 +60,7 @@ export function markRequests(recording: Recording, { lanes, x, timeAt, width }: 
     }
     const end = Math.round(x(ended) * 2) / 2
     if (hasFailed(request)) {
-      // A refusal gets a large mark if there is room. Otherwise, it gets a small cross, like any other failure.
+      // A refusal without room for a large mark is treated like any other failure.
       if (isRefused(request) && hasRoom('refusal', node, end, MARK_SPACE)) refusals.push({ x: end, y, request })
       else if (end - (last.get(`refusal ${node}`) ?? -Infinity) > HIDDEN && hasRoom('failure', node, end, 2))
         failed.push(`M${end - 3} ${y - 3}l6 6m0 -6l-6 6`)

@@ -68,7 +68,7 @@ export function RequestList({ requests, now }: RequestListProps): JSX.Element {
             <td class="path" title={`${request.method} ${request.path}`}>
               {request.method} {request.path}
             </td>
-            {/* Without its cluster, which is the one that is shown. */}
+            {/* The cluster's name is left out, because the console shows one cluster at a time. */}
             <td>{request.node.slice(request.node.indexOf('/') + 1)}</td>
             <td
               class={hasFailed(request) ? 'status bad' : isOutdated(request) ? 'status old' : 'status'}

@@ -23,7 +23,6 @@ export interface WrongJobs {
   readonly missedHandOver: number
 }
 
-/** Returns the number of jobs that got no error, but read data that lacked a write they depend on. */
 export const countOutdated = ({ oldValue, missedHandOver }: WrongJobs): number => oldValue + missedHandOver
 
 export const countWrong = (jobs: WrongJobs): number => jobs.failed + countOutdated(jobs)

@@ -1,6 +1,6 @@
 /** Formats times and percentages for the pages. */
 
-/** Formats a time as `2.5 s`, or as `43 ms` if it is below 100 ms. */
+/** Formats a time as `2.5 s`, or a short one as `43 ms`. */
 export const formatTime = (ms: number): string =>
   ms > 0 && ms < 100 ? `${Math.ceil(ms)} ms` : `${(ms / 1000).toFixed(1)} s`
 

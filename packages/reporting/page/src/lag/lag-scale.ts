@@ -68,7 +68,6 @@ export const USUAL_SCALE: LagScale = createScale(0)
 export const refitScale = (scale: LagScale, lag: number): LagScale =>
   scale.lags.includes(lag) ? scale : createScale(lag)
 
-/** Returns the value on the scale that is nearest to the given lag. */
 export const findNearest = ({ lags }: LagScale, lag: number): number =>
   lags.reduce((nearest, one) => (Math.abs(one - lag) <= Math.abs(nearest - lag) ? one : nearest))
 

@@ -20,7 +20,6 @@ export interface SweepRun {
   readonly lag: number
 }
 
-/** The first run at these lags that has no result. */
 export function missingRun(sweep: SweepData, lags: readonly number[]): SweepRun | null {
   for (const lag of lags) {
     const answer = Object.keys(sweep.answers).find((name) => !hasResult(sweep, name, lag))

@@ -44,10 +44,6 @@ const LENGTH_MIN = 20
  */
 const LAGS_SHOWN = 4
 
-/**
- * Returns the length of time, in milliseconds, that a timeline needs to show the given lag. The result is at least
- * `LENGTH_MIN`. Apart from that, it is at most `usual`, unless the lag with a margin of 10% would not fit.
- */
 export const fitLag = (lag: number, usual: number): number =>
   Math.max(LENGTH_MIN, Math.min(usual, LAGS_SHOWN * lag), 1.1 * lag)
 

@@ -18,7 +18,7 @@ export const PHONE: Omit<LoomSize, 'width'> = { top: 22, lane: 26, gap: 52, axis
 export const REPORT: Omit<LoomSize, 'width'> = { top: 22, lane: 40, gap: 80, axis: 66, names: 0 }
 export const SMALL: Omit<LoomSize, 'width'> = { top: 0, lane: 13, gap: 19, axis: 0, names: 0 }
 
-/** With more than two standbys, all are drawn below the active node, in these narrower lanes. */
+/** With more than two standbys, all are drawn below the active node, with the sizes of MANY or VERY_MANY. */
 const MANY = { lane: 26, gap: 46 }
 const VERY_MANY = { lane: 18, gap: 24 }
 const STANDBYS_IN_ROOM = 5
@@ -92,7 +92,6 @@ export function wayBetween(writer: Lane, lane: Lane): Way {
     : { source: writer.top, edge: lane.top + lane.height }
 }
 
-/** The active node in the middle, with a standby on each side. */
 function besideActive(nodes: readonly NodeId[], active: NodeId, { top, lane, gap }: LoomSize): readonly Lane[] {
   const standbys = nodes.filter((node) => node !== active)
   const [above, below] = standbys.length === 2 ? standbys : [undefined, standbys[0]]

@@ -1,11 +1,13 @@
-/** Places the labels of a job's timeline. Invariant: labels of one kind do not overlap, and none is cut off. */
+/**
+ * Places the labels of a job's timeline. Invariant: labels of one kind neither overlap nor cross the timeline's edge.
+ */
 
 import type { Geometry, Lane } from './geometry.ts'
 import { MARK_RADIUS, MARK_SPACE, type Label, type Mark, type Zone, type ZoneKind } from './marks.ts'
 import { shorten, textWidth } from './text-width.ts'
 
 const STEP_SIZE = 12.5
-/** Steps that are closer than this many pixels share a label. */
+/** A step joins a label if it is closer than this many pixels to the label's first step. */
 const STEPS_TOGETHER = 100
 const STEP_GAP = 10
 const STEPS_WIDTH = 560

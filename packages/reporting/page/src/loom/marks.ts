@@ -1,4 +1,4 @@
-/** The requests of a job as marks on the lanes. Invariant: marks in one lane are MARK_SPACE apart. */
+/** The requests of a job as marks on the lanes. Invariant: marks in one lane are at least MARK_SPACE apart. */
 
 import type { Geometry, Lane, Way } from './geometry.ts'
 import type { Step } from './steps.ts'
@@ -38,7 +38,7 @@ export interface Zone {
   readonly way: Way
   /** The x position at which the zone starts. This is right of the flag if another entry's zone lasts until there. */
   readonly from: number
-  /** The x position at which the zone ends, or null if that is beyond the timeline. */
+  /** The x position at which the zone ends, or null if the standby never applies the entry in the recording. */
   readonly to: number | null
   readonly label: Label | null
 }
@@ -63,7 +63,7 @@ export interface Link {
 }
 
 export const MARK_SPACE = 17
-/** Marks on different lanes that are closer than this many pixels are aligned vertically. */
+/** Consecutive marks on different lanes are aligned vertically if they are closer than this many pixels. */
 const MARK_ALIGNED = 5
 export const MARK_RADIUS = 8
 

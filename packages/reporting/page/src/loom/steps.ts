@@ -103,7 +103,7 @@ function tokenWords({ operation }: RecordedRequest, recording: Recording): strin
   return requests.at(-1)?.operation === operation ? '' : ', but no request with its token succeeds'
 }
 
-/** Returns the milliseconds from the start of a login to the job's first successful request after it, or null. */
+/** Returns the milliseconds from the start of a login until a later request of the job has succeeded, or null. */
 export function usableTokenTime(requests: readonly RecordedRequest[], login: number): number | null {
   const at = requests.findIndex(({ operation }) => operation === login)
   const used = requests.slice(at + 1).filter(({ operation, status }) => operation !== login && isSuccess(status))

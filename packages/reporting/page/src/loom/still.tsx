@@ -1,6 +1,6 @@
 /**
- * The parts of a timeline that do not move with the time cursor. They are drawn only once, so that the cursor stays
- * responsive in a run with thousands of requests.
+ * The parts of a timeline that do not move with the time cursor. They are memoized, so that the cursor stays responsive
+ * in a run with thousands of requests.
  */
 
 import type { JSX } from 'preact'

@@ -34,7 +34,7 @@ interface ThreadOptions {
   readonly lag?: number | null
   /** Returns the share of the way to its standby that is drawn for an unapplied entry of this age. */
   readonly progress?: (age: number) => number
-  /** The most lines to draw for each standby. */
+  /** Lines are thinned out so that a standby has about this many at most. */
   readonly max?: number
 }
 
@@ -74,7 +74,6 @@ const writerOf = (recording: Recording, lanes: readonly Lane[], time: number): L
   return lanes.find((lane) => lane.node === node)
 }
 
-/** The first entry that is still on its way at the left edge. */
 function firstVisible(recording: Recording, { node }: Lane, from: number, lag: number | null): number {
   if (lag !== null) return Math.max(recording.firstIndex, lastWritten(recording, from - lag))
   const through = recording.applied[node]?.findLast(([time]) => time <= from)?.[1] ?? 0
@@ -87,7 +86,7 @@ function firstVisible(recording: Recording, { node }: Lane, from: number, lag: n
 const unfinishedThread = (start: number, { source, edge }: Way, width: number, share: number): string =>
   `M${round(start)} ${source}L${round(width)} ${round(source + (edge - source) * share)}`
 
-/** The share of the way to its standby that is drawn for an entry that is never applied. */
+/** By default, the line of an unapplied entry is drawn for this share of the way to its standby. */
 const UNFINISHED = 0.8
 
 /** Returns an SVG path with a tick for each log entry, on both edges of the active node's lane. */

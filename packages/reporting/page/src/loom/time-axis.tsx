@@ -11,7 +11,7 @@ const TICKS = 7
 /** The minimum distance, in pixels, between axis labels that have many digits. */
 const TICK_GAP_MIN = 80
 const PILL_WIDTH = 48
-/** In a window shorter than this many milliseconds, the cursor's time has two decimals; below a tenth of it, three. */
+/** In a window shorter than this many milliseconds, a cursor that shows seconds gets more decimals. */
 const SHORT_WINDOW = 1_500
 
 export interface TimeAxisProps {

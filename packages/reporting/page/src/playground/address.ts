@@ -55,7 +55,6 @@ async function openScenario(state: Playground, encoded: string | null): Promise<
 /** The URL is updated only after this pause, because browsers limit how often it may change. */
 const UNCHANGED_MS = 200
 
-/** Keeps the URL up to date with the playground's state. */
 export function keepAddress({ data, lag, answer, job, at, scenario, dialect }: Playground): void {
   keepHash(() =>
     formatState(

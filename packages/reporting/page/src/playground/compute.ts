@@ -31,7 +31,6 @@ function run(
   return { recording, result: sweepResult(simulated), identity }
 }
 
-/** Simulates one mitigation at each lag. */
 const computeAnswer = (answer: AnswerKey): readonly SweepResult[] => LAGS.map((lag) => run(answer, lag).result)
 
 /** `onAnswer` is called with the number of mitigations that are finished. */

@@ -163,7 +163,6 @@ export function createPlayground(data: PlaygroundData): Playground {
   }
 }
 
-/** Selects a job, and moves the cursor to its first problem. */
 export function selectJob({ job, at }: Playground, selected: number): void {
   batch(() => {
     job.value = selected

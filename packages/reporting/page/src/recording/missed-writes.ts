@@ -44,9 +44,8 @@ export class MissedWrites {
   }
 
   /**
-   * Classifies each stale read of a finished job: it missed the job's own write, missed a write that another job handed
-   * over, or was harmless. A job reconstructed from a history has no client name, and its dependencies on other jobs
-   * stay `unknown`.
+   * Classifies the stale reads of a finished job. A job reconstructed from a history has no client name, and its
+   * dependencies on other jobs stay `unknown`.
    */
   judge({ client, outcome, operations }: FinishedJob): void {
     const own: StorageAccess[] = []

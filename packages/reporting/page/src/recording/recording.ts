@@ -57,7 +57,7 @@ export interface RecordedRequest {
   readonly isForwarded: boolean
   /** The last index that the request wrote, or 0 if it wrote nothing. */
   readonly wrote: number
-  /** Whether the response has a new service token. */
+  /** Whether the response has a new service token. In OpenBao, a token of the type `short` counts too. */
   readonly createsToken: boolean
   /** `node` has answered before it had applied what the request wrote. */
   readonly waitTimedOut?: true
@@ -157,13 +157,11 @@ interface Period {
   readonly to: number
 }
 
-/** Who was active from when to when, in a part of the run. */
 export function activePeriods(recording: Recording, from: number, to: number): readonly Period[] {
   const starts = [from, ...recording.active.flatMap(([time]) => (time > from && time < to ? [time] : []))]
   return starts.map((start, at) => ({ node: activeAt(recording, start), from: start, to: starts[at + 1] ?? to }))
 }
 
-/** When nodes were not running. */
 export function downPeriods({ faults, nodes, ended }: Recording): readonly Period[] {
   return faults.flatMap(({ at, fault, target }, nth) => {
     const node = fault === 'kill' ? nodes.find((one) => one === target) : undefined
@@ -177,7 +175,6 @@ export function requestsOf({ requests }: Recording, job: RecordedJob): readonly 
   return requests.filter(({ operation }) => own.has(operation))
 }
 
-/** Returns the times at which a job's requests were sent. */
 export const stepTimes = (recording: Recording, job: RecordedJob | undefined): readonly number[] =>
   job === undefined ? [] : requestsOf(recording, job).map(({ began }) => began)
 
@@ -188,7 +185,6 @@ export const isRefused = ({ status, behind }: RecordedRequest): boolean =>
 /** Tells whether the read lacked a write that its reader needed, or may have needed. */
 export const isOutdated = ({ missed }: RecordedRequest): boolean => missed !== undefined && missed.kind !== 'harmless'
 
-/** When a job was first refused, or else its first error or stale read, or else its start. */
 export function firstProblem(recording: Recording, job: RecordedJob): number {
   const requests = requestsOf(recording, job)
   const isError = (request: RecordedRequest): boolean =>

@@ -13,7 +13,9 @@ export interface Handle extends LagControl {
 
 export const createHandle = (initial: number): Handle => ({ ...createLagControl(initial), initial })
 
-/** The fault during which most problems began. Null if more began without one. */
+/**
+ * Returns the lasting fault during which the most problems began, if any, unless more began outside all such faults.
+ */
 export function findFault(recording: RecordingWithSteps): LastingFault | null {
   const problems = problemTimes(recording)
   const isDuring =

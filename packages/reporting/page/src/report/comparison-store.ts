@@ -133,7 +133,7 @@ export function keepComparing(state: ComparisonState, simulator: SimulatorClient
   const { isSimulating } = state
   const next = (): void => {
     isSimulating.value = false
-    // The simulator keeps one waiting task, and an opened run needs that place.
+    // The simulator keeps only one waiting task of `runLater`, and an opened run needs that place.
     if (state.opened.peek() !== null) return
     const task = missingAtLag(state) ?? (performance.now() < until ? nextRun(selectShown(state)) : null)
     if (task === null) return
@@ -173,7 +173,6 @@ function missingAtLag(state: ComparisonState): SweepRun | null {
   return figures ?? (row === undefined ? null : { answer: row.mitigation, lag: shown })
 }
 
-/** Returns the part of the sweep that can be seen. */
 export function selectShown({ sweep, shown }: ComparisonState): SweepData {
   const { lags, answers } = sweep.value
   return {

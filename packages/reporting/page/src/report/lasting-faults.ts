@@ -42,7 +42,6 @@ interface PlannedStall {
   readonly change: (time: Micros) => Scenario
 }
 
-/** Lists the scenario's faults that have a fixed duration. */
 function plannedStalls(scenario: Scenario): readonly PlannedStall[] {
   const { faults, steps } = scenario
   const inStep = (at: number, step: Step): Scenario => ({ ...scenario, steps: steps.with(at, step) })
@@ -73,7 +72,7 @@ function plannedStalls(scenario: Scenario): readonly PlannedStall[] {
 /** A fault's recorded duration may differ from its plan by this many microseconds, because a run can end it late. */
 const TOLERANCE = 10_000
 
-/** Returns the part of the scenario that caused a recorded fault, or null if the fault has no fixed duration. */
+/** Finds the scenario's fault that matches a recorded fault in kind and duration. Returns null if none matches. */
 export function planOf(scenario: Scenario, recording: Recording, fault: LastingFault): PlannedStall | null {
   const isLike = (time: number, name: string): boolean =>
     name === fault.fault && Math.abs(time - (fault.ended - fault.began) * 1000) < TOLERANCE

@@ -47,7 +47,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
   )
 }
 
-/** A request's duration is mentioned only from this many milliseconds on. */
+/** A request must last this many milliseconds to get the note `Took ...`. */
 const LONG_WAIT = 100
 
 function explain(request: RecordedRequest): string {

@@ -15,7 +15,6 @@ export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']):
   return outdated.length > 0 ? `None of ${all} failed, but ${joinWords(outdated)}.` : `All ${all} succeeded.`
 }
 
-/** Returns a sentence such as `3 reads were stale.`, or an empty string if no read was stale. */
 export const describeStaleReads = ({ staleReads = 0 }: Recording): string =>
   staleReads === 0 ? '' : `${staleReads} ${staleReads === 1 ? 'read was' : 'reads were'} stale.`
 

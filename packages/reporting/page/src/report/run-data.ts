@@ -15,7 +15,7 @@ export interface RunData {
   readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   /** The reason for the verdict. */
   readonly reason: string
-  /** The scenario, so that the page can simulate it again. It is null for a live run, which cannot be repeated. */
+  /** The scenario, so that the page can simulate it again. It is null for a live run and for a history file. */
   readonly scenario: Scenario | null
   /** The mitigation of the original run. One that the user selects on the page replaces it. */
   readonly mitigation?: string

@@ -166,10 +166,7 @@ function Jumps({
   )
 }
 
-/**
- * A timeline normally covers at least this many milliseconds, to give a short job context. In a shorter run, it covers
- * the rest of the run, but at least SHORTEST_RUN.
- */
+/** To give a short job context, `fitLag` is offered the rest of the run, clamped to these two times in milliseconds. */
 const SHORTEST = 2_000
 const SHORTEST_RUN = 500
 /** A timeline is extended up to this many milliseconds, to include the end of a fault that overlaps the job. */

@@ -1,4 +1,6 @@
-/** Sends tasks to the simulator. While a task runs, only the newest is kept waiting, because a drag creates many. */
+/**
+ * Sends tasks to the simulator. A drag creates many, so `run` and `runLater` each keep only their newest waiting task.
+ */
 
 import type { AdviceMessage, AdviceTask } from './advise.ts'
 import type { SimulationResult, SimulationTask } from './simulate.ts'
@@ -6,7 +8,7 @@ import type { SimulationResult, SimulationTask } from './simulate.ts'
 type Done = (result: SimulationResult) => void
 
 export interface SimulatorClient {
-  /** `done` is not called if a newer task replaces this one. */
+  /** `done` is not called if a newer task replaces this one before it starts. */
   run(task: SimulationTask, done: Done): void
   /** Like `run`, but the task starts only when no task from `run` is waiting. */
   runLater(task: SimulationTask, done: Done): void

@@ -41,7 +41,7 @@ export type SimulationResult =
       readonly identity: RunIdentity
       readonly lag: LagPlan
     }
-  /** The scenario is invalid, or the mitigation does not apply to it. */
+  /** The simulation has no result, for example because the scenario is invalid. */
   | { readonly problems: readonly string[]; readonly isNotApplicable?: true }
 
 export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTask): SimulationResult {

@@ -34,7 +34,7 @@ export function createLogWriter(
   const rows = createRowCache()
   const checkpoints = createCheckpoints(state, storage, checkpointEvery, writeRow)
   let pending: WalEntry[] = []
-  /** The highest index that was written to the disk. */
+  /** The highest index in the log rows that were passed to the storage. They may not have been flushed yet. */
   let highest = state.raft.log.lastIndex
   let delay = micros(0)
   /** The flush notifications that a `slow-disk` fault is delaying. */

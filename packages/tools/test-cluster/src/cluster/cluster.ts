@@ -62,7 +62,7 @@ export interface ServeOptions extends Listening {
   /** Called when a node exits unexpectedly. */
   readonly onNodeExit: (node: NodeId, why: string) => void
   readonly onReset: (running: RunningCluster) => void
-  /** Called with Vault's warnings about the `given` data, before the cluster runs. */
+  /** Called with Vault's warnings about the `given` data, and with the notices of the live runtime. */
   readonly onWarning: (warning: string) => void
 }
 
@@ -106,7 +106,10 @@ export async function serveCluster(options: ServeOptions): Promise<RunningCluste
   }
 }
 
-/** A start is tried this many times, because another process can take a free port before the cluster listens on it. */
+/**
+ * With port 0, a start is tried up to this many times, because another process can take a free port before the cluster
+ * listens on it.
+ */
 const STARTS_MAX = 3
 const isPortTaken = (error: unknown): boolean => error instanceof Error && error.message.includes('EADDRINUSE')
 

@@ -37,7 +37,6 @@ export interface LiveHistory {
   after(position: string | null): HistoryPart
 }
 
-/** Returns the fields of a `run` record that describe the clusters. */
 export const clusterFields = ({
   id,
   nodes,

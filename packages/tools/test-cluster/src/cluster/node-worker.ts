@@ -23,7 +23,7 @@ export interface WorkerExtra {
   readonly addresses: Readonly<Record<NodeId, string>>
   readonly tls: { readonly key: string; readonly cert: string } | null
   readonly hasDebugHeaders: boolean
-  /** Whether the node records requests and replies. False if the caller records its clients itself. */
+  /** Whether the node records requests and replies. */
   readonly recordsCalls: boolean
   readonly tokenLog: string | undefined
 }

@@ -5,8 +5,8 @@ import { spawnSync } from 'node:child_process'
 const QUERY_MS_MAX = 10_000
 
 /**
- * Returns the time at which a process started, in milliseconds since 1970. Returns null if the process has ended, or if
- * `ps` (PowerShell on Windows) is not available.
+ * Returns the time at which a process started, in milliseconds since 1970. Returns null if `ps` (PowerShell on Windows)
+ * does not report it, for example because the process has ended.
  */
 export function findStartTime(pid: number): number | null {
   const [program, ...words] = process.platform === 'win32' ? queryWithPowerShell(pid) : queryWithPs(pid)

@@ -37,8 +37,8 @@ export interface RequestTally {
 }
 
 /**
- * Records wait this long before they are counted. Each node sends its own records, so a write's record can arrive after
- * that of a later read.
+ * `add` does not yet count the records that are this close to the newest. Each node sends its own records, so a write's
+ * record can arrive after that of a later read.
  */
 const REORDER_TIME = seconds(2)
 /** The most calls that are remembered until their reply. The oldest, which never got one, are forgotten first. */

@@ -4,7 +4,7 @@ import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { ServeConfig } from '@fourtwelve/scenario'
 import { serveCluster, type ServeOptions, type RunningCluster } from './cluster.ts'
 
-/** `onRecords` gets the history. If a node exits unexpectedly, the process crashes. */
+/** `onRecords` gets the records of the nodes. By default, the process crashes if a node exits unexpectedly. */
 export const startScenarioCluster = (
   served: ServeConfig,
   onRecords: (records: readonly HistoryRecord[]) => void,

@@ -1,4 +1,4 @@
-/** Creates the certificate of `--tls`. Invariant: its key is never written to disk. */
+/** Creates the certificate of `--tls` and its key, in memory. */
 
 import { generate } from 'selfsigned'
 

@@ -44,7 +44,6 @@ export function validateChoices(
   return problems
 }
 
-/** An error for each key that is not in `known`. */
 export const unknownKeys = (given: object, known: readonly string[]): readonly string[] =>
   Object.keys(given)
     .filter((key) => !known.includes(key))

@@ -44,7 +44,6 @@ export function describeRecord(record: HistoryRecord): string | null {
   return ['fault:', record.fault, record.target, record.note].filter((word) => word !== '').join(' ')
 }
 
-/** Returns an error's message on a single line, shortened if it is long. */
 export function describeError(error: unknown): string {
   const { message } = Object(error) as { message?: unknown }
   const text = typeof message === 'string' && message !== '' ? message : inspect(error, { breakLength: Infinity })

@@ -41,8 +41,8 @@ export interface RunStatus {
  */
 const REAL_WAIT_MAX_MS = 3_000
 /**
- * The simulated time after which a request without a response counts as stuck. It is longer than the timeouts of
- * `fetch`, the load balancer and a node, so that those fire first.
+ * The simulated time after which a request without a response counts as stuck, unless the program still waits for a
+ * timer. It is longer than the timeouts of `fetch`, the load balancer and a node, so that those fire first.
  */
 const RESPONSE_WAIT_MAX = seconds(600)
 /**
@@ -53,8 +53,8 @@ const BUSY_ROUNDS_MAX = 1_000
 /** The number of requests at the same simulated instant that shows that a program retries without waiting. */
 const INSTANT_REQUESTS = 100
 /**
- * How many times the program's connections are closed at the end of a run. Once may not be enough, because a client can
- * reconnect.
+ * The most times that the program's connections are closed at the end of a run. Once may not be enough, because a
+ * client can reconnect.
  */
 const CLOSE_ROUNDS_MAX = 10
 /** The longest real time that the end of a run waits for I/O that a failed program has left pending. */

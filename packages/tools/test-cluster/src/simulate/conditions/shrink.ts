@@ -83,7 +83,7 @@ const hastenHealthCheck: ShrinkStrategy = (drawn, { healthCheck }) =>
     ? listBelow(drawn.healthCheckMs, healthCheck.min).map((healthCheckMs) => ({ ...drawn, healthCheckMs }))
     : []
 
-/** The highest request number that a strategy tries. This limits the number of runs for a long program. */
+/** The two strategies below try at most this many positions, which limits the number of runs for a long program. */
 const POSITIONS_MAX = 50
 
 /**

@@ -47,10 +47,6 @@ const OPTIONS: Readonly<Record<Exclude<keyof SimulateOptions, keyof ClusterOptio
 }
 const FAULT_KEYS: readonly (keyof PlannedFault)[] = ['fault', 'request', 'after', 'node', 'for']
 
-/**
- * Validates the options of `simulate`, and returns them with all defaults filled in. Throws an Error with one line for
- * each invalid option.
- */
 export function readOptions(options: SimulateOptions): Settings {
   if ('drawsConditions' in options)
     throw new Error(

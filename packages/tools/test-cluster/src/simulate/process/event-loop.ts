@@ -47,5 +47,4 @@ export function watchEventLoop(undo: Undo, timers: Timers, io: RealIo): EventLoo
   }
 }
 
-/** Waits for a millisecond of real time. */
 export const waitInRealTime = (): Promise<void> => new Promise((done) => runOutside(() => setTimeout(done, 1)))
