@@ -34,7 +34,9 @@ export interface StatusCount {
 
 export interface AccessLog {
   readonly formats: readonly AccessFormat[]
-  /** The number of requests to paths below /v1/, not counting health checks. All shares are relative to this number. */
+  /**
+   * The number of requests to paths below /v1/, not counting health checks. Each `share` is relative to this number.
+   */
   readonly requests: number
   /** Whether any request has a path, host or backend name that is typical of Vault. */
   readonly is_vault: boolean

@@ -176,10 +176,7 @@ export const BACKGROUND_EVENTS: readonly KnownError[] = [
   }),
 ]
 
-/**
- * Matches ordinary log lines of a healthy server. `explain` reports this entry only if it finds nothing else in the
- * text.
- */
+/** Matches ordinary log lines of a healthy server. `explain` reports this entry only if it finds no other error. */
 export const ROUTINE_LINE: KnownError = describeEvent({
   name: 'routine-line',
   title: 'a routine line of the log',
@@ -194,8 +191,8 @@ export const ROUTINE_LINE: KnownError = describeEvent({
 })
 
 /**
- * The log lines that are part of normal operation. `explain` lists them last, so that they do not distract from real
- * problems.
+ * The log lines that are part of normal operation. `explain` lists them after the errors, so that they do not distract
+ * from real problems.
  */
 export const ROUTINE_EVENTS: readonly KnownError[] = [
   describeEvent({

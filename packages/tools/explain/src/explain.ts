@@ -29,7 +29,9 @@ export interface ExplainedError extends Finding {
   /** The name of the error in release 1.1.0. */
   readonly legacy_name: string | null
   readonly title: string
-  /** The passages of the text that matched the error. There are none if only its status was found. */
+  /**
+   * The first few distinct passages of the text that matched the error. There are none if only its status was found.
+   */
   readonly quotes: readonly string[]
   /** What the server's log gives as the reason. It is quoted, not interpreted. */
   readonly reasons: readonly string[]
@@ -63,17 +65,17 @@ export interface Explanation {
   readonly outputs: readonly CommandOutput[]
   readonly tokens: readonly ExplainedToken[]
   readonly indexes: readonly ExplainedIndex[]
-  /** An index header names a cluster that none of the nodes belongs to. */
+  /** Whether an index header names another cluster than the statuses of the nodes do. */
   readonly has_foreign_index: boolean
   readonly has_audit_hashes: boolean
 }
 
-/** With these statuses sys/health reports a role, so next to its body they are no errors. */
+/** With these statuses sys/health reports a node's state, so next to its body they are no errors. */
 const HEALTH_STATUSES: ReadonlySet<number | null> = new Set(HEALTH_CODES.map(({ status }) => status))
 /** Lines are joined in groups of this size, because each separate line keeps its whole chunk of the file in memory. */
 const LOOSE_LINES_MAX = 64
 
-/** Takes a text line by line. It counts the lines of access logs, and keeps only the others. */
+/** Takes a text line by line. Lines of access logs are counted instead of kept, so that a log can have any size. */
 export class Explainer {
   readonly #counter = new AccessLogCounter()
   readonly #blocks: string[] = []
@@ -112,7 +114,9 @@ export function explain(pasted: string): Explanation {
   return explainer.explain()
 }
 
-/** The statuses of health checks are explained only if the log has nothing else. */
+/**
+ * Lists the errors behind an access log's statuses. Health checks count only if the log has no other request to Vault.
+ */
 function listLoggedErrors(log: AccessLog): readonly FoundError[] {
   const statuses =
     log.requests > 0

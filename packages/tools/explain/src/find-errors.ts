@@ -61,8 +61,8 @@ const WORDINGS_MAX = 3
 /** The maximum number of different reasons, as given in the server's log, that are quoted for one known error. */
 const REASONS_MAX = 2
 /**
- * The number of characters from each neighboring slice that are read together with a slice of a long text. This is more
- * context than any rule needs, so an error at the boundary is still recognized.
+ * The number of characters from each neighboring slice that are read together with a slice of a long text, so that an
+ * error at the boundary is still recognized.
  */
 const OVERLAP_LENGTH = 4 * MESSAGE_LENGTH_MAX
 
@@ -129,7 +129,7 @@ export function findErrors(text: string, counted: readonly FoundError[]): FoundE
 
 /**
  * Decides which unknown lines to report, and whether to give advice on their topic (`subject`). If a known error or an
- * unambiguous status already explains the text, the other lines mostly repeat it, so the advice on their topic is
+ * unambiguous status already explains the text, other log lines mostly repeat it, so the advice on their topic is
  * dropped. Lines that are marked as errors are still listed, because one of them may be the real problem.
  */
 function keepSubjects(
@@ -162,7 +162,6 @@ function rank(found: readonly FoundError[], unrecognized: readonly UnrecognizedE
   )
   const isNews = ({ error, evidence }: FoundError): boolean =>
     evidence === 'status' ? !statuses.has(error.status) : evidence === 'message' || !told.includes(error)
-  // Errors that a client received are sorted before lines from the server's log.
   const place = ({ error, evidence }: FoundError): number =>
     KNOWN_ERRORS.indexOf(error) + (evidence === 'server-log' || error.retry[0] === 'none' ? KNOWN_ERRORS.length : 0)
   const hasCause = told.some(({ isWrapper, retry }) => isWrapper !== true && retry[0] !== 'none')

@@ -13,7 +13,7 @@ export interface Message {
    * an HTTP status. `log` is a warning or an error in the server's log, and `log-note` is a log line of a lower level.
    */
   readonly kind: 'response' | 'reason' | 'log' | 'log-note'
-  /** The offset in the text of the HTTP status or log level that introduces the message. */
+  /** The offset in the text of what introduces the message, such as an HTTP status or a log level. */
   readonly head: number
   readonly start: number
   readonly end: number

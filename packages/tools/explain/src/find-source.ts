@@ -90,7 +90,6 @@ export function findOtherTarget(line: string): Source | null {
 export const isAboutVault = (text: string): boolean => VAULT.test(text)
 
 export interface MessageContext {
-  /** The line that contains the error. */
   readonly line: string
   /** The line that contains the error, and the following text that belongs to the same response. */
   readonly response: string

@@ -6,7 +6,10 @@ import { sliceText } from './slice-text.ts'
 
 /** At most this many different tokens, and as many headers, are decoded from one text. */
 export const VALUES_MAX: number = 1_000
-/** A narrow pane wraps a header of 150 characters into this many lines at most. */
+/**
+ * A wrapped value is joined from at most this many lines, which is enough for a header of 150 characters in a narrow
+ * pane.
+ */
 const WRAPPED_LINES_MAX = 8
 /** A limit on a value's length keeps the search linear. Vault's longest batch tokens are far shorter. */
 const VALUE_LENGTH_MAX = 8_192
@@ -43,14 +46,19 @@ const BREAK = String.raw`[ \t|│\\]{0,200}\n[ \t|│>]{0,200}`
 const TOKEN_REST = new RegExp(String.raw`${BREAK}([\w-]{1,${VALUE_LENGTH_MAX}})`, 'y')
 const INDEX_REST = new RegExp(String.raw`${BREAK}([0-9A-Za-z+/]{1,${VALUE_LENGTH_MAX}}={0,2}|={1,2})`, 'y')
 
-/** Returns the distinct tokens in a text in order, including damaged ones. Call `unquote` on the text first. */
+/**
+ * Returns the first `VALUES_MAX` distinct tokens in a text, including damaged ones. Call `unquote` on the text first.
+ */
 export const findTokens = (text: string): readonly string[] =>
   findValues(text, TOKEN, TOKEN_REST, (token) => !('error' in decodeToken(token)) && !isWrappedAtRootLength(token))
 
 /** The first line of a wrapped token can be exactly as long as a root token. */
 const isWrappedAtRootLength = (token: string): boolean => /^hvs\.CAES[0-9A-Za-z]{20}$/.test(token)
 
-/** Returns the distinct index headers in a text in order, including damaged ones. Call `unquote` on the text first. */
+/**
+ * Returns the first `VALUES_MAX` distinct index headers in a text, including damaged ones. Call `unquote` on the text
+ * first.
+ */
 export const findIndexes = (text: string): readonly string[] =>
   findValues(text, INDEX, INDEX_REST, (header) => !('error' in decodeIndex(header)))
 

@@ -10,16 +10,18 @@ export type RetryAdvice = 'safe' | 'reads-only' | 'unsafe' | 'useless' | 'unknow
 
 export interface KnownError {
   readonly name: string
-  /** The error message in Vault's own words. */
   readonly title: string
   readonly status: number | null
-  /** Matches text in which every run of whitespace is one space. It must have no capturing group. */
+  /** The pattern is matched against text in which every run of whitespace is one space. */
   readonly pattern?: RegExp
   /** Whether this error is assumed when a text has only its status, as with clients that drop the body. */
   readonly explainsStatus?: true
   /** Other programs use the same words, so they count as Vault's only if the text around them says so. */
   readonly isGeneric?: true
-  /** Marks a message that a client wraps around any failure, so that any other message in the text takes precedence. */
+  /**
+   * Marks a message that a client wraps around any failure, so that a known error that names the cause takes
+   * precedence.
+   */
   readonly isWrapper?: true
   /** The error applies only if the request or the log line matches this pattern. */
   readonly near?: RegExp

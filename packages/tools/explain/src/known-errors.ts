@@ -1,4 +1,4 @@
-/** Lists all errors and log lines that `explain` knows, in the order in which they are matched and displayed. */
+/** Lists all errors and log lines that `explain` knows, in the order in which they are matched. */
 
 import { AUTH_ERRORS } from './auth-errors.ts'
 import { BACKGROUND_EVENTS, REVOCATION_FAILED, ROUTINE_EVENTS } from './background-events.ts'

@@ -6,8 +6,8 @@ import type { LagRole } from './known-error.ts'
 export type Paragraph = readonly string[]
 
 /**
- * The maximum number of items of one kind, such as tokens, that `explain` shows. A log can have thousands of tokens,
- * whose explanations would all be alike.
+ * A long list of items of one kind, such as tokens, is cut to this many. A log can have thousands of tokens, whose
+ * explanations would all be alike.
  */
 export const SHOWN_MAX: number = 3
 

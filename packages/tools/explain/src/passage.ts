@@ -102,7 +102,7 @@ export function findSourceAt(passage: Passage, at: number): Source {
   const next = statuses[countUpTo(statuses, (status) => status.start <= end)]?.start ?? Infinity
   return findSource({
     line: text.slice(start, end),
-    // The response ends at the next status in the text. An HTML error page repeats its status in its title, but the
+    // The response ends no later than the next status. An HTML error page repeats its status in its title, but the
     // markup before that is still included, and identifies the page.
     response: text.slice(start, Math.min(next, end + LINE_REACH)),
     around: text.slice(Math.max(0, start - MESSAGE_LENGTH_MAX), end + MESSAGE_LENGTH_MAX),

@@ -10,7 +10,7 @@ export interface CommandOutput {
   readonly facts: readonly string[]
 }
 
-/** The maximum number of characters that are read after the point at which a command's output is recognized. */
+/** A command's output is assumed to end within this many characters of the point at which it is recognized. */
 const OUTPUT_REACH = 8_000
 
 type Facts = readonly (string | false)[]

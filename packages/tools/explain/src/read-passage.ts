@@ -135,7 +135,7 @@ function readMessage(passage: Passage, message: Message, matches: readonly Match
   const isRelayed = kind === 'response' || status === 500 || status === 400
   const causes = matches.filter(({ error }) => error.isWrapper !== true)
   const own = (causes.length > 0 ? causes : matches).filter(({ error }) => error.isGeneric !== true)
-  // Accept a generic phrase in the middle of a message only if the HTTP status fits its error, because otherwise it is
+  // Reject a generic phrase in the middle of a message if the HTTP status contradicts its error, because it is then
   // about something else. A network error that Vault relays means that a call of the server failed.
   const common = causes.flatMap(({ error, start: from }) =>
     isRelayed &&
@@ -198,9 +198,8 @@ function findReason(line: string): string | undefined {
 }
 
 /**
- * Returns the matched words to quote for an error, or null if there are none. Two errors have no pattern of their own,
- * and use another error's match: `SERVER_CALL_FAILED` quotes the network error, and `BACKGROUND_WRITE` quotes "cannot
- * write to readonly storage".
+ * Returns the matched words to quote for an error, or null if there are none. `SERVER_CALL_FAILED` has no pattern, and
+ * quotes the network error. Likewise, `BACKGROUND_WRITE` quotes the match of `readonly-storage`.
  */
 function findWords(error: KnownError, matches: readonly Match[]): string | null {
   const isSource = ({ name }: KnownError): boolean =>
@@ -226,7 +225,7 @@ function chooseForLog(line: string, matches: readonly Match[], kind: Message['ki
   if (isTask && error !== undefined && error.lag[0] !== 'no') return undefined
   if (error !== undefined || kind === 'log-note') return error
   if (isCall) return SERVER_CALL_FAILED
-  // Accept only these generic errors in the server's log. Others, such as "permission denied", may be the response of a
+  // Of the remaining generic errors, accept only these. Others, such as "permission denied", may be the response of a
   // service that the server has called.
   return errors.find(({ name }) =>
     ['not-leader', 'leadership-lost', 'lease-not-found', 'write-not-queued', 'canceled'].includes(name),

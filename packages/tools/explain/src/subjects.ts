@@ -189,8 +189,8 @@ const RULES: readonly Rule[] = [
 ]
 
 /**
- * Builds a pattern that matches the keywords only as whole words. It does not match a keyword that is part of a name or
- * a path, or that is the key of a field.
+ * Builds a pattern that matches the keywords as whole words, unless they go on as a name or a path, or are the key of a
+ * field.
  */
 const matchWords = (source: string, flags: string): RegExp =>
   new RegExp(String.raw`\b(?:${source})(?![\w/=]|[.-]\w|["']: ?|: ?(?:true|false)\b)`, flags)

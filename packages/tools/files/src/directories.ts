@@ -103,7 +103,10 @@ export function replaceFile(path: string, text: string, mode: number): void {
 const temporary = new Set<string>()
 let isListening = false
 
-/** Removes a file or directory when the process exits, except after SIGKILL. Returns a function that removes it now. */
+/**
+ * Removes a file or directory on the process's `exit` event, which an unhandled signal skips. Returns a function that
+ * removes it now.
+ */
 export function removeOnExit(path: string): () => void {
   if (!isListening) {
     isListening = true

@@ -81,8 +81,8 @@ const hasValues = ({ object, outer }: Pick<Found, 'object' | 'outer'>): boolean 
 
 /**
  * Extracts the server configurations, the number of nodes and the image from the files. Later values override earlier
- * ones, as with several `--values` flags. A file that says nothing about the servers gets a warning, or causes a
- * UserError if the user has passed nothing else.
+ * ones, as with several `--values` flags. A Kubernetes file that says nothing about the servers gets a warning, or
+ * causes a UserError if all inputs are such files.
  */
 export function unpackKubernetesFiles(files: readonly ConfigFile[], hasOtherInputs: boolean): Unpacked {
   const read = files.map((file) => {

@@ -120,9 +120,9 @@ export class RecordSplitter {
   #needsComma = false
 
   /**
-   * Creates a splitter that calls `onRecord` for each record. `isPart` is true for text that comes from a JSON document
-   * of several lines, from a line longer than `lengthMax` characters, or from a last line of JSON without a newline.
-   * Such text may be a mere fragment, such as a key. An empty record signals that a document was truncated.
+   * Creates a splitter that calls `onRecord` for each record. `isPart` is true for text that was split as a JSON
+   * document, such as one of several lines. Such text may be a mere fragment, such as a key. An empty record signals
+   * that a document was truncated.
    */
   constructor(lengthMax: number, onRecord: (record: string, isPart: boolean) => void) {
     this.#lengthMax = lengthMax

@@ -8,7 +8,10 @@ import { isGzip } from './file-kind.ts'
 
 export type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 
-/** An audit entry above this length is skipped. Such an entry is a huge response, and its request has its own entry. */
+/**
+ * A line above this length may be split, which loses an audit entry that is so long. Such an entry is a huge response,
+ * and its request has its own entry.
+ */
 export const LINE_LENGTH_MAX: number = 8 * 2 ** 20
 const MAGIC_BYTES = 4
 const GUNZIP_CHUNK_BYTES = 1 << 16

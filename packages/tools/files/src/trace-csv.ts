@@ -8,7 +8,9 @@ import { CsvError, parse, type Options } from 'csv-parse/sync'
 /** This limit allows a whole day of more than ten values a second. */
 export const MAX_TRACE_VALUES = 1_000_000
 const LINE_LENGTH_MAX = 1_000_000
-/** The header is searched for in this many lines, because an export may have a title and comments above it. */
+/**
+ * The header is searched for in this many non-blank lines, because an export may have a title and comments above it.
+ */
 const HEADER_LINES_MAX = 20
 const SHOWN_CHARACTERS = 40
 const SHOWN_COLUMNS = 20

@@ -123,8 +123,8 @@ const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
 const WITHOUT_STANDBYS = ['file', 'inmem']
 
 /**
- * Later files override earlier ones, as with several `-config` flags. `detect` chooses OpenBao if they have a setting
- * that only it has. Throws UserError.
+ * Later files override earlier ones, as with several `-config` flags. `detect` chooses OpenBao if a setting, a name or
+ * an image tag points to it. Throws UserError.
  */
 export function readVaultConfig(
   files: readonly ConfigFile[],

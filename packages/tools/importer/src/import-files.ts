@@ -144,7 +144,8 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
 
 /**
  * Parses the scenario and simulates it without lag. Returns a warning if it is invalid or a job fails, because such a
- * failure would make every mitigation look useless. Otherwise, warns of logged reads that may have been stale.
+ * failure would make every mitigation look useless. Otherwise, warns of the first unsimulated read that may have been
+ * stale.
  */
 function checkScenario(text: string): readonly string[] {
   const parsed = parseScenario(text, { file: 'the scenario' })

@@ -17,7 +17,9 @@ const ROLES_NAMED_MAX = 3
  */
 const FORWARDED_AWAY = { countMin: 3, shareMin: 0.1 }
 
-/** Returns a sentence that says why the files cannot be the logs of all nodes, or null if they can. */
+/**
+ * Returns a sentence that says why the files do not seem to be the logs of all nodes, or null if nothing suggests that.
+ */
 export function findMissingLog(
   { log, lagCount, probe, config }: Omit<Sources, 'missingLog'>,
   files: readonly ReadFile[],

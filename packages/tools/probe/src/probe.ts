@@ -35,7 +35,10 @@ export const DURATION_DAYS_MAX = 7
 const TICK_MS = 100
 /** After this time, a probe that can measure nothing ends. */
 const FIRST_LOOK_MS = 2_000
-/** At the end, standbys get this long for the last writes. It exceeds the time after which one counts as stuck. */
+/**
+ * At the end, standbys get up to this long for the last writes. It exceeds `STUCK_MS_MIN`, so that a stuck one is
+ * found.
+ */
 const LAST_WRITES_MS_MAX = 6_000
 
 export interface ProbeOptions {
@@ -47,7 +50,7 @@ export interface ProbeOptions {
   readonly rate: number
   /** The KV path below which the probe writes a key, or null to read only status endpoints. */
   readonly write: string | null
-  /** Ends the probe early. It still removes its key. */
+  /** Ends the probe early. The probe still tries to remove its key. */
   readonly signal: AbortSignal
   /** Called when all checks have passed, and before anything is written. */
   readonly onPlan: (plan: ProbePlan) => void

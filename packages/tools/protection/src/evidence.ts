@@ -33,7 +33,10 @@ export class Evidence {
     appendPaths(this.#directory, RUN_FILES.expected, this.#expectedCalls.flatMap(listWrittenPaths))
   }
 
-  /** Returns the evidence from all tokens, from the expected calls, and from the calls since the last `takeNew`. */
+  /**
+   * Returns the evidence from all tokens, from the expected calls, and from the calls and hand-overs since the last
+   * `takeNew`.
+   */
   takeNew(): HasWritten {
     const calls = this.#readCalls().slice(this.#takenCalls)
     const handedOver = readPaths(this.#directory, RUN_FILES.handedOver).slice(this.#takenHandOvers)

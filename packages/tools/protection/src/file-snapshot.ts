@@ -94,7 +94,10 @@ export const listChanges = (before: FileSnapshot, after: FileSnapshot): readonly
 export const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
   typeof a === 'object' && typeof b === 'object' ? a.link === b.link && a.bytes.equals(b.bytes) : a === b
 
-/** Compares two entries without regard to symbolic links, which a saved copy does not have. */
+/**
+ * Compares the content of two entries, ignoring whether a file is reached by a symbolic link, which a saved copy never
+ * is.
+ */
 export const hasSameContent = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
   typeof a === 'object' && typeof b === 'object' ? a.bytes.equals(b.bytes) : a === b
 

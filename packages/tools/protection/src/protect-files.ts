@@ -140,7 +140,9 @@ class Protection {
     }
   }
 
-  /** Restores what our commands have written, and returns the files that still differ from their earlier content. */
+  /**
+   * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
+   */
   #restore(): readonly LeftFile[] {
     const { users, current, ours } = this.#files
     const { directory } = this.#copies

@@ -1,4 +1,6 @@
-/** Overwrites and deletes the user's files. No other code does, so every replaced content has a copy. */
+/**
+ * Overwrites and deletes the user's files. All restoring goes through this class, so every replaced content has a copy.
+ */
 
 import { UserError } from '@fourtwelve/text'
 import { isSame, readEntry, restoreEntry, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
@@ -29,7 +31,7 @@ export class Replacer {
     return this.#copied.size > 0
   }
 
-  /** Copies the files into a new folder of discarded files. */
+  /** Copies the files into a new folder of discarded files, except those that are unchanged since their last copy. */
   copy(paths: readonly string[]): void {
     if (paths.length > 0) this.#folders += 1
     for (const path of paths) this.#copyFile(path)

@@ -68,8 +68,8 @@ export class SavedCopies {
   }
 
   /**
-   * Makes the subfolder `name` of this run's directory match the snapshot for the given paths. Throws UserError if that
-   * fails.
+   * Writes the snapshot's content of the given paths to the subfolder `name` of this run's directory, and removes the
+   * copy of a path that the snapshot lacks. Throws UserError if that fails.
    */
   write(name: string, snapshot: FileSnapshot, paths: Iterable<string>): void {
     for (const path of paths) {
@@ -147,7 +147,7 @@ export function readPhase(directory: string): 'running' | 'ending' | 'ended' | '
   }
 }
 
-/** Returns the text of one of the `RUN_FILES`, which is empty if the file does not exist. */
+/** Returns the text of one of the `RUN_FILES`, which is empty if the file is missing or unreadable. */
 export function readRunFile(directory: string, name: string): string {
   try {
     return fs.readFileSync(join(directory, name), 'utf8')

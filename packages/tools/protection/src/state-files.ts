@@ -6,7 +6,7 @@ import { CONFIGURATION_FILE, listBackendPaths } from './terraform-backend.ts'
 import { findKind } from './user-commands.ts'
 
 export interface StateSearch {
-  /** Lists the paths where Terraform state exists now or could be created. Every call searches the same directories. */
+  /** Lists the paths where Terraform state exists now or could be created. Every call searches the same roots again. */
   listPaths(): readonly string[]
   /** The directories that contained Terraform files when the search was started. */
   readonly configurations: readonly string[]
@@ -64,7 +64,6 @@ export function startStateSearch(
 
 interface Walk {
   readonly files: readonly string[]
-  /** The directories that contain Terraform files. */
   readonly configurations: readonly string[]
   readonly levels: number | null
 }

@@ -32,7 +32,7 @@ export function isLocked(path: string): boolean {
   }
 }
 
-/** Blocks the thread until none of the paths is locked, for at most `RELEASE_MS_MAX`. */
+/** Blocks the thread until none of the paths is locked, or for about `RELEASE_MS_MAX`. */
 export function waitForLocks(paths: readonly string[]): void {
   for (let waited = 0; waited < RELEASE_MS_MAX && paths.some(isLocked); waited += POLL_INTERVAL_MS)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_INTERVAL_MS)

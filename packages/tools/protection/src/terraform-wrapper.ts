@@ -10,7 +10,7 @@ import { findTerraformCall, type TerraformCall } from './terraform-calls.ts'
 import { findKind, type Environment } from './user-commands.ts'
 
 const PROGRAMS = ['terraform', 'tofu']
-/** The variables that decide which files a call writes, apart from the workspace. */
+/** The wrapper records these variables besides the workspace, because they affect which files a call writes. */
 const VARIABLES = ['TF_DATA_DIR', 'TF_CLI_ARGS', 'TF_CLI_ARGS_apply', 'TF_CLI_ARGS_destroy', 'TF_CLI_ARGS_init']
 /** Every field in the log ends with a zero byte, and every call ends with this field. */
 const END_OF_CALL = 'fourtwelve:end'

@@ -121,8 +121,8 @@ const expandVariables = (word: string, env: Environment): string =>
 const expandHome = (path: string, env: Environment): string => path.replace(/^~(?=\/|$)/, () => env['HOME'] ?? '~')
 
 /**
- * Lists every path that a program call may refer to: its working directory, its arguments, and the words in the scripts
- * that it names. Every word is treated as a possible path, so most of the results do not exist.
+ * Lists paths that a program call may refer to: its working directory, its arguments, and the words in the scripts that
+ * it names. Every word is treated as a possible path, so most of the results do not exist.
  */
 export function listNamedPaths({ words, directory }: ProgramCall, env: Environment): readonly string[] {
   const taskFiles = TASK_FILES.flatMap(([program, file]) =>

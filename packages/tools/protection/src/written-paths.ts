@@ -10,8 +10,8 @@ const DEFAULT_WORKSPACE = 'default'
 const STATE = 'terraform.tfstate'
 
 /**
- * Sets `TF_WORKSPACE` in calls that are about to run in this order. Each call gets the workspace that is selected now,
- * unless an earlier call selects another.
+ * Sets `TF_WORKSPACE` in calls that are about to run in this order. A call without that variable gets the workspace
+ * that is selected now, unless an earlier call selects another.
  */
 export function predictWorkspaces(calls: readonly TerraformCall[]): readonly TerraformCall[] {
   const selected = new Map<string, string>()

@@ -9,7 +9,7 @@ import { OWN_ANSWER, readServer, readStatus, type Server, type Target } from './
 export const LOOKS = 24
 /** A failover changes the role behind an address once, or twice if the node is elected again. */
 const ROLE_CHANGES_OF_NODE_MAX = 2
-/** The time limit for the status requests that detect whether an address is a load balancer. */
+/** After this time, no further status request is started to detect whether an address is a load balancer. */
 const LOOKING_MS_MAX = 5_000
 
 export interface Cluster {

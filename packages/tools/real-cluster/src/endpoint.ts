@@ -4,7 +4,7 @@
  * Invariants:
  * - It connects to this address only: it follows no redirect, and uses no proxy.
  * - No more than `rate` requests begin in any second.
- * - Nothing that it returns contains the token, even if the server repeats it.
+ * - The `errors` of a reply never contain the request's token, even if the server repeats it.
  */
 
 import { asObject, parseJson, type JsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'

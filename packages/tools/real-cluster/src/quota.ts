@@ -2,8 +2,8 @@
  * Keeps a probe below the rate limit quotas of a cluster (docs/vault/system.md#rate-limits). The user's clients may
  * share the probe's source address, and with `block_interval` one request too many locks them all out.
  *
- * Invariant: after a quota has refused a request, nothing more is sent to any address, except the deletion of the
- * probe's key.
+ * Invariant: after a quota has refused a request, nothing more is sent to any address. Deletions of the probe's key
+ * bypass this guard.
  */
 
 import { isBehind, type JsonObject } from '@fourtwelve/protocol'

@@ -17,7 +17,7 @@ export interface Server {
   readonly product: Product
   readonly version: string
   readonly isEnterprise: boolean
-  /** The cluster's ID, or null while the server is sealed. */
+  /** The cluster's ID, or null if the server reports none, as while it is sealed. */
   readonly clusterId: string | null
 }
 
@@ -26,7 +26,7 @@ export interface Status extends Timed {
   readonly isPerformanceStandby: boolean
   /** The address of the active node, as the cluster knows it. */
   readonly activeAddress: string | null
-  /** A text that changes with every election: the active node's address and `active_time`. */
+  /** The active node's address and `active_time`. A change of this text shows an election. */
   readonly term: string
   /** The node's WAL index on Vault Enterprise, or else its applied Raft index. It is null if the node reports none. */
   readonly position: number | null

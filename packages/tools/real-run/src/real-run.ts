@@ -26,7 +26,7 @@ export type Progress = 'setting up' | Micros | 'removing'
 
 export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | 'repro' | 'lagErrors'> {
   readonly env: Environment
-  /** Ends the run early. It still removes what it created. */
+  /** Ends the run early. The run still tries to remove what it created. */
   readonly signal: AbortSignal
 }
 

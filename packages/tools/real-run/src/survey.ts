@@ -20,9 +20,9 @@ export interface Notice {
 }
 
 /**
- * Returns notices for the user about the cluster's quotas and about leftovers of other runs, or none if the user has no
- * token. Unless the user gave `--rate`, it also lowers `connection.rate` to fit the quotas, and throws UserError if a
- * quota leaves no room for a run. It always throws UserError if a quota has already refused a request.
+ * Returns notices for the user about the cluster's quotas and about leftovers of other runs. Unless the user gave
+ * `--rate`, it also lowers `connection.rate` to fit the quotas, and throws UserError if a quota leaves no room for a
+ * run. It also throws UserError if a quota has refused a request. Without a token, it does nothing.
  */
 export async function surveyCluster(connection: Connection, env: Environment): Promise<readonly Notice[]> {
   const user = readCredentials(env, connection.server.product)

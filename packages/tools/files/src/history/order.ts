@@ -18,7 +18,6 @@ export class HistoryOrder {
   #hasDropped = false
   #unmatchedReplies = 0
 
-  /** The number of replies whose call was not found. */
   get unmatchedReplies(): number {
     return this.#unmatchedReplies
   }

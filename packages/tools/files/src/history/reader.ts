@@ -1,6 +1,6 @@
 /**
- * Reads a history of either format, and validates each record (`validate-record.ts`) and their order (`order.ts`).
- * Memory is bounded by one chunk of the file and one record.
+ * Reads a history of either format, and validates each record (`validate-record.ts`) and their order (`order.ts`). The
+ * file is read in chunks, so it is never in memory as a whole.
  */
 
 import { createHistoryUpgrader, DEFAULT_SERVER_CONFIG, type HistoryRecord, type RunRecord } from '@fourtwelve/protocol'

@@ -18,7 +18,7 @@ import type { FinishedJob } from '@fourtwelve/scenario'
 
 /** Only this many of the newest jobs are tracked. */
 const JOBS_MAX = 10_000
-/** Among the jobs that JOBS_MAX drops, this many failed jobs are kept, and as many that read a stale value. */
+/** Among the jobs that JOBS_MAX drops, at most this many failed jobs are kept, and as many that read a stale value. */
 const WRONG_JOBS_MAX = 1_000
 /** If more requests than this have no response yet, the oldest is forgotten. */
 const OPEN_MAX = 10_000
@@ -31,7 +31,7 @@ interface TokenJob {
   readonly operations: Set<number>
   /** The job's last write to each path. */
   readonly written: Map<string, StorageAccess>
-  /** The paths whose last request failed. */
+  /** The requests, as `METHOD path`, whose last attempt failed. */
   readonly failed: Set<string>
   readsOldValue: boolean
 }

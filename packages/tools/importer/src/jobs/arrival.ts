@@ -7,7 +7,7 @@ export interface Arrival {
   readonly rate: number
   /** Whether the jobs, or their bursts, come at even intervals. */
   readonly isRegular: boolean
-  /** The number of jobs that start together. */
+  /** The average number of jobs that start together, or 1 if that is below `BURST_MIN`. */
   readonly burst: number
   /** The most jobs that began within one second. */
   readonly peak: number

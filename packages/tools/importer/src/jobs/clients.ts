@@ -18,8 +18,9 @@ export const CLIENTS_MAX = 100
  */
 const HARMLESS_SHARE = 0.2
 /**
- * The lowest rate of a client that lag can hurt, as a share of the average rate of such clients. Rarer jobs are raised
- * to this rate, so that a short simulation runs enough of them to show their failures.
+ * The lowest rate of a client that lag can hurt or that another client waits for, as a share of the average rate of
+ * such clients. Rarer jobs are raised to this rate, so that a short simulation runs enough of them to show their
+ * failures.
  */
 const RARE_SHARE = 0.2
 const NAME_LENGTH_MAX = 48
@@ -58,7 +59,7 @@ interface Choice {
   /** The duration of the log in milliseconds, not counting long gaps without requests. */
   readonly logTime: number
   readonly gaps: readonly Gap[]
-  /** The ratio of the log's peak request rate to its average rate. The rates of all clients are multiplied by it. */
+  /** The factor by which the average rates of all clients are multiplied, so that they model the log's peak. */
   readonly peakFactor: number
   readonly clientsMax: number
   readonly holding: Holding
@@ -128,8 +129,8 @@ export function chooseClients(
   const matters = ({ kind }: Group): boolean => isExposed(kind) || writing.has(kind)
   const sumRates = (clients: typeof measured): number => clients.reduce((sum, { rate }) => sum + rate, 0)
   const exposedRate = sumRates(measured.filter(matters))
-  // Lower the total rate of the jobs that lag cannot hurt to at most that of the other jobs. A comparison simulates
-  // only a few hundred jobs, so polling Agents would otherwise crowd out the jobs that can fail.
+  // Lower the total rate of the jobs that only add load to at most that of the other jobs. A comparison simulates only
+  // a few hundred jobs, so polling Agents would otherwise crowd out the jobs that can fail.
   const thinning = exposedRate === 0 ? 1 : Math.min(1, exposedRate / sumRates(measured.filter((one) => !matters(one))))
   const rateMin = (RARE_SHARE * exposedRate) / measured.filter(matters).length
   const names = new Set<string>()

@@ -13,10 +13,7 @@ import { NO_ROW, OpenJob } from './open-job.ts'
  * form new jobs.
  */
 const JOB_TIME_MAX = 30_000
-/**
- * The most child tokens that belong to one job. Each further child token starts a separate job, as does each child of
- * an old token.
- */
+/** The most child tokens that belong to one job. Each further child token starts a separate job. */
 const CHILDREN_MAX = 2
 /**
  * The most generations of parent tokens that are followed when a token appears to be used before it was issued. This

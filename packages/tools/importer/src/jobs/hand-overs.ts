@@ -21,7 +21,10 @@ export interface HandOver {
   readonly write: Operation
   readonly read: Operation
   readonly jobs: number
-  /** The median time from the response to the write until the reading job sends its next request, in milliseconds. */
+  /**
+   * The median time from the response to the write until the reading job sends the step that waits for it, in
+   * milliseconds.
+   */
   readonly gap: number
   /** Whether the reading job logs in only after the write. */
   readonly logsInAfter: boolean

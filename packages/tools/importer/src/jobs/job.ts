@@ -9,10 +9,7 @@ import { NO_LINKS, type Link } from '../reads/links.ts'
 import type { Observed } from '../reads/observed.ts'
 import type { Need } from '../reads/prerequisites.ts'
 
-/**
- * The value of `readsBack` for a login whose secret ID was created just before the job began. The `pause` of that login
- * is the age of the secret ID.
- */
+/** The value of `readsBack` for a login whose secret ID was created just before the job began. */
 export const BEFORE_JOB = -1
 
 /** One request of a job in an audit log, with its pause and the writes that it depends on. */
@@ -54,7 +51,6 @@ export interface LoggedStep {
   readonly expected: Refusal | null
   /** Whether the request goes to a new mount, which this job enabled or waited for another job to enable. */
   readonly isOnNewMount: boolean
-  /** Whether the token of the request is a wrapping token. */
   readonly hasWrappingToken: boolean
   /** The dependencies that this step's write satisfies, one for each group of later requests that need it. */
   readonly serves: readonly Link[]

@@ -38,7 +38,7 @@ export interface TypicalStep extends LoggedStep {
   /** Whether the jobs use different paths in this step. */
   readonly varies: boolean
   /**
-   * Whether the step was appended to the most common sequence of steps, because only other jobs of the role send this
+   * Whether the step was appended to the typical sequence of steps, because only other jobs of the role send this
    * request, or the job's own token sends it much later.
    */
   readonly isLate: boolean

@@ -8,8 +8,8 @@ import type { LoggedRequest } from '../log/request-log.ts'
 import { STEPS_MAX, type OpenJob } from './open-job.ts'
 
 /**
- * The longest pause within a job of a long-lived token, in milliseconds. A later request starts a new job, unless it
- * reads what the job wrote or retries the job's refused request.
+ * A pause of more than this many milliseconds ends a job of a long-lived token. A later request can still join the job
+ * if it needs what the job wrote, or retries its refused request.
  */
 const PAUSE_MAX = 1_000
 /** The most open jobs that are remembered for each token, and for each path that the token writes. */
@@ -52,8 +52,8 @@ export class OldTokens {
   }
 
   /**
-   * Whether a request can be the next step of a job. It cannot if it comes too late or overlaps the job's last request,
-   * or if it repeats one of the job's steps, which means that a new job has started.
+   * Whether a request can be the next step of a job. A request that repeats one of the job's steps cannot, because it
+   * means that a new job has started.
    */
   #continues(job: OpenJob, request: LoggedRequest): boolean {
     const { steps } = job

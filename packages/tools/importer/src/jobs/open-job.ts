@@ -87,7 +87,6 @@ export class OpenJob {
       : (this.#positions.get(dependency.write.row) ?? null)
   }
 
-  /** Returns the rows of the job's requests that others depend on. */
   listNeededRows(): readonly number[] {
     return [...this.#positions.keys()]
   }

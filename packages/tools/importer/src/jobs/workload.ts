@@ -16,7 +16,7 @@ import type { Holding } from './pauses.ts'
 
 export interface LogSummary extends Findings, Omit<Settled, 'rows' | 'failedRows' | 'history'> {
   readonly lagErrors: LagErrors
-  /** The times of the first and last successful request, in milliseconds since 1970. */
+  /** The times of the first and last request that did not fail, in milliseconds since 1970. */
   readonly from: number
   readonly to: number
   /** The number of long periods without a request, which do not count for the rates. */
@@ -48,7 +48,7 @@ export interface LoggedWorkload {
 const PEAK = { window: 600_000, factorMin: 1.5, requestsMin: 100 }
 const LOG_TIME_MIN = 1_000
 
-/** Returns no clients if no request with a token succeeded. `worstLag` is in milliseconds. */
+/** Returns no clients if the log has no job, or only failed requests. `worstLag` is in milliseconds. */
 export function findWorkload(log: RequestLog, clientsMax: number, holding: Holding, worstLag: number): LoggedWorkload {
   const { rows, failedRows, ...settled } = settleAndBlame(log, worstLag)
   if (rows.length === 0) return { clients: [], addedWriters: [], log: null }

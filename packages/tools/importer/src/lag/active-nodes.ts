@@ -126,7 +126,7 @@ function needsActiveNode({ isForwarded, method, operation, refusal, wrapping }: 
 
 /**
  * Whether a request was probably handled by the active node: a deletion, a write to any engine, or a login for a
- * service token. This test is used only if no request in the log passes `needsActiveNode`.
+ * service token. This test is used only if no successful request passes `needsActiveNode`.
  */
 const mayNeedActiveNode = ({ operation, refusal, caller }: LoggedRequest): boolean =>
   refusal === null &&

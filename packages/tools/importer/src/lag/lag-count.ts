@@ -3,10 +3,7 @@
 import type { LagErrorKind, LagErrors } from './lag-errors.ts'
 
 export interface LagCount {
-  /**
-   * The number of errors that lag has certainly caused, or null if the files do not show which responses came from
-   * standbys.
-   */
+  /** The number of errors that lag has certainly caused, or null if the files show too little to count them. */
   readonly certain: number | null
   /** The number of further errors that lag has probably caused. They are not included in `certain`. */
   readonly likely: number

@@ -30,10 +30,7 @@ export interface LagErrorKind {
   readonly requests: number
   /** The number of errors after which the client retried the request with success. */
   readonly retried: number
-  /**
-   * Whether lag certainly caused these errors. It is false if the log does not show which node answered, has too few
-   * requests to compare, or has no related write.
-   */
+  /** Whether lag certainly caused these errors. If false, lag is only their likely cause. */
   readonly isCertain: boolean
   /**
    * Whether all of these errors were refusals of an optional request, such as an Agent's KV version check, after which
@@ -196,13 +193,13 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     const isCertain = isShared ? chance <= chanceMax : isLikely
     const proven = candidates.filter(isProven)
     const unproven = candidates.filter((one) => !isProven(one))
-    // If the active node also returns an error, only the refusals above the active node's rate are blamed on lag.
+    // If the active node also returns an error, the statistics blame lag only for the refusals above that node's rate.
     const surplus = unproven
       .filter(({ role }) => isLikely && role === 'standby')
       .toSorted((a, b) => (a.write?.age ?? Number.MAX_VALUE) - (b.write?.age ?? Number.MAX_VALUE))
       .slice(0, Math.max(0, excess - proven.length))
-    // A refusal is certain to be lag only if a related write precedes it. Otherwise the standby may have a fault of its
-    // own, such as a database that it cannot reach.
+    // The statistics make a refusal certain only if a related write precedes it. Otherwise the standby may have a fault
+    // of its own, such as a database that it cannot reach.
     const explained = new Set(surplus.filter(({ write }) => isCertain && write !== null))
     const inSurplus = new Set(surplus)
     const isSuspect = (one: Refused): boolean =>

@@ -1,6 +1,6 @@
 /**
- * Finds the reads that a standby answered soon after the same token had stored a change in the same mount. Which paths
- * a change affects is known only to its engine, so any such read may have been stale.
+ * Finds the reads that a standby may have answered soon after the same token had stored a change in the same mount.
+ * Which paths a change affects is known only to its engine, so any such read may have been stale.
  */
 
 import { NO_TOKEN } from '../log/digest.ts'

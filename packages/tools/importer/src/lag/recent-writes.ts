@@ -5,7 +5,9 @@ import type { LoggedRequest } from '../log/request-log.ts'
 
 type Subject = number | string
 
-/** Keeps each write for at least `ageMax` milliseconds. Older writes are dropped to save memory. */
+/**
+ * Keeps the latest write of each subject for at least `ageMax` milliseconds. Older writes are dropped to save memory.
+ */
 export class RecentWrites {
   #current = new Map<Subject, LoggedRequest>()
   #previous = new Map<Subject, LoggedRequest>()

@@ -12,7 +12,7 @@ export interface RelatedWrite {
   readonly subject: Subject
   /** The time from the write's response to the refused request, in milliseconds. */
   readonly age: number
-  /** Whether the request came so soon after the write that a coincidence is unlikely. */
+  /** Whether it is unlikely to be a coincidence that the request followed the write. See `CLOSE`. */
   readonly isClose: boolean
 }
 
@@ -55,8 +55,8 @@ export class RelatedWrites {
   }
 
   /**
-   * Returns the latest write that the request may depend on, preferring writes that it follows closely. Returns null if
-   * there is no such write in the LAG_MAX milliseconds before the request.
+   * Returns a write that the request may depend on, or null if there is none in the LAG_MAX milliseconds before it. A
+   * write with `isClose` is preferred, and among equals, the latest.
    */
   find(request: LoggedRequest): RelatedWrite | null {
     const found = this.#listNeeded(request).flatMap((subject): RelatedWrite[] => {

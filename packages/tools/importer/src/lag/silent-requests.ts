@@ -55,7 +55,7 @@ export function findSilentRequests(
 ): readonly SilentKind[] {
   const writes = new RecentWrites(AGE_MAX.change)
   const following = new Set<number>()
-  /** Maps the row of each silent request to whether the request certainly depends on the write before it. */
+  /** Maps the row of each silent request to whether it counts even if its client is polling. */
   const silent = new Map<number, boolean>()
   for (const row of rows) {
     const request = log.at(row)

@@ -4,9 +4,7 @@ import { NO_STATUS_IN_TCP, readAccessLine, type AccessLog } from '@fourtwelve/ex
 
 export const isAccessLog = (head: string): boolean => head.split(/[\r\n]/).some((line) => readAccessLine(line) !== null)
 
-/**
- * Returns a sentence that explains why an access log cannot be used, or null if it contains requests to Vault's API.
- */
+/** Returns a sentence that explains why an access log cannot be used, or null if it can. */
 export function describeUseless({ requests, connections, is_vault }: AccessLog): string | null {
   if (requests > 0)
     return is_vault ? null : 'The access log is not used, because none of its paths is typical of Vault.'

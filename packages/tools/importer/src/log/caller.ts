@@ -11,7 +11,7 @@ export interface Caller {
   readonly isBatch: boolean
   /** The TTL of a login's token in seconds, or 0 if it is unknown. */
   readonly ttl: number
-  /** `bare-go` is any program that keeps Go's own User-Agent. */
+  /** `bare-go` is a program that keeps Go's own User-Agent, and shows no other sign of what it is. */
   readonly program: ProgramName | 'bare-go' | null
 }
 

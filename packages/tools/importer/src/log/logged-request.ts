@@ -60,7 +60,7 @@ export interface LoggedRequest extends References {
  * and equal texts get equal numbers.
  */
 export interface RequestDetails {
-  /** Identifies the node by the file that contains the request, or by the host that a log export names. */
+  /** Identifies the node by the file that contains the request, together with the host that a log export names. */
   readonly node: number
   readonly address: number
   /** The client's TCP port, or 0 if the log lacks it. */

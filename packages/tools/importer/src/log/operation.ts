@@ -230,7 +230,6 @@ export interface TransitRequest {
    * the key.
    */
   readonly verb: string
-  /** The name of the transit key. */
   readonly name: string
 }
 

@@ -52,7 +52,9 @@ export interface Settled {
 }
 
 export class RequestLog {
-  /** Whether other input files show that the standbys have answered nothing, so that no log of theirs is missing. */
+  /**
+   * Whether other input files suggest that standbys have answered nothing, which explains a log without their entries.
+   */
   hasIdleStandbys = false
   readonly #rowsMax: number
   /**
@@ -87,8 +89,8 @@ export class RequestLog {
   }
 
   /**
-   * Adds an audit entry to the log. Returns false if the entry has no time. `node` identifies the node that wrote the
-   * entry, and must be the same for all entries of one file or host.
+   * Adds an audit entry to the log. Returns false if the entry has no valid time. `node` identifies the node that wrote
+   * the entry, and must be the same for all entries of one file or host.
    */
   add(entry: JsonObject, node: number = 0): boolean {
     const time = parseTime(asText(entry['time']))

@@ -40,8 +40,8 @@ export interface Dependency {
 }
 
 /**
- * The fewest new secret IDs that a role must log in with before its reusable IDs count as dependencies. A secret ID
- * that is used for only one login always counts.
+ * The fewest login attempts with new secret IDs that a role needs before its reusable IDs count as dependencies. A new
+ * secret ID that is used for only one login needs no such minimum.
  */
 const SECRET_IDS_MIN = 3
 /**
@@ -137,9 +137,9 @@ function groupByRoles(log: RequestLog, uses: readonly Prerequisite[]): readonly 
 }
 
 /**
- * Returns the logins that are the first to use a secret ID which was created at most GAP_MAX milliseconds earlier, with
- * one list for each role. An ID that is used for several logins counts only if its role has at least SECRET_IDS_MIN
- * such first logins.
+ * Returns the login attempts with each secret ID, up to the first accepted one and within GAP_MAX milliseconds of the
+ * ID's creation, with one list for each role. An ID with several accepted logins counts only if its role has at least
+ * SECRET_IDS_MIN such attempts.
  */
 function findNewSecretIds(log: RequestLog, rows: Uint32Array): readonly (readonly Pick<Sample, 'row' | 'write'>[])[] {
   const made = new Map<number, { readonly write: number; logins: number }>()

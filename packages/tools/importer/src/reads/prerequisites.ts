@@ -72,8 +72,9 @@ export function findValueUses(log: RequestLog, rows: Uint32Array, writes: WriteI
 }
 
 /**
- * Returns the requests to each new mount, up to and including the first one that was accepted. Logins are left out, and
- * so are requests that come more than GAP_MAX milliseconds after the mount was enabled. `rows` must be sorted by time.
+ * Returns the requests to each new mount, up to and including the first one that was accepted. Accepted logins are left
+ * out, and so are requests that come more than GAP_MAX milliseconds after the mount was enabled. `rows` must be sorted
+ * by time.
  */
 export function findMountUses(log: RequestLog, rows: Uint32Array): readonly Prerequisite[] {
   const unused = new Map<string, LoggedRequest>()

@@ -4,13 +4,11 @@
  */
 
 export interface TimedRead {
-  /** The milliseconds from the previous write by another token to this read, or Infinity if there was no such write. */
+  /** The milliseconds from the previous write to this read, or Infinity if there was none. */
   readonly gap: number
-  /** The milliseconds from this read to the next write by another token, or Infinity if there is no such write. */
+  /** The milliseconds from this read to the next write, or Infinity if there is none. */
   readonly lead: number
-  /**
-   * The milliseconds between the previous and the next write, which is the period in which the read could have come.
-   */
+  /** The length of the period in which the read could have come, usually from the previous write to the next. */
   readonly interval: number
   /** A number that identifies the previous write, or the next write if there is no previous one. */
   readonly write: number

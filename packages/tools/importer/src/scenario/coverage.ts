@@ -8,7 +8,10 @@ import type { Flow } from './flows.ts'
  * the log.
  */
 export interface Coverage {
-  /** Counts the requests whose client has a flow with the same operation on the same mount. */
+  /**
+   * The number of requests for which the client's flow has the same operation on the same mount. Requests of jobs that
+   * were merged into the client (`others`) do not count.
+   */
   readonly simulated: number
   /**
    * The number of requests that the scenario replaces with something similar: a request to another engine, another read

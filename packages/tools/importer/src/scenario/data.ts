@@ -34,14 +34,14 @@ export interface DataState {
 }
 
 /**
- * The KV mount that receives the replacements for unsimulated requests to `sys/`, `auth/`, `identity/` and transit.
+ * The KV mount that receives the replacements for requests to mounts such as `sys/`, `auth/`, `identity/` and transit.
  * Those mounts keep their real engine in the scenario, so KV cannot be mounted there.
  */
 const STAND_IN_MOUNT = 'stand-in'
 
 /**
  * Returns a function that checks whether an operation's mount is KV version 2. The log does not state the version, so a
- * mount counts as version 2 if all its accepted paths have a prefix such as `data/`.
+ * KV mount counts as version 2 if all its accepted steps have a prefix such as `data/`.
  */
 export function detectVersions(kinds: readonly Kind[]): DataState['isVersioned'] {
   const plain = kinds

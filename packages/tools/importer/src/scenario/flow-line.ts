@@ -14,7 +14,10 @@ export interface PlayedKey {
 /** Describes what a request writes in the scenario, so that later requests can refer to it. */
 export interface Place {
   readonly path: string
-  /** The path of the folder listing that the write changes by creating a secret, or null if it creates none. */
+  /**
+   * The path of the folder listing that the write changes by creating a secret, or null if no such listing is
+   * simulated.
+   */
   readonly folder: string | null
   /** The transit key that the request writes or encrypts with, if any. */
   readonly key?: PlayedKey
@@ -66,8 +69,8 @@ export interface Written {
   readonly replaces?: string
   readonly wrote?: Place
   /**
-   * The path of a read that waits for no particular write, and a request that would change its result. That request is
-   * used to add background writes at the logged rate.
+   * The path of a read whose result other writes can change, and a request that would change it. That request is used
+   * to add background writes at the logged rate.
    */
   readonly shared?: { readonly path: string; readonly write: JsonObject }
 }

@@ -23,7 +23,7 @@ interface SharedState extends Pick<FlowState, 'setup' | 'isVersioned' | 'isApart
 export interface Ties {
   /**
    * The `hand_over` name of the write that the flow waits for, and what that write stores, or null if the flow waits
-   * for none. `place` is null for a secret ID.
+   * for none.
    */
   readonly after: { readonly name: string; readonly place: Place | null } | null
   /** Maps the index of each step that other clients wait for to the name in its `hand_over` key. */

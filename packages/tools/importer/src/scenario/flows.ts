@@ -148,8 +148,8 @@ const findUnwrapReader = ({ kind }: Client, clients: readonly Client[]): Client 
   )
 
 /**
- * Returns the role that a client logs in with, including its token type and TTL. A role that issued both types of
- * tokens in the log gets service tokens, because they support every request.
+ * Returns the role that a client logs in with, including its token type and TTL. A role whose clients have both types
+ * of tokens gets service tokens, because they support every request.
  */
 function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
   const login = findLogin(kind.steps)
@@ -163,7 +163,7 @@ function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
 }
 
 /**
- * Returns made-up clients that write to the paths which other clients poll, so that each path is written as often as in
+ * Returns made-up clients that write to the paths which other clients poll, to bring their rate of writes near that of
  * the log. A polling client waits for no write, but its share of stale reads depends on that rate.
  */
 function findOtherWrites(flows: readonly Flow[], logSeconds: number, setup: Setup): readonly OtherWrites[] {

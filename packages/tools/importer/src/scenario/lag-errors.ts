@@ -28,7 +28,10 @@ const SILENT =
 export const findUnsimulated = (kinds: readonly SilentKind[], flows: readonly Flow[]): readonly SilentKind[] =>
   kinds.filter((kind) => !flows.some((flow) => simulatesDependency(kind, flow)))
 
-/** Whether a flow sends these requests after a write that they depend on, and for which `isWanted` is true. */
+/**
+ * Whether a flow's client represents jobs that send these requests after a write that they depend on and that passes
+ * `isWanted`, and the flow simulates a dependent request with the same action.
+ */
 export function simulatesDependency(
   { role, path, actions }: Pick<SilentKind, 'role' | 'path' | 'actions'>,
   { client, lines }: Flow,

@@ -62,7 +62,7 @@ export function needsRaftModel(dialect: DialectName, probe: SavedProbe | null): 
 export const hasProbedRaftLag = (dialect: DialectName, probe: SavedProbe | null): boolean =>
   dialect === 'openbao' && probe?.lag != null && !needsRaftModel(dialect, probe)
 
-/** Writes a lag as its percentiles, or as a range if the probe's rate was too low to measure those. */
+/** Writes a lag as its percentiles or its one value, or as a range if the probe's rate was too low to measure those. */
 function writeMeasuredLag(lag: MeasuredLag, probe: SavedProbe): Lag {
   if (probe.rough_lag !== undefined) return formatRange(lag)
   if (lag.min === lag.max) return formatMs(lag.max)
@@ -70,7 +70,7 @@ function writeMeasuredLag(lag: MeasuredLag, probe: SavedProbe): Lag {
   return { dist: 'percentiles', ...Object.fromEntries(keys.map((key) => [key, formatMs(lag[key])])) }
 }
 
-/** Returns the lag of the slowest standbys, which reaches up to the longest lag of any standby, or null without one. */
+/** Returns the scenario's default lag: `raft`, or that of the slowest standbys. Returns null if no lag was measured. */
 export function findDefaultLag(dialect: DialectName, probe: SavedProbe | null): Lag | null {
   if (probe?.lag == null) return null
   if (needsRaftModel(dialect, probe)) return 'raft'

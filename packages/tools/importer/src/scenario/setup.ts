@@ -30,7 +30,7 @@ export const inNamespace = (namespace: string, path: string): string =>
 export interface Role {
   readonly name: string
   readonly isBatch: boolean
-  /** The TTL of the role's tokens, in seconds. */
+  /** The TTL of the role's tokens in seconds, or 0 for the default. */
   readonly ttl: number
 }
 
@@ -74,7 +74,7 @@ export class Setup {
     })
   }
 
-  /** Denies a path to the tokens of all jobs. */
+  /** Denies a path in the policy that the jobs share. */
   deny(path: string): void {
     this.#denied.add(path)
     for (const namespace of this.#policyNamespaces) this.#addPolicy(namespace)
@@ -113,7 +113,6 @@ export class Setup {
     this.#put(path, isVersioned ? { data: { value: 'old' } } : { value: 'old' })
   }
 
-  /** Adds a request that creates or restores a transit key. */
   addTransitKey(path: string, body: JsonObject): void {
     this.#put(path, body)
   }

@@ -30,7 +30,6 @@ export interface WrittenScenario {
   readonly replaced: readonly string[]
   /** The names of the made-up clients, which only send writes that other clients read. */
   readonly madeUp: readonly string[]
-  /** Says how many requests of the log the scenario simulates, replaces and leaves out. */
   readonly coverage: Coverage
   /**
    * The groups of logged requests that may have failed without an error because they closely followed a write, and for

@@ -24,7 +24,7 @@ import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { guessCanary, placeCanary, writePolicy, type CanaryPaths } from './canary-path.ts'
 
-/** The removal is retried for this long, which outlasts the election after a crash. */
+/** The removal is retried for up to this long, which outlasts the election after a crash. */
 const REMOVAL_MS_MAX = 45_000
 const CHECK_MS_MAX = 15_000
 const RETRY_MS = 250
@@ -35,7 +35,7 @@ export interface Canary {
   readonly paths: CanaryPaths
   /** Throws UserError if the server refuses to create the key. */
   write(target: Target, position: number): Promise<Timed | Failure>
-  /** Reads the counter in the key. The position is 0 if the node does not have the key yet. */
+  /** Reads the counter in the key. The position is 0 if the node lacks the key, or refuses because it is behind. */
   read(target: Target, signal: AbortSignal): Promise<(Timed & { readonly position: number }) | Failure>
   /** Whether an OpenBao standby admits that it lacks the last write. */
   isMissing(target: Target, signal: AbortSignal): Promise<boolean>
@@ -90,7 +90,7 @@ async function sendToAny(
 
 export const describeNeeds = (paths: CanaryPaths): string => `The token needs this policy:\n\n${writePolicy(paths)}`
 
-/** Checks the path and the token, and writes nothing. Throws UserError. */
+/** Checks the path and the token, by reading and deleting the key before it exists. Throws UserError. */
 export async function prepareCanary(options: CanaryOptions): Promise<Canary> {
   const { path, credentials, targets, durationMs, signal } = options
   const ask = (method: Request['method'], asked: string): Promise<Reply | Failure> =>

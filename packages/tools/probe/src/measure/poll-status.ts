@@ -4,7 +4,7 @@ import { readStatus } from '@fourtwelve/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hasReader, noteFailure, noteStatus, type Watch, type Watched } from './watch.ts'
 
-/** A node whose position is not being measured is polled this many times less often, only for its role. */
+/** A node that is polled only for its role is polled up to this many times less often. */
 const ROLE_ONLY_FACTOR = 12
 const ROLE_ONLY_MS_MAX = 2_000
 export const AFTER_ERROR_MS = 250

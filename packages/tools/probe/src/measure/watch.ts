@@ -60,7 +60,7 @@ export interface Watch {
   failedWrites: number
   lastWriteError: string | null
   failoverCount: number
-  /** The times of failovers, in milliseconds since the start. */
+  /** The times of the first `FAILOVERS_LISTED_MAX` failovers, in milliseconds since the start. */
   readonly failovers: number[]
 }
 
@@ -138,7 +138,10 @@ export function noteStatus(watch: Watch, node: Watched, status: Status): void {
   node.tracker.observe(status.position, status)
 }
 
-/** Caps the active node's position at its commit index, because lag counts from the commit. */
+/**
+ * Caps the active node's position at its commit index if both count the same entries, because lag counts from the
+ * commit.
+ */
 function limitToCommitted(watch: Watch, status: Status): Status {
   const { position, committed } = status
   if (position === null || committed === null) return status

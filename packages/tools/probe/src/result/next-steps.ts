@@ -82,8 +82,8 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
 }
 
 /**
- * Counts the standbys that serve reads, or returns null if an address may hide several nodes. A node that is down
- * counts, because it will come back.
+ * Counts the standbys that serve reads, within the limits of a scenario, or returns null if an address may hide several
+ * nodes. A node that is down counts, because it will come back.
  */
 export function countStandbys({ addresses, standbys }: Measured): number | null {
   if (addresses.length === 1 || standbys.some(({ balancer }) => balancer)) return null

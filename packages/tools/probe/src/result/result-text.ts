@@ -20,7 +20,6 @@ const BARS = '▁▂▃▄▅▆▇█'
 const NO_SAMPLE = '·'
 const CHART_WIDTH_MAX = 30
 
-/** Describes why a standby has no ordinary result, or returns null if it has one. */
 export function describeState({ state, behind_ms: behind }: StandbyResult): string | null {
   switch (state) {
     case 'measured':

@@ -1,6 +1,6 @@
 /** Computes percentiles of any number of durations in constant memory. */
 
-/** The buckets grow by this factor, so a percentile is off by half a percent at most. */
+/** The buckets grow by one percent, so a percentile is off by about half a percent at most. */
 const GROWTH = Math.log(1.01)
 /** This many buckets cover durations from 0 ms to more than a year. */
 const BUCKETS = 2_500

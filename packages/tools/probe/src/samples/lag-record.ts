@@ -4,7 +4,9 @@ import { createHistogram, type Histogram } from './histogram.ts'
 import { createTimeline, type TimelinePoint } from './timeline.ts'
 import type { Sample } from './tracker.ts'
 
-/** What counts as a stall depends on the median, so a sample is judged only after this many later ones. */
+/**
+ * What counts as a stall depends on the median, so a sample is judged only after this many later ones, or at the end.
+ */
 const UNJUDGED_MAX = 2_000
 const STALLS_LISTED_MAX = 100
 /** A stall is a lag of at least this much more than the median, and at least this many times the median. */

@@ -18,7 +18,7 @@ export interface Write {
   readonly position: number
   readonly earliest: number
   readonly latest: number
-  /** The time from which the lag counts. Null if the write is older than the probe. */
+  /** The time from which the lag counts, or null if it is unknown, as for a write that is older than the probe. */
   readonly at: number | null
 }
 

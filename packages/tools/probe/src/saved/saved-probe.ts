@@ -43,7 +43,8 @@ export interface SavedProbe {
   readonly enterprise?: boolean | undefined
   readonly standbys: readonly SavedStandby[]
   /**
-   * The number of standbys that serve reads, or null behind a load balancer. After a failover, `standbys` is longer.
+   * The number of standbys that serve reads, or null if an address may be a load balancer's. After a failover,
+   * `standbys` can be longer.
    */
   readonly standby_count?: number | null | undefined
   /** The measured lag, or null if nothing was measured. */
@@ -52,7 +53,7 @@ export interface SavedProbe {
   readonly rough_lag?: string | undefined
   /** The stalls in the notation of `compare --stalls`, such as `5s/1h`. */
   readonly stalls?: string | undefined
-  /** The answer in one sentence. It says why, if `lag` is null. */
+  /** The answer in words. It says why, if `lag` is null. */
   readonly summary?: string | undefined
 }
 

@@ -41,7 +41,7 @@ export interface Plan {
    * For each client, the reads that depend on an earlier write, but whose responses cannot show whether they are stale.
    */
   readonly unjudgedReads: ReadonlyMap<string, UnjudgedReads>
-  /** How long the run takes if every request is answered at once. */
+  /** An upper estimate of how long the run takes if every request is answered at once. */
   readonly time: Micros
 }
 

@@ -99,7 +99,6 @@ export async function connect(
   }
 }
 
-/** Throws UserError if a quota has refused any request so far. */
 export function refuseAfterQuota({ readQuotaStop }: Pick<Connection, 'readQuotaStop'>): void {
   const stop = readQuotaStop()
   if (stop !== null) throw new UserError(`nothing was written, because ${describeQuotaStop(stop)}`)

@@ -1,7 +1,8 @@
 /**
- * Tracks what a run has created on a real cluster, and removes it. Invariant: an object is recorded before the request
- * that may create it is sent, and stays recorded until its removal is confirmed. So `listRemains` is complete at every
- * moment.
+ * Tracks what a run has created on a real cluster, and removes it.
+ *
+ * Invariant: a mount, a policy or a login is recorded before its request is sent, and an object stays recorded until
+ * its removal is confirmed. So a lost response hides nothing from `listRemains`.
  */
 
 import { shellQuote } from '@fourtwelve/text'
@@ -61,8 +62,8 @@ export class Inventory {
   readonly #lockouts = new Set<string>()
   readonly #lookups = new Set<Lookup>()
   /**
-   * The accessors of the run's first tokens. Revoking such a token also revokes all tokens of the run that did not come
-   * from a login, because they are its descendants.
+   * The accessors of the run's first tokens. Revoking such a token also revokes its descendants, so those need no
+   * record.
    */
   readonly #accessors = new Set<string>()
   /** Maps each wrapping token that has not been unwrapped yet to its accessor. */
@@ -221,7 +222,10 @@ export class Inventory {
     this.error = await removeInRounds(operator, (ask) => this.removeOnce(ask))
   }
 
-  /** Tries once to remove each remaining object. `removeInRounds` calls this method repeatedly. */
+  /**
+   * Tries once to remove each remaining object that no other removal still needs. `removeInRounds` calls this method
+   * repeatedly.
+   */
   async removeOnce(ask: Ask): Promise<void> {
     const drop = async <Thing>(
       things: Set<Thing>,

@@ -1,7 +1,8 @@
 /**
- * Finds the objects that other runs have on a cluster, without changing anything. Invariant: an object is listed only
- * if its name begins with a complete run prefix, or it belongs to a mount with such a name. A user may also have chosen
- * such a name, so only `endsBy` proves that the prefix belongs to a run.
+ * Finds the objects that other runs have on a cluster, without changing anything.
+ *
+ * Invariant: an object is listed only if a complete run prefix is in its own name, or in that of its mount or its
+ * aliases. A user may also have chosen such a name, so only `endsBy` proves that the prefix belongs to a run.
  */
 
 import { asList, asObject, asText, type JsonObject } from '@fourtwelve/protocol'
@@ -66,8 +67,7 @@ export async function listOtherRuns(operator: Operator): Promise<readonly string
 }
 
 /**
- * Returns everything that runs have left on the cluster, grouped by their prefix. Throws UserError if a listing cannot
- * be read.
+ * Returns what runs have left on the cluster, grouped by their prefix. Throws UserError if a listing cannot be read.
  */
 export async function findLeftovers(operator: Operator, signal: AbortSignal): Promise<readonly Leftovers[]> {
   const read = async (path: string): Promise<Answer> => {

@@ -106,7 +106,6 @@ export class Operator {
     return answer
   }
 
-  /** Checks again which node is active, and returns whether any node answers. */
   look(): Promise<boolean> {
     return this.#connection.look()
   }
@@ -121,8 +120,8 @@ export class Operator {
   }
 
   /**
-   * Sends one read to a node, which must answer from its own state without forwarding. The read carries the index of
-   * the last write, so that a node which lacks that write can refuse it.
+   * Sends one read to a node, and asks it to answer from its own state without forwarding. The read carries the index
+   * of the last write, so that a node which lacks that write can refuse it.
    */
   readOn(node: RemoteNode, path: string, token: string): Promise<Answer> {
     return this.#sendTo(node, { method: 'GET', path, token }, OWN_ANSWER)

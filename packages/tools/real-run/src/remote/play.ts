@@ -1,6 +1,7 @@
 /**
  * Runs the steps and clients of a scenario on a real cluster.
- * Invariant: when the run ends, for whatever reason, no request is open and none will follow.
+ *
+ * Invariant: when the run ends, for whatever reason, no request of the scenario is open and none will follow.
  */
 
 import type { Cluster, NodeStatus } from '@fourtwelve/runtime-contract'
@@ -27,7 +28,6 @@ const SILENT_LOOKS_MAX = 3
 /** The run could not go on. */
 export class StoppedError extends Error {}
 
-/** Throws StoppedError if a quota has refused any request so far. */
 export function stopAfterQuota({ readQuotaStop }: Connection): void {
   const stop = readQuotaStop()
   if (stop !== null) throw new StoppedError(describeQuotaStop(stop))

@@ -1,6 +1,7 @@
 /**
- * Retries the requests that remove a run's objects from a cluster, in rounds. Invariant: as long as the cluster
- * answers, every object gets one request before any gets a second, however many fail.
+ * Retries the requests that remove a run's objects from a cluster, in rounds.
+ *
+ * Invariant: as long as the cluster answers, a round goes on to the next object, however many requests fail.
  */
 
 import { describeReply, encodePath, isQuotaRefusal, measureQuotaWait } from '@fourtwelve/real-cluster'
@@ -33,8 +34,8 @@ const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 export type Ask = (order: Omit<Order, 'isRepeatable'>) => Promise<Answer | null>
 
 /**
- * Calls `playRound` repeatedly until no failed request is worth retrying, or the time is up. `playRound` must send one
- * request for each object that remains. Returns the first error that remains, or null.
+ * Calls `playRound` repeatedly until no failed request is worth retrying, or the time is up. `playRound` must try to
+ * remove the objects that remain. Returns the first error that remains, or null.
  */
 export async function removeInRounds(
   operator: Operator,

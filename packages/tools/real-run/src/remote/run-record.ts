@@ -12,7 +12,7 @@ const FIRST_LINE =
   '# Temporary: if `fourtwelve run --against` was killed, `fourtwelve cleanup` removes all that it created.\n'
 
 export interface RunRecord {
-  /** The time by which the run will certainly have ended, or null if the policy has no valid record. */
+  /** The time by which the run must have ended, or null if the policy has no valid record. */
   readonly endsBy: Date | null
   /** The accessor of the run's first token, or null if the record has none. */
   readonly accessor: string | null

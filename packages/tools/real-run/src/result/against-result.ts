@@ -74,7 +74,10 @@ interface RealClient {
   readonly failed_jobs: number
   readonly old_value_jobs: number
   readonly missed_hand_over_jobs: number
-  /** The names of the two counts above that may be too low, because responses cannot show whether a read was stale. */
+  /**
+   * Lists those of `old_value_jobs` and `missed_hand_over_jobs` that may be too low, because responses cannot show
+   * whether a read was stale.
+   */
   readonly unjudged: readonly string[]
   /** The error responses, most frequent first, except those which say that a node is behind. */
   readonly rejections: readonly { readonly status: number; readonly reason: string; readonly count: number }[]
@@ -200,7 +203,7 @@ const hasChecks = ({ run, evaluation }: RunReport): boolean =>
   evaluation.thresholds.length + evaluation.mustHappen.length > 0 ||
   run.steps.some(({ verdict }) => verdict === 'pass' || verdict === 'fail')
 
-/** Returns why the run is inconclusive whatever its checks say, or null. */
+/** Returns why the run is inconclusive, or null if its responses, checks and delays give no reason for that. */
 function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean): string | null {
   const { requests, lost, jobs, failed_jobs: failed } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return 'no request got a response'

@@ -88,7 +88,7 @@ export class Layout {
    * The mount `secret/`, which every simulated cluster starts with. A real run mounts it only if the scenario uses it.
    */
   readonly secret: Mount = { path: `${this.prefix}/secret`, type: 'kv2' }
-  /** How long a token of the run lasts at most. */
+  /** The longest TTL that a token of the run is given. */
   readonly tokenSeconds: number
   #isClosed = false
   /** The mounts that jobs have enabled during the run, which the plan has with ANY_SESSION in their paths. */

@@ -1,7 +1,9 @@
 /**
  * Writes the policies of a run. A scenario's policy is parsed and rewritten, so no part of its text passes unread.
- * Invariant: a rule is below the prefix, or it has one of a few exact paths at which a token reaches only tokens that
- * the caller knows. No such rule has `sudo`, so a child token never has more than its parent.
+ *
+ * Invariant: a rule is below the prefix, is for the token's own cubbyhole, or has one of a few exact paths at which a
+ * token reaches only tokens that the caller knows. No rule outside the prefix grants `sudo`, so a child token never has
+ * more than its parent.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'

@@ -54,8 +54,8 @@ export interface SandboxedRequest {
   readonly path: string
   readonly body: JsonObject
   /**
-   * A request with the root token is sent by the run's own root token, unless this names another: `parent` holds every
-   * policy that the scenario gives away, and `user` is the token of the environment.
+   * A request with the root token is sent by the run's own root token, unless this names another: `parent` holds the
+   * policies that the scenario gives away, except those of single jobs, and `user` is the user's own token.
    */
   readonly sender?: 'parent' | 'user'
   readonly mount?: Mount
