@@ -28,7 +28,7 @@ import { findWidth, printRows, showProgress, writeResult } from './result.ts'
 import { measureStartUp } from './start-up.ts'
 import { installOwn, ROOT, type Version } from './versions.ts'
 
-/** The manual describes the defaults. */
+/** These flags cannot be combined with `--save`, because the manual describes their defaults. */
 const NOT_FOR_THE_MANUAL = 'only rounds lags rate jobs standbys tokenStandbys reads cores tokens earlier against'.split(
   ' ',
 )
@@ -78,7 +78,6 @@ const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Measured>>> = {
     showSections([await measureManyTokens([getOwn()], tokens, rounds)], `--tokens ${tokens}`, `--rounds ${rounds}`),
 }
 
-/** Writes a file into the output directory, and returns its path. */
 function writeOut({ out }: Flags, name: string, text: string): string {
   writeFileSync(join(out, name), text)
   return join(out, name)

@@ -33,7 +33,10 @@ async function probe(words: readonly string[], token: string, seconds: number): 
   return JSON.parse(stdout) as Probed
 }
 
-/** The standby with the largest error counts. At the default rate, the error may reach the margin that the probe states. */
+/**
+ * Returns the row of the standby with the largest error. At the default rate, the error may reach the margin that the
+ * probe states.
+ */
 function createRow(name: string, { standbys }: Probed, truth: number, isExact: boolean): Row {
   const [standby] = standbys.toSorted((a, b) => Math.abs(b.lag_ms.p50 - truth) - Math.abs(a.lag_ms.p50 - truth))
   const worst = standby?.lag_ms.p50 ?? Number.NaN

@@ -12,7 +12,9 @@ export const writeResult = (name: string, result: object): void => writeFileSync
 export const readResult = <Result>(name: string): Result & { readonly date: string; readonly machine: Machine } =>
   JSON.parse(readFileSync(fileOf(name), 'utf8'))
 
-/** On a terminal, replaces the progress line, which an empty text clears. Elsewhere, prints a line for each call. */
+/**
+ * On a terminal, replaces the progress line, which an empty text clears. Elsewhere, prints the text unless it is empty.
+ */
 export function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`)
   else if (text !== '') process.stderr.write(`${text}\n`)

@@ -38,7 +38,7 @@ import { describeLoad, formatImportedTwin, formatTwin, measureSpread, type TwinR
 
 const RATE = 25
 const BATCH_JOBS = 200
-/** Jobs are added until the 95% interval of each share is at most this to each side. */
+/** No more jobs are added once the 95% interval of each share is at most this wide to each side. */
 const SPREAD_MAX = { measured: 0.05, predicted: 0.03 }
 /** The delay of one standby. It is longer than the default wait of `await-state`, and shorter than a retry's pause. */
 const DELAY_MS = 300

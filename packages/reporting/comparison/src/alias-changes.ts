@@ -32,7 +32,9 @@ export function playClaimsOfJobs<S extends Scenario>(scenario: S): S {
 
 const WRITES = 'writes on the active node, and a standby waits for that write'
 
-/** Returns a sentence for the cost of batch tokens, or an empty text for logins that have no metadata. */
+/**
+ * Returns a sentence for the cost of batch tokens, or an empty text if the user's own jobs only log in with userpass.
+ */
 export function describeAliasWrites(scenario: Scenario, isExample: boolean): string {
   const logins = rehearse(scenario).jobs.flatMap((steps) => steps.filter((step) => step.kind === 'login'))
   if (!isExample && logins.every(({ role }) => role?.type === 'userpass')) return ''

@@ -1,5 +1,5 @@
 /**
- * The changes that mitigations consist of. `compare` simulates each of MITIGATIONS, and `--only` any combination.
+ * The changes that mitigations consist of.
  * To add a change, add an entry to CHANGES. The table, the snippets, `compare --help` and the manual derive from it.
  */
 

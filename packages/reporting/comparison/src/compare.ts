@@ -19,7 +19,7 @@ export interface Comparison extends Evidence, OtherCauses {
   readonly notApplicable: readonly Exclusion[]
   /** The number of runs for each mitigation. Their seeds count up from the seed of the scenario. */
   readonly runs: number
-  /** The recommendation is null if jobs fail without lag, or if the user can adopt none of the mitigations. */
+  /** The recommendation is null if jobs fail without lag, or if `recommend` has no result to choose from. */
   readonly recommendation: Recommendation | null
   /** The cost of a failover is null if there is no recommendation or no standby. */
   readonly failover: Failover | null

@@ -36,7 +36,7 @@ const FIRST_VALUES_MAX = 13
 const POINTS_MAX = 40
 /** A curve is not refined between values that are closer than this share of the range. */
 const RESOLUTION = 1 / 200
-/** A point is added between two neighbors whose shares of failed jobs differ by more than this. */
+/** A curve counts as bending between two neighbors whose shares of failed jobs differ by more than this. */
 const FAILED_STEP = 0.15
 /** The same limit as FAILED_STEP for the share of stale jobs. It is higher, because that curve matters less. */
 const OLD_VALUE_STEP = 0.4
@@ -129,8 +129,8 @@ const NEAR = 2 * RESOLUTION
 const FAILED_STEP_MAX = 0.5
 
 /**
- * Where the share of failed jobs first rises to `share`. Null if it never does, is there from the start, or rises
- * somewhere between two points that are far apart.
+ * Returns where the share of failed jobs first rises to `share`. Returns null if it never does, is there from the
+ * start, or rises steeply between two points that are far apart.
  */
 function crossing(sorted: readonly CurvePoint[], share: number): number | null {
   const at = sorted.findIndex(({ failedShare }) => failedShare >= share)

@@ -17,13 +17,13 @@ export const JOBS_MIN = 100
 const RUN_JOBS_MAX = 25_000
 /** The highest rate, in jobs per second. No real active node handles that many. */
 export const RATE_MAX = 10_000
-/** A run lasts at least this long, so that an overloaded node visibly falls behind. */
+/** `fitJobs` aims for at least the jobs that arrive in this time, so that an overloaded node visibly falls behind. */
 const RUN_TIME_MIN: Micros = seconds(5)
-/** Rare jobs, which hardly overlap, are compressed into this time, because simulating idle heartbeats is slow. */
+/** Rare jobs, which hardly overlap, are compressed toward this time, because simulating idle heartbeats is slow. */
 const SPARSE_RUN_TIME: Micros = seconds(500)
 /** A round, in which a changing lag takes all its values, is sped up if it would last longer than this. */
 const ROUND_TIME_MAX: Micros = seconds(3_600)
-/** With a changing lag or stalls, a run has at least the jobs that arrive in this time, spread over all lag values. */
+/** With a changing lag or stalls, this time takes the place of RUN_TIME_MIN. */
 const CHANGING_LAG_TIME: Micros = seconds(50)
 const STALLS_IN_RUN = 2
 /** The time between simulated stalls is not a round number, so that evenly spaced jobs hit every phase of a stall. */
@@ -59,7 +59,6 @@ const countJobs = ({ clients, duration }: Scenario): number =>
     return sum + Math.min(flowsMax ?? Infinity, jobs)
   }, 0)
 
-/** Returns why the workload cannot be simulated in bounded memory, or null if it can. */
 export function checkSize(workload: Workload): string | null {
   const rate = rateOf(workload) ?? 0
   return rate > RATE_MAX
@@ -84,7 +83,10 @@ export function thinJobs(scenario: Scenario): Workload {
   return { ...scenario, clients: scenario.clients.map(thin), stated: { rate, lag: scenario.lag, weight: 1 } }
 }
 
-/** Whether a scenario's duration must change to give a fair sample. It never does if something depends on it. */
+/**
+ * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
+ * because they depend on it.
+ */
 export function needsFitting(scenario: Scenario): boolean {
   const { clients, faults, steps, lag } = scenario
   const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
@@ -93,7 +95,7 @@ export function needsFitting(scenario: Scenario): boolean {
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }
 
-/** Sets a workload's duration and number of jobs so that a run samples its whole lag. Each client must have a rate. */
+/** Sets a workload's duration and number of jobs so that a run samples its whole lag. */
 export function fitJobs(scenario: Scenario): Workload {
   const rate = rateOf(scenario)
   if (rate === null) return scenario
@@ -141,7 +143,7 @@ export function fitJobs(scenario: Scenario): Workload {
  */
 const TAIL = { from: 0.99, to: 0.995, partsOfSlice: 5 }
 
-/** Makes a changing lag take all its values in about `time`, unless the user has said how fast it changes. */
+/** Chooses how often a lag changes. Unless the user has stated that, the aim is to cover all its values in `time`. */
 function fitRound(model: SampledLag, time: number): SampledLag {
   const stated = isChanging(model) ? statedLag(model) : null
   if (stated === null) return model

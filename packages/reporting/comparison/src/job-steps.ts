@@ -6,7 +6,7 @@ import type { LoginRole } from './lines/index.ts'
 
 export interface Login {
   readonly kind: 'login'
-  /** The role that the job logs in with, or null if `given` does not enable the auth method. */
+  /** The role that the job logs in with, or null if `given` and the response do not identify it. */
   readonly role: LoginRole | null
   readonly isBatch: boolean
   readonly ttl: Micros

@@ -99,7 +99,10 @@ function planJobs(
   return withConstantLag({ ...removeFaults(scenario), clients: planned, duration }, lag)
 }
 
-/** Keeps the time between the jobs of a session. Jobs that arrive at random follow each other at once. */
+/**
+ * Keeps the time between the jobs of a session, up to about GAP_MAX. Jobs that arrive at random follow each other at
+ * once.
+ */
 function planArrival({ arrival, sessions }: ClientLoad, jobTime: Micros): ClientLoad['arrival'] {
   if (arrival.kind === 'once') return arrival
   if (arrival.kind === 'per-hand-over') return { ...arrival, count: 1 }

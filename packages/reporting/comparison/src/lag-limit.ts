@@ -39,7 +39,7 @@ export interface FoundLimit {
   readonly limit: LagLimit
   /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
   readonly weakness?: Weakness
-  /** Whether jobs can fail each other in a way that no test covers, so that the true limit may be lower. */
+  /** Whether jobs failed a test whose timing real jobs may never have, so that the true limit may be lower. */
   readonly isLimitUnknown?: true
 }
 
@@ -56,7 +56,7 @@ export type IsEnough = (limit: LagLimit) => boolean
 const countHarm = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
   failed + (allowsStale ? 0 : missedWrites)
 
-/** Finds the limit of a single job, and then lowers it until no limit test refutes it. */
+/** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
 export async function findLagLimit(scenario: Scenario, search: LimitSearch): Promise<FoundLimit> {
   const limit = await findLimitOfOneJob(scenario, search)
   let found: FoundLimit = limit === 'any' ? { limit } : { limit, weakness: 'timing' }

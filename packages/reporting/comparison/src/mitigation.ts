@@ -96,7 +96,6 @@ export interface Mitigation {
 export const lineOf = ({ changes }: Mitigation, workload?: Workload): string =>
   changes.map(({ line, onPlatform }) => (workload && onPlatform?.(workload).line) ?? line).join(', ')
 
-/** The clients that behave like this by default. Null if none does. */
 export const clientsOf = ({ changes: [change, ...others] }: Mitigation): string | null =>
   others.length > 0 ? null : (change?.like ?? null)
 
@@ -109,7 +108,6 @@ export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
 export const isAlwaysShown = ({ name }: Mitigation): boolean =>
   ['new-token-forwarding', 'batch', 'writers-index'].includes(name)
 
-/** Returns the snippets to paste, without duplicates. */
 export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly Snippet[] => [
   ...new Map(changes.flatMap(({ code }) => code(workload)).map((one) => [one.text, locate(one, workload)])).values(),
 ]

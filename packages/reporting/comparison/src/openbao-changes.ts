@@ -20,13 +20,15 @@ const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Sc
 
 interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInferior' | 'price'> {
   readonly go: OpenBaoPreset
-  /** The preset for unknown programs and all programs except Go, which do not retry. The default is `go`. */
+  /**
+   * The preset for all programs except Go, which are assumed not to retry. It defaults to the value of the field `go`.
+   */
   readonly others?: OpenBaoPreset
 }
 
 /**
- * Offers a snippet for each program that has one, and instructions in words for the others, because any program can
- * send two headers.
+ * Offers a snippet for each program that has one. If `others` differs from `go`, the OWN_CODE_PROGRAMS get instructions
+ * in words, because any program can send two headers.
  */
 function offerCode(go: OpenBaoPreset, others: OpenBaoPreset): Pick<Change, 'programs' | 'code' | 'instructions'> {
   const { programs = [], code } = offerLines((program) => (program === 'go' ? go : others))

@@ -20,7 +20,9 @@ export interface MitigationResult {
 /** Job times are compared at this percentile, because a median would hide the jobs that never finish. */
 export const TIME_PERCENT = 95
 
-/** Sorts by failed jobs, then stale reads and missed hand-overs, then time, then load on the active node. */
+/**
+ * Sorts by failed jobs, then stale reads and missed hand-overs, then time, then the active node's share of operations.
+ */
 export const rank = <Result extends MitigationResult>(results: readonly Result[]): readonly Result[] =>
   results.toSorted(
     ({ totals: a }, { totals: b }) =>

@@ -45,9 +45,11 @@ export type Verdict = (typeof VERDICTS)[number]
 export interface Recommendation {
   readonly best: ComparedMitigation
   readonly verdict: Verdict
-  /** The results that are as good as `best` by every criterion. */
+  /** The results that tie with `best` within the tolerances. Their lag limit may be lower. */
   readonly equal: readonly ComparedMitigation[]
-  /** What to take when the active node gets too busy for `best`. Null if `best` leaves work to the standbys. */
+  /**
+   * A safe result that loads the active node less. One is sought only if `best` sends nearly everything to that node.
+   */
   readonly whenBusy: ComparedMitigation | null
   /** The best safe choice that leaves reads to standbys in a failover. Null unless `best` takes them away. */
   readonly keepsReads: ComparedMitigation | null
@@ -55,7 +57,7 @@ export interface Recommendation {
   readonly outOfReach: ComparedMitigation | null
   /** For each part, the best result that changes only this part, if it helps and is not `best`. */
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
-  /** All results that the user can deploy, from best to worst. */
+  /** All results among which `best` was chosen, from best to worst. */
   readonly order: readonly ComparedMitigation[]
   /** The baseline, `best` and a few alternatives in the order of importance, then those that are always shown. */
   readonly main: readonly ComparedMitigation[]
@@ -72,7 +74,7 @@ const ALTERNATIVES_MAX = 5
 /** If the active node is busy for more than this share of its time, its queues grow quickly. */
 export const BUSY_MAX = 0.7
 const MARGIN = 2
-/** A mitigation must outlast a stall of this length to count as safe, because every cluster stalls now and then. */
+/** A change must outlast a stall of this length to count as safe, because every cluster stalls now and then. */
 const STALL: Micros = seconds(3)
 /** If the active node handles more than this share of the operations, the standbys are nearly idle. */
 const ACTIVE_SHARE_MAX = 0.9
@@ -184,7 +186,6 @@ function* takeInTurn(results: Results, chooseBest: (among: Results) => Results):
   }
 }
 
-/** Returns the best, and those that are as good. */
 function choose(results: Results, workload: Workload): Results {
   const roomy = keepRoomy(keepCorrect(results, workload), workload)
   // Overloaded results share the verdict `no-margin`, whether or not they have a margin of lag.
@@ -215,7 +216,10 @@ function keepCorrect(results: Results, workload: Workload): Results {
   return keepLowest(fresh, (result) => Number(isOverloaded(result, workload)))
 }
 
-/** Keeps the results that leave the active node spare capacity, or else those that load it least. */
+/**
+ * Prefers the results that leave the active node spare capacity, or else those that load it least. Batch tokens compete
+ * with revocable ones only if they take enough work off a busy node.
+ */
 function keepRoomy(results: Results, workload: Workload): Results {
   const hasRoom = (result: ComparedMitigation): boolean => estimateBusy(result, workload) <= BUSY_MAX
   const findLeast = (among: Results): number => Math.min(...among.map(({ totals }) => totals.activeLoad))
@@ -237,8 +241,8 @@ const losesRevocation = ({ mitigation }: MitigationResult): boolean =>
   mitigation.changes.some((change) => change.losesRevocation)
 
 /**
- * Adds up the effort of a mitigation's changes. A client that is unknown or has no snippet adds the effort of a
- * sidecar, because its code must be written first.
+ * Adds up the effort of a mitigation's changes. Changing a client that needs its own code adds the effort of a sidecar,
+ * because that code must be written first.
  */
 export function addEffort({ mitigation }: Pick<MitigationResult, 'mitigation'>, { clients }: Workload): number {
   const isGuess = listParts(mitigation).includes('jobs') && clients.some(needsOwnCode)

@@ -187,7 +187,7 @@ export const selectClients = (totals: JobTotals, names: readonly string[]): JobT
   strata: totals.strata?.map((stratum) => ({ ...stratum, totals: selectClients(stratum.totals, names) })),
 })
 
-/** Says why most failed jobs failed, apart from 412s. */
+/** Returns the most frequent reason for which an attempt was rejected, apart from 412s. */
 export const findMainError = ({ rejections }: JobTotals): string =>
   Object.entries(rejections)
     .toSorted(([, a], [, b]) => b - a)[0]?.[0]

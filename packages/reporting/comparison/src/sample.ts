@@ -18,7 +18,10 @@ export function countRunsInRound({ stated, lag, clients, duration }: Workload): 
   return Math.min(ROUND_RUNS_MAX, lasts ? Math.ceil(round / (duration ?? round)) : Infinity)
 }
 
-/** Simulates the run with this number, from 0. Each has its own seed, and starts in another part of the lag's cycle. */
+/**
+ * Simulates the run with this number, from 0. Each run has its own seed. If one run cannot cover the lag's cycle, the
+ * runs start in different parts of it.
+ */
 export async function playRun(workload: Workload, nth: number, run: RunWorkload): Promise<JobTotals> {
   const runs = countRunsInRound(workload)
   const startsAt =

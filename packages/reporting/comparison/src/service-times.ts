@@ -24,8 +24,8 @@ export const SERVICE_TIMES: MeasuredTimes = {
 }
 
 /**
- * What a cluster adds to the work of a single server. Each cost is a multiple of a read or a write in the same
- * measurement, so it does not depend on the speed of the machine.
+ * What a cluster adds to the work of a single server. Each cost is a ratio of CPU times from the same measurement, so
+ * that the speed of the machine cancels out.
  */
 export interface ClusterCosts {
   /** The reads that a standby could answer in the time in which it forwards one request. */

@@ -21,7 +21,7 @@ export interface SampleOptions {
   readonly onProgress?: ((done: number, all: number) => void) | undefined
 }
 
-/** The samples of a comparison. Each run is simulated once, when a later step first asks for it. */
+/** The samples of a comparison. Each run is simulated once, when it is first needed. */
 export interface Samples {
   readonly runs: number
   readonly getTotals: (candidate: Candidate) => Promise<JobTotals>
@@ -90,8 +90,8 @@ function createSampler({ run, onProgress }: SampleOptions): Sampler {
 }
 
 /**
- * Adds runs with other seeds until they have enough jobs, cover the lag, and the ranking is certain. If some of the
- * mitigations need another run, all do, so with `isLazy` the others are not simulated to find that out.
+ * Adds runs with other seeds until they have enough jobs and cover the lag. An uncertain ranking can add a few more. If
+ * some of the mitigations need another run, all do, so with `isLazy` the others are not simulated to find that out.
  */
 async function countRuns(
   workload: Workload,

@@ -65,7 +65,6 @@ function balance(client: ClientLoad, balancing: Situation['balancing']): ClientL
   return routing.kind === 'sticky' ? { ...client, routing: { kind: 'random' } } : client
 }
 
-/** Lists the programs that are known, each once. */
 export const listPrograms = ({ clients }: Scenario): readonly ProgramName[] => [
   ...new Set(clients.flatMap(({ program }) => program ?? [])),
 ]

@@ -12,8 +12,9 @@ const FACTOR_MIN = 1.1
 const BUSY_WITHOUT_QUEUE = 0.5
 
 /**
- * Returns the workload with `jobs` jobs in the same time, so that they still cover the whole range of lags. A user's
- * file is returned unchanged, because its jobs may affect each other. So is a workload with stalls or a busy node.
+ * Reduces a built-in workload with a changing lag to about `jobs` jobs in the same time, so that they still cover the
+ * whole range of lags. A user's file is returned unchanged, because its jobs may affect each other. So is a workload
+ * with stalls or a busy node.
  */
 export function thinSample(workload: Workload, jobs: number = SAMPLE_JOBS): Workload {
   const { clients, stated, lag, isBuiltIn } = workload

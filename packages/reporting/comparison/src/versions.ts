@@ -111,9 +111,9 @@ export function explainLack(scenario: Scenario, features: readonly Feature[]): s
 }
 
 /**
- * Returns the minimum server version for the features, such as `Vault Enterprise 1.10 or later`, or null if the user's
- * version is already known. `standby-reads` is never reported as a requirement, because servers without it need no
- * mitigation.
+ * Returns the minimum server version for the features, such as `Vault Enterprise 1.10 or later`, or null if they need
+ * none or the user's version is known. `standby-reads` is never reported as a requirement, because servers without it
+ * need no mitigation.
  */
 export function describeRequirement(scenario: Scenario, features: readonly Feature[]): string | null {
   const newest = (['event-index', 'token-index', 'index'] as const).find((feature) => features.includes(feature))

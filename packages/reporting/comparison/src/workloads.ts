@@ -190,7 +190,7 @@ export function builtInWorkload(name: WorkloadName, settings: readonly Setting[]
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }
 
-/** Applies the user's situation, and sizes the runs unless `settings` fix their duration. */
+/** Applies the user's situation, and sizes the runs. A `duration` in `settings` is kept. */
 export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
   const isStated = settings.some(([path]) => path === 'server.switches.alias_metadata')

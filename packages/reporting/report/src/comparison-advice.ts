@@ -226,10 +226,7 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
   return [countOutdated(totals) > 0 ? `No job fails ${lag}, but reads can still be stale.` : `These jobs work ${lag}.`]
 }
 
-/**
- * Returns a sentence that says why a change is recommended although no simulated job fails or reads a stale value
- * without it. Returns an empty string in all other cases.
- */
+/** Says why a change is recommended if the jobs work without it, but only by luck or without a margin. */
 function explainChange({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (today === undefined || isBaseline(best.mitigation) || typeof today.limit !== 'number') return ''

@@ -43,7 +43,9 @@ export interface ComparisonJson {
   readonly jobs_per_second: number | null
   readonly seed: number
   readonly runs: number
-  /** One row for each mitigation, with the best first. */
+  /**
+   * One row for each mitigation, with the lowest share of failed jobs first. That row need not be the recommended one.
+   */
   readonly rows: readonly ComparisonRow[]
   readonly not_applicable: readonly string[]
   /** The results for well-known client programs. */

@@ -73,7 +73,7 @@ function describeLink(link: LinkId, { topology }: Workload): string {
   return topology.some(({ name }) => `${name}` === `${to}`) ? `the link from ${from} to ${to}` : `standby ${to}`
 }
 
-/** States the whole lag: that of every link, the stalls, and the faults. */
+/** States the default lag and its stalls, the links whose usual lag differs, and the number of faults. */
 export function describeWholeLag(workload: Workload, nameLink: typeof describeLink = describeLink): string {
   const plan = getStatedLag(workload)
   const usual = describeUsualLag(plan.default)
@@ -99,7 +99,6 @@ export const jobText = (workload: string): string =>
 const formatRate = (rate: number): string =>
   rate < 0.1 ? `${Number((rate * 3600).toPrecision(3))}/h` : `${Number(rate.toPrecision(3))}/s`
 
-/** What was compared, in a line or two. */
 export function workloadText({ workload, scenario, runtime }: ComparisonReport): string {
   const [rate, played] = [rateOf(scenario), rateOf({ clients: scenario.clients })].map((one) =>
     one === null ? null : formatRate(one),
@@ -165,7 +164,6 @@ export function listAssumptions(scenario: Workload): readonly string[] {
   ]
 }
 
-/** Says where the sample is not simply what the user described. */
 export function describeSample(report: ComparisonReport): readonly string[] {
   const { results } = report
   return [
@@ -182,7 +180,6 @@ export function describeShortSample({ scenario, runs }: ComparisonReport): strin
   return runs < inRound ? `These runs cover only part of the range of lags; --runs ${inRound} covers all of it.` : ''
 }
 
-/** Says in two lines how many jobs ran under each mitigation, what they do, and on which cluster. */
 export function summarizeJobs({ workload, scenario, runtime, results }: ComparisonReport): string {
   const dialect = dialectOf(scenario.server)
   const sizes = results.map(({ totals }) => totals.jobs)

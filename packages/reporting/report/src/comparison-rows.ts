@@ -75,13 +75,16 @@ export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
   /** The number of stale reads, whether or not a job depends on them. */
   readonly stale_reads: number
   readonly by_client: readonly { readonly name: string; readonly jobs: number; readonly wrong_share: number }[]
-  /** The lag up to which the row's counts that are 0 remain 0. It is null if jobs fail, or if no lag changes them. */
+  /**
+   * The lag up to which no job fails, and none reads a stale value unless some did in the sample. It is null if jobs
+   * failed in the sample, or if `holds_at_any_lag` is true.
+   */
   readonly holds_up_to_ms: number | null
   readonly holds_at_any_lag: boolean
   readonly verdict: Verdict
   /** Why the user cannot deploy the mitigation, or null. */
   readonly obstacle: string | null
-  /** The clients that behave like this by default. Null if none does. */
+  /** The well-known clients that behave like this row by default, or null. */
   readonly clients: string | null
   readonly code: readonly Snippet[]
   /** Why requests were rejected, without 412s: `403 permission denied`. */

@@ -29,7 +29,6 @@ export const introduce = ({ where, tested }: Snippet): string => `${where} (test
 const describeAssumptions = (report: ComparisonReport): string =>
   [`Assumed: ${listAssumptions(report.scenario).join('; ')}.`, ...describeSample(report)].join(' ')
 
-/** Returns sentences that describe the simulated jobs and the assumptions behind the comparison. */
 export const describeSetup = (report: ComparisonReport): string =>
   `${workloadText(report)} ${describeAssumptions(report)}`
 

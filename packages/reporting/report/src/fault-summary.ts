@@ -19,7 +19,6 @@ const COUNTED: readonly (readonly [count: CountName, one: string, several: strin
 /** A shorter time without successful writes is not reported as an outage, because every write takes a moment. */
 const OUTAGE_REPORTED_FROM = 10 * MICROS_PER_MS
 
-/** Returns no lines for a run without faults. */
 export function faultSummary(report: RunReport, style: TextStyle): string[] {
   const planned = report.scenario.faults.toSorted((a, b) => startOf(a) - startOf(b)).map(describeFaultRow)
   return [...planned, ...describeFaultEffects(report)]

@@ -5,7 +5,7 @@
 import type { LagErrorCheck } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
 
-/** The maximum number of kinds of requests that the advice names. The JSON output lists all of them. */
+/** The maximum number of kinds of requests that one sentence of the advice names. The JSON output lists all of them. */
 const KINDS_NAMED_MAX = 3
 
 export interface LagErrorJson {

@@ -48,8 +48,8 @@ export function lagsOf({ scenario: { topology, lag }, run }: RunReport): readonl
 }
 
 /**
- * Formats the table, which is empty if no standby applied a write. Stated percentiles follow in parentheses, unless the
- * lag is constant. On a narrow terminal, the stated lag is below the row.
+ * Formats the table, which is empty if no lag was measured. Stated percentiles follow in parentheses, unless the lag is
+ * constant or `raft`. On a narrow terminal, the stated lag is below the row.
  */
 export function lagTable(report: RunReport, style: TextStyle): string[] {
   const lags = lagsOf(report)

@@ -15,7 +15,6 @@ const HINTS: readonly (readonly [reason: string, hint: string])[] = [
   ['forwarding via header', 'to allow it: server.replication.allow_forwarding_via_header: true'],
 ]
 
-/** Returns no lines if nothing was rejected. */
 export function rejectionLines({ scenario, run }: RunReport, style: TextStyle): string[] {
   const texts = scenario.clients.flatMap(({ name }) =>
     run.measurements

@@ -31,7 +31,7 @@ export interface RunJson {
   /** The digest of all events, or null in a live run. */
   readonly fingerprint: string | null
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
-  /** The features that requests needed, but that are not simulated. Any of them makes the run inconclusive. */
+  /** The features that requests needed, but that are not simulated. A run with any of them cannot pass. */
   readonly unsupported: readonly string[]
   readonly steps: readonly StepJson[]
   readonly invariants: readonly InvariantJson[]
@@ -43,7 +43,7 @@ export interface RunJson {
   readonly clients: readonly ClientJson[]
   /** Durations of operations. 0 if there were none. */
   readonly latency_ms: Readonly<Record<'min' | 'avg' | 'p50' | 'p90' | 'p99' | 'max', number>>
-  /** The replication lag of each node that applied writes as a standby. */
+  /** The replication lag of each node that applied writes as a standby, and of each cluster that copied writes. */
   readonly lag: readonly LagJson[]
   /** Longest time in which clients tried to write, and none could. */
   readonly write_outage_ms: number
@@ -53,7 +53,7 @@ export interface RunJson {
   readonly repro: string
 }
 
-/** The fields of the response are null in steps without a request, and after a timeout. */
+/** The fields of the response are null or empty in steps without a request, and after a timeout. */
 interface StepJson {
   /** The step's number, from 1. */
   readonly step: number

@@ -8,7 +8,7 @@ export interface RunReport {
   readonly runtime: 'simulation' | 'live'
   /** Digest of all events. Null for a live run, which is not deterministic. */
   readonly fingerprint: string | null
-  /** Number of events of the simulation. */
+  /** The number of simulated events, or of history records in a live run. */
   readonly events: number
   readonly run: ScenarioRun
   readonly evaluation: RunEvaluation

@@ -60,8 +60,8 @@ const QUESTION_LINES_MAX = 2
 const JOB_LINES_MAX = 9
 const CLIENT_LINES_MAX = 7
 /**
- * The number of lines that are reserved for the table of steps, so that a long `answer` in the scenario file cannot
- * crowd it out.
+ * In a scenario without clients, up to this many lines are reserved for the table of steps, so that a long `answer`
+ * cannot crowd it out.
  */
 const STEP_LINES_MIN = 8
 
@@ -160,8 +160,8 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const { scenario, run, evaluation } = report
   const counts = run.measurements.counts()
   const hasClients = scenario.clients.length > 0
-  // Suggest `compare` only if lag or a fault may have caused the problem, because no mitigation fixes a mistake in the
-  // file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
+  // For failed or stale jobs, suggest `compare` only if lag or a fault may be the cause, because no mitigation fixes a
+  // mistake in the file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
   const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
   const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
   const hints: readonly (readonly [applies: boolean, text: string])[] = [

@@ -37,8 +37,8 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle): stri
 }
 
 /**
- * Formats the steps in at most `room` lines. A table that is too long first loses its notes, and then the steps that
- * are farthest from the first one that failed, had a warning or got an error.
+ * Formats the steps in at most `room` lines. A table that is too long loses its notes, and then whole steps. It keeps
+ * the first failed step longest, or else the first with a warning, or else the first with an error.
  */
 export function fitSteps(steps: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
   const whole = stepsTable(steps, style)

@@ -37,7 +37,7 @@ export interface ClientProcess {
    * both stdout and stderr, far more than `stop` returns.
    */
   readPrinted(): string
-  /** Returns the line of the command's output that states its error, or null if the command printed nothing. */
+  /** Returns the line of the command's output that most likely states its error, if there is one. */
   readErrorLine(): string | null
 }
 

@@ -1,4 +1,4 @@
-/** Runs a client of Vault through trials, and judges it by its exit code and its requests. */
+/** Runs a client of Vault through trials, and judges it by its exit code, its requests and their effects. */
 
 export { createSimulatedStage } from './gateway/simulated-stage.ts'
 export type { Stage } from './gateway/stage.ts'

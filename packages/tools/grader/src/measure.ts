@@ -13,7 +13,7 @@ import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
 
 /** A report lists at most this many requests for each trial. */
 const REPORTED_REQUESTS_MAX = 100
-/** A shortened list starts this many requests before the first injected fault. */
+/** A shortened list keeps room for this many requests before the first fault that the verdict refers to. */
 const REQUESTS_BEFORE = 3
 const TEXT_LENGTH_MAX = 200
 

@@ -172,7 +172,7 @@ const DIFFERENT = { data: 'it left other data', answer: 'it left out a request',
 /**
  * Finds out by bisection which fault made a run's effects differ from the baseline's. If faults hit several requests,
  * it returns two halves to run next. If a fault hit only one, that request fails. Returns null if no fault hit the
- * client.
+ * client, or if the difference is `unknown`.
  */
 function blameDifference(
   affected: readonly RequestVerdict[],

@@ -1,6 +1,6 @@
 /**
- * The code and configuration snippets that only `grade` prints. Unlike those of `compare`, they repeat a write after a
- * 5xx, because no program passes a failover otherwise. Each retries for 20 to 32 s, and then ends in an error.
+ * The code and configuration snippets that only `grade` prints. Those for retries also repeat a write after a 5xx,
+ * because no program passes a failover otherwise. They retry for 20 to 32 s, and then end in an error.
  * test/clients/fixes.slow.test.ts and strict.slow.test.ts run them.
  */
 

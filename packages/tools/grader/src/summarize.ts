@@ -58,7 +58,7 @@ export function summarize(
   }
   const trials = Array.from(completed, ([name, one]): GradedTrial => {
     const { verdict } = one
-    // Show the baseline's run for a trial that was not run because its fault could not affect any request.
+    // A trial without a run of its own shows the baseline's run.
     const run = one.run ?? baseline
     const waits = listWaits(one)
     return {

@@ -19,8 +19,8 @@ export interface Until {
 const NOT_FOUND_CODE = 127
 const INTERVAL_MS = 100
 /**
- * How long the grader lets a daemon keep running after its work is done. The daemon may not send its first token
- * renewal until then.
+ * The shortest time for which the grader waits after a daemon's work is done. The daemon may not have sent its first
+ * token renewal yet.
  */
 const LINGER_MS = 500
 /**

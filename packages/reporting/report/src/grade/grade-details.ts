@@ -17,8 +17,8 @@ import {
 
 const INDENT = '  '
 /**
- * How many of the last lines of the client's output are shown without `--verbose`. A failed baseline (the run without
- * faults) shows more, because the output is the only clue to its cause.
+ * How many of the last lines of the client's output are shown without `--verbose`, if there is no error line to show
+ * instead. A failed baseline (the run without faults) shows more, because the output is the only clue to its cause.
  */
 const OUTPUT_LINES = 3
 const BASELINE_OUTPUT_LINES = 10

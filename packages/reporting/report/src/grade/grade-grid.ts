@@ -9,8 +9,7 @@ import { nameRequest } from './grade-sentences.ts'
 export interface GradeGrid {
   readonly trials: readonly TrialName[]
   /**
-   * One row for each request, with its result in each trial. A result is null if that trial's fault does not apply to
-   * the request.
+   * One row for each request, with its result in each trial. A result is null if that trial does not list the request.
    */
   readonly rows: readonly { readonly request: string; readonly results: readonly (TrialResult | null)[] }[]
   readonly legend: string
@@ -20,11 +19,11 @@ export const GRID_MARKS: Readonly<Record<TrialResult, string>> = { pass: 'ok', f
 
 /**
  * The maximum number of rows for which the grid still lists untested requests. A larger grid shows only the requests
- * into which a fault was injected.
+ * that passed or failed a trial.
  */
 const UNTESTED_ROWS_MAX = 20
 
-/** Returns the grid of results by request and trial, or null if no fault was injected into any request. */
+/** Returns the grid of results by request and trial, or null if no request has passed or failed under a fault. */
 export function buildGradeGrid({ trials }: GradeReport): GradeGrid | null {
   const columns = trials.filter(({ name, positions }) => name !== 'baseline' && positions.length > 0)
   const tested = columns.flatMap(({ positions }) => positions.filter(({ result }) => result !== 'not-exercised'))

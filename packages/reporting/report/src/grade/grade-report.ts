@@ -106,7 +106,7 @@ export interface GradeReport {
    * not measure it.
    */
   readonly longest_lag: LagSurvived | null
-  /** Warnings about behavior of the program that the trials could not observe. Each warning is one short sentence. */
+  /** Warnings about behavior of the program that the trials could not observe. */
   readonly warnings: readonly string[]
 }
 
@@ -121,7 +121,7 @@ export interface GradedTrial {
   readonly result: TrialResult
   readonly reason: string
   readonly coverage: TrialCoverage
-  /** One sentence that says what a `partial` trial has left out. Null for any other coverage. */
+  /** Says what a `partial` trial has left out. Null for any other coverage. */
   readonly untested: string | null
   /**
    * How the effects of the failed run, such as the data that it stored in Vault, differ from those of the runs without
@@ -198,14 +198,11 @@ export interface GradeFix {
   readonly cause: FailureCause
   /** What to do, as one imperative line of fewer than 65 characters, without a period. */
   readonly title: string
-  /**
-   * A short addition to the fix's `title`, in whole sentences, or null. It is the same for all failures with this
-   * cause.
-   */
+  /** A short addition to the fix's `title`, in whole sentences, or null. */
   readonly note: string | null
   /** The full advice for this trial and this client. */
   readonly advice: string
-  /** The code or configuration that fixes the failure, or null if we have none for this client. */
+  /** The code or configuration that fixes the failure, or null if we have none for this client and cause. */
   readonly lines: Snippet | null
   /**
    * Whether the snippet in `lines` puts a Vault Proxy in front of the client, instead of changing the client itself.

@@ -19,8 +19,8 @@ export const isStopped = ({ result, incomplete }: GradeReport): boolean =>
   result === 'inconclusive' && incomplete.length === 0
 
 /**
- * Returns the status that the verdict line shows. A report without failures counts as `pass` only if the client passed
- * at least one trial with a fault, and as `unchecked` otherwise.
+ * Returns the status that the verdict line shows. The result `pass` is shown as `unchecked` unless the client passed at
+ * least one trial with a fault.
  */
 export function findGradeStatus({ result, trials }: GradeReport): Status {
   if (result !== 'pass') return result === 'fail' ? 'fail' : 'unknown'
@@ -191,7 +191,6 @@ export function selectRequests(trial: GradedTrial): readonly GradedRequest[] {
   return last === undefined || shown.includes(last) ? shown : shown.with(-1, last)
 }
 
-/** Returns a sentence that says how many of the trial's requests are shown, or null if all are shown. */
 export const describeOmitted = ({ request_count: all }: GradedTrial, shown: number): string | null =>
   shown < all ? `These are ${shown} of its ${count(all, 'request')}.` : null
 

@@ -129,8 +129,8 @@ const isOnlyHinted = (fix: GradedTrial['fix'], { client }: GradeReport): boolean
   fix?.by_proxy === true && client === 'other'
 
 /**
- * Returns a section for each distinct code snippet, with a heading that says which failed trials it fixes.
- * The code is not indented, so that Python can be pasted.
+ * Formats the code to paste, with headings that say which failed trials each snippet fixes. The code is not indented,
+ * so that Python can be pasted.
  */
 function listSnippets(report: GradeReport, style: TextStyle): readonly Section[] {
   const failures = listFailures(report)

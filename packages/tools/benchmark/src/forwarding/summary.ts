@@ -19,7 +19,7 @@ import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, To
 import { formatJobTime, formatLag, formatMs, formatShare, formatTables, formatWholeMicros } from './tables.ts'
 
 /**
- * The mitigations that the closing sentence quotes, each with its wording in that sentence. There is one for each
+ * The mitigations that `quoteLongestLag` quotes, each with its wording in that sentence. There is one for each
  * approach: retrying, forwarding, and avoiding the standbys.
  */
 const QUOTED: Readonly<Record<string, string>> = {
@@ -71,7 +71,6 @@ const describeModel = ({ reads, cores, lagMs }: CapacityTable): Section => [
   'Time of a job, the most jobs a second, and which node is full first',
 ]
 
-/** Returns a table with a row for each mitigation, and a column for each lag. */
 function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
   const columns: readonly Column[] = [

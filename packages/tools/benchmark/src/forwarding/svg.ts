@@ -23,6 +23,5 @@ export const drawBar = (x: number, y: number, width: number, kind: string): stri
 export const drawLabeledBar = (x: number, y: number, width: number, kind: string, label: string): string =>
   drawBar(x, y, width, kind) + drawText(x + width + 5, y + STEP - 3, 'value', label)
 
-/** Draws the line above a group of bars, and the name of the group. */
 export const drawGroup = (y: number, height: number, name: string): string =>
   `<line x1="${MARGIN}" x2="${WIDTH - MARGIN}" y1="${y}" y2="${y}"/>${drawText(MARGIN, y + height / 2 + 4, 'label', name)}`

@@ -149,7 +149,6 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
   return formatTable(rows, table, width)
 }
 
-/** Formats every table that was measured. */
 export const formatTables = (
   { firstRead, oneRequest, tokenTypes, capacity }: Forwarding,
   width: number = WIDTH,

@@ -50,7 +50,6 @@ export function watchCpu(process: Process): () => number | null {
   }
 }
 
-/** Returns the CPU time per request in microseconds, or null if the CPU time is unknown. */
 export const divideCpu = (micros: number | null, requests: number): number | null =>
   micros === null ? null : micros / requests
 

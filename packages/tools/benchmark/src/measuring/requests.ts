@@ -11,7 +11,6 @@ export const SERVICE: Request = create({ ttl: '1h' })
 export const BATCH: Request = create({ ttl: '1h', type: 'batch' })
 export const LOOKUP: Request = { path: 'auth/token/lookup-self', body: null }
 
-/** Creates a token with `request`, and returns a copy of `server` that uses this token. */
 export async function withNewToken(server: Server, request: Request): Promise<Server> {
   const { auth } = JSON.parse(await ask(server, request)) as { auth: { client_token: string } }
   return { ...server, token: auth.client_token }

@@ -22,7 +22,9 @@ const GIVEN = {
   ],
 }
 
-/** `file` has the keys of a scenario file. The secret `secret/data/app` and the role of `LOG_IN` are added to it. */
+/**
+ * `file` has the keys of a scenario file. Its `given` is set to the secret `secret/data/app` and the role of `LOG_IN`.
+ */
 export function simulateLoad(file: object, name: string): { readonly totals: JobTotals; readonly workload: Workload } {
   const parsed = parseScenario(JSON.stringify({ ...file, given: GIVEN, crypto: 'fake' }), { file: 'load.yaml' })
   if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))

@@ -204,7 +204,7 @@ export async function ask(node: Server, method: string, path: string, body?: obj
   return response.status === 204 ? {} : ((await response.json()) as Record<string, unknown>)
 }
 
-/** Repeats an attempt until it does not throw. */
+/** Repeats an attempt until it does not throw. Throws UserError if it still fails after START_MS_MAX. */
 export async function until(attempt: () => Promise<unknown>): Promise<void> {
   for (const end = Date.now() + START_MS_MAX; ;) {
     try {

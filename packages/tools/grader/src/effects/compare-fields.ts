@@ -37,7 +37,9 @@ interface Values {
 interface Tolerance {
   readonly allowsMore: boolean
   readonly allowsFewer: boolean
-  /** Whether the field is a counter, such as a version, so that a trial may store another number than the baselines. */
+  /**
+   * Whether the field may be a counter, such as a version, so that a trial may store another number than the baselines.
+   */
   readonly isCounting: boolean
 }
 

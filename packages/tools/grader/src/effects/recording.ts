@@ -17,7 +17,7 @@ export interface Transfer {
 
 export interface Recording {
   readonly transfers: readonly Transfer[]
-  /** The text that the program has printed to stdout and stderr. */
+  /** The text that the program has printed to stdout and stderr. Of very long output, only the end is kept. */
   readonly printed: string
   /** Whether all bodies were recorded. It is false if they were too large to keep, and values are then not compared. */
   readonly hasBodies: boolean

@@ -18,7 +18,10 @@ export interface Written {
    */
   readonly kind: 'stored' | 'called' | 'deleted'
   readonly bodies: readonly JsonValue[]
-  /** Whether the path ends up as it was before the run. Creating a token or a lease does not count as a change. */
+  /**
+   * Whether the recording shows that the path ends up as it was. Creating a token or a lease does not count as a
+   * change.
+   */
   readonly isUnchanged: boolean
 }
 
@@ -45,7 +48,7 @@ const UPKEEP = /(?:^|\/)(?:auth\/token\/(?:renew|revoke|lookup)|sys\/(?:leases|r
 const KV2_PATH = /^(.+?)\/(data|metadata|delete|undelete|destroy)\/(.+)$/
 const MOUNT_PATH = /^(.*?)sys\/(?:mounts|(auth))\/(.+)$/
 
-/** Returns the `data/` path of the KV version 2 secret that `path` manages, or `path` itself for any other engine. */
+/** Returns the `data/` path of the secret if `path` looks like a path of KV version 2, and otherwise `path` itself. */
 export const findDataPath = (path: string): string => path.replace(KV2_PATH, '$1/data/$3')
 
 export function listWritten({ transfers }: Recording): readonly Written[] {

@@ -1,7 +1,7 @@
 /**
- * The requests of a client in one trial, with their responses. HTTP does not say which request repeats another, so
- * that is inferred: a request repeats the oldest failed one with its method and path that was answered, or
- * abandoned by the client, before it came.
+ * The requests of a client in one run, with their responses.
+ * HTTP does not say which request repeats another, so that is inferred: a request repeats the oldest failed one with
+ * its method and path that was answered, or abandoned by the client, before it came.
  */
 
 import { isRead, parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
@@ -27,9 +27,7 @@ export interface Arrival {
   /** `status` asks a node about itself, such as `sys/health`. No fault is aimed at it. */
   readonly kind: 'login' | 'read' | 'write' | 'status'
   readonly token: string | null
-  /**
-   * Whether the request has a service token that was created in this trial. On Vault, only one with an index counts.
-   */
+  /** Whether the request has a service token that was created in this run. On Vault, only one with an index counts. */
   readonly hasNewToken: boolean
   /** Whether the request has an X-Vault-Index header. */
   readonly hasIndex: boolean
@@ -38,7 +36,7 @@ export interface Arrival {
   /** Whether the client has shown a TLS certificate. */
   readonly hasCertificate?: boolean
   readonly userAgent: string
-  /** The command lines of the client's processes, if they were listed when the request came. */
+  /** The command lines of the client's processes, if they were listed at the request's first attempt. */
   readonly processes: readonly (readonly string[])[]
   /** The matching request of the baseline run. A retry has the position of its first attempt. */
   readonly position: Position | null
@@ -61,7 +59,7 @@ export interface Exchange extends Arrival {
   readonly isAbandoned: boolean
   /** The HTTP status, or 0 if the response was cut off or lost. */
   readonly status: number
-  /** The first of Vault's errors, or nothing. */
+  /** The first of Vault's errors, or an empty string. */
   readonly error: string
   /** Whether the node refused the request because it lacked a required index. */
   readonly isBehind: boolean
@@ -111,7 +109,7 @@ export const isFailure = (exchange: Exchange): boolean =>
   [0, 307, 429].includes(exchange.status) ||
   exchange.status >= (exchange.kind === 'login' ? 400 : 500)
 
-/** Whether the client has got Vault's answer. */
+/** Whether the client has received a response that does not call for a retry. */
 export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
 
 /** Matches renewals. A client sends them in the background, and may exit before it would retry one. */

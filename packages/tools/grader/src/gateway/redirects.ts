@@ -12,7 +12,6 @@ export function writeRedirect(address: string, { target }: HttpRequest, attempt:
   return { status: 307, headers: ['Location', location], body: null }
 }
 
-/** Returns the request without the query parameter that `writeRedirect` added to its URL. */
 export const removeRedirectMark = (request: HttpRequest): HttpRequest => ({
   ...request,
   target: request.target.replace(MARK, ''),

@@ -12,9 +12,9 @@ import type { Stage } from '../gateway/stage.ts'
 
 export interface Change {
   readonly path: string
-  /** The data before the run. It is null if there was none, and undefined if Vault refused to return it. */
+  /** The data before the run. It is null if there was none, and undefined if it could not be read. */
   readonly before: JsonValue | undefined
-  /** The data after the run, or null if there is none. */
+  /** The data after the run, or null if there is none. If the data cannot be read, `sent` stands in for it. */
   readonly after: JsonValue
   /** The fields that the run wrote last, or null if it deleted the data. */
   readonly sent: JsonValue
@@ -25,8 +25,8 @@ const NO_DATA: ReadonlySet<number> = new Set([204, 400, 404, 405])
 const READ_MS_MAX = 30_000
 
 /**
- * Lists the changes of the run that has just ended, and resets the server to see the earlier data. Requests to
- * `address` must reach the active node without faults.
+ * Lists the changes of the run that has just ended. If there are any, it resets the server to see the earlier data.
+ * Requests to `address` must reach the active node without faults.
  */
 export async function readChanges(run: Recording, stage: Stage, address: string): Promise<readonly Change[]> {
   const written = listWritten(run).filter(({ kind, isUnchanged }) => kind !== 'called' || !isUnchanged)

@@ -132,7 +132,6 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
   return orStop(server, () => server.waitFor(() => api.ask('GET', 'sys/seal-status').then(() => true)))
 }
 
-/** Runs `prepare`, and returns the server. If `prepare` fails, stops the server and rethrows the error. */
 export async function orStop(server: ServerProcess, prepare: () => Promise<unknown>): Promise<ServerProcess> {
   try {
     await prepare()

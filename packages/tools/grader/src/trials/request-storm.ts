@@ -9,9 +9,9 @@ import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 const HASTY_REQUESTS_MAX = 20
 
 /**
- * Returns a function that takes each refused request in turn, and returns whether the client is now sending a storm.
- * A request that the baseline lacks counts as the successor of the oldest refusal that has none yet, so that parallel
- * workers which each wait are not mistaken for one that does not. The baseline's own requests never count.
+ * Returns a function that takes each refused request in turn, and returns whether the client is now sending a storm. A
+ * request that the baseline lacks counts as the successor of the oldest refusal that has none yet, so that parallel
+ * workers which each wait are not mistaken for one that does not. The baseline's own requests count only as retries.
  */
 export function createStormDetector(): (refused: Exchange) => boolean {
   /** Maps each refusal without a successor to the number of hasty requests in a row that led to it. */

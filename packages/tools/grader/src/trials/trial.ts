@@ -17,7 +17,7 @@ export type Trial = (context: TrialContext) => TrialPlan | string
 
 export interface TrialContext {
   readonly stage: Stage
-  /** The requests that the client sent in the baseline (the run without faults). */
+  /** The requests of the baseline (the run without faults) at which a fault can be injected. */
   readonly positions: readonly Position[]
   readonly baselineMs: number
   readonly isStrict: boolean
@@ -101,8 +101,8 @@ export interface Ending {
    */
   readonly hasDied: boolean
   /**
-   * A sentence that says which limit, such as the timeout, made the grader stop the client. It is null if the client
-   * exited by itself, or if the trial stopped it on purpose.
+   * A sentence that says which limit, such as the timeout, made the grader stop the client. It is null if no limit did,
+   * or if `--until` had succeeded by then.
    */
   readonly overrun: string | null
   /**
