@@ -10,6 +10,7 @@ import { countOutdated } from './results.ts'
 import type { RunWorkload } from './sample.ts'
 import { measureShortlist } from './shortlist.ts'
 import type { Samples } from './simulate-candidates.ts'
+import { capLimit } from './unsimulated-reads.ts'
 import type { Workload } from './workload.ts'
 
 interface LimitInputs {
@@ -33,7 +34,7 @@ export async function findLimits(
     const allowsStale = countOutdated(totals) > 0
     const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
     const row = { mitigation, totals, ...found }
-    return { ...row, isUnconfirmed: isUnconfirmed(row, workload, evidence) }
+    return capLimit({ ...row, isUnconfirmed: isUnconfirmed(row, workload, evidence) }, workload)
   }
   if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
   const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>

@@ -27,6 +27,8 @@ import type { Workload } from './workload.ts'
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */
   readonly limit: LagLimit | null
+  /** The limit of the simulated jobs, if a read that is not simulated has lowered `limit`. The verdict uses this one. */
+  readonly simulatedLimit?: LagLimit
   /** Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in evidence.ts decides this. */
   readonly isUnconfirmed?: boolean
 }
@@ -94,10 +96,9 @@ export function judge(result: ComparedMitigation, workload: Workload): Verdict {
 }
 
 /** Returns the verdict that a result would get on servers that are large enough. */
-function judgeLag(
-  { mitigation, totals, limit, weakness, isUnconfirmed }: ComparedMitigation,
-  workload: Workload,
-): Verdict {
+function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
+  const { mitigation, totals, weakness, isUnconfirmed } = result
+  const limit = result.simulatedLimit ?? result.limit
   if (limit === null || totals.failed + countOutdated(totals) > 0) return 'not-enough'
   const worst = findWorstLag(workload)
   const failsWithoutLag = limit === 0 && weakness === 'outage'

@@ -1,8 +1,9 @@
 /** Judges the reads of an audit log that followed a change, and that the scenario does not simulate. */
 
-import { formatDuration } from '@fourtwelve/protocol'
+import { formatDuration, micros } from '@fourtwelve/protocol'
 import type { UnsimulatedRead } from '@fourtwelve/scenario'
-import { hasStandbyReads } from './standby-reads.ts'
+import type { ComparedMitigation } from './recommend.ts'
+import { hasStandbyReads, mayReadOnStandbys } from './standby-reads.ts'
 import type { Workload } from './workload.ts'
 import { findWorstLag } from './worst-lag.ts'
 
@@ -12,6 +13,15 @@ export function listReadsWithinLag(workload: Workload): readonly UnsimulatedRead
   if (unsimulatedReads.length === 0 || !hasStandbyReads(workload)) return []
   const worst = findWorstLag(workload)
   return unsimulatedReads.filter(({ pause }) => pause <= worst)
+}
+
+/** Lowers a confirmed limit to the shortest pause of such a read, because nothing is known about a longer lag. */
+export function capLimit(row: ComparedMitigation, workload: Workload): ComparedMitigation {
+  const { mitigation, limit, isUnconfirmed } = row
+  const pause = Math.min(...(workload.unsimulatedReads ?? []).map((read) => read.pause))
+  if (limit === null || isUnconfirmed === true || pause >= (limit === 'any' ? Infinity : limit)) return row
+  if (!hasStandbyReads(workload) || !mayReadOnStandbys(mitigation, workload)) return row
+  return { ...row, limit: micros(pause), simulatedLimit: limit }
 }
 
 export const describeRead = ({ client, request, after, pause }: UnsimulatedRead): string =>

@@ -59,11 +59,13 @@ test('a missing log leaves reads on standbys unconfirmed, unless it is dismissed
     expect(await advise(READER, rest)).toMatch(/^(?!.*log is missing).*Recommended: no change/)
 })
 
-test('a read that is not simulated is a gap within the lag, and limits the scope beyond it', async () => {
+test('a read that is not simulated is a gap within the lag, and lowers the limit beyond it', async () => {
   const read = { client: 'app', request: 'GET sys/mounts', after: 'POST sys/mounts/*' }
   const adviseAt = (pause: string) => advise(READER, { unsimulated_reads: [{ ...read, pause }] })
   expect(await adviseAt('300ms')).toMatch(/GET sys\/mounts only 300ms after.*delete its row.*Recommended: active-only/)
-  expect(await adviseAt('301ms')).toMatch(/Recommended: no change.*Above a lag of 301ms, GET sys\/mounts/)
+  expect(await adviseAt('301ms')).toMatch(
+    /active-only .* any lag .*Recommended: no change.*safe up to a lag of 301ms.*Above a lag of 301ms, GET sys\/mounts/,
+  )
 })
 
 test('a verdict says that it rests on few samples, and that a saved token was never sent', async () => {
