@@ -98,7 +98,8 @@ function readRuns(text: string): number {
 
 async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
   const { live: isLive, only, jobs } = options
-  const workload = loadWorkload(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
+  const fileWarnings: string[] = []
+  const workload = loadWorkload(file, options, io.readText, (warning) => fileWarnings.push(warning))
   const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
   checkGiven(scenario)
   // Loading the page's code would add a tenth to the time of a comparison that needs none.
@@ -167,6 +168,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     return comparison.recommendation === null ? EXIT.inconclusive : EXIT.pass
   } finally {
     line.end()
+    // The warnings follow the report, because a report is long enough to scroll them off the screen.
+    for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
     overload?.stop()
     await Promise.all([pool.stop(), live?.stop()])
   }
