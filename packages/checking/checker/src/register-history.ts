@@ -20,7 +20,7 @@ import { RunFacts } from './facts/run-facts.ts'
 import { RemovedSecrets } from './calls/secrets.ts'
 
 /**
- * Positions count the records of the history, from 1. Unlike times, they are unique, so only concurrent operations
+ * Positions count the first cluster's records, from 1. Unlike times, they are unique, so only concurrent operations
  * overlap.
  */
 export interface RegisterOperation {
@@ -112,13 +112,12 @@ export class RegisterHistory {
   #entriesNameCalls = true
   #through: RegisterEnd | null = null
 
-  /** `emit` takes each operation as soon as it is known. */
   constructor(emit: (operation: RegisterOperation) => void) {
     this.#emit = emit
     this.#facts.ledger.listen((fact, entry) => this.#commit(fact, entry))
   }
 
-  /** Takes the next record of the history. Of several clusters, only the primary has registers. */
+  /** Takes the next record of the history. Of several clusters, only the first has registers. */
   observe(original: HistoryRecord): void {
     const record = this.#view.of(original)
     if (this.#through !== null || record === null) return

@@ -117,7 +117,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   },
 
   // Models DefaultConfig(), as in vault-client-go, Vault Secrets Operator, the CSI provider, Concourse and bank-vaults.
-  // The client recovers from a 412 if the lag ends within 3.0 to 4.5 s, and loses at least 1 s
+  // After a 412, the first retry comes after at least 1 s, and the last after 3.0 to 4.5 s
   // (docs/clients.md#other-clients).
   go: {
     help: 'The Go client with its defaults. It retries a 412 twice, within 4.5 s.',

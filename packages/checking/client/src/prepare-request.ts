@@ -4,7 +4,7 @@ import { inconsistentFields, inconsistentValues, type VaultRequest } from '@four
 import type { ClientPolicy } from './client-policy.ts'
 import type { IndexMemory } from './index-memory.ts'
 
-/** The only value of each header that has an effect (docs/vault/requests.md#forwarding-headers). */
+/** The only value of each header that has an effect in Vault (docs/vault/requests.md#forwarding-headers). */
 const FORWARD_INCONSISTENT = 'forward-active-node'
 const FORWARD_ALWAYS = 'active-node'
 

@@ -3,7 +3,6 @@
 import type { Random } from '@fourtwelve/runtime-contract'
 
 export interface Dice {
-  /** Returns true with this probability, from 0 to 1. */
   happens(probability: number): boolean
   /** Returns a random integer from `least` to `most`, inclusive. */
   between(least: number, most: number): number

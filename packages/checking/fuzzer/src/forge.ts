@@ -48,7 +48,10 @@ function tokenSavedAs(file: ScenarioFile, run: ScenarioRun, name: string): strin
   return typeof token === 'string' ? token : null
 }
 
-/** Flips one bit of a token so that only the field `change` differs. Returns null if no bit does that. */
+/**
+ * Flips one bit of a service token so that its index is lower or its epoch differs, as `change` says. Returns null if
+ * no bit does that, or if the token cannot be decoded.
+ */
 function changed(token: string, change: Forgery['change']): string | null {
   const bytes = token.startsWith(SERVICE_PREFIX) ? fromBase64Url(token.slice(SERVICE_PREFIX.length)) : null
   const honest = decodeServiceToken(token)

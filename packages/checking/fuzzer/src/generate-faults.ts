@@ -34,7 +34,10 @@ const RELEASED: readonly FaultName[] = [
   'condition',
 ]
 
-/** The faults that only end another, such as `heal`. They are never drawn, because the key `for` ends a fault. */
+/**
+ * The faults that end another, such as `heal`. They are not drawn as a kind of fault, because the key `for` ends a
+ * fault.
+ */
 const ENDINGS = new Set(
   FAULT_NAMES.filter((name) => faultSpec(name).endedBy !== name).map((name) => faultSpec(name).endedBy),
 )
@@ -133,7 +136,7 @@ function partition(dice: Dice, standbys: number): readonly FileRow[] {
   ]
 }
 
-/** All nodes restart at once, and all want to become active. */
+/** Returns steps that restart all nodes at once, so that all compete to become active. */
 function powerFailure(_: Dice, standbys: number): readonly FileRow[] {
   return [...['n0', ...standbysOf(standbys)].map((restart) => ({ restart })), { wait_until: 'active' }]
 }

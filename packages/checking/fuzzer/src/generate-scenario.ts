@@ -40,8 +40,8 @@ const TWO_CLUSTERS_SHARE = 1 / 7
 /** The cooldown exceeds every short TTL plus the lag, so that no revocation is pending at the end. */
 const COOLDOWN = '20s'
 /**
- * After a promotion or a restored backup, a client may send an index of the old log. Each request of its flow then
- * fails after a minute of retries.
+ * After a promotion or a restored backup, a client may send an index of the old log. Each request of its flow can then
+ * fail after up to a minute of retries.
  */
 const COOLDOWN_AFTER_RENUMBERING = '6m'
 

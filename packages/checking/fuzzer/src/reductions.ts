@@ -1,6 +1,7 @@
 /**
- * Every way to make a draft smaller, the largest reductions first. A reduced draft may be invalid, or no longer show
- * the bug.
+ * The ways to make a draft smaller, roughly from the largest reduction to the smallest. A reduced draft may be invalid,
+ * or no longer show the bug.
+ *
  * Invariant: each reduction is smaller by some measure, so shrinking ends.
  */
 

@@ -35,7 +35,6 @@ export const RUN_COMPLETES = 'runs-to-its-end'
 export const runDraft = (draft: Draft, run: RunScenario): DraftRun =>
   checkScenario(draft, readScenarioFile(draft.file), run)
 
-/** Runs the draft, or returns null if it is invalid. */
 export function tryDraft(draft: Draft, run: RunScenario): DraftRun | null {
   const scenario = tryScenarioFile(draft.file)
   return typeof scenario === 'string' ? null : checkScenario(draft, scenario, run)

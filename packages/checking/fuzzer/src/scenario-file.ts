@@ -59,7 +59,7 @@ export function tryScenarioFile(file: ScenarioFile): Scenario | string {
   return 'problems' in read ? read.problems.map(formatProblem).join('\n') : read.scenario
 }
 
-/** Returns the file's clusters, with the primary first. If there is only one cluster, its name is empty. */
+/** Returns the file's clusters, with the primary first. A topology without `clusters` gives one with an empty name. */
 export function clustersOf({ topology }: ScenarioFile): readonly [NamedCluster, ...NamedCluster[]] {
   if ('standbys' in topology) return [{ name: '', ...topology }]
   const [first, ...others] = Object.entries(topology.clusters).map(([name, { standbys }]) => ({ name, standbys }))

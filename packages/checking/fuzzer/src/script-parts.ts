@@ -210,7 +210,7 @@ function pastTheMaximum(script: Script): void {
   use(script, token, dice.happens(0.6) ? 'active' : script.node())
 }
 
-/** One client reads a secret on one node repeatedly while others write it. */
+/** Adds steps in which one client reads a secret on one node repeatedly, with writes of that secret in between. */
 function readAgain(script: Script): void {
   const { dice } = script
   const secret = dice.pick(['secret/data/b', 'secret/data/c'])

@@ -11,11 +11,9 @@ export interface Script {
   readonly tokens: string[]
   /** The names under which earlier steps have saved `X-Vault-Index` values. */
   readonly indexes: string[]
-  /** Returns a random node or role. */
   node(): string
   /** Returns an unused name for a saved value. */
   name(prefix: string): string
-  /** Returns the name of a random client of the script. */
   client(): string
   /** Adds a request step for `client`, or by default for a random client. */
   ask(row: FileRow, client?: string): void
@@ -37,7 +35,7 @@ export function someToken({ dice, tokens }: Script): string | null {
 
 export const asToken = (token: string | null): FileRow => (token === null ? {} : { token })
 
-/** Returns random `X-Vault-Index` and forwarding headers for a request. Most requests get none. */
+/** Returns random `X-Vault-Index` and forwarding headers for a request, or none. */
 export function headers({ dice, indexes }: Script): FileRow {
   const index =
     indexes.length > 0 && dice.happens(0.35) ? { index: dice.pick([...indexes.slice(-2), dice.pick(indexes)]) } : {}

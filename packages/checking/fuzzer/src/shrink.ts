@@ -18,7 +18,7 @@ export interface ShrinkOptions {
   readonly invariant: string
   readonly run: RunScenario
   readonly triesMax: number
-  /** Called before each run; false stops and returns the smallest draft so far. */
+  /** Called before each reduction is tried. If it returns false, shrinking stops with the smallest draft so far. */
   readonly shouldContinue?: () => boolean
 }
 

@@ -1,4 +1,4 @@
-/** All mutants, in the order of reports. Their files import only types. */
+/** All mutants, in the order of reports. Their files import only types from the mutated packages. */
 
 import { ACTIVE_NODE_412 } from './known/active-node-412.ts'
 import { APPLY_OUT_OF_ORDER } from './known/apply-out-of-order.ts'

@@ -26,7 +26,7 @@ export interface MutationTestOptions {
   /** The maximum number of seeds to try for each mutant. */
   readonly seeds: number
   readonly baselineSeeds: number
-  /** The number of threads that run at the same time. */
+  /** The maximum number of threads that run at the same time. */
   readonly jobs: number
   readonly shrinks: boolean
   readonly onProgress: (progress: MutationTestProgress) => void

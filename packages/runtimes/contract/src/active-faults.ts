@@ -39,7 +39,6 @@ export class ActiveFaults {
     this.#first = nodes[0] === undefined ? ONLY_CLUSTER : clusterOf(nodes[0])
   }
 
-  /** Records a fault that is being injected. */
   add(fault: Fault): void {
     if (fault.kind === 'backup') this.#hasBackup = true
     if (fault.kind === 'promote' || (fault.kind === 'restore' && this.#hasBackup))

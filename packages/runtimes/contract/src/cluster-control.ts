@@ -38,7 +38,10 @@ export interface ClusterControl {
   clock(): Micros
   state(onState: (state: ClusterState) => void): void
   execute(command: ControlCommand, onResult: (result: ControlResult) => void): void
-  /** Reads the records since the start or the last reset, in order. A long history has lost its oldest records. */
+  /**
+   * Reads the records that are kept since the start or the last reset, in order. A long history has lost its oldest
+   * records.
+   */
   history(onRecords: (records: readonly HistoryRecord[]) => void): void
   /**
    * Reads the records that arrived after `position`, for readers that follow the history. If the position is null or no

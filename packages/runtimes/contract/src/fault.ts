@@ -37,7 +37,6 @@ export type FaultHandlers<Result, Name extends FaultName = FaultName> = {
   readonly [N in Name]: (fault: FaultOf<N>) => Result
 }
 
-/** Calls the handler of the fault's kind. */
 export function handleFault<Result, Name extends FaultName>(
   handlers: FaultHandlers<Result, Name>,
   fault: FaultOf<NoInfer<Name>>,
@@ -121,7 +120,6 @@ function valueText(type: Parameter['type'], value: ParameterValue): string {
   return typeof value === 'object' && value !== null ? describeLag(value) : String(value)
 }
 
-/** Lists each parameter of a fault with its name and value. */
 function setParameters(fault: Fault<unknown, unknown>): (readonly [string, Parameter, ParameterValue])[] {
   const values = fault as unknown as ParameterValues
   return Object.entries(faultSpec(fault.kind).parameters).map(([name, parameter]) => [

@@ -39,7 +39,7 @@ export interface ProxyOptions {
   readonly carriesWebSockets?: boolean
 }
 
-/** If a node has not started to respond within this time, the client gets a 504. */
+/** If a node's connection is silent for this long, the request is aborted. */
 export const RESPONSE_TIMEOUT_MS = 60_000
 
 export function createProxy({ handle, tls, carriesWebSockets = false }: ProxyOptions): HttpServer {

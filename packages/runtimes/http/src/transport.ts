@@ -32,9 +32,9 @@ export interface TransportOptions {
   readonly connectionsMax?: number
 }
 
-/** The maximum number of connections to one node. Further requests wait for a free connection. */
+/** The default limit of connections to one node. Further requests wait for a free connection. */
 const CONNECTIONS_MAX = 256
-/** The client waits longer than a node's own timeout, `max_request_duration`, which is 90 s. */
+/** The client waits longer than a node's own timeout, `max_request_duration`, which is 90 s by default. */
 const RESPONSE_TIMEOUT_MS = 120_000
 
 /**

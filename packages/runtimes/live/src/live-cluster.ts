@@ -139,7 +139,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     await threads.join([id])
   }
 
-  /** Kills a node that could not be reset, if it is still running. */
   const killNode = async (id: NodeId): Promise<void> => {
     if (threads.isRunning(id)) await threads.kill(id)
   }

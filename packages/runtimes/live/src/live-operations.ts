@@ -22,7 +22,7 @@ export interface LiveCluster {
    */
   readonly unsealKey: string | null
   /**
-   * The history records of the cluster's creation. The list is empty if the cluster was loaded from a data directory.
+   * The history records of the entries that the logs start with. A log that was loaded from a data directory has none.
    */
   readonly bootstrapRecords: readonly HistoryRecord[]
   readonly clock: Clock

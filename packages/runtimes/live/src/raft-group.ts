@@ -13,9 +13,9 @@ import type { Clock } from './machine/wall-clock.ts'
 
 export interface RaftGroup extends Members {
   readonly identity: ClusterIdentity
-  /** The data from the cluster's creation, or null if it was loaded from a data directory. */
+  /** The data from the start of the current log, or null if that log was loaded from a data directory. */
   readonly created: NewCluster | null
-  /** The first term of the current log. */
+  /** The first term of the log in `created`. */
   readonly firstTerm: Term
 }
 

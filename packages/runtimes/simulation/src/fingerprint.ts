@@ -77,7 +77,7 @@ function mixPlain(digest: number, value: unknown): number {
 }
 
 /**
- * Samples a string into 32 bits, from its length, two middle characters, and the last two, where times and MACs differ
+ * Samples a string into 32 bits, from its length, two inner characters, and the last two, where times and MACs differ
  * first.
  */
 function sampleOf(text: string): number {

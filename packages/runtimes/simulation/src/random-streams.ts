@@ -92,8 +92,8 @@ class Sfc32 implements ResumableStream {
   }
 
   /**
-   * Takes as many bits as the bound has, and repeats until they are below it: unbiased, fewer than two rounds on
-   * average.
+   * Takes as many bits as `bound - 1` has, and repeats until they are below the bound: unbiased, fewer than two rounds
+   * on average.
    */
   below(bound: number): number {
     if (!Number.isSafeInteger(bound) || bound < 1) {

@@ -1,6 +1,8 @@
 /**
- * One or more clusters in simulated time, in one thread. All time comes from the kernel, all random numbers from named
- * streams of one seed. Invariant: the same options give the same history on every machine.
+ * One or more clusters in simulated time, in one thread. All time comes from the kernel, and all random numbers from
+ * one seed.
+ *
+ * Invariant: the same options give the same history on every machine.
  */
 
 import {

@@ -46,7 +46,7 @@ export interface FaultDeps {
   readonly observe: (record: HistoryRecord) => void
   readonly kernel: Kernel
   readonly crypto: CryptoPort
-  /** Faults that target a whole cluster, such as `restore`, apply to the primary. */
+  /** Faults that target a whole cluster, such as `restore`, apply to the cluster that started as the primary. */
   readonly primary: InitialCluster
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>
   readonly killed: ReadonlySet<NodeId>
@@ -71,7 +71,6 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
     return killed.has(id) ? null : node
   }
 
-  /** The pairs of nodes that a link connects, of which there may be many between two clusters. */
   const connected = (link: LinkId): ReturnType<typeof connectedNodes> => {
     const pairs = connectedNodes(link, [...nodes.keys()])
     if (pairs.length === 0) throw new Error(`there is no link ${link}: the nodes are ${[...nodes.keys()].join(', ')}`)

@@ -32,7 +32,7 @@ export interface SimulatedLinks {
   heal(link: LinkId): void
   /** Updates the links of a node after it was killed or restarted. */
   refresh(node: NodeId): void
-  /** Loses all messages between these nodes and heals all cuts, without notifications. */
+  /** Loses all messages and heals all cuts between these nodes, without notifications. */
   reset(members: readonly NodeId[]): void
 }
 

@@ -85,7 +85,6 @@ export class CallMemory {
     return known.call
   }
 
-  /** Returns the call with this id if it is still waiting for its reply. */
   find(id: number): CallRecord | undefined {
     return this.#open.find(id)?.call
   }

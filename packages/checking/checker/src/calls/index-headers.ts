@@ -91,7 +91,6 @@ export class IssuedIndexes {
     return readOpenBaoHeader(value, this.#cluster)
   }
 
-  /** Records that a server issued this value in a reply. */
   add(value: string, call: CallRecord, reply: ReplyRecord): void {
     const { local, replicated } = this.#read(value) ?? UNREADABLE
     const firstReply = this.#renumberings === 0 ? null : (this.#findFirstReply(value) ?? reply)
@@ -133,7 +132,7 @@ export class IssuedIndexes {
 
   /**
    * Returns a value's local index, without checking its signature or that it was issued. Returns null if the value is
-   * not of this cluster.
+   * missing, malformed or of another cluster.
    */
   localOf(value: string | null): number | null {
     if (value === null || value === '') return null
@@ -171,8 +170,8 @@ for (let sextet = 0; sextet < LETTERS.length; sextet++) SEXTETS[LETTERS.charCode
 
 /**
  * Returns a function that reads the indexes from a value, `base64("v1:cluster:local:replicated:mac")`
- * (docs/vault/formats.md#index-header-format). It decodes only the letters around them: values have 148 letters, and
- * every other reply has one.
+ * (docs/vault/formats.md#index-header-format). It decodes only the letters around them, because values are long and
+ * many replies have one.
  */
 function indexParser(cluster: ClusterId): (value: string) => NamedIndexes | null {
   const prefix = utf8(`v1:${cluster}:`)

@@ -5,7 +5,7 @@
 
 import { micros, type CallRecord, type EntryFact, type EntryRecord, type Micros } from '@fourtwelve/protocol'
 
-/** Whether a call reads or writes the data of a secret. */
+/** Whether a path has the form `MOUNT/data/...`, like the data of a KV version 2 secret. */
 export const isSecretPath = ({ path }: Pick<CallRecord, 'path'>): boolean =>
   path.startsWith('/data/', path.indexOf('/'))
 

@@ -140,8 +140,8 @@ export function checkFinalStates({ killed }: RunFacts, check: (end: RunEnd) => C
 }
 
 /**
- * Checks that all nodes that should run are running, have exactly one active node, and have that node's log. Returns
- * null if so, and otherwise a counterexample that starts with the steps in `causes`.
+ * Checks that the nodes in `up` are running, that exactly one is active, and that their logs agree and reach the
+ * required index. Returns null if so, and otherwise a counterexample that includes the steps in `causes`.
  */
 export function findDivergence(
   { up: states, required, head }: RunEnd,

@@ -1,4 +1,4 @@
-/** The writes of secrets that a cluster has acknowledged to clients, in the order of its log. */
+/** The most recent writes of secrets that a cluster has acknowledged to clients, in the order of their replies. */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
 

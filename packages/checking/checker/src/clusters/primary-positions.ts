@@ -40,7 +40,7 @@ export class PrimaryPositions {
     this.#positions.push({ entry: record, primaryIndex: record.primaryIndex })
   }
 
-  /** Whether this cluster has copied nothing from a primary. It is false for a current or former secondary. */
+  /** Whether the cluster's current log has no entry that was copied from a primary. */
   get isEmpty(): boolean {
     return this.#positions.length === 0 && this.#isComplete
   }

@@ -90,7 +90,7 @@ export class Replication<Facts extends OtherCluster> {
     return this.#others.length > 0
   }
 
-  /** The cluster whose log this one copies, if it is a secondary. Null if unknown. */
+  /** The cluster whose log this one copies whenever it is a secondary. It can also be set for a current primary. */
   get primary(): Facts | null {
     return this.#mayHaveNewRole && this.#others.length > 1 ? null : this.#primary
   }
@@ -105,12 +105,10 @@ export class Replication<Facts extends OtherCluster> {
     return this.#mayBeFiltered
   }
 
-  /** Finds which other cluster has issued this `X-Vault-Index` value, if any. */
   indexOfOther(value: string): FromElsewhere<Facts, IssuedIndex> | undefined {
     return this.#find((facts) => facts.indexes.find(value))
   }
 
-  /** Finds which other cluster has created this token, if any. */
   tokenOfOther(token: CallRecord['token']): FromElsewhere<Facts, TokenOrigin> | undefined {
     return this.#find((facts) => facts.tokens.of(token))
   }

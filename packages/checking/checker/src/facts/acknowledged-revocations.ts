@@ -25,7 +25,7 @@ export interface AcknowledgedRevocation {
   readonly token: TokenRecord
   readonly call: CallRecord
   readonly reply: ReplyRecord
-  /** The lowest log index that is known to include the revocation, or null if none is known yet. */
+  /** A log index that is known to include the revocation, or null if none is known yet. */
   index: number | null
 }
 
@@ -35,7 +35,6 @@ export class AcknowledgedRevocations {
   #withoutIndex: AcknowledgedRevocation[] = []
   #mayBeLost = false
 
-  /** Notes whether a request that was just sent may undo revocations. */
   observe({ method, path }: CallRecord): void {
     if (method !== 'GET' && path.startsWith('sys/') && MAY_LOSE_STATE.test(path)) this.#mayBeLost = true
   }
@@ -62,7 +61,9 @@ export class AcknowledgedRevocations {
     if (this.#withoutIndex.length > REVOKED_MAX) this.#withoutIndex.shift()
   }
 
-  /** The revocation of a token, if it was acknowledged before a request was sent. */
+  /**
+   * Returns a token's revocation if it was acknowledged before `call` was sent, unless it may have been undone since.
+   */
   find(token: TokenRecord, call: CallRecord): AcknowledgedRevocation | undefined {
     const id = idOf(token)
     const revocation = id === undefined || this.#mayBeLost ? undefined : this.#revoked.get(id)

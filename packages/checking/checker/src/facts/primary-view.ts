@@ -16,7 +16,7 @@ export class PrimaryView {
   #first: ClusterName | null = null
 
   /**
-   * Returns the record as the first cluster sees it, or null if it does not concern that cluster. If there is only one
+   * Returns the record as the first cluster sees it, or null for a record that can be skipped. If there is only one
    * cluster, the record is returned unchanged.
    */
   of(record: HistoryRecord): HistoryRecord | null {

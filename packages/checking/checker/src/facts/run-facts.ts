@@ -170,7 +170,10 @@ export class RunFacts {
     return lastWritten === 0 && isFinal ? undefined : this.#writes.find(lastWritten ?? 0, call.id)
   }
 
-  /** The request that an entry belongs to. Undefined if it has none, and if the entry is lost. */
+  /**
+   * Returns the writes of the request that wrote an entry. Returns undefined if no request did, or if the entry was
+   * lost or is no longer kept.
+   */
   writeAt({ index, request }: EntryRecord): RequestWrite | undefined {
     const write = this.#writes.at(index)
     return write?.request === request ? write : undefined
@@ -249,16 +252,16 @@ export class RunFacts {
   }
 
   /**
-   * Returns whether a reply's data is from exactly the index in its `applied` field. With Consul storage, reads can be
-   * newer. A standby that does not know its index after an election reports 0 (`index_after_election`).
+   * Returns whether a reply's data is known to be from exactly the index in its `applied` field. With Consul storage,
+   * reads can be newer. A standby that does not know its index after an election reports 0 (`index_after_election`).
    */
   appliedMatchesReads({ applied }: ReplyRecord): boolean {
     return this.#switches.storage === 'raft' && applied !== undefined && applied > 0
   }
 
   /**
-   * Returns whether the serving node was the active node during the whole request. A deposed node may still believe
-   * that it is active.
+   * Returns whether the serving node is known to have been the active node during the whole request. A deposed node may
+   * still believe that it is active.
    */
   isServedByActive(call: CallRecord, reply: ReplyRecord): boolean {
     const { servedBy, node = call.node, forwarded } = reply

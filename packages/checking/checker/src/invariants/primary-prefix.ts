@@ -79,7 +79,6 @@ function checkSecret(key: string, position: PrimaryPosition, primary: RunFacts, 
   return versionOf(here) === versionOf(there) ? 'ok' : explain(key, here, there, position, primary)
 }
 
-/** Returns a secret's state at a log index, or null if that part of the log is unknown. */
 function stateOf(key: string, index: number, { ledger }: RunFacts): SecretState | 'none' | null {
   if (!ledger.knows(index)) return null
   return ledger.secret(key)?.at(index) ?? (ledger.hasAllSecrets ? 'none' : null)

@@ -68,7 +68,10 @@ export const PROMOTION_KEEPS_WRITES: Invariant = {
   },
 }
 
-/** Returns the last write of each secret, except for secrets that the primary had deleted by the index `copied`. */
+/**
+ * Returns the last write of each secret, if the primary is known to have had that version or a later one at the index
+ * `copied`.
+ */
 function lastOfEach(
   writes: readonly AcknowledgedWrite[],
   copied: number,

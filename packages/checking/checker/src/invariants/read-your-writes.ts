@@ -14,7 +14,7 @@ import type { Unchecked } from '../skips/reasons.ts'
 
 interface Write {
   readonly version: number
-  /** The index that the reply returned; null for none. */
+  /** The local index in the reply's `X-Vault-Index`, if it has one of this cluster. */
   readonly index: number | null
   /** In a secondary, the index of the primary's log that the write's `X-Vault-Index` requires. Otherwise, it is 0. */
   readonly ofPrimary: number
@@ -58,7 +58,7 @@ export const READ_YOUR_WRITES: Invariant = {
   },
 }
 
-/** Says why a read that no active node served is not known to require the index of the session's write. */
+/** Says why a read is not known to require the index of the session's write. */
 function whyNotRequired(call: CallRecord, written: number | null, facts: RunFacts): Unchecked {
   if (call.index.length === 0) return 'not-applicable'
   if (!facts.checksIndexes || (facts.anyIndexSuffices && call.index.length > 1)) return 'switched-off'

@@ -1,9 +1,9 @@
 /**
  * Checks the version in replies to reads and writes of secrets. A deleted version returns 404, any other 200.
  *
- * Not checked: with Consul storage, where reads are ahead of the applied index; after a mount may have been removed,
- * because a path may lead to another secret then; and whether a version is deleted if that happens within a second of
- * the request, or if a clock is skewed.
+ * Reads are not checked with Consul storage, where they are ahead of the applied index, or after a mount may have been
+ * removed, because a path may then lead to another secret. Whether a version is deleted is not checked if that happens
+ * during the request or in the second before it, or if a clock is skewed.
  */
 
 import { MICROS_PER_SECOND, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'

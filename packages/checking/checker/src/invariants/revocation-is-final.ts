@@ -97,7 +97,9 @@ function checkUse(
     )
 }
 
-/** An acknowledged revocation must be in the log, unless the token did not exist yet, or had expired. */
+/**
+ * Checks that an acknowledged revocation is in the log. A token that did not exist yet or may have expired is skipped.
+ */
 function checkRevocation(call: CallRecord, reply: ReplyRecord, applied: number, facts: RunFacts): CheckResult {
   const requested = revokedToken(call)
   if (requested === undefined || !isSuccess(reply)) return 'not-applicable'

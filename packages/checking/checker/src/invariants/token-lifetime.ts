@@ -145,7 +145,7 @@ function checkMaxTtl(ttl: Micros | null, entry: EntryRecord, token: TokenLifecyc
     )
 }
 
-/** Checks the uses left in the committed log: each use takes one, and a revocation all. */
+/** Checks the uses left in the committed log: a write takes at most one, unless it revokes the token. */
 function checkCount(uses: number, entry: EntryRecord, token: TokenLifecycle): CheckResult {
   const { id, uses: before, revokedBy } = token
   const isRevoked = revokedBy !== null

@@ -136,7 +136,7 @@ function checkPlace(place: LogPlacement, record: AppliedRecord, progress: Progre
     case 'ahead':
       if (progress.early === null) progress.earlyCommit = null
       progress.early ??= record
-      // `checkEarly` judges this state when the node's next record shows whether it became the leader.
+      // `checkEarly` judges this state when later records show whether the node became the leader.
       return 'not-applicable'
     case 'beyond':
     case 'elsewhere':

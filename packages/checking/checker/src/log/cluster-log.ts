@@ -1,10 +1,8 @@
 /**
  * Rebuilds the cluster's log from history records: the committed log, and a branch for each leader's uncommitted
- * entries.
- *
- * Invariants:
- * - Committed entries never change. A former leader's uncommitted entries are discarded.
- * - After a violation the log is not followed any further, until `renumber` starts a new one.
+ * entries. Invariants:
+ * - Committed entries never change.
+ * - After a violation for which `breaksLog` is true, the log is not followed until `renumber` starts a new one.
  *
  * If the history starts in the middle of a log, entries from before are unknown and never count as a violation.
  */
@@ -72,12 +70,10 @@ export class ClusterLog {
     return this.#isFollowed
   }
 
-  /** Whether the history had no entry yet. */
   get isEmpty(): boolean {
     return this.#branches.length === 0
   }
 
-  /** The last committed index. */
   get committed(): number {
     return this.#committed.head
   }

@@ -55,7 +55,7 @@ export class CommittedChain {
   }
 }
 
-/** A branch keeps the chains of committed entries until it has at least this many, and then frees them together. */
+/** A branch that still has uncommitted entries frees the chains of committed ones in batches of at least this many. */
 const COMMITTED_HELD_MAX = 1024
 
 /**
@@ -120,7 +120,6 @@ export class Branch {
 /** The number of recent entries that are kept for counterexamples. */
 const ENTRIES_KEPT = 64
 
-/** The entries that were written last, for counterexamples. */
 export class RecentEntries {
   readonly #entries: EntryRecord[] = []
   #seen = 0

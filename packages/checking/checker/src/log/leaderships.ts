@@ -55,7 +55,6 @@ export class Leaderships {
   readonly #last = new Map<NodeId, Leadership>()
   #newest: Leadership | null = null
 
-  /** Takes the next record, and returns what is wrong with it. */
   observe(record: HistoryRecord): LeaderViolation | null {
     switch (record.kind) {
       case 'entry':

@@ -1,4 +1,4 @@
-/** What can be wrong with the cluster's log. Each kind is explained by one invariant. */
+/** What can be wrong with the cluster's log. The invariants turn these violations into counterexamples. */
 
 import type { CommitRecord, EntryRecord, LeadRecord } from '@fourtwelve/protocol'
 import type { Leadership, LeaderViolation } from './leaderships.ts'

@@ -46,7 +46,6 @@ export class TokenLedger {
     this.#listeners.push(listener)
   }
 
-  /** The last committed index. */
   get committed(): number {
     return this.#committed
   }

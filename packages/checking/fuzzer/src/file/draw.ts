@@ -41,7 +41,6 @@ const SHAPES = [
   ['changing', 1],
 ] as const
 
-/** Returns conditions with random lags, but without fixed routes or faults. */
 export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Conditions {
   const shape = dice.weighted(SHAPES)
   const same = shape === 'same' ? drawTime(dice, lag) : lag.max
@@ -101,8 +100,8 @@ function drawRoute(dice: Dice, scenario: Scenario, client: ClientLoad): readonly
 export const findShortestOutage = ({ outage }: Bounds): Micros => micros(Math.max(outage.min, MICROS_PER_MS))
 
 /**
- * Returns those of `times` at which the scenario may have a fault: not before its first hand-over, and before its
- * `duration` ends.
+ * Returns those of `times` at which the scenario may have a fault: not while writers wait for their readers' head start
+ * (`measureLead`), and before its `duration` ends.
  */
 export function listFaultTimes({ clients, duration }: Scenario, times: readonly Micros[]): readonly Micros[] {
   const first = Math.max(0, ...clients.map((client) => measureLead(client, clients)))

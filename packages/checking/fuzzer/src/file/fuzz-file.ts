@@ -81,9 +81,9 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
 const UNLUCKY_JOBS = 20
 
 /**
- * Runs the scenario for one seed, and stops at the first run that breaks an expectation. It tries short runs with fixed
- * routes if the scenario allows them, then the whole scenario with random lags, and then the same with faults if the
- * bounds name any.
+ * Runs the scenario for one seed, and stops at the first run of full length that breaks an expectation. It tries short
+ * runs with fixed routes if the scenario allows them, then the whole scenario with random lags, and then the same with
+ * faults if the bounds name any.
  */
 export function simulateSeed(subject: Subject, seed: number, streams: Streams): FileSeed {
   const { scenario, bounds } = subject
@@ -111,7 +111,9 @@ export function simulateSeed(subject: Subject, seed: number, streams: Streams): 
   return { totals, last }
 }
 
-/** Returns why fuzzing this scenario cannot find anything, however many seeds are run, or null if it can. */
+/**
+ * Returns why fuzzing this scenario cannot find anything, however many seeds are run, or null if no reason is known.
+ */
 export function findObstacle(scenario: Scenario, { lag, faults }: Bounds): string | null {
   const { clients, steps, expect } = scenario
   const expects = steps.some((step) => step.kind === 'request' && step.request.expect !== null)

@@ -41,8 +41,8 @@ export class Search {
   }
 
   /**
-   * Returns whether `trial` breaks the expectation that is being shrunk, or one that `isSame` accepts. It does not
-   * change `best`.
+   * Returns whether `trial` breaks an expectation that `isSame` accepts, by default the one being shrunk. Once the
+   * budget is used up, it returns false for any new trial. It does not change `best`.
    */
   shows(trial: Trial, isSame: IsSame = ({ name }) => name === this.broken.name): boolean {
     const known = this.#known.get(JSON.stringify([trial.file, trial.conditions]))
@@ -71,7 +71,6 @@ export class Search {
     return true
   }
 
-  /** Attempts the changes in order until one is accepted, and returns whether one was. */
   attemptAny(changes: Iterable<Partial<Trial>>, isFair?: IsFair, isSame?: IsSame): boolean {
     for (const change of changes) if (this.attempt(change, isFair, isSame)) return true
     return false

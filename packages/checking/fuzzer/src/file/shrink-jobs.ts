@@ -32,8 +32,8 @@ const editClients = (file: JsonObject, edit: (client: WrittenClient) => WrittenC
   setClients(file, listClients(file).map(edit))
 
 /**
- * Returns the trial under harmless conditions: without lag, fixed routes or generated faults, and with every client
- * sending to the active node. If it still fails, the generated conditions are not the cause.
+ * Returns the trial under harmless conditions: without lag, fixed routes or generated faults, and with `active-only`
+ * routing for every client. If it still fails, the generated conditions are not the cause.
  */
 export function calmDown({ file, conditions }: Trial): Trial {
   const clients = listClients(file).map((client) => ({ ...client, routing: 'active-only' }))
@@ -152,8 +152,8 @@ function listQuickJobs({ best }: Search, change: Partial<Trial>): readonly Parti
 }
 
 /**
- * Returns one draw, a number from 0 to 1, for each position in the flow's lists of pauses. They are sorted by the total
- * of the pauses that they select, shortest first.
+ * Returns one draw, a number from 0 to 1, for each position in the flow's longest list of pauses. They are sorted by
+ * the total of the pauses that they select, shortest first.
  */
 function sortDraws({ flow }: ClientLoad): readonly number[] {
   const length = Math.max(...flow.map(({ longerPauses = [] }) => longerPauses.length))

@@ -63,7 +63,7 @@ export interface SimulatedRun {
   /** The result of the run, or null if an error stopped it. */
   readonly result: FileRun | null
   readonly broken: readonly Broken[]
-  /** The times at which requests were sent, in ascending order. */
+  /** The distinct times at which requests were sent, in ascending order. */
   readonly times: readonly Micros[]
   readonly faultTimes: ReadonlySet<Micros>
 }

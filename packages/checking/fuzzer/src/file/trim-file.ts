@@ -45,7 +45,7 @@ export function trimFile(search: Search): void {
     );
   const { file, conditions, scenario } = search.best
   const [{ standbys }, ...others] = scenario.topology
-  // Try a single standby only if there are no faults, because with a fault the number of nodes decides whether a
+  // Try a single standby only if there is one cluster and no fault. With a fault, the number of nodes decides whether a
   // majority is left.
   if (standbys > 1 && others.length + scenario.faults.length === 0) {
     const one = { ...conditions, lags: { n1: findHighestLag(conditions) } }

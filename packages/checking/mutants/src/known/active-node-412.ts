@@ -1,4 +1,7 @@
-/** The active node returns 412 for a token that is not committed yet. */
+/**
+ * The active node returns 412 for a token whose index is among its newest log entries, as if they were not committed
+ * yet.
+ */
 
 import type { CryptoPort } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'

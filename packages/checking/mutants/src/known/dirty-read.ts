@@ -1,4 +1,4 @@
-/** A standby returns a secret that it has persisted but not applied. */
+/** A standby returns a secret that is in its log but not applied. */
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { NodeState } from '@fourtwelve/vault-node'

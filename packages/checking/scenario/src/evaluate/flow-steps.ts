@@ -35,7 +35,7 @@ export interface FlowStep {
   stale: number
   /** The number of stale reads that lacked a write which their job depends on. */
   missed: number
-  /** The number of attempts for each status, without those that a node refused because it is behind. */
+  /** The number of responses with each status, without the refusals of a node that is behind. */
   readonly statuses: Map<number, number>
 }
 

@@ -63,11 +63,12 @@ export class JobRecord {
   }
 
   /**
-   * Records a finished operation, and updates the job's outcome.
+   * Records a finished operation, and updates the job's outcome. `isSuccess` says whether the final response, after all
+   * retries, was as expected.
    *
-   * `isSuccess` says whether the final response, after all retries, was as expected. `submitsHanded` says whether the
-   * request sends a value that another job handed over, such as a ciphertext. If a node accepts such a value, it has
-   * all that this job needs from the other, so the read does not count as stale.
+   * `submitsHanded` says whether the request sends a value that another job handed over, such as a ciphertext. If a
+   * node accepts such a value, it has all that this job needs from the other, so the read does not count as a missed
+   * hand-over.
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)

@@ -37,7 +37,6 @@ export class Latencies {
     this.#stride *= 2
   }
 
-  /** Returns the kept values in increasing order. */
   sorted(): Float64Array {
     this.#sorted ??= Float64Array.from(this.#kept).sort()
     return this.#sorted

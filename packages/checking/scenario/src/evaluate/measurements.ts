@@ -38,7 +38,7 @@ const noCounts = (): Counts => Object.fromEntries(COUNTED.map((name) => [name, 0
 interface Tally {
   readonly counts: Counts
   readonly latencies: Latencies
-  /** The durations of the jobs that did not fail. */
+  /** The durations of the jobs that did not fail, without the time that they waited for a hand-over. */
   readonly jobTimes: Latencies
 }
 
@@ -136,7 +136,6 @@ export class Measurements {
     return this.#missedWrites
   }
 
-  /** Counts a finished operation. */
   operation(client: string, end: OperationEnd, isExpected: boolean): void {
     const served = end.last?.kind === 'reply' ? end.last.value : null
     const status = served?.reply.status ?? 0
@@ -151,7 +150,6 @@ export class Measurements {
     }
   }
 
-  /** Counts a finished job. */
   job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
     for (const { counts, jobTimes } of this.#tallies(client)) {
@@ -176,7 +174,6 @@ export class Measurements {
     this.#all.counts.faults_skipped += 1
   }
 
-  /** Counts elections, log entries and write outages from the history. */
   observe(record: HistoryRecord): void {
     if (!isOfNode(record) || clusterOf(record.node) === this.#primary) this.#outages.observe(record)
     this.replicationLag.observe(record)
@@ -199,7 +196,6 @@ export class Measurements {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
   }
 
-  /** Returns the duration of the longest write outage. */
   writeOutage(): Micros {
     return this.#outages.longest()
   }
@@ -212,7 +208,6 @@ export class Measurements {
     return this.#all.latencies
   }
 
-  /** Returns the durations of all jobs that did not fail. */
   jobTimes(): Latencies {
     return this.#all.jobTimes
   }
@@ -232,7 +227,6 @@ export class Measurements {
     return this.#active.get(clusterOf(node)) === node
   }
 
-  /** Counts what is not simulated, and the reasons of rejections. */
   #explain(client: string, { reply, served }: ServedReply): void {
     if (served.unsupported !== undefined) this.#unsupported.add(served.unsupported)
     const { status } = reply

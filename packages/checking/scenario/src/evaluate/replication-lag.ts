@@ -1,7 +1,7 @@
 /**
  * Measures the replication lag of each node: the time from a commit to its apply. Between clusters, it is the time from
- * a commit in the primary to its copy. The samples are spread evenly in time, so that a burst of writes does not count
- * more than the time that it takes.
+ * a commit in the primary to its copy. At most one commit is kept for each interval of SAMPLED_EVERY, so that a burst
+ * of writes does not dominate the samples.
  */
 
 import {
@@ -21,15 +21,17 @@ import { Latencies } from './latencies.ts'
 
 export interface MeasuredLag {
   readonly lags: Latencies
-  /** How often the lag dropped, meaning that the node applied a backlog of commits all at once. */
+  /**
+   * How often the lag dropped by at least FALL_REPORTED_FROM, because the node applied a backlog of commits at once.
+   */
   readonly falls: number
   /** The largest drop of the lag and when it ended, or null if there was none. */
   readonly longestFall: { readonly by: Micros; readonly at: Micros } | null
 }
 
 /**
- * Only the last commit in each interval of this length is sampled. With the lag `raft`, the other commits are applied
- * early, when the next entry arrives.
+ * Only the last commit in each interval of this length is kept for sampling. With the lag `raft`, the other commits are
+ * applied early, when the next entry arrives.
  */
 const SAMPLED_EVERY = milliseconds(10)
 /**

@@ -78,7 +78,7 @@ export class WriteOutages {
     }
   }
 
-  /** An outage at the end of the run lasts until the last write was sent or ended. */
+  /** Returns the length of the longest outage. One that has not ended counts until the last write was sent or ended. */
   longest(): Micros {
     return micros(Math.max(this.#longest, this.#lengthUntil(this.#last)))
   }

@@ -17,7 +17,7 @@ export interface Scenario {
   readonly seed: number
   /** How long clients send requests. Null only without clients: then the run ends after its steps. */
   readonly duration: Micros | null
-  /** How long the run continues after the last request, so that the standbys can catch up. */
+  /** How long the run continues after its duration, steps and clients have ended, so that the standbys can catch up. */
   readonly cooldown: Micros
   readonly topology: Topology
   readonly lag: LagPlan
@@ -166,7 +166,7 @@ export type Step =
   | { readonly kind: 'wait'; readonly for: Micros; readonly note: string | null }
   /** Waits until the node has applied everything that was committed when the step started. */
   | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
-  /** Waits until this node is active, or any node if `node` is null. */
+  /** Waits until this node is active, or any node of the first cluster if `node` is null. */
   | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
   /** The next step starts immediately, even if the fault lasts. */
   | {
@@ -186,7 +186,7 @@ export interface ClientLoad {
   /** The number of sessions, or null for a new session for each job. */
   readonly sessions: number | null
   readonly arrival: Arrival
-  /** The maximum number of jobs to start, or null if only the duration limits them. */
+  /** The maximum number of jobs to start, or null for no such limit. */
   readonly flowsMax: number | null
   /** The cluster that receives the client's requests, unless a request names another. */
   readonly cluster: ClusterName
@@ -297,13 +297,13 @@ export interface RepeatedFault {
   readonly every: Micros
   /** The first fault starts one interval after this time. */
   readonly from: Micros
-  /** No fault starts at or after this time. With null, faults continue for the whole run. */
+  /** No fault starts at or after this time. With null, faults continue until all faults end. */
   readonly until: Micros | null
   /** The range of each fault's duration, or null if all are one-time actions. */
   readonly for: { readonly min: Micros; readonly max: Micros } | null
   /** One of these faults is chosen each time. The list is never empty. */
   readonly faults: readonly PlannedFault[]
-  /** Never kill or pause more than a minority of the nodes at once. */
+  /** If true, this row does not kill, pause or restart a node when that could leave its cluster without a majority. */
   readonly keepsQuorum: boolean
 }
 
@@ -312,7 +312,7 @@ export interface Expectation {
   readonly thresholds: readonly Threshold[]
   /** The thresholds for a live run, or null to use `thresholds`. */
   readonly liveThresholds: readonly Threshold[] | null
-  /** If one of these does not hold, the run is inconclusive. */
+  /** If one of these does not hold, a run that does not fail is inconclusive. */
   readonly mustHappen: readonly CountCondition[]
 }
 

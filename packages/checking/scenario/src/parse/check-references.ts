@@ -65,7 +65,6 @@ function reservedName(name: string, path: Path): Finding[] {
     : []
 }
 
-/** The part of the request that uses the name. */
 function placeOf(where: NameUse['where'], { method }: RequestTemplate): Path {
   switch (where) {
     case 'path':
@@ -130,7 +129,7 @@ function runLength(scenario: Scenario): Finding[] {
   return [...tooManyFlows(scenario, duration), ...lateFaults(scenario, duration)]
 }
 
-/** The maximum number of jobs that one client may start in a run. */
+/** The maximum number of jobs that a client's rate may give over the scenario's duration. */
 const FLOWS_MAX = 5_000_000
 
 function tooManyFlows({ clients }: Scenario, duration: number): Finding[] {
@@ -172,7 +171,6 @@ function missingFaults({ server, steps, faults }: Scenario): Finding[] {
 const hasSomethingToRun = ({ steps, clients }: Scenario): Finding[] =>
   steps.length > 0 || clients.length > 0 ? [] : [problem([], 'nothing to run: add `steps` or `clients`')]
 
-/** Creates the finding for an unknown name. It suggests a similar name, or else lists the known names. */
 function unknownName(path: Path, message: string, name: string, known: readonly string[]): Finding {
   const suggestion = closestMatch(name, known)
   const names = known.filter((other) => other !== SESSION_NAME)

@@ -1,4 +1,4 @@
-/** Parses a scenario file. Never throws: returns the scenario, or all problems with their places. */
+/** Parses a scenario file. Never throws: returns the scenario, or its problems with their places. */
 
 import { isJsonObject, upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { checkReferences } from './check-references.ts'
@@ -15,7 +15,7 @@ import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.t
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
 
 export interface ParseOptions {
-  /** The file's name, which starts every error message and gives the scenario its default name. */
+  /** The file's name, which error messages show and which gives the scenario its default name. */
   readonly file: string
   /** Reads CSV files of traces, relative to the scenario file. Without it, traces are rejected. */
   readonly traces?: TraceSource

@@ -31,7 +31,7 @@ import { readYaml } from './yaml-source.ts'
 import { LEGACY_FAULT_BODY, LEGACY_LAG_PLAN, LEGACY_SERVE_CONFIG } from './legacy-keys.ts'
 
 export interface ServeConfigOptions {
-  /** The file's name, which starts every error message. */
+  /** The file's name, for error messages. */
   readonly file: string
   /** Reads CSV files of traces, relative to the file. Without it, traces are rejected. */
   readonly traces?: TraceSource
@@ -66,7 +66,7 @@ export function parseServeConfig(
 const given = ([key, value]: readonly [string, number | null]): readonly Setting[] =>
   value === null ? [] : [[key, String(value)]]
 
-/** Parses `400ms`, `raft`, or a distribution in YAML. */
+/** Parses a lag as a scenario file writes it, such as `400ms`, `raft`, or a distribution in YAML. */
 export function parseLagText(
   text: string,
   topology: Topology,

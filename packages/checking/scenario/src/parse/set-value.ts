@@ -79,7 +79,7 @@ const fail = (error: string, suggestion: string | null = null): Failure => ({ er
  */
 export type ShortNames = Readonly<Record<string, (file: JsonObject) => Result<readonly Path[]>>>
 
-/** `--set lag=...` changes the lag of all links that the file does not list separately. */
+/** `--set lag=...` changes the default lag, and keeps the lags that the file lists for single links. */
 const lag: ShortNames[string] = (file) => {
   const { lag: written } = file
   const byLink = isJsonObject(written) && !Object.hasOwn(written, 'dist')

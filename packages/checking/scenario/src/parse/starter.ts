@@ -1,6 +1,6 @@
 /**
- * The scenario that `fourtwelve init --full` writes: a new token on a lagging standby, with a comment on every key.
- * The blocks that are commented out are valid too.
+ * The scenario that `fourtwelve init --full` writes: a new token on a lagging standby, with comments that explain the
+ * keys. The blocks that are commented out are valid too.
  */
 
 export const STARTER_SCENARIO = `# yaml-language-server: $schema=./scenario.schema.json

@@ -10,7 +10,7 @@ import { readYaml, type Source } from './yaml-source.ts'
 import { findWrittenPath } from './legacy-keys.ts'
 
 export interface ValidateOptions<T> {
-  /** The file's name, which starts every error message. */
+  /** The file's name, for error messages. */
   readonly file: string
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]

@@ -1,5 +1,6 @@
 /**
- * Suggestions for "did you mean". A suggestion differs in at most a third of the characters. Ignores case, `-` and `_`.
+ * Suggestions for "did you mean". A suggestion differs in at most a third of the characters, or in one. Case is
+ * ignored, and `-` counts as `_`.
  */
 
 /** Longer words get no suggestion, because the time for the comparison is quadratic. */

@@ -31,7 +31,10 @@ import { createDeadlines, type Deadlines } from './deadlines.ts'
 /** The index values that a client remembers. Sessions can share one. */
 export interface SessionMemory {
   states: IndexMemory
-  /** A separate memory for each cluster. It is null unless the client's policy has `sharedBy: 'session-in-cluster'`. */
+  /**
+   * A separate memory for each cluster, created on first use if the client's policy has
+   * `sharedBy: 'session-in-cluster'`.
+   */
   byCluster: Map<ClusterName, SessionMemory> | null
 }
 

@@ -69,7 +69,6 @@ export function saveFrom(template: RequestTemplate, reply: VaultReply, saved: Sa
   return missing
 }
 
-/** Returns undefined if the body has no value at this path. */
 export function valueAt(body: JsonValue, path: BodyPath): JsonValue | undefined {
   let value: JsonValue | undefined = body
   for (const key of path) {

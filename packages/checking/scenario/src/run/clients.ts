@@ -1,6 +1,7 @@
 /**
- * Runs the clients of a scenario. Each client repeats its flow of requests at a rate, in a closed loop, or whenever a
- * writer that it waits for starts a job. No new job arrives after the scenario's duration.
+ * Runs the clients of a scenario. Each client runs its flow of requests once, at a rate, in a closed loop, or whenever
+ * a writer that it waits for starts a job. No new job arrives after the scenario's duration, but a reader's `ahead` can
+ * delay the start of a job beyond it.
  */
 
 import { sampler, type Cluster } from '@fourtwelve/runtime-contract'
@@ -125,8 +126,8 @@ function createRunner(
   }
 
   /**
-   * Starts a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. It stops at the
-   * scenario's duration or the client's `flows_max`.
+   * Schedules a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. It stops at
+   * the scenario's duration or the client's `flows_max`.
    */
   const arrive = (nextTime: () => Micros): void => {
     const next = (nth: number): void => {

@@ -30,7 +30,6 @@ const describeLasting = (lasting: Micros | 'forever'): string =>
 const lengthText = ({ min, max }: { readonly min: Micros; readonly max: Micros }): string =>
   min === max ? formatDuration(min) : `${formatDuration(min)} to ${formatDuration(max)}`
 
-/** Returns an empty string for a fault of the whole cluster. */
 function targetText(fault: PlannedFault): string {
   if ('node' in fault) return fault.node
   if (!('link' in fault)) return ''

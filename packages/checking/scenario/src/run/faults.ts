@@ -28,7 +28,6 @@ import {
 import { clusterOfTarget, resolveFault } from './resolve-target.ts'
 
 export interface FaultRunner {
-  /** Schedules the rows of `faults:`. */
   start(rows: readonly FaultRow[]): void
   /**
    * Injects a fault now, and ends it after `lasting`. Returns null if it is skipped, because no node matches its target
@@ -41,7 +40,7 @@ export interface FaultRunner {
   endAll(): void
 }
 
-/** Intervals between repeated faults differ from the mean by up to this share. */
+/** The interval that is drawn between repeated faults differs from the mean by up to this share. */
 const JITTER = 0.5
 
 /** Faults after which a node cannot vote. */

@@ -16,7 +16,9 @@ export interface Handed {
 export class HandOver {
   /** The value of `${session}`, which the writer's job and all jobs that wait for it share. */
   readonly session: string
-  /** What the writer has handed over. It is undefined until the write has ended, and null if the write failed. */
+  /**
+   * What the writer has handed over. It is undefined until `settle`, and null if the write failed or was never sent.
+   */
   #handed: Handed | null | undefined
   readonly #waiting: ((handed: Handed | null) => void)[] = []
 

@@ -32,7 +32,7 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
 
 /**
  * Runs a job, and calls `done` with its record. `done` gets null instead if the job was abandoned because the write
- * that it waited for failed.
+ * that it waited for failed or was never sent.
  */
 export function runJob(
   cluster: Cluster,

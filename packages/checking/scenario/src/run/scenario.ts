@@ -71,7 +71,6 @@ const tapRequests = (cluster: Cluster, onExchange: OnExchange): Cluster => ({
     }),
 })
 
-/** Returns the active node of each cluster that has one. */
 function activeNodes(cluster: Cluster): readonly NodeId[] {
   const statuses = cluster.state()
   return [...new Set(cluster.nodes.map(clusterOf))].flatMap((name) => activeNode(statuses, name) ?? [])
@@ -110,7 +109,8 @@ function start(
     if (running === 0) coolDown()
   }
   const stepsEnded = (): void => {
-    // Without clients and cooldown, the run ends with the state after its last step.
+    // Without clients or a check of the final state, faults are not ended, so the run ends with the state after its
+    // last step.
     if (hasFaults(scenario) && (clients.length > 0 || checksFinalState)) {
       const rest = untilDuration()
       if (rest === 0) faults.endAll()

@@ -44,8 +44,8 @@ export interface StepResult {
   /** The reply is null if the step sent no request. */
   readonly reply: StepReply | null
   /**
-   * The verdict is `done` for a step without expectations, and `inconclusive` if its request needs a feature that is
-   * not simulated.
+   * The verdict is `done` for a step that has no expectations and did not fail. It is `inconclusive` if the step's
+   * request needs a feature that is not simulated.
    */
   readonly verdict: 'pass' | 'fail' | 'done' | 'inconclusive'
   readonly failures: readonly string[]
@@ -73,12 +73,12 @@ export interface StepReply {
 }
 
 /**
- * `wait_until` polls at this interval, or at a thousandth of the time that it has waited, so that long waits stay
- * cheap.
+ * `wait_until` polls at this interval, or at a thousandth of the time that it has waited if that is longer, so that
+ * long waits stay cheap.
  */
 const POLL_INTERVAL: Micros = micros(MICROS_PER_MS)
 const POLL_SHARE = 1_000
-/** The time limit of `wait_until: applied`, which exceeds any lag that a scenario can have. */
+/** The time limit of `wait_until: applied`, which is twice the longest lag that a scenario can configure. */
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
 /** The time limit of `wait_until: active`, which is enough for many elections. */
 const ACTIVE_TIMEOUT: Micros = seconds(300)

@@ -1,11 +1,7 @@
 /**
- * The verdict of a run:
- * `fail` if an invariant is violated; otherwise
- * `inconclusive` if a request needed what is not simulated; otherwise
- * `fail` if a step fails; otherwise
- * `inconclusive` if a condition of `must_happen` does not hold, nothing was sent, or nothing was expected of the steps;
- * otherwise
- * `threshold-missed` or `pass`.
+ * The verdict of a run: `fail` if an invariant is violated; otherwise `inconclusive` if a request needed what is not
+ * simulated; otherwise `fail` if a step fails; otherwise `inconclusive` if a condition of `must_happen` does not hold,
+ * nothing was sent, or the scenario has neither clients nor expectations; otherwise `threshold-missed` or `pass`.
  */
 
 import type { InvariantResult } from '@fourtwelve/checker'

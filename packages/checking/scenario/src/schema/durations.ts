@@ -62,7 +62,7 @@ export const positiveDuration: z.ZodType<Micros> = duration.transform((time, con
   time > 0 ? time : addIssue(context, time, 'must be longer than 0s'),
 )
 
-/** `count` events in each `per`, at even intervals. */
+/** A rate of `count` events in each period `per`. */
 export interface Rate {
   readonly count: number
   readonly per: Micros

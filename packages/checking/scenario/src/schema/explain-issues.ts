@@ -100,7 +100,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   array: 'a list',
 }
 
-/** The maximum number of characters of a value that an error message quotes. */
+/** `describeValue` quotes at most this many characters of a text. */
 const TEXT_SHOWN = 40
 
 function describeValue(value: unknown): string {

@@ -43,7 +43,6 @@ export function namesUsedBy({ path, query, body, token, index, expect }: Request
 /** Caches the names that each request uses, because clients send the same few requests thousands of times. */
 const distinctNames = new WeakMap<RequestTemplate, readonly string[]>()
 
-/** The names in a request that are not saved. */
 export function unsavedNames(request: RequestTemplate, saved: ReadonlyMap<string, JsonValue>): readonly string[] {
   let names = distinctNames.get(request)
   if (names === undefined) {
@@ -56,7 +55,7 @@ export function unsavedNames(request: RequestTemplate, saved: ReadonlyMap<string
 /** This name is reserved: in a flow, `${session}` is the name of the job's session. */
 export const SESSION_NAME = 'session'
 
-/** Replaces all names in a text. Throws if one is not saved, which the parser has excluded. */
+/** Replaces all names in a text. Throws if one is not saved, so check the request with `unsavedNames` first. */
 export function fillPlaceholders(text: string, saved: ReadonlyMap<string, JsonValue>): string {
   if (!text.includes('${')) return text
   return text.replace(PLACEHOLDER, (_, escaped: string, name: string) => {

@@ -1,6 +1,6 @@
 /**
- * The schema of scenario files. It fills in all defaults, and the JSON Schema for editors is derived from it.
- * Unknown keys are errors, except in the bodies of requests.
+ * The schema of scenario files. It fills in all defaults, and the JSON Schema for editors is derived from it. Unknown
+ * keys are errors, except in free-form data such as the bodies of requests.
  */
 
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'

@@ -1,5 +1,5 @@
 /**
- * The configuration file of `serve`. It has the same keys as a scenario file, but `server` and `topology` are not
+ * The configuration file of `serve`. It has a scenario file's keys for the cluster, but `server` and `topology` are not
  * nested.
  */
 
@@ -32,7 +32,6 @@ const CLUSTER_NAMES = ['east', 'west', 'north', 'south'] as const
 export const SERVE_CLUSTERS_MAX: number = CLUSTER_NAMES.length
 const CLUSTERS_HELP = `Clusters with performance replication: ${CLUSTER_NAMES.join(', ')}. Default 1, which has no name.`
 
-/** Returns a topology of `clusters` clusters that each have `standbys` standbys. */
 export function serveTopology(clusters: number, standbys: number): Topology {
   const [first, ...others] = CLUSTER_NAMES.slice(0, clusters).map((name) => ({ name: clusterName(name), standbys }))
   return first === undefined || others.length === 0 ? oneCluster(standbys) : [first, ...others]
@@ -44,8 +43,8 @@ const raftLag = (topology: Topology): LagPlan => ({
 })
 
 /**
- * `serve` writes a replication canary every second, as Vault does and OpenBao does not. Scenarios leave it off, so that
- * nothing happens in a cluster that no client uses.
+ * By default, `serve` writes a replication canary every second, as Vault does and OpenBao does not. In scenarios it is
+ * off by default, so that nothing happens in a cluster that no client uses.
  */
 const WITH_CANARY = { replication_canary_write_interval_seconds: 1 }
 
@@ -65,7 +64,6 @@ function withQuickFailover(server: GivenServerConfig): GivenServerConfig {
   return { ...server, election_timeout, switches: { ...switches, failover: 'quick' } }
 }
 
-/** With `isForTests`, failovers are quick unless the configuration says otherwise. */
 export function serveConfigSchema(context: SchemaContext, isForTests = false): z.ZodType<ServeConfig> {
   return strictObject({
     dialect: dialectKey,

@@ -36,7 +36,7 @@ export interface GivenServerConfig extends Given<Omit<ServerConfig, 'replication
   readonly switches?: Given<Switches> | undefined
 }
 
-/** The limit of `logshipper_buffer_length`. It bounds memory, and is more entries than a run can write. */
+/** The limit of `logshipper_buffer_length`, which bounds memory. */
 const BUFFER_LENGTH_MAX = 10_000_000
 
 /** The longest interval between canary writes, in seconds. */

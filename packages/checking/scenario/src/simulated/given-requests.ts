@@ -1,4 +1,4 @@
-/** Writes the `given` data of a scenario or a configuration to the cluster, as requests with the root token. */
+/** Turns the `given` data of a scenario or a configuration into write requests, and checks their replies. */
 
 import {
   textsOf,

@@ -29,11 +29,14 @@ export interface ApplyGate {
   /** Returns the highest index that may be applied at `now`. During a hold, the result stops at the hold's limit. */
   due(now: Micros): WalIndex
   /**
-   * Returns the time at which `due` next increases, which may be in the past. Returns null if no commit is waiting, or
-   * if a hold blocks it.
+   * Returns the time at which the next waiting commit becomes due, which may be in the past. Returns null if no commit
+   * is waiting, or if a hold blocks it.
    */
   next(): Micros | null
-  /** Freezes `due` after `after` more entries. The gate still learns of commits, and their lag keeps elapsing. */
+  /**
+   * Lets `due` advance by at most `after` entries beyond its last result. The gate still learns of commits, and their
+   * lag keeps elapsing.
+   */
   hold(after?: number): void
   /** Ends `hold`: everything that became due meanwhile is due at once. */
   release(): void

@@ -54,9 +54,7 @@ interface DistributionSpec<P> {
   readonly sequence?: (parameters: P) => () => Micros
 }
 
-/**
- * The upper limit of every lag, sampled or configured. It keeps the sum of a few lags and a timestamp a safe integer.
- */
+/** The upper limit of a configured or sampled time. It keeps the sum of a few lags and a timestamp a safe integer. */
 export const MAX_LAG: Micros = seconds(365 * 86_400)
 
 const NO_TIME = micros(0)
@@ -198,7 +196,6 @@ export function quantileOf<D extends DistributionName>(distribution: Distributio
   return (p) => Math.min(MAX_LAG, quantile(p))
 }
 
-/** Returns why a distribution is invalid, or null if it is valid. */
 export function validateDistribution<D extends DistributionName>(distribution: DistributionOf<D>): string | null {
   const { parameters, validate } = DISTRIBUTIONS[distribution.dist]
   const values: Readonly<Record<string, unknown>> = distribution

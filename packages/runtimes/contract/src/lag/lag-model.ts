@@ -35,7 +35,7 @@ export type LagModel =
 export interface SampledLag {
   readonly kind: 'sampled'
   readonly distribution: Distribution
-  /** How long the link keeps one lag value before it moves to the next. This has no effect on a constant lag. */
+  /** How long each lag value lasts. A random lag may need longer (see `statedLag`), and a constant lag ignores this. */
   readonly changesEvery: Micros
   /** Periodic stalls that are added to the lag, or null. */
   readonly spikes: Spikes | null
@@ -104,7 +104,6 @@ export function statedLag(model: LagModel): StatedLag | null {
   return { quantile, changesEvery: randomLag(exact, changesEvery, 0).sliceTime, values: SLICES }
 }
 
-/** Returns why a lag model is invalid, or null if it is valid. */
 export function validateLag(model: LagModel): string | null {
   if (model.kind === 'raft') return null
   const { distribution, changesEvery, spikes } = model

@@ -8,7 +8,8 @@ import { constantLag, type LagModel } from './lag-model.ts'
 import type { LagPlan } from './lag-plan.ts'
 
 /**
- * Returns the median lag of the slowest link. Returns null if all links use `raft`, whose lag depends on the writes.
+ * Returns the highest median among the plan's lags, including its default and without spikes. `raft` does not count,
+ * because its lag depends on the writes, so the result is null if all lags are `raft`.
  */
 export function medianLag({ default: usual, links }: LagPlan): Micros | null {
   const medians = [usual, ...links.map(({ lag }) => lag)].flatMap((model) =>
@@ -18,8 +19,8 @@ export function medianLag({ default: usual, links }: LagPlan): Micros | null {
 }
 
 /**
- * Scales all lags by the same factor, so that the slowest link has the given median. Spikes are not scaled. A plan
- * without a median above 0 is replaced by a constant lag.
+ * Scales the lags by the same factor, so that `medianLag` becomes the given median. Spikes and `raft` are not scaled. A
+ * plan without a median above 0 is replaced by a constant lag.
  */
 export function withMedianLag(plan: LagPlan, median: Micros): LagPlan {
   const before = medianLag(plan) ?? 0

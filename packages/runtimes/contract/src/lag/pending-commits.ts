@@ -14,7 +14,7 @@ export interface PendingCommit {
 
 /** The maximum number of commits that wait on one link. If there are more, adjacent commits are merged. */
 export const MAX_PENDING_COMMITS = 16_384
-/** Merging cuts the time span of the queue into at most this many slices. */
+/** Merging cuts the time span of the queue into slices that are at least that span divided by this number. */
 export const MERGE_RESOLUTION: number = MAX_PENDING_COMMITS / 4
 
 export class PendingCommits {

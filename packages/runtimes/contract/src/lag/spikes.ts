@@ -19,7 +19,6 @@ export interface Spikes {
   readonly jitter: number
 }
 
-/** Returns why spikes are invalid, or null if they are valid. */
 export function validateSpikes({ every, add, for: duration, jitter }: Spikes): string | null {
   if (every === 0) return 'every must be above 0s'
   return (

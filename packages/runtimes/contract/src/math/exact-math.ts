@@ -96,7 +96,7 @@ const SMALLEST_NORMAL = 2.2250738585072014e-308
 const SUBNORMAL_SHIFT = 54
 const SUBNORMAL_SCALE = 18_014_398_509_481_984
 
-// ln 2 in two parts: the first has 32 zero bits at its end, so that its product with an exponent is exact (fdlibm).
+// ln 2 in two parts: the first has only 32 significant bits, so that its product with an exponent is exact (fdlibm).
 const LN2_HIGH = 0.6931471803691238
 const LN2_LOW = 1.9082149292705877e-10
 const INVERSE_LN2 = 1.4426950408889634

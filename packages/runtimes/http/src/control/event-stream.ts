@@ -27,7 +27,7 @@ export interface EventStream {
 /** The maximum number of open event streams. One browser opens at most six connections to a host. */
 const READERS_MAX = 32
 const PERIOD_MS = 100
-/** The state is sent only once in this many periods, because getting it requires a query to every node. */
+/** The timer sends the state only once in this many periods, because getting it requires a query to every node. */
 const PERIODS_PER_STATE = 5
 
 interface Reader {

@@ -58,7 +58,6 @@ export function findTargets(
   }
 }
 
-/** Resolves a node's name, a role or `all` to nodes. */
 export function targetNodes(word: JsonValue = null, context: Targets): Lookup<readonly NodeId[]> {
   const { nodes } = context
   if (word === null) return { error: `"node" is missing: give one of ${nodes.join(', ')}, active, standby, or all` }

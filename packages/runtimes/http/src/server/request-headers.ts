@@ -19,7 +19,7 @@ export interface VaultHeaders {
   /** X-Vault-Wrap-TTL; empty if absent. */
   readonly wrapTtl: string
   readonly wrapFormat: string
-  /** X-Vault-Namespace; null if absent. */
+  /** X-Vault-Namespace; null if absent or empty. */
   readonly namespace: string | null
   readonly contentType: string
   readonly userAgent: string

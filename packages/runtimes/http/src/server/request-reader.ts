@@ -286,7 +286,6 @@ class ChunkReader {
     }
   }
 
-  /** Reads one line, and returns it without its CRLF. */
   #readLine(): string | typeof INCOMPLETE | ReadError {
     const end = this.#received.find(LINE_END, 0)
     const length = end === -1 ? this.#received.length : end

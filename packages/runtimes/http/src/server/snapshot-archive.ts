@@ -67,7 +67,6 @@ export function readSnapshot(archive: Uint8Array): UnpackedSnapshot {
   }
 }
 
-/** Returns the content of `state.bin` in a tar archive, or null if it cannot be found. */
 function findState(tar: Buffer): string | null {
   for (let at = 0; at + BLOCK_BYTES <= tar.length;) {
     const { path, size, cksumValid } = new Header(tar, at)

@@ -12,8 +12,8 @@ import type { WebSocket } from 'ws'
 import type { HttpRequest } from './request-reader.ts'
 
 /**
- * The maximum number of bytes of events that are buffered for one subscriber, in addition to what the operating system
- * buffers.
+ * A subscriber with more than this many bytes of buffered events is disconnected. What the operating system buffers
+ * does not count.
  */
 const UNSENT_BYTES_MAX = 1024 * 1024
 /**
@@ -112,5 +112,4 @@ export class WebSocketSubscriber implements Subscriber {
 const toPairs = (headers: readonly string[]): (readonly [string, string])[] =>
   headers.flatMap((name, at) => (at % 2 === 0 ? [[name, headers[at + 1] ?? ''] as const] : []))
 
-/** Replaces `http` with `ws`, and `https` with `wss`. */
 export const toWebSocketUrl = (url: string): string => url.replace(/^http/, 'ws')

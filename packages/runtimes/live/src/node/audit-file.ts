@@ -92,8 +92,9 @@ function createDirectories(directory: string): void {
 }
 
 /**
- * Returns the full path of a `.log` file below the directory, or null for any other path. The name matters because
- * the directory may be the user's home, where a shell would run a new `.profile`.
+ * Returns the full path of a `.log` file below the directory. Returns null for any other path, and for one with a
+ * hidden name or a symbolic link. The name matters because the directory may be the user's home, where a shell would
+ * run a new `.profile`.
  */
 export function resolveLogBelow(directory: string, file: string): string | null {
   const below = relative(directory, resolve(directory, file))

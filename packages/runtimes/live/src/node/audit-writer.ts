@@ -1,6 +1,6 @@
 /**
- * Writes the audit logs of a node. Every node of the cluster appends to the same file, because they share a machine.
- * A file that cannot be written is reported once; in Vault, it blocks all requests.
+ * Writes the audit logs of a node. Every node of the cluster appends to the same file, because they share a machine. A
+ * file that cannot be written is reported once, until a write to it succeeds again. In Vault, it blocks all requests.
  */
 
 import { showControlCharacters } from '@fourtwelve/text'
@@ -16,7 +16,10 @@ interface AuditLine {
 }
 
 export interface AuditWriter {
-  /** Creates the file if it is missing. Returns null, or why nothing can be logged there. */
+  /**
+   * Creates the file if it is missing, and returns null or an error message. A path outside the allowed directory is
+   * ignored.
+   */
   readonly prepare: (target: Omit<AuditLine, 'line'>) => string | null
   append(line: AuditLine): void
 }

@@ -1,6 +1,8 @@
 /**
  * Runs a node in real time, inside a worker thread: passes events to it and performs its effects. It decides nothing
- * itself. The entries of one turn of the event loop become one row on the disk and one message on each link.
+ * itself.
+ *
+ * The entries that the node writes in one turn of the event loop are batched, for the disk and for each link.
  */
 
 import { ActiveFaults, isOwnRejection, releaseRecord, type SendResult } from '@fourtwelve/runtime-contract'
@@ -54,12 +56,13 @@ export interface LiveNodeDeps extends Pick<
 }
 
 /**
- * The maximum number of events that wait for a paused node. Beyond that, requests are lost and links go down until the
- * node resumes.
+ * Once this many events wait for a paused node, further requests are lost, and links go down until the node resumes.
  */
 const PAUSED_EVENTS_MAX = 100_000
 const SNAPSHOT_PATH = /^sys\/storage\/raft\/snapshot(?:-force)?$/
-/** The maximum number of requests that wait for keys to be generated or fetched. Further requests are lost. */
+/**
+ * The maximum number of requests that wait for keys to be generated or fetched. Further requests are lost or declined.
+ */
 const KEY_REQUESTS_MAX = 1_000
 
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
@@ -223,7 +226,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     }
   }
 
-  /** Group commit: the entries of this turn of the event loop become one row. */
+  /** Schedules the group commit, which writes and sends the entries of this turn of the event loop together. */
   function endTurnSoon(): void {
     if (isTurnEnding) return
     isTurnEnding = true

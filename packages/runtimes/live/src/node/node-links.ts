@@ -91,7 +91,6 @@ export function createNodeLinks(events: () => LinkEvents): NodeLinks {
     if (next !== undefined) link.timer = setTimeout(() => sendDelayed(to, link), Math.ceil(next.due - now))
   }
 
-  /** Drops what was not sent yet. */
   const discard = (link: Link | undefined): void => {
     if (link === undefined) return
     link.outbox = []

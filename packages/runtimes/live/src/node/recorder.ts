@@ -39,7 +39,7 @@ export interface Recorder {
   discard(): void
 }
 
-/** The number of records that are packed into one part, which is sent as one message. */
+/** Records are packed into a part once there are at least this many. A part is sent as one message. */
 const PART_LENGTH = 200
 const PARTS_MAX = 1_000
 /**
@@ -48,8 +48,8 @@ const PARTS_MAX = 1_000
  */
 const PARTS_PER_TURN = 10
 /**
- * The maximum size of the buffered records. PARTS_MAX parts of typical records take half as much, but clients can make
- * records larger by using long paths.
+ * With `asked`, the oldest parts are dropped above this size. PARTS_MAX parts of typical records take half as much, but
+ * clients can make records larger by using long paths.
  */
 const BYTES_MAX = 64 * 2 ** 20
 

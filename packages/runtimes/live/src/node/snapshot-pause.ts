@@ -11,8 +11,8 @@ const END = 1
 /** The limit ensures that a pause ends even if the thread that began it dies. */
 const PAUSE_MAX: Micros = seconds(90)
 /**
- * A pause continues after the snapshot work for this multiple of the work's duration. Sending, storing and applying the
- * restored data also block the threads, for a time that grows with the snapshot's size.
+ * A pause continues after the snapshot work for this multiple of the work's duration, up to PAUSE_MAX. Sending, storing
+ * and applying the restored data also block the threads, for a time that grows with the snapshot's size.
  */
 const AFTERMATH_FACTOR = 4
 

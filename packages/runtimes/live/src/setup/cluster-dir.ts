@@ -211,7 +211,6 @@ const NODE_FILES = [DISK_FILE, `${DISK_FILE}-lock`]
 
 const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'))
 
-/** Validates the parsed content of `cluster.json`. Returns null if a field is missing or invalid. */
 function clusterIn(file: Readonly<Record<string, unknown>>, format: number): ClusterFile | null {
   const { nodes, keys, others = [] } = file
   const first = namesIn(file)

@@ -113,7 +113,7 @@ function metaAt(file: number, position: number): Meta | null {
   }
 }
 
-/** The time limit for reading one disk. */
+/** The time that each disk adds to the limit for reading all of them. */
 const READ_TIMEOUT_MS = 120_000
 
 interface Damage {

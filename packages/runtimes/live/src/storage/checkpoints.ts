@@ -13,13 +13,14 @@ import type { NodeStorage } from './node-storage.ts'
 import type { Slice } from './rows.ts'
 
 /**
- * A checkpoint is written when the disk has at least this many obsolete entries and pairs, and at least as many as
- * current ones. The cost per entry therefore does not grow with the state, and a state that only grows is never copied.
+ * By default, a checkpoint is written when the disk has at least this many obsolete entries and pairs, and at least as
+ * many as current ones. The cost per entry therefore does not grow with the state, and a state that only grows is never
+ * copied.
  */
 const OBSOLETE_MIN = 50_000
 /** The number of keys that are read for one slice of a checkpoint. */
 const SLICE_KEYS = 512
-/** How often the commit index is saved while it changes. */
+/** While the commit index changes, a timer saves it at this interval. */
 const SAVE_COMMIT_EVERY_MS = 1000
 
 export interface Checkpoints {
@@ -35,7 +36,7 @@ export interface Checkpoints {
 
 /**
  * @param every entries between checkpoints; null for the default.
- * @param writePending writes entries to the disk that are still in memory.
+ * @param writePending passes the entries that are still in memory to the storage.
  */
 export function createCheckpoints(
   state: NodeState,

@@ -118,7 +118,7 @@ interface StoredRow {
   readonly end: number
 }
 
-/** The rows with entries after `after`. */
+/** Lists the rows that may have entries after `after`. */
 function listRows({ log }: Tables, after: WalIndex): readonly StoredRow[] {
   const [start = 0] = log.getKeys({ start: after + 1, reverse: true, limit: 1 })
   const keys = Array.from(log.getKeys({ start }), Number)

@@ -1,5 +1,7 @@
 /**
- * Writes the log of a node to its disk: the entries of one turn of the event loop become one row.
+ * Writes the log of a node to its disk. Entries are batched into one row until the turn of the event loop ends, unless
+ * they arrived as a row from another node.
+ *
  * Invariant: truncated entries are never reported as flushed, however late a slow disk reports.
  */
 

@@ -22,7 +22,7 @@ export interface NodeStorage {
    * next appended row overrides its end.
    */
   truncate(after: WalIndex, last: WalIndex): void
-  /** Saves the term and the vote, and flushes them before it returns. */
+  /** Saves the term and the vote synchronously. In the mode `durable`, they are flushed before this returns. */
   saveHardState(hardState: HardState): void
   /** Saves the commit index without waiting for a flush, so the index may be lower after a restart. */
   saveCommitIndex(index: WalIndex): void

@@ -12,7 +12,10 @@ export interface RowCache {
   remember(entries: readonly WalEntry[]): void
   /** Removes rows with entries after `after`. */
   truncate(after: WalIndex): void
-  /** Returns the last received row if it holds exactly these entries, and otherwise null. */
+  /**
+   * Returns the last received row if it holds exactly these entries, and otherwise null. Either way, it forgets that
+   * row.
+   */
   rowOf(entries: readonly WalEntry[]): Row | null
 }
 

@@ -23,7 +23,8 @@ export interface NodeThreads {
   leader(of: readonly NodeId[]): Promise<NodeId>
   /**
    * Waits until the active node has committed what it has on its disk now. Just after an election, that includes
-   * acknowledged writes which no node knows to be committed. Without an active node or a majority, it gives up.
+   * acknowledged writes which no node knows to be committed. It gives up without an active node, or after about
+   * COMMIT_WAIT_MS_MAX.
    */
   untilCommitted(of: readonly NodeId[]): Promise<void>
   /**
@@ -76,7 +77,6 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
   ): Promise<readonly PromiseSettledResult<LiveStatus | undefined>[]> =>
     Promise.allSettled(to.map(async (id) => threads.get(id)?.send(command)))
 
-  /** Makes all other nodes close their links to this node. */
   const leave = async (id: NodeId): Promise<void> => void (await settled(nodes, { kind: 'leave', to: id }))
 
   const status = (id: NodeId): Promise<LiveStatus | null> => nullIfExited(threads.get(id)?.send({ kind: 'status' }))

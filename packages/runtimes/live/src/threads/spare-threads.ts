@@ -11,7 +11,7 @@ interface Spare {
   hasEnded: boolean
 }
 
-/** The limit on spare threads equals the maximum number of nodes in a cluster. */
+/** `prepareThreads` starts at most as many spare threads as a cluster can have nodes. */
 const SPARES_MAX = 16
 let spares: Spare[] = []
 
@@ -21,7 +21,7 @@ let spares: Spare[] = []
  */
 const startThread = (entry: URL): Worker => new Worker(entry, { execArgv: [] })
 
-/** Starts threads for `takeThread`, until there are `count` of them. */
+/** Starts threads for `takeThread`, until there are `count` of them or SPARES_MAX. */
 export function prepareThreads(entry: URL, count: number): void {
   while (spares.length < Math.min(count, SPARES_MAX)) addSpareThread(entry, startThread(entry))
 }
