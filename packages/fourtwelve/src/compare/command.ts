@@ -128,6 +128,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
           simulate,
           onlyContenders: isShort,
           onlyMain: isShort,
+          isBrief: isShort && options.verbose !== true,
           onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
         }),
         isLive === true || isShort || scenario.server.dialect === 'openbao'

@@ -8,7 +8,7 @@ import { checkEvidence, type Evidence } from './evidence.ts'
 import { findLimits } from './find-limits.ts'
 import { findOtherCauses, type OtherCauses } from './other-causes.ts'
 import { measureFailover, type Failover } from './read-outage.ts'
-import { recommend, type ComparedMitigation, type Recommendation } from './recommend.ts'
+import { recommend, type ComparedMitigation, type Recommendation, type RecommendOptions } from './recommend.ts'
 import type { RunWorkload } from './sample.ts'
 import { simulateCandidates, type SampleOptions } from './simulate-candidates.ts'
 import type { Workload } from './workload.ts'
@@ -25,20 +25,20 @@ export interface Comparison extends Evidence, OtherCauses {
   readonly failover: Failover | null
 }
 
-interface CompareOptions extends CandidateOptions, SampleOptions {
+interface CompareOptions extends CandidateOptions, SampleOptions, Pick<RecommendOptions, 'isBrief'> {
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
 }
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
-  const { simulate = options.run, onlyMain = false } = options
+  const { simulate = options.run, onlyMain = false, isBrief = false } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
   const evidence = await checkEvidence(workload, samples)
-  const results = await findLimits(candidates, workload, { samples, evidence, simulate, onlyMain })
+  const results = await findLimits(candidates, workload, { samples, evidence, simulate, onlyMain, isBrief })
   const otherCauses = await findOtherCauses(results, workload, simulate)
-  const recommendation = otherCauses.failsWithoutLag === null ? recommend(results, workload) : null
+  const recommendation = otherCauses.failsWithoutLag === null ? recommend(results, workload, { isBrief }) : null
   const failover = recommendation === null ? null : measureFailover(recommendation, workload)
   return { results, notApplicable, runs: samples.runs, ...evidence, ...otherCauses, recommendation, failover }
 }

@@ -19,13 +19,14 @@ interface LimitInputs {
   readonly evidence: Evidence
   readonly simulate: RunWorkload
   readonly onlyMain: boolean
+  readonly isBrief: boolean
 }
 
 /** Returns the rows, with the fewest failed jobs first. */
 export async function findLimits(
   candidates: readonly Candidate[],
   workload: Workload,
-  { samples, evidence, simulate, onlyMain }: LimitInputs,
+  { samples, evidence, simulate, onlyMain, isBrief }: LimitInputs,
 ): Promise<readonly ComparedMitigation[]> {
   const search = { jobTime: rehearse(workload).time, run: simulate }
   const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
@@ -39,5 +40,5 @@ export async function findLimits(
   if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
   const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>
     findLimitOfOneJob(candidate.changed, search, isEnough)
-  return rank(await measureShortlist(candidates, workload, { measure, screen, preview: samples.preview }))
+  return rank(await measureShortlist(candidates, workload, { measure, screen, preview: samples.preview }, isBrief))
 }

@@ -71,6 +71,15 @@ export interface Recommendation {
  */
 type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean) => void
 
+export interface RecommendOptions {
+  readonly onChoice?: OnChoice
+  /**
+   * Leaves out `whenBusy` if there is a `keepsReads`. The brief advice then names only the latter, and finding the former
+   * can take a sample of every mitigation.
+   */
+  readonly isBrief?: boolean
+}
+
 const ALTERNATIVES_MAX = 5
 
 /** If the active node is busy for more than this share of its time, its queues grow quickly. */
@@ -116,7 +125,11 @@ export const isFlawless = (result: ComparedMitigation, workload: Workload): bool
   judge(result, workload) === 'safe' && estimateBusy(result, workload) <= BUSY_MAX && !losesRevocation(result)
 
 /** Returns null if every result needs a change that the user or the platform rules out. */
-export function recommend(results: Results, workload: Workload, onChoice?: OnChoice): Recommendation | null {
+export function recommend(
+  results: Results,
+  workload: Workload,
+  { onChoice, isBrief = false }: RecommendOptions = {},
+): Recommendation | null {
   const possible = results.filter(({ mitigation }) => findObstacle(mitigation, workload) === null)
   // If `--only` names only mitigations for other clients, one of those is still recommended.
   const offered =
@@ -147,15 +160,16 @@ export function recommend(results: Results, workload: Workload, onChoice?: OnCho
     )
     return result === undefined || result === best ? [] : [{ only, result }]
   })
-  const whenBusy = isLoading(best)
-    ? chooseSafe(
-        offered.filter(
-          (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
-        ),
-      )
-    : null
   const leavesReads = ({ mitigation }: MitigationResult): boolean => leavesReadsToStandbys(mitigation, workload)
   const keepsReads = leavesReads(best) ? null : chooseSafe(offered.filter(leavesReads))
+  const whenBusy =
+    isLoading(best) && (!isBrief || keepsReads === null)
+      ? chooseSafe(
+          offered.filter(
+            (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
+          ),
+        )
+      : null
   const outOfReach =
     verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload)))
   const putInOrder = (among: Results): Results => [...takeInTurn(among, (rest) => choose(rest, workload))]

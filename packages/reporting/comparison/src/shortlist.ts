@@ -7,7 +7,7 @@ import { micros, type Micros } from '@fourtwelve/protocol'
 import type { IsEnough, LagLimit } from './lag-limit.ts'
 import { findObstacle, isAlwaysShown, isBaseline, type Mitigation } from './mitigation.ts'
 import { rank } from './rank.ts'
-import { isFlawless, judge, recommend, type ComparedMitigation } from './recommend.ts'
+import { isFlawless, judge, recommend, type ComparedMitigation, type RecommendOptions } from './recommend.ts'
 import { NO_JOBS, type JobTotals } from './results.ts'
 import type { Workload } from './workload.ts'
 
@@ -41,6 +41,7 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
   candidates: readonly Candidate[],
   workload: Workload,
   { measure, screen, preview }: Measuring<Candidate>,
+  isBrief: boolean = false,
 ): Promise<readonly ComparedMitigation[]> {
   const learnMore = async (candidate: Candidate, assumed: Assumed): Promise<Assumed | ComparedMitigation> => {
     const next = { ...assumed, steps: assumed.steps + 1 }
@@ -60,7 +61,7 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
   })
   for (;;) {
     const results = rows.map(({ result }) => result)
-    const { leading, needed } = findOpen(results, workload)
+    const { leading, needed } = findOpen(results, workload, isBrief)
     if (leading.size + needed.size === 0) return results.filter((result) => !isAssumed(result))
     rows = await Promise.all(
       rows.map(async ({ candidate, result }) => {
@@ -80,18 +81,20 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
 function findOpen(
   results: readonly ComparedMitigation[],
   workload: Workload,
+  isBrief: boolean,
 ): Readonly<Record<'leading' | 'needed', ReadonlySet<ComparedMitigation>>> {
   const leading = new Set<ComparedMitigation>()
   const isShown = ({ mitigation }: ComparedMitigation): boolean =>
     isBaseline(mitigation) || (isAlwaysShown(mitigation) && findObstacle(mitigation, workload) === null)
   const needed = new Set<ComparedMitigation>(results.filter((result) => isShown(result) && isAssumed(result)))
   if (needed.size > 0) return { leading, needed }
-  recommend(rank(results), workload, (among, chosen, dependsOnEarlier) => {
+  const onChoice: RecommendOptions['onChoice'] = (among, chosen, dependsOnEarlier) => {
     if (dependsOnEarlier && leading.size + needed.size > 0) return
     const [winner] = chosen
     for (const result of chosen.filter(isAssumed)) leading.add(result)
     if (winner !== undefined && !chosen.some(isAssumed) && !isFlawless(winner, workload))
       for (const result of among.filter(isAssumed)) needed.add(result)
-  })
+  }
+  recommend(rank(results), workload, { onChoice, isBrief })
   return { leading, needed }
 }

@@ -26,20 +26,26 @@ it('gives the advice of all results, whatever they are', async () => {
   const property = fc.asyncProperty(
     fc.constantFrom(...WORKLOADS),
     fc.array(RESULT, { minLength: 64, maxLength: 64 }),
-    async (workload, drawn) => {
+    fc.boolean(),
+    async (workload, drawn, isBrief) => {
       const results = listMitigations(workload).map((mitigation, at) => {
         const { time, limit, ...counts } = drawn[at]
         const times = Array(100 - counts.failed).fill(time)
         const totals = { ...NO_JOBS, ...counts, jobs: 100, operations: 100, times }
         return { mitigation, totals, limit: counts.failed > 0 ? null : limit, unluckyLimit: limit }
       })
-      const short = await measureShortlist(results, workload, {
-        measure: async (result) => result,
-        screen: async ({ unluckyLimit }) => unluckyLimit,
-        preview: async ({ totals: { times } }, runs) =>
-          runs > 1 ? null : [...Array(100 - times.length).fill(0), ...times.map((time) => 0.95 * time)],
-      })
-      const advise = (known) => withoutLosers({ recommendation: recommend(rank(known), workload) })
+      const short = await measureShortlist(
+        results,
+        workload,
+        {
+          measure: async (result) => result,
+          screen: async ({ unluckyLimit }) => unluckyLimit,
+          preview: async ({ totals: { times } }, runs) =>
+            runs > 1 ? null : [...Array(100 - times.length).fill(0), ...times.map((time) => 0.95 * time)],
+        },
+        isBrief,
+      )
+      const advise = (known) => withoutLosers({ recommendation: recommend(rank(known), workload, { isBrief }) })
       expect(advise(short)).toEqual(advise(results))
       measured += short.length
       offered += results.length
