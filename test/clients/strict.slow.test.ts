@@ -98,7 +98,7 @@ describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
       const inFolder = ['sh', '-c', 'cd "$FOLDER" && exec "$@"', 'sh']
       const login = 'curl -sf -o /dev/null -d {} "$VAULT_ADDR/v1/auth/cert/login"'
       const direct = `${login} --cacert "$VAULT_CACERT" --cert client.pem --key client-key.pem`
-      const before = await grade(flags, [...inFolder, 'sh', '-c', direct], env)
+      const before = await grade([...flags, '--client', 'other'], [...inFolder, 'sh', '-c', direct], env)
       expect(before.trials['step-down']?.fix?.lines).toEqual(CERTIFICATE_PROXY)
       const after = await grade(flags, [...inFolder, ...PROXY.run, 'sh', '-c', login], env)
       expect(after.results).toEqual({ baseline: 'pass', 'step-down': 'pass' })
