@@ -175,7 +175,7 @@ test('the log counts although --only leaves out today, or nothing safe may chang
   expect((await advise(file, { only: 'go' })).advice.headline).toBe('Not confirmed by the log: go')
   const { advice } = await advise(file, { only: 'none,active-only', can_change: 'role' })
   expect([advice.headline, advice.warnings[0]]).toEqual([
-    expect.stringMatching(/^Not safe as it is/),
+    expect.stringMatching(/^Not confirmed as it is/),
     expect.stringMatching(/^active-only would be safe/),
   ])
 })
