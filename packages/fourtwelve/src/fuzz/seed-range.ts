@@ -3,19 +3,17 @@
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import type { DialectName } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import type { ExitCode } from '../terminal/exit-codes.ts'
 import { digestOf } from '../shards/digest.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
-import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { progressBar, startProgressLine } from '../terminal/output.ts'
 import { exitAtSignal } from '../terminal/signals.ts'
-import { writeFuzzJunit } from './result-files.ts'
-import { writeFinding } from './finding-file.ts'
+import { printSeedRange, type PrintOptions } from './print-seed-range.ts'
 import { runInOrder } from './run-in-order.ts'
 import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from './seed-range-json.ts'
 import { generateDraft, type Failover } from './shrink-finding.ts'
 import { flagsOf } from './task-flags.ts'
-import { describeFinding, seedRangeText } from './text.ts'
 import { runFuzzThread, startFuzzThread } from './threads.ts'
 
 /** A range of seeds that includes both of its ends. */
@@ -31,13 +29,6 @@ interface SeedRangeOptions extends PrintOptions {
   readonly wide?: true
   readonly liveness?: true | undefined
   readonly dialect: DialectName
-}
-
-interface PrintOptions {
-  /** Directory for the scenario of a violation. */
-  readonly out: string
-  readonly json?: true
-  readonly junit?: string
 }
 
 /** Each seed has generated the same scenario since this release, so later releases can continue its saved parts. */
@@ -81,16 +72,6 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
     saved.finish(range)
   }
   return printSeedRange(range, options, io)
-}
-
-export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
-  const { finding, mutant } = range
-  const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }
-  writeFuzzJunit(junit, 'random scenarios', written === null ? null : describeFinding(written), io)
-  io.stdout.write(
-    json === true ? `${JSON.stringify(range)}\n` : seedRangeText(range, written, textStyle(io.stdout, io.env)),
-  )
-  return finding === null ? EXIT.pass : EXIT.fail
 }
 
 /** Continues after the seeds that are done. `onSeed` also gets the number of seeds of the shard. */

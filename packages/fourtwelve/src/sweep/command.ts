@@ -18,15 +18,7 @@ import {
   type Mitigation,
   type Workload,
 } from '@fourtwelve/comparison'
-import {
-  listAssumptions,
-  sweepJson,
-  sweepText,
-  type Shard,
-  type SweepHead,
-  type SweepJson,
-  type SweepPoint,
-} from '@fourtwelve/report'
+import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
 import { PARTS } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
@@ -34,17 +26,18 @@ import type { CommandContext } from '../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../compare/workload-options.ts'
 import { createWorkloadPool } from '../compare/pool.ts'
 import { checkGiven, loadWorkload } from '../inputs/workload.ts'
-import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import type { ExitCode } from '../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../shards/options.ts'
 import { sweepData } from '../page/comparison-data.ts'
 import { unlessInterrupted } from '../terminal/signals.ts'
 import { openReport, writeReport } from '../page/write-page.ts'
 import { openSavedPart } from '../shards/saved-part.ts'
 import type { Io } from '../terminal/io.ts'
-import { progressBar, startProgressLine, textStyle } from '../terminal/output.ts'
+import { progressBar, startProgressLine } from '../terminal/output.ts'
 import { VERSION } from '../terminal/version.ts'
 import { digestWorkload } from './digest-workload.ts'
 import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
+import { printSweep } from './print-sweep.ts'
 import { SWEEP_FORMAT, type SweepPart } from './sweep-format.ts'
 import { sweepRuns } from '../curves/sweep-runs.ts'
 import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from '../curves/sweep.ts'
@@ -216,17 +209,6 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   saved.finish(part)
   writeReport(page, () => sweepData(result, runs))
   return printSweep(part, options, io)
-}
-
-export function printSweep(
-  result: SweepJson,
-  { json, verbose }: Pick<SweepOptions, 'json' | 'verbose'>,
-  io: Io,
-): ExitCode {
-  io.stdout.write(
-    json === true ? `${JSON.stringify(result)}\n` : sweepText(result, textStyle(io.stdout, io.env), verbose === true),
-  )
-  return EXIT.pass
 }
 
 /** A point of the default workload takes about this long on one core. */

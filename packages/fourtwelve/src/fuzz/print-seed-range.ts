@@ -1,0 +1,26 @@
+/** Prints the result of a range of seeds, for `fuzz` and `merge`. */
+
+import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import type { Io } from '../terminal/io.ts'
+import { textStyle } from '../terminal/output.ts'
+import { writeFuzzJunit } from './result-files.ts'
+import { writeFinding } from './finding-file.ts'
+import type { SeedRangeJson } from './seed-range-json.ts'
+import { describeFinding, seedRangeText } from './text.ts'
+
+export interface PrintOptions {
+  /** Directory for the scenario of a violation. */
+  readonly out: string
+  readonly json?: true
+  readonly junit?: string
+}
+
+export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
+  const { finding, mutant } = range
+  const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }
+  writeFuzzJunit(junit, 'random scenarios', written === null ? null : describeFinding(written), io)
+  io.stdout.write(
+    json === true ? `${JSON.stringify(range)}\n` : seedRangeText(range, written, textStyle(io.stdout, io.env)),
+  )
+  return finding === null ? EXIT.pass : EXIT.fail
+}
