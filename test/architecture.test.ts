@@ -176,6 +176,26 @@ test('a folder of the node imports only those before it', () => {
   expect(wrong.map(short)).toEqual([])
 })
 
+test('no command imports another, and no shared folder of the command line imports a command', () => {
+  const root = join(PACKAGES, 'fourtwelve/src')
+  const findCommand = (path: string): string | undefined => {
+    const [folder, name] = relative(root, path).split(sep)
+    return folder === 'commands' ? name : undefined
+  }
+  // The files in `src` itself are the entry points, which load the commands.
+  const inFolders = sources.filter((source) => source.package === 'fourtwelve' && dirname(source.path) !== root)
+  const wrong = inFolders.flatMap((source) =>
+    localImports(source)
+      .filter((to) => findCommand(to) !== undefined && findCommand(to) !== findCommand(source.path))
+      .map((to) => `${short(source)} imports ${relative(root, to)}`),
+  )
+  expect(wrong).toEqual([])
+
+  const defining = inFolders.filter(({ text }) => /^export function add\w+Command\(/m.test(text))
+  expect(defining).not.toEqual([])
+  expect(defining.filter(({ path }) => findCommand(path) === undefined).map(short)).toEqual([])
+})
+
 test('no source reaches into another package by a relative path', () => {
   const leaves = (source: Source) =>
     localImports(source).some((to) => !to.startsWith(join(PACKAGES, source.package, '/')))
@@ -205,7 +225,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
     'reporting/page/src/frame/come-alive.ts',
     'tools/grader/src/watchdog.ts',
     'fourtwelve/src/page/write-page.ts',
-    'fourtwelve/src/sweep/legacy-parts.ts',
+    'fourtwelve/src/commands/sweep/legacy-parts.ts',
     'fourtwelve/src/terminal/version.ts',
   ],
 }

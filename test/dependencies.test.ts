@@ -16,7 +16,7 @@ const SIMULATION = 'packages/runtimes/simulation/test/faults.test.ts'
 
 test.each([
   ['packages/vault/node/src/step.ts', [PROCESS, PAGE, SIMULATION]],
-  ['packages/fourtwelve/src/fuzz/fuzz-worker.ts', [PROCESS]],
+  ['packages/fourtwelve/src/fuzzing/fuzz-worker.ts', [PROCESS]],
 ])('a change to %s repeats %j', (source, expected) => {
   const affected = listAffectedTests(locate(source)).map((file) => relative(locate(''), file).replaceAll(sep, '/'))
   expect([PROTOCOL, PROCESS, PAGE, SIMULATION].filter((file) => affected.includes(file))).toEqual(expected)

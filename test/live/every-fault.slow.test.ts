@@ -8,7 +8,7 @@ import { DEFAULT_SERVER_CONFIG, micros, type HistoryRecord } from '@fourtwelve/p
 import { parseScenario } from '@fourtwelve/scenario'
 import { simulateScenario } from 'fourtwelve/commands'
 import { expect, test } from 'vitest'
-import { runLive } from '../../packages/fourtwelve/dist/run/live-run.js'
+import { runLive } from '../../packages/fourtwelve/dist/runners/live-run.js'
 import { runCase } from '../../packages/runtimes/contract/test/conformance.ts'
 import { FAULT_EFFECTS } from '../../packages/runtimes/contract/test/fault-effects.ts'
 import { adaptLiveCluster } from '../../packages/tools/test-cluster/dist/cluster/live-adapter.js'

@@ -3,7 +3,7 @@
 // --json` does.
 import { parseServeConfig } from '@fourtwelve/scenario'
 import { lockDataDir } from '../../packages/tools/test-cluster/dist/cluster/data-dir.js'
-import { toReady } from '../../packages/fourtwelve/dist/serve/ready-file.js'
+import { toReady } from '../../packages/fourtwelve/dist/cluster/ready-file.js'
 import { serveCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 
 const [, , data, storage] = process.argv

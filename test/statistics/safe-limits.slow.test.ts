@@ -6,7 +6,7 @@ import { seconds } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzz/file-thread.js'
+import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzzing/file-thread.js'
 import { load, LOGIN, run } from '../../packages/reporting/comparison/test/play.ts'
 import { runs } from '../random-runs.ts'
 

@@ -26,108 +26,108 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
     explain: {
       summary: 'explain an error, a token or a status that you paste',
       reads: 'files-or-text',
-      load: async () => (await import('./explain/command.ts')).addExplainCommand,
+      load: async () => (await import('./commands/explain/command.ts')).addExplainCommand,
     },
     compare: {
       summary: 'compare mitigations for your lag, and recommend one',
       reads: 'scenarios',
-      load: async () => (await import('./compare/command.ts')).addCompareCommand,
+      load: async () => (await import('./commands/compare/command.ts')).addCompareCommand,
     },
     probe: {
       summary: 'measure the lag of a real Vault or OpenBao',
-      load: async () => (await import('./probe/command.ts')).addProbeCommand,
+      load: async () => (await import('./commands/probe/command.ts')).addProbeCommand,
     },
     import: {
       summary: 'turn audit logs and vault.hcl into a scenario',
       reads: 'files',
-      load: async () => (await import('./import/command.ts')).addImportCommand,
+      load: async () => (await import('./commands/import/command.ts')).addImportCommand,
     },
     playground: {
       summary: 'open a page in which you drag the lag and see the 412s',
       reads: 'scenarios',
-      load: async () => (await import('./page/command-playground.ts')).addPlaygroundCommand,
+      load: async () => (await import('./commands/playground/command.ts')).addPlaygroundCommand,
     },
     sweep: {
       summary: 'find the lag or load at which each mitigation stops working',
       reads: 'scenarios',
-      load: async () => (await import('./sweep/command.ts')).addSweepCommand,
+      load: async () => (await import('./commands/sweep/command.ts')).addSweepCommand,
     },
   },
   'Test a client:': {
     grade: {
       summary: 'test whether a client survives lag, failovers and overload',
-      load: async () => (await import('./grade/command.ts')).addGradeCommand,
+      load: async () => (await import('./commands/grade/command.ts')).addGradeCommand,
     },
     exec: {
       summary: 'run a command, such as a test suite, with a live cluster',
-      load: async () => (await import('./exec/command.ts')).addExecCommand,
+      load: async () => (await import('./commands/exec/command.ts')).addExecCommand,
     },
     serve: {
       summary: "start a live cluster that speaks Vault's HTTP API",
-      load: async () => (await import('./serve/command.ts')).addServeCommand,
+      load: async () => (await import('./commands/serve/command.ts')).addServeCommand,
     },
     ctl: {
       summary: 'inspect a live cluster and inject faults',
-      load: async () => (await import('./ctl/command.ts')).addCtlCommand,
+      load: async () => (await import('./commands/ctl/command.ts')).addCtlCommand,
     },
   },
   'Run scenarios and benchmarks:': {
     init: {
       summary: 'create a starter scenario',
-      load: async () => (await import('./scenario-files/commands.ts')).addInitCommand,
+      load: async () => (await import('./commands/scenario-files/commands.ts')).addInitCommand,
     },
     run: {
       summary: 'run scenarios and check the results',
       reads: 'scenarios',
-      load: async () => (await import('./run/command.ts')).addRunCommand,
+      load: async () => (await import('./commands/run/command.ts')).addRunCommand,
     },
     fuzz: {
       summary: 'find a lag or fault that breaks a scenario',
       reads: 'scenarios',
-      load: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
+      load: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
     },
     bench: {
       summary: 'measure what retries and forwarding cost on a live cluster',
-      load: async () => (await import('./bench/command.ts')).addBenchCommand,
+      load: async () => (await import('./commands/bench/command.ts')).addBenchCommand,
     },
   },
   'Other tools:': {
     token: {
       summary: 'decode a Vault token',
       reads: 'files-or-text',
-      load: async () => (await import('./explain/decode-commands.ts')).addTokenCommand,
+      load: async () => (await import('./commands/decode/commands.ts')).addTokenCommand,
     },
     index: {
       summary: 'decode an X-Vault-Index header',
       reads: 'files-or-text',
-      load: async () => (await import('./explain/decode-commands.ts')).addIndexCommand,
+      load: async () => (await import('./commands/decode/commands.ts')).addIndexCommand,
     },
     schema: {
       summary: 'print the JSON Schema for scenario files',
-      load: async () => (await import('./scenario-files/commands.ts')).addSchemaCommand,
+      load: async () => (await import('./commands/scenario-files/commands.ts')).addSchemaCommand,
     },
     check: {
       summary: 'check recorded histories',
       reads: 'files',
-      load: async () => (await import('./history/command-check.ts')).addCheckCommand,
+      load: async () => (await import('./commands/check/command.ts')).addCheckCommand,
     },
     export: {
       summary: 'export a history for linearizability checkers',
       reads: 'files',
-      load: async () => (await import('./history/command-export.ts')).addExportCommand,
+      load: async () => (await import('./commands/export/command.ts')).addExportCommand,
     },
     merge: {
       summary: 'join the parts of a sweep or fuzz that ran with --shard',
       reads: 'files',
-      load: async () => (await import('./merge/command.ts')).addMergeCommand,
+      load: async () => (await import('./commands/merge/command.ts')).addMergeCommand,
     },
     cleanup: {
       summary: 'remove what a killed `run --against` has left behind',
-      load: async () => (await import('./cleanup/command.ts')).addCleanupCommand,
+      load: async () => (await import('./commands/cleanup/command.ts')).addCleanupCommand,
     },
     mutants: {
       summary: 'inject known bugs and verify that the invariants catch them',
-      load: async () => (await import('./fuzz/command-mutants.ts')).addMutantsCommand,
+      load: async () => (await import('./commands/mutants/command.ts')).addMutantsCommand,
     },
   },
 }

@@ -29,10 +29,10 @@ import {
 } from '@fourtwelve/scenario/legacy-objects'
 import { registerLines as writeRegisterLines, type RegisterRun } from '@fourtwelve/files/register-lines'
 import { EXIT as CODES } from './terminal/exit-codes.ts'
-import { expectedFile as findExpectedFile } from './run/expected-file.ts'
+import { expectedFile as findExpectedFile } from './commands/run/expected-file.ts'
 import { loadScenario as load } from './inputs/load-scenario.ts'
-import { realCryptoFor as createCrypto } from './run/scenario-crypto.ts'
-import { simulateScenario as simulate } from './run/simulate-scenario.ts'
+import { realCryptoFor as createCrypto } from './runners/scenario-crypto.ts'
+import { simulateScenario as simulate } from './runners/simulate-scenario.ts'
 import type { Io } from './terminal/io.ts'
 
 /** @deprecated The help of each command lists its exit codes. */

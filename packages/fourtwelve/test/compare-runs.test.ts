@@ -1,6 +1,6 @@
 import { loadScenario, simulateScenario } from 'fourtwelve/commands'
 import { describe, expect, it } from 'vitest'
-import { compareRuns, startLineDigests, type RecordedRun } from '../dist/run/compare-runs.js'
+import { compareRuns, startLineDigests, type RecordedRun } from '../dist/commands/run/compare-runs.js'
 import { PASSES } from './scenarios.ts'
 
 function runWith(seed: number, lag: string): RecordedRun {

@@ -1,11 +1,11 @@
 /** The cluster that `fourtwelve exec` plans. It does not start, because the time of a real election varies. */
 
 import { expect, test, vi } from 'vitest'
-import { runWithCluster } from '../dist/exec/run-with-cluster.js'
+import { runWithCluster } from '../dist/commands/exec/run-with-cluster.js'
 import { command } from './memory-io.ts'
 
 vi.mock(import('@fourtwelve/live/spare-threads'))
-vi.mock(import('../dist/exec/run-with-cluster.js'), () => ({ runWithCluster: vi.fn(async () => 0) }))
+vi.mock(import('../dist/commands/exec/run-with-cluster.js'), () => ({ runWithCluster: vi.fn(async () => 0) }))
 
 test.each([
   ['standbys: 0', [], 'quick', 1_000_000],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { writeFinding } from '../dist/fuzz/finding-file.js'
+import { writeFinding } from '../dist/fuzzing/finding-file.js'
 import { memoryIo } from './memory-io.ts'
 
 test('a finding replaces no earlier one, which the user may have edited, and is written only once', () => {

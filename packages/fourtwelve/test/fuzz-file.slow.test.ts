@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { loadFile } from '../dist/fuzz/load-file.js'
-import { readBounds } from '../dist/fuzz/bound-options.js'
-import { fuzzFileSeeds } from '../dist/fuzz/file-thread.js'
+import { loadFile } from '../dist/commands/fuzz/load-file.js'
+import { readBounds } from '../dist/commands/fuzz/bound-options.js'
+import { fuzzFileSeeds } from '../dist/fuzzing/file-thread.js'
 import { command, memoryIo } from './memory-io.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-file-'))

@@ -3,7 +3,7 @@
 import { violationsIn } from '@fourtwelve/fuzzer'
 import { expect, it } from 'vitest'
 import { FIRST_SEED, runs } from '../../../test/random-runs.ts'
-import { runSeed } from '../dist/fuzz/shrink-finding.js'
+import { runSeed } from '../dist/fuzzing/shrink-finding.js'
 import { command } from './memory-io.ts'
 
 it('violates no invariant, while its requests succeed, and fail for lag', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { maskReport } from '../dist/grade/mask-report.js'
+import { maskReport } from '../dist/commands/grade/mask-report.js'
 
 test('a report has the output only of a trial that failed, without the secrets of the environment and of Vault', () => {
   const output = 'in /work: from-the-environment, from-vault, eu-west-1'

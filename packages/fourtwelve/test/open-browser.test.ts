@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { chooseOpener } from '../src/page/open-browser.ts'
+import { chooseOpener } from '../src/commands/playground/open-browser.ts'
 
 test.each([
   ['darwin', {}, 'open'],

@@ -9,7 +9,7 @@ import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, inject, it } from 'vitest'
 import { FIRST_SEED, runs } from '../../../../test/random-runs.ts'
-import { runFuzzThread } from '../../../fourtwelve/dist/fuzz/threads.js'
+import { runFuzzThread } from '../../../fourtwelve/dist/fuzzing/threads.js'
 
 const BASELINE_SEEDS = runs(25, 1_000)
 /** Several times as many as any mutant needs. */

@@ -13,8 +13,8 @@ import { compiled, inStart, PACKAGES, readManifest, ROOT, TO } from './paths.ts'
 const ENTRIES = [
   'fourtwelve/dist/launch.js',
   'fourtwelve/dist/main.js',
-  'fourtwelve/dist/compare/workload-worker.js',
-  'fourtwelve/dist/fuzz/fuzz-worker.js',
+  'fourtwelve/dist/runners/workload-worker.js',
+  'fourtwelve/dist/fuzzing/fuzz-worker.js',
   'checking/mutants/dist/all-mutants.js',
 ].map((path) => join(PACKAGES, path))
 
@@ -23,7 +23,7 @@ const NODE_WORKER = join(PACKAGES, 'tools/test-cluster/dist/cluster/node-worker.
 const READ_DISK = join(PACKAGES, 'runtimes/live/dist/setup/read-disk.js')
 
 /** `bench` starts its clusters with the command itself. */
-const COMMAND = '../../bin/fourtwelve.js'
+const COMMAND = '../../../bin/fourtwelve.js'
 
 /**
  * Rewrites the paths of files, which differ between the package and a clone. An unlisted entry point fails the build.

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { inheritEnvironment } from '../dist/inherited-environment.js'
 import { planProtection } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
-import { listVaultVariables } from '../../../fourtwelve/dist/serve/client-variables.js'
+import { listVaultVariables } from '../../../fourtwelve/dist/cluster/client-variables.js'
 import { DIALECTS } from '@fourtwelve/protocol'
 import { createProject, TOKEN_FILE } from './project.ts'
 

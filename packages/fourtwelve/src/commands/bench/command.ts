@@ -1,0 +1,106 @@
+/** Defines the command `fourtwelve bench`. */
+
+import {
+  addForwardingOptions,
+  DEFAULT_ROUNDS,
+  drawChart,
+  formatTables,
+  listMissingRivals,
+  listUsedFlags,
+  measureForwarding,
+  summarizeForwarding,
+  TABLE_NAMES,
+  type Forwarding,
+  type ForwardingOptions,
+} from '@fourtwelve/benchmark'
+import { count } from '@fourtwelve/benchmark/measuring/flag-values'
+import { formatResult } from '@fourtwelve/benchmark/measuring/result'
+import { formatScreen, UserError } from '@fourtwelve/text'
+import type { Command } from 'commander'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { CommandContext } from '../../terminal/command.ts'
+import type { Io } from '../../terminal/io.ts'
+import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { exitAtSignal } from '../../terminal/signals.ts'
+
+const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
+const PROGRESS_MS = 250
+
+const HELP = `
+Examples:
+  $ fourtwelve bench
+  $ fourtwelve bench --only first-read --lags 50ms,3s --rate 100 --jobs 200
+  $ fourtwelve bench --only capacity --reads 3 --cores 8
+
+It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
+`
+
+interface BenchFlags extends ForwardingOptions {
+  readonly out: string
+  readonly verbose?: true
+}
+
+export function addBenchCommand(program: Command, { io }: CommandContext): void {
+  const command = program
+    .command('bench')
+    .description(
+      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. It takes under three minutes, and writes a chart.',
+    )
+    .option('--only <text>', `only the tables with this in their name: ${TABLE_NAMES.join(', ')}`, '')
+  addForwardingOptions(command)
+    .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
+    .option(
+      '--out <dir>',
+      'directory for the chart, the tables and JSON; earlier ones are replaced',
+      'fourtwelve-bench',
+    )
+    .option('-v, --verbose', 'print all tables in full')
+    .addHelpText('after', HELP)
+    .action((flags: BenchFlags) => bench(flags, io))
+}
+
+async function bench(flags: BenchFlags, io: Io): Promise<void> {
+  const problem = io.dirError(flags.out)
+  if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
+  const result = await measureWithProgress(flags, io)
+  const screen = summarizeForwarding(result, flags.verbose === true, textStyle(io.stdout, io.env))
+  const repeat = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
+  const write = (name: string, text: string): string => {
+    const file = io.createFile(join(flags.out, name), 'replace')
+    file.write(text)
+    file.close()
+    return join(flags.out, name)
+  }
+  write('forwarding.json', formatResult(result))
+  const tables = write('forwarding.txt', `${repeat}\n\n${formatTables(result)}`)
+  const svg = drawChart(result)
+  const chart = svg === null ? undefined : write('forwarding.svg', svg)
+  const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
+  const hints = [
+    ...(showsRivals ? listMissingRivals() : []),
+    chart === undefined ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
+    'to choose a mitigation for your lag: npx fourtwelve compare --lag 1s',
+  ]
+  io.stdout.write(formatScreen({ ...screen, hints }, textStyle(io.stdout, io.env)))
+}
+
+async function measureWithProgress(flags: BenchFlags, io: Io): Promise<Forwarding> {
+  const line = startProgressLine(io)
+  exitAtSignal(io, () => line.end())
+  const began = io.now()
+  let stage = ''
+  const show = (): void => line.update(() => `${Math.round((io.now() - began) / 1000)}s  stage ${stage}`)
+  const onStage = (name: string): void => {
+    stage = name
+    if (line.isVisible) show()
+    else io.stderr.write(`stage ${name}\n`)
+  }
+  const timer = setInterval(show, PROGRESS_MS)
+  try {
+    return await measureForwarding(flags, { bin: fileURLToPath(BIN), onStage })
+  } finally {
+    clearInterval(timer)
+    line.end()
+  }
+}

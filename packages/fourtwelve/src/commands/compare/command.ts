@@ -1,0 +1,190 @@
+/** `fourtwelve compare [FILE]` */
+
+import { OVERLOAD_WARNING, watchOverload } from '@fourtwelve/benchmark/overload'
+import {
+  compareAcrossClusters,
+  compareMitigations,
+  findReadOnlyFix,
+  listMitigations,
+  MITIGATIONS,
+  RUNS_MAX,
+  shareRuns,
+  thinSample,
+  type Mitigation,
+} from '@fourtwelve/comparison'
+import {
+  comparisonCsv,
+  comparisonJson,
+  comparisonMarkdown,
+  comparisonText,
+  type ComparisonReport,
+} from '@fourtwelve/report'
+import { count, UserError } from '@fourtwelve/text'
+import { InvalidArgumentError, Option, type Command } from 'commander'
+import type { CommandContext } from '../../terminal/command.ts'
+import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
+import type { Io } from '../../terminal/io.ts'
+import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { unlessInterrupted } from '../../terminal/signals.ts'
+import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
+import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
+import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../../inputs/workload-options.ts'
+import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
+
+const NAME_WIDTH = 29
+
+/** Formats a mitigation for the help. After a long name, the description goes on the next line. */
+const describeMitigation = ({ name, changes }: Mitigation): string =>
+  `  ${name.length < NAME_WIDTH ? name.padEnd(NAME_WIDTH) : `${name}\n  ${' '.repeat(NAME_WIDTH)}`}${changes.map(({ phrase }) => phrase).join(', and ')}`
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve compare --lag 300ms..3s --standbys 3 --rate 20/s
+  $ fourtwelve compare --lag 100ms --client hvac --can-change jobs
+  $ fourtwelve compare --lag 2ms --stalls 5s/1h --flow jwt --client gitlab
+  $ fourtwelve compare --lag 100ms --flow hand-over
+  $ fourtwelve compare workload.yaml --only none,go,batch+read-your-writes
+  $ fourtwelve compare --dialect openbao --client go --can-change jobs
+  $ fourtwelve compare --lag 2s --markdown > comparison.md
+
+It exits with 2, and recommends nothing, if the jobs fail even without lag and faults, or if --only names no mitigation that you can deploy.
+
+Mitigations:
+${MITIGATIONS.vault.map(describeMitigation).join('\n')}
+
+Mitigations with --dialect openbao:
+${MITIGATIONS.openbao.map(describeMitigation).join('\n')}
+
+`
+
+interface CompareOptions extends PlayedWorkload {
+  readonly jobs: number
+  readonly runs?: number
+  readonly all?: true
+  readonly verbose?: true
+  readonly live?: true
+  readonly report?: string
+  readonly json?: true
+  readonly csv?: true
+  readonly markdown?: true
+}
+
+export function addCompareCommand(program: Command, { io, finish }: CommandContext): void {
+  const command = program
+    .command('compare')
+    .description(
+      "Simulates the same jobs under each mitigation, and recommends one. A job is one client's short series of requests. Without a file, the jobs log in through a load balancer, read a secret, write one and read it back. On OpenBao, they have a token already, and read back what they write.",
+    )
+    .argument('[file]', 'a scenario file with clients')
+  addWorkloadOptions(command)
+  command
+    .option('--all', 'print every mitigation, not only a few alternatives')
+    .option('--verbose', 'also print the assumptions, all figures and what they mean')
+    .option('--runs <n>', 'runs of each mitigation (default: as many as the ranking needs)', readRuns)
+    .option('--live', 'run some mitigations on live clusters, over HTTP and in real time')
+    .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))
+    .addOption(new Option('--csv', 'print CSV').conflicts('markdown'))
+    .option('--report <file>', 'write a page that shows the comparison, and works offline')
+    .option('--markdown', 'print Markdown, for a ticket or a pull request')
+    .addHelpText('after', EXAMPLES)
+    .action(async (file: string | undefined, options: CompareOptions) => finish(await compare(file, options, io)))
+}
+
+function readRuns(text: string): number {
+  const runs = Number(text)
+  if (/^\d+$/.test(text) && runs >= 1 && runs <= RUNS_MAX) return runs
+  throw new InvalidArgumentError(`Use an integer from 1 to ${RUNS_MAX}.`)
+}
+
+async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
+  const { live: isLive, only, jobs } = options
+  const fileWarnings: string[] = []
+  const workload = loadWorkload(file, options, io.readText, (warning) => fileWarnings.push(warning))
+  const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
+  checkGiven(scenario)
+  // Loading the page's code would add a tenth to the time of a comparison that needs none.
+  const pages = options.report === undefined ? null : await import('../../page/write-page.ts')
+  const page = pages?.openReport(options.report, io) ?? null
+  const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listMitigations(scenario))
+  // A live comparison has one run by default, because each run takes real time.
+  const wanted = options.runs ?? (isLive === true ? 1 : null)
+  const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
+  const isShort =
+    (options.all ?? only ?? options.json ?? options.csv ?? options.markdown ?? options.report) === undefined
+  const isInThisThread = isShort && isTooShortForThreads(scenario, wanted ?? 1)
+  const signal = isLive === true || !isInThisThread ? io.watchSignals?.() : undefined
+  const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
+  const live = isLive === true ? createLiveRunner() : null
+  const overload = isLive === true ? watchOverload() : null
+  const simulate = shareRuns(pool.run)
+  try {
+    const [comparison, acrossClusters, readOnlyFix] = await unlessInterrupted(
+      signal,
+      Promise.all([
+        compareMitigations(scenario, {
+          mitigations,
+          runs: wanted,
+          run: live?.run ?? simulate,
+          simulate,
+          onlyContenders: isShort,
+          onlyMain: isShort,
+          isBrief: isShort && options.verbose !== true,
+          onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
+        }),
+        isLive === true || isShort || scenario.server.dialect === 'openbao'
+          ? null
+          : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
+        (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,
+      ]),
+    )
+    line.end()
+    if (comparison.results.length === 0) {
+      const reasons = comparison.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
+      throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
+    }
+    const report: ComparisonReport = {
+      workload: workload.name,
+      scenario,
+      runtime: isLive === true ? 'live' : 'simulation',
+      ...comparison,
+      acrossClusters,
+      readOnlyFix,
+      machineWarning: overload?.stop() === true ? OVERLOAD_WARNING : null,
+      command: workloadWords('compare', file, options, [
+        ...(isLive === true ? ['--live'] : []),
+        ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
+        '--seed',
+        String(scenario.seed),
+      ]),
+    }
+    print(report, options, io)
+    if (report.machineWarning && (options.json ?? options.csv) === true)
+      io.stderr.write(`warning: ${report.machineWarning}\n`)
+    if (pages !== null) {
+      const { comparisonData } = await import('../../page/comparison-data.ts')
+      const { lag: _, ...withoutLag } = options
+      const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
+      pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
+    }
+    return comparison.recommendation === null ? EXIT.inconclusive : EXIT.pass
+  } finally {
+    line.end()
+    // The warnings follow the report, because a report is long enough to scroll them off the screen.
+    for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
+    overload?.stop()
+    await Promise.all([pool.stop(), live?.stop()])
+  }
+}
+
+function print(report: ComparisonReport, { json, csv, markdown, all, only, verbose }: CompareOptions, io: Io): void {
+  const rows = all === true ? 'all' : only === undefined ? 'main' : 'named'
+  const text =
+    json === true
+      ? `${JSON.stringify(comparisonJson(report))}\n`
+      : csv === true
+        ? comparisonCsv(report)
+        : markdown === true
+          ? comparisonMarkdown(report)
+          : comparisonText(report, textStyle(io.stdout, io.env), { rows, isVerbose: verbose === true })
+  io.stdout.write(text)
+}

@@ -1,0 +1,62 @@
+/** Runs workloads on live clusters: worker threads, HTTP and real time. */
+
+import { listMitigations, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
+import type { Scenario } from '@fourtwelve/scenario'
+import type { WorkloadRunner } from '../../runners/pool.ts'
+
+const LIVE_NAMES: readonly string[] = [
+  'none',
+  'go',
+  'fast-retry',
+  'read-your-writes',
+  'new-token-forwarding',
+  'active-only',
+  'sticky',
+  'batch',
+  'batch+fast-read-your-writes',
+  'missing-header-forward',
+  'go-strong',
+  'index-forward',
+  'index-retry',
+  'await-state',
+  'await-state+longer-wait',
+]
+
+/** Lists only a selection of the mitigations, because each live run takes real time. */
+export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =>
+  listMitigations(scenario).filter(({ name }) => LIVE_NAMES.includes(name))
+
+/** The most clusters that run at the same time. Each has a few threads, which mostly wait. */
+const CLUSTERS_MAX = 4
+
+/** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
+export function createLiveRunner(): WorkloadRunner {
+  const ending = new AbortController()
+  const waiting: (() => void)[] = []
+  const runs: Promise<JobTotals>[] = []
+  let running = 0
+
+  const play = async (scenario: Scenario): Promise<JobTotals> => {
+    if (running >= CLUSTERS_MAX) await new Promise<void>((resolve) => void waiting.push(resolve))
+    running += 1
+    try {
+      // The live runtime is imported on demand, so that a simulated comparison does not wait for it to load.
+      const { runLive } = await import('../../runners/live-run.ts')
+      return totalsOf((await runLive(scenario, {}, ending.signal)).run, scenario)
+    } finally {
+      running -= 1
+      waiting.shift()?.()
+    }
+  }
+  return {
+    run(scenario) {
+      const run = play(scenario)
+      runs.push(run)
+      return run
+    },
+    async stop() {
+      ending.abort()
+      await Promise.allSettled(runs)
+    },
+  }
+}

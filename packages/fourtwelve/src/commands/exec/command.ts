@@ -1,0 +1,90 @@
+/** `fourtwelve exec -- COMMAND` */
+
+import { planProtection } from '@fourtwelve/protection/plan'
+import { nodesOfTopology } from '@fourtwelve/runtime-contract'
+import { prepareThreads } from '@fourtwelve/live/spare-threads'
+import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
+import type { Command } from 'commander'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { CommandContext } from '../../terminal/command.ts'
+import { addClusterOptions } from '../../cluster/cluster-options.ts'
+import type { ServeFlags } from '../../cluster/options.ts'
+import { planServe } from '../../cluster/plan.ts'
+
+const HELP = `
+Examples:
+  $ fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
+  $ fourtwelve exec --lag 1s --balancer worst-case -- go test ./...
+
+Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, and how many reads were stale. It warns if lag affected no request.
+
+The command gets these environment variables:
+  VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address
+  VAULT_TOKEN            the root token
+  VAULT_CACERT           with --tls: the file with the CA certificate
+  FOURTWELVE_STANDBYS    the addresses of the standbys, with commas between them
+  FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
+  FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
+
+VAULT_NAMESPACE, VAULT_AGENT_ADDR, VAULT_PROXY_ADDR and VAULT_HTTP_PROXY are removed, and so are the BAO_ equivalents of all these variables, because they point to another server.
+If the command logs in, your ~/.vault-token is restored afterwards. With --setup, so is local Terraform state that the commands change. Without --setup, the new state stays, and a copy of the earlier state is kept. See docs/your-files.md.
+With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
+The cluster listens on free ports, so several can run at the same time.
+After a crash of the active node, another one takes over within two seconds.
+With --set switches.failover=real, a failover takes as long as in Vault.
+
+Exit codes: the command's own code, or 128 + the signal that ended it. 1 if the command succeeded but --require-412 saw no 412, 4 invalid input, 5 internal error.
+`
+
+type ExecFlags = Pick<
+  ServeFlags,
+  'dialect' | 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls' | 'allowRemoteKeys'
+>
+
+interface CommandFlags {
+  readonly require412?: true
+  readonly setup?: string
+  readonly allowRemoteState?: true
+}
+
+export function addExecCommand(program: Command, { io, finish }: CommandContext): void {
+  const command = program
+    .command('exec')
+    .description(
+      "Starts a live cluster, runs a command with its address and token, and exits with the command's exit code.",
+    )
+    .argument('<command...>', 'the command with its arguments, after --')
+    .passThroughOptions()
+  addClusterOptions(command)
+    // The root token is fixed by default, so that the command's VAULT_TOKEN stays valid after a reset.
+    .option('--root-token <token>', 'root token to use', 'root')
+    .option(
+      '--setup <command>',
+      'shell command to run first; lines NAME=value that it appends to $FOURTWELVE_ENV reach the command',
+    )
+    .option('--allow-remote-state', 'let Terraform change a remote state, which cannot be restored')
+    .option('--require-412', 'fail if no request got a 412 (OpenBao: a 429 for lag)')
+    .addHelpText('after', HELP)
+    .action(
+      async (
+        words: readonly [string, ...string[]],
+        { require412, setup, allowRemoteState, ...given }: ExecFlags & CommandFlags,
+      ) => {
+        const flags: ServeFlags = {
+          ...given,
+          isForTests: true,
+          port: 0,
+          host: '127.0.0.1',
+          readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
+          debugHeaders: true,
+          history: true,
+        }
+        const plan = await planServe(flags, io)
+        const protection = planProtection({ setup, main: [words] }, allowRemoteState === true, io.env)
+        prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
+        const { runWithCluster } = await import('./run-with-cluster.ts')
+        finish(await runWithCluster(words, plan, io, { requires412: require412 === true, setup, protection }))
+      },
+    )
+}

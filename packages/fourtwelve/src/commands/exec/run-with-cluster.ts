@@ -1,0 +1,81 @@
+/** Runs a command while a cluster is running, and protects the user's files from it. */
+
+import { protectFiles } from '@fourtwelve/protection'
+import type { ProtectionPlan } from '@fourtwelve/protection/plan'
+import { dialectOf } from '@fourtwelve/protocol'
+import { createRequestTally } from '@fourtwelve/test-cluster'
+import { textWidth, wrapText } from '@fourtwelve/text'
+import { listClientVariables } from '../../cluster/client-variables.ts'
+import type { ServePlan } from '../../cluster/plan.ts'
+import { withCluster } from '../../cluster/with-cluster.ts'
+import { EXIT } from '../../terminal/exit-codes.ts'
+import type { Io } from '../../terminal/io.ts'
+import { say } from '../../terminal/say.ts'
+import { codeOfSignal, runCommand, type Words } from './run-command.ts'
+import { summarizeRequests } from './summary.ts'
+
+interface ExecOptions {
+  readonly requires412: boolean
+  /** The shell command of `--setup`. */
+  readonly setup: string | undefined
+  readonly protection: ProtectionPlan
+}
+
+/** Returns the exit code of the command, unless it succeeds without the 412 that is required. */
+export function runWithCluster(
+  words: Words,
+  plan: ServePlan,
+  io: Io,
+  { requires412, setup: setupCommand, protection }: ExecOptions,
+): Promise<number> {
+  const signal = io.untilSignal()
+  const dialect = dialectOf(plan.served.config)
+  let tally = createRequestTally(dialect)
+  const files = protectFiles(protection, {
+    restoresState: setupCommand !== undefined,
+    env: io.env,
+    say: (...message) => say(io.stderr, ...message),
+  })
+  return withCluster(plan, io, {
+    tokenLog: files.tokenLog,
+    onReset: () => tally.forgetWrites(),
+    watchRecords: (records) => tally.add(records),
+    async use(running, caFile) {
+      const early = await Promise.race([signal, Promise.resolve(null)])
+      if (early !== null) return codeOfSignal(early)
+      const env = { ...files.env, ...listClientVariables(running, caFile, plan.flags.readyFile) }
+      const countRequests = async (): Promise<number> => {
+        await running.cluster.collectRecords()
+        return tally.count().requests
+      }
+      let code: number
+      try {
+        const setup =
+          setupCommand === undefined
+            ? undefined
+            : await (await import('./set-up.ts')).setUp(setupCommand, running, env, io, signal, countRequests)
+        if (setup === null) return codeOfSignal(await signal)
+        try {
+          files.endSetup()
+          if (setup !== undefined) {
+            await running.cluster.collectRecords()
+            tally = createRequestTally(dialect)
+          }
+          code = await runCommand(words, { ...env, ...setup?.variables }, signal)
+        } finally {
+          await setup?.stop()
+        }
+      } finally {
+        files.end()
+      }
+      await running.cluster.collectRecords()
+      const counts = tally.count()
+      const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
+      const lines = summarizeRequests(counts, requires412, isHard, dialect).flatMap((line) =>
+        wrapText(line, textWidth(io.stderr)),
+      )
+      io.stderr.write(`${lines.join('\n')}\n`)
+      return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
+    },
+  }).finally(() => files.end())
+}

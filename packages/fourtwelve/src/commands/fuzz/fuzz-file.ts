@@ -1,0 +1,199 @@
+/** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
+
+import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
+import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import type { Shard } from '@fourtwelve/report'
+import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
+import { count, shellQuote } from '@fourtwelve/text'
+import { digestOf, digestScenario } from '../../shards/digest.ts'
+import { listWordings } from '../../shards/legacy-scenarios.ts'
+import { openSavedPart } from '../../shards/saved-part.ts'
+import type { ExitCode } from '../../terminal/exit-codes.ts'
+import type { Io } from '../../terminal/io.ts'
+import { progressBar, startProgressLine } from '../../terminal/output.ts'
+import { exitAtSignal } from '../../terminal/signals.ts'
+import { runInOrder } from './run-in-order.ts'
+import type { Seeds } from './seed-range.ts'
+import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
+import { loadFile } from './load-file.ts'
+import { addSeeds, FILE_RESULT_FORMAT, type FileFinding, type FileResult } from '../../fuzzing/file-result.ts'
+import { printFileResult, type PrintOptions } from '../../fuzzing/file-text.ts'
+import {
+  createSimulator,
+  parsePrepared,
+  type FileFound,
+  type FileSeedRun,
+  type FileTask,
+} from '../../fuzzing/file-thread.ts'
+
+interface FileOptions extends PrintOptions {
+  readonly bounds: Bounds
+  readonly set: readonly Setting[]
+  /**
+   * The range of seeds to run. If it is absent, the search starts at `seed` and continues until a seed fails, a seed
+   * needs a feature that is not simulated, or `time` has passed.
+   */
+  readonly seeds?: Seeds
+  readonly seed: number
+  readonly time: Micros
+  readonly jobs: number
+  readonly shard: Shard | null
+  readonly save?: string
+  readonly mutant: string | null
+}
+
+/**
+ * The release since which each seed has generated the same conditions. Results that `--save` wrote in this release or a
+ * later one can therefore be resumed.
+ */
+const SEEDS_SINCE = '1.2.0'
+const PROGRESS_INTERVAL_MS = 250
+/** A seed that simulates more jobs than this takes several seconds or longer, so the user gets a warning. */
+const QUICK_JOBS_MAX = 20_000
+
+export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
+  const { bounds, mutant, seeds, shard } = options
+  const { name, file } = loadFile(path, options.set, io)
+  const scenario = parsePrepared(file, createSimulator())
+  const head = {
+    kind: 'fuzz-file',
+    version: 2,
+    command: writeCommand(path, options),
+    digest: digestScenario(file, scenario, SEEDS_SINCE),
+    // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
+    earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
+  } as const
+  const start: FileResult = {
+    ...head,
+    shard,
+    finished: false,
+    verdict: 'inconclusive',
+    name,
+    mutant,
+    lag: formatRange(bounds.lag),
+    faults: bounds.faults,
+    expectations: listExpectations(scenario),
+    seeds_run: 0,
+    seeds_failed: 0,
+    failing_seeds: [],
+    ...startFileTotals(scenario, bounds),
+    finding: null,
+  }
+  const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
+  let result = saved.earlier ?? start
+  const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario)]
+  const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
+  if (result.finished) return print()
+  if (result.version === 1) result = { ...result, ...head }
+  const task = { file, bounds, mutant }
+  const canRun = findObstacle(scenario, bounds) === null
+  if (canRun) warnOfLength(scenario, io)
+  const [began, line] = [io.now(), startProgressLine(io)]
+  let describeProgress = (): string => {
+    const done = `${count(result.seeds_run, 'seed')} finished`
+    if (seeds !== undefined) return done
+    return `${progressBar(Math.min(1, ((io.now() - began) * MICROS_PER_MS) / options.time))} ${done}`
+  }
+  // A timer updates the progress line, so that it also changes while one long seed runs.
+  const ticker = setInterval(
+    () => line.update(() => `${describeProgress()} (${Math.floor((io.now() - began) / 1000)}s)`),
+    PROGRESS_INTERVAL_MS,
+  )
+  exitAtSignal(io, () => line.end())
+  try {
+    if (canRun)
+      await runInOrder<FileSeedRun>({
+        seeds: seeds ?? { from: options.seed, to: Number.MAX_SAFE_INTEGER },
+        shard,
+        done: result.seeds_run,
+        jobs: options.jobs,
+        milliseconds: seeds === undefined ? options.time / MICROS_PER_MS : null,
+        start: (plan, onRun) => startFuzzThread({ ...task, ...plan, shrinks: false }, onRun),
+        onRun(run, all) {
+          result = addSeeds(result, run)
+          saved.update(() => result)
+          const { seeds_run: done } = result
+          if (seeds !== undefined) describeProgress = () => `${progressBar(done / all)} ${done} of ${all} seeds`
+          return seeds === undefined && run.seeds_failed + run.unsupported.length > 0 ? 'stop' : 'continue'
+        },
+      })
+    if (canRun && seeds === undefined && result.seeds_run === 0) result = { ...result, gaps: [describeTimeUp(options)] }
+    const [seed] = result.failing_seeds
+    if (seed !== undefined) describeProgress = () => `shrinking the scenario of seed ${seed}`
+    result = { ...result, finished: true, finding: seed === undefined ? null : await shrinkSeed(seed, task) }
+  } finally {
+    clearInterval(ticker)
+    line.end()
+  }
+  saved.finish(result)
+  return print()
+}
+
+function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {
+  const seconds = (duration ?? 0) / MICROS_PER_SECOND
+  const countJobs = (client: Scenario['clients'][number]): number =>
+    Math.min(client.flowsMax ?? Infinity, Math.round(seconds * findJobRate(client, clients)))
+  const jobs = clients.reduce((sum, client) => sum + countJobs(client), 0)
+  if (jobs > QUICK_JOBS_MAX) stderr.write(`each seed simulates about ${count(jobs, 'job')}, which can take minutes\n`)
+}
+
+const describeTimeUp = ({ time, seed }: FileOptions): string =>
+  `No seed finished within ${formatDuration(time)}: raise --for, shorten the runs with --set duration=..., or wait for one seed with --seeds ${seed}..${seed}.`
+
+async function shrinkSeed(seed: number, task: Pick<FileTask, 'file' | 'bounds' | 'mutant'>): Promise<FileFinding> {
+  const plan = { first: seed, step: 1, count: 1, milliseconds: null }
+  const found = await runFuzzThread<FileSeedRun, FileFound>({ ...task, ...plan, shrinks: true }, () => undefined)
+  if (found === null) throw new Error(`seed ${seed} broke an expectation, and does not break it again`)
+  const { kind: _, ...finding } = found
+  return finding
+}
+
+/**
+ * Returns a warning if the scenario sets a lag in one of its steps or faults. That lag replaces the fuzzer's random
+ * lag, so a pass says nothing about other lags from that point on.
+ */
+function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
+  const planned = [
+    ...steps.flatMap((step) => (step.kind === 'fault' ? [step.fault] : [])),
+    ...faults.flatMap((row) => (row.kind === 'once' ? [row.fault] : row.faults)),
+  ]
+  const [first] = planned.filter(({ kind }) => kind === 'lag')
+  if (first === undefined) return []
+  return [
+    `The file sets its own lag (${describeFault(first, null)}), which replaces the random one. Remove it to test other lags there.`,
+  ]
+}
+
+/**
+ * Returns a warning for each client that uses the root token and never a token that it has saved, because the root
+ * token never gets a 412. This mistake is easy to make, because a request without `token` uses the root token.
+ */
+const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
+  clients.flatMap(({ name, flow }) => {
+    const kinds = flow.map(({ token }) => token.kind)
+    return kinds.includes('root') && !kinds.includes('saved')
+      ? `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
+      : []
+  })
+
+const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}..${formatDuration(max)}`
+
+const listExpectations = ({ expect, steps }: Scenario): readonly string[] => [
+  ...expect.thresholds.map(({ text }) => text),
+  ...(steps.some((step) => step.kind === 'request' && step.request.expect !== null) ? ['the steps'] : []),
+]
+
+function writeCommand(path: string, { bounds, set, seeds, seed, time, mutant }: FileOptions): string {
+  const words = [
+    path,
+    ...(bounds.faults.length === 0
+      ? []
+      : ['--faults', bounds.faults.join(','), '--outage', formatRange(bounds.outage)]),
+    ...set.flatMap(([key, value]) => ['--set', `${key}=${value}`]),
+    ...(mutant === null ? [] : ['--mutant', mutant]),
+    ...(seeds === undefined
+      ? ['--for', formatDuration(time), '--seed', `${seed}`]
+      : ['--seeds', `${seeds.from}..${seeds.to}`]),
+  ]
+  return `npx fourtwelve fuzz ${words.map(shellQuote).join(' ')} --lag ${formatRange(bounds.lag)}`
+}

@@ -1,0 +1,126 @@
+/** `fourtwelve fuzz --seeds A..B`: runs every seed of a range, or those of one shard. */
+
+import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
+import type { DialectName } from '@fourtwelve/protocol'
+import type { Shard } from '@fourtwelve/report'
+import type { ExitCode } from '../../terminal/exit-codes.ts'
+import { digestOf } from '../../shards/digest.ts'
+import { openSavedPart } from '../../shards/saved-part.ts'
+import type { Io } from '../../terminal/io.ts'
+import { progressBar, startProgressLine } from '../../terminal/output.ts'
+import { exitAtSignal } from '../../terminal/signals.ts'
+import { printSeedRange, type PrintOptions } from '../../fuzzing/print-seed-range.ts'
+import { runInOrder } from './run-in-order.ts'
+import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from '../../fuzzing/seed-range-json.ts'
+import { generateDraft, type Failover } from '../../fuzzing/shrink-finding.ts'
+import { flagsOf } from '../../fuzzing/task-flags.ts'
+import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
+
+/** A range of seeds that includes both of its ends. */
+export type Seeds = SeedRangeJson['seeds']
+
+interface SeedRangeOptions extends PrintOptions {
+  readonly seeds: Seeds
+  readonly jobs: number
+  readonly shard: Shard | null
+  readonly save?: string
+  readonly mutant: string | null
+  readonly failover?: Failover
+  readonly wide?: true
+  readonly liveness?: true | undefined
+  readonly dialect: DialectName
+}
+
+/** Each seed has generated the same scenario since this release, so later releases can continue its saved parts. */
+const SEEDS_SINCE = '1.0.0'
+const WIDE_SEEDS_SINCE = '1.2.0'
+
+export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {
+  const { mutant, save, seeds, shard } = options
+  const start: SeedRangeJson = {
+    kind: 'fuzz',
+    version: 1,
+    command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${flagsOf(options)}`,
+    digest: digestOf(generateDraft(seeds.from, null, options), options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE),
+    shard,
+    finished: false,
+    mutant,
+    seeds,
+    scenarios: 0,
+    events: 0,
+    operations: 0,
+    unfinished: 0,
+    violations: [],
+    finding: null,
+  }
+  const saved = openSavedPart(save, start, SEED_RANGE_FORMAT)
+  let range = saved.earlier ?? start
+  if (!range.finished) {
+    const line = startProgressLine(io)
+    exitAtSignal(io, () => line.end())
+    try {
+      range = await runSeeds(range, options, (now, all) => {
+        saved.update(() => now)
+        line.update(() => `${progressBar(now.scenarios / all)} ${now.scenarios} of ${all} seeds`)
+      })
+      const seed = lowestViolatingSeed(range)
+      if (seed !== null) line.update(() => `shrinking the scenario of seed ${seed}`)
+      range = { ...range, finished: true, finding: seed === null ? null : await findingOf(seed, options) }
+    } finally {
+      line.end()
+    }
+    saved.finish(range)
+  }
+  return printSeedRange(range, options, io)
+}
+
+/** Continues after the seeds that are done. `onSeed` also gets the number of seeds of the shard. */
+async function runSeeds(
+  start: SeedRangeJson,
+  options: SeedRangeOptions,
+  onSeed: (range: SeedRangeJson, all: number) => void,
+): Promise<SeedRangeJson> {
+  let range = start
+  await runInOrder<SeedRun>({
+    seeds: start.seeds,
+    shard: start.shard,
+    done: start.scenarios,
+    jobs: options.jobs,
+    milliseconds: null,
+    start: (plan, onRun) => startFuzzThread({ ...taskOf(options), ...plan, endsAt: 'none' }, onRun),
+    onRun(run, all) {
+      range = addSeed(range, run)
+      onSeed(range, all)
+      return 'continue'
+    },
+  })
+  return range
+}
+
+const taskOf = ({
+  mutant,
+  failover,
+  dialect,
+  wide,
+  liveness,
+}: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
+  mutant,
+  failover,
+  dialect,
+  wide,
+  liveness,
+  step: 1,
+  count: 1,
+  milliseconds: null,
+  shrinks: true,
+})
+
+async function findingOf(seed: number, options: SeedRangeOptions): Promise<SeedRangeJson['finding']> {
+  const found: FuzzFinding | null = await runFuzzThread(
+    { ...taskOf(options), first: seed, endsAt: 'any' },
+    () => undefined,
+  )
+  if (found === null) throw new Error(`seed ${seed} violated an invariant, and does not violate it again`)
+  const { kind: _, stillViolated: __, ...finding } = found
+  return finding
+}

@@ -1,0 +1,56 @@
+/**
+ * Provides the server that `grade` tests a client against, which is a live fourtwelve cluster by default. The client
+ * reaches it through a gateway, a proxy that injects the faults.
+ */
+
+import { createSimulatedStage, type GradeOptions, type Stage } from '@fourtwelve/grader'
+import { chooseTls } from '@fourtwelve/test-cluster/preflight'
+import { UserError } from '@fourtwelve/text'
+import { listClientVariables } from '../../cluster/client-variables.ts'
+import type { ServePlan } from '../../cluster/plan.ts'
+import { toReady, writeReadyFile } from '../../cluster/ready-file.ts'
+import { withCluster } from '../../cluster/with-cluster.ts'
+import type { Io } from '../../terminal/io.ts'
+
+export interface GradeServer {
+  readonly stage: Stage
+  /** The TLS certificate and key that the gateway presents to the client, or undefined for plain HTTP. */
+  readonly tls: GradeOptions['tls']
+  /**
+   * Returns the environment variables that point the user's command at `address`. It is called before the setup command
+   * and before each run of the client.
+   */
+  listVariables(address: string): Readonly<Record<string, string | undefined>>
+}
+
+/** Starts a server, and stops it when `use` has ended. */
+export type WithServer = <Result>(use: (server: GradeServer) => Promise<Result>) => Promise<Result>
+
+export const simulateServer =
+  (plan: ServePlan, io: Io): WithServer =>
+  async (use) => {
+    const { host, readyFile } = plan.flags
+    // The certificate is chosen here instead of by the cluster, because the gateway needs the same certificate and key
+    // as the nodes.
+    const tls = await chooseTls(plan.flags, host, io.readText)
+    return withCluster({ ...plan, ownTls: tls }, io, {
+      onReset: () => undefined,
+      use(running, caFile) {
+        const stage = createSimulatedStage(running, plan.served.config.switches.failover === 'real')
+        const listVariables: GradeServer['listVariables'] = (address) => {
+          // Give the client the gateway's address for every node, because a request sent directly to a node would
+          // bypass the injected faults.
+          const addresses = Object.fromEntries(running.control.nodes.map((node) => [node, address]))
+          const seen = { ...running, vaultAddress: address, addresses }
+          if (readyFile !== undefined) writeReadyFile(readyFile, toReady(seen, caFile))
+          return listClientVariables(seen, caFile, readyFile)
+        }
+        return use({ stage, tls: tls ?? undefined, listVariables }).finally(() => stage.close())
+      },
+    }).catch((error: unknown) => {
+      // If the `given` data needs a feature that is not simulated, suggest `--real-server` in the error. The nodes
+      // normally log that hint, but this error occurs before they can.
+      if (!(error instanceof UserError && /given: .*not simulated: /.test(error.message))) throw error
+      throw new UserError(`${error.message}, or grade against your own vault or bao with --real-server PATH`)
+    })
+  }

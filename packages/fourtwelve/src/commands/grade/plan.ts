@@ -1,0 +1,121 @@
+/** The flags of `grade`, the cluster that they ask for, and the command that repeats a trial. */
+
+import { formatDuration, milliseconds, seconds } from '@fourtwelve/protocol'
+import type { GradedClient, TrialName } from '@fourtwelve/report'
+import { shellQuote } from '@fourtwelve/text'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { ServeFlags } from '../../cluster/options.ts'
+import { planServe, type ServePlan } from '../../cluster/plan.ts'
+import type { Io } from '../../terminal/io.ts'
+
+export interface GradeFlags extends Pick<
+  ServeFlags,
+  'dialect' | 'standbys' | 'clusters' | 'lag' | 'rootToken' | 'config' | 'set' | 'balancer' | 'tls' | 'allowRemoteKeys'
+> {
+  readonly only?: readonly TrialName[]
+  readonly skip?: readonly TrialName[]
+  /** The value of `--timeout`, in milliseconds. */
+  readonly timeout?: number
+  readonly setup?: string
+  readonly until?: string
+  readonly always?: string
+  readonly ignoreField?: readonly string[]
+  readonly port?: number
+  /** False with `--no-token`. */
+  readonly token?: boolean
+  readonly positions?: number
+  readonly strict?: true
+  readonly failover?: 'quick' | 'real'
+  readonly client?: GradedClient
+  readonly realServer?: string
+  readonly allowOutsideSystems?: true
+  readonly allowRemoteState?: true
+  readonly verbose?: true
+  readonly json?: true
+  readonly markdown?: true
+  readonly junit?: string
+  readonly report?: string
+}
+
+export const POSITIONS_DEFAULT = 20
+export const TIMEOUT_MS_DEFAULT = 60_000
+export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
+
+/**
+ * This long timeout keeps a busy machine from causing an election during a trial. Quick failovers do not wait for it.
+ */
+const QUIET_ELECTION_TIMEOUT = seconds(60)
+
+/**
+ * A restore must start a new epoch. A reset restores a backup with a shorter log, so the tokens from `--setup` would
+ * otherwise get a 412.
+ */
+const RESTORE_SETTING = ['switches.epoch_on_restore', 'incremented'] as const
+
+/** Throws UserError for a flag or a file that cannot be used. */
+export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
+  const { dialect, standbys, clusters, config, tls, set = [], failover, rootToken = 'root' } = flags
+  for (const name of ['lag', 'balancer'] as const)
+    if (flags[name] !== undefined)
+      io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
+  const plan = await planServe(
+    {
+      ...(dialect === undefined ? {} : { dialect }),
+      ...(standbys === undefined ? {} : { standbys }),
+      ...(clusters === undefined ? {} : { clusters }),
+      ...(config === undefined ? {} : { config }),
+      ...(tls === undefined ? {} : { tls }),
+      ...(flags.allowRemoteKeys === true ? { allowRemoteKeys: true } : {}),
+      set: [...set, RESTORE_SETTING, ...(failover === undefined ? [] : [['switches.failover', failover] as const])],
+      rootToken,
+      lag: '0s',
+      storage: 'memory',
+      isForTests: true,
+      port: 0,
+      host: '127.0.0.1',
+      readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
+      debugHeaders: true,
+      history: true,
+    },
+    io,
+  )
+  const { served } = plan
+  if (served.config.switches.failover === 'real') return plan
+  return { ...plan, served: { ...served, config: { ...served.config, election_timeout: QUIET_ELECTION_TIMEOUT } } }
+}
+
+export const joinWords = (words: readonly string[]): string => words.map(shellQuote).join(' ')
+
+export function listRepeatWords(words: readonly string[], flags: GradeFlags, trial: TrialName): readonly string[] {
+  const { dialect, config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
+  const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
+  const valued = Object.entries({
+    dialect,
+    config,
+    standbys,
+    clusters,
+    'root-token': rootToken,
+    'real-server': flags.realServer,
+    failover,
+    client,
+    timeout: time,
+    positions: flags.positions,
+    port: flags.port,
+    setup: flags.setup,
+    until: flags.until,
+    always: flags.always,
+  })
+  const options = [
+    ...valued.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)])),
+    ...set.flatMap(([path, value]) => ['--set', `${path}=${value}`]),
+    ...(flags.ignoreField ?? []).flatMap((name) => ['--ignore-field', name]),
+    ...(flags.token === false ? ['--no-token'] : []),
+    ...(flags.strict === true ? ['--strict'] : []),
+    ...(tls === true ? ['--tls'] : []),
+    ...(flags.allowRemoteKeys === true ? ['--allow-remote-keys'] : []),
+    ...(flags.allowOutsideSystems === true ? ['--allow-outside-systems'] : []),
+    ...(flags.allowRemoteState === true ? ['--allow-remote-state'] : []),
+  ]
+  return ['npx', 'fourtwelve', 'grade', '--only', trial, ...options, '--', ...words]
+}

@@ -1,0 +1,112 @@
+/** Starts the cluster of `grade`, grades the command, and writes the result in every form that was asked for. */
+
+import { protectFiles } from '@fourtwelve/protection'
+import type { ProtectionPlan } from '@fourtwelve/protection/plan'
+import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
+import { endSpareThreads } from '@fourtwelve/live/spare-threads'
+import { gradeJunit, gradeMarkdown, gradeText, listTrials, type GradeReport } from '@fourtwelve/report'
+import { openReport, writeReport } from '../../page/write-page.ts'
+import type { ServePlan } from '../../cluster/plan.ts'
+import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
+import type { Io, TextSink } from '../../terminal/io.ts'
+import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
+import { say } from '../../terminal/say.ts'
+import type { WithServer } from './grade-server.ts'
+import { maskReport } from './mask-report.ts'
+import { POSITIONS_DEFAULT, TIMEOUT_MS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
+
+type Words = readonly [file: string, ...rest: string[]]
+
+export async function runGrade(
+  words: Words,
+  flags: GradeFlags,
+  plan: ServePlan,
+  withServer: WithServer,
+  protection: ProtectionPlan,
+  io: Io,
+): Promise<ExitCode> {
+  let [junit, page]: (TextSink | null)[] = [null, null]
+  let grades: Grades | null = null
+  const variables: Record<string, string> = {}
+  try {
+    // The output files are opened first, so that a path that cannot be written is reported at once.
+    junit = flags.junit === undefined ? null : io.createFile(flags.junit, 'replace')
+    page = openReport(flags.report, io)
+    grades = await gradeOnCluster(
+      words,
+      flags,
+      plan,
+      withServer,
+      protection,
+      io,
+      (found) => void Object.assign(variables, found),
+    )
+  } finally {
+    await endSpareThreads()
+    if (grades === null) for (const file of [junit, page]) file?.discard()
+  }
+  if (grades === null) return EXIT.interrupted
+  const real = flags.realServer === undefined ? {} : { real_server: flags.realServer }
+  const report: GradeReport = { version: 1, command: joinWords(words), ...real, ...grades }
+  const masked = maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env })
+  if (flags.json === true) io.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+  else
+    io.stdout.write(
+      flags.markdown === true ? gradeMarkdown(masked) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
+    )
+  junit?.write(gradeJunit(masked))
+  junit?.close()
+  writeReport(page, () => ({ view: 'grade', report: masked }))
+  return exitCodeOf(report.result)
+}
+
+async function gradeOnCluster(
+  words: Words,
+  flags: GradeFlags,
+  plan: ServePlan,
+  withServer: WithServer,
+  protection: ProtectionPlan,
+  io: Io,
+  onSetup: GradeOptions['onSetup'],
+): Promise<Grades | null> {
+  const interrupted = io.untilSignal()
+  const files = protectFiles(protection, {
+    restoresState: true,
+    env: io.env,
+    say: (...message) => say(io.stderr, ...message),
+  })
+  const progress = startProgressLine(io, 'Grading the client: it runs once or more for each trial.')
+  return withServer((server) =>
+    gradeClient({
+      stage: server.stage,
+      tls: server.tls,
+      port: flags.port ?? 0,
+      words,
+      hasToken: flags.token !== false,
+      setup: flags.setup ?? null,
+      until: flags.until ?? null,
+      always: flags.always ?? null,
+      ignoredFields: flags.ignoreField ?? [],
+      onSetup,
+      warn: (warning) => say(io.stderr, warning),
+      saveLocalState: () => files.endSetup(),
+      tokenLog: files.tokenLog,
+      positionsMax: flags.positions ?? POSITIONS_DEFAULT,
+      prepareEnvironment: (address) => ({ ...files.env, ...server.listVariables(address) }),
+      only: flags.only ?? listTrials(plan.served.config.dialect, flags.strict),
+      isStrict: flags.strict === true,
+      timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
+      client: flags.client ?? null,
+      repeat: (trial) => joinWords(listRepeatWords(words, flags, trial)),
+      onTrial(trial, done, all) {
+        // Ending the line resets its throttle. Otherwise, a trial that begins soon after another would never be shown.
+        progress.end()
+        progress.update(() => `${progressBar(done / all)} ${trial}`)
+      },
+      interrupted,
+    }),
+  ).finally(() => {
+    progress.end()
+    files.end()
+  })
+}

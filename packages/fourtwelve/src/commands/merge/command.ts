@@ -1,0 +1,103 @@
+/** `fourtwelve merge PART...` */
+
+import { explainMistake } from '@fourtwelve/files'
+import { joinWords, UserError } from '@fourtwelve/text'
+import type { Command } from 'commander'
+import type { CommandContext } from '../../terminal/command.ts'
+import type { ExitCode } from '../../terminal/exit-codes.ts'
+import { FILE_RESULT_FORMAT, joinFileResults } from '../../fuzzing/file-result.ts'
+import { printFileResult } from '../../fuzzing/file-text.ts'
+import { outOption } from '../../fuzzing/finding-file.ts'
+import { joinSeedRanges, SEED_RANGE_FORMAT } from '../../fuzzing/seed-range-json.ts'
+import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
+import { sweepData } from '../../page/comparison-data.ts'
+import { openReport, writeReport } from '../../page/write-page.ts'
+import { printSweep } from '../../curves/print-sweep.ts'
+import { joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
+import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
+import type { Io } from '../../terminal/io.ts'
+import { say } from '../../terminal/say.ts'
+import { VERSION } from '../../terminal/version.ts'
+import { kindOf, parseAllParts } from '../../shards/part.ts'
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve merge part-1.json part-2.json
+  $ fourtwelve merge parts/*.json --json > sweep.json
+
+Exit codes: the same as for sweep or fuzz, and 4 if a part is missing or not finished.
+`
+
+interface MergeOptions {
+  readonly out: string
+  readonly json?: true
+  readonly verbose?: true
+  readonly report?: string
+}
+
+export function addMergeCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('merge')
+    .description(
+      'Joins the parts of a `sweep` or `fuzz --seeds` that was split with --shard, and prints what one machine would have printed.',
+    )
+    .argument('<part...>', 'files from --save or --json')
+    .addOption(outOption())
+    .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
+    .option('--verbose', 'also print the figures of each point of a sweep, and its assumptions')
+    .option('--json', 'print JSON')
+    .addHelpText('after', EXAMPLES)
+    .action((paths: readonly string[], options: MergeOptions) => finish(merge(paths, options, io)))
+}
+
+function merge(paths: readonly string[], options: MergeOptions, io: Io): ExitCode {
+  const files = paths.map((path) => {
+    const read = io.readText(path)
+    if ('error' in read) throw new UserError(`${path} cannot be read: ${read.error}`)
+    return { path, text: read.text }
+  })
+  try {
+    return mergeParts(files, options, io)
+  } catch (error) {
+    const [mistake] =
+      error instanceof UserError ? files.flatMap(({ path, text }) => explainMistake(path, text) ?? []) : []
+    throw mistake === undefined ? error : new UserError(mistake)
+  }
+}
+
+function mergeParts(
+  files: readonly { readonly path: string; readonly text: string }[],
+  options: MergeOptions,
+  io: Io,
+): ExitCode {
+  const [first] = files
+  if (first === undefined) throw new Error('commander requires a part')
+  const kind = kindOf(first)
+  if (kind !== 'sweep' && options.report !== undefined) throw new UserError('--report is for sweeps: remove it')
+  switch (kind) {
+    case 'sweep': {
+      const parts = parseAllParts(files, SWEEP_FORMAT)
+      warnOfOtherReleases(parts, io)
+      const sweep = joinSweeps(parts)
+      writeReport(openReport(options.report, io), () =>
+        sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))),
+      )
+      return printSweep(sweep, options, io)
+    }
+    case 'fuzz-file':
+      return printFileResult(joinFileResults(parseAllParts(files, FILE_RESULT_FORMAT)), options, io)
+    case 'fuzz':
+      return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
+  }
+}
+
+function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
+  // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.
+  if (parts.every(({ version }) => version < 5)) return
+  const names = parts.filter(({ release }) => release !== VERSION).map(({ shard }) => `part ${shard?.place ?? 1}`)
+  if (names.length === 0) return
+  say(
+    io.stderr,
+    `warning: another release began ${joinWords(names)}, so the curves may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
+  )
+}

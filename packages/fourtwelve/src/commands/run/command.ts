@@ -1,0 +1,161 @@
+/** `fourtwelve run FILE...` */
+
+import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
+import { CURRENT_PRESETS } from '@fourtwelve/client'
+import { junitXml } from '@fourtwelve/report'
+import { openHistory } from '@fourtwelve/files/history'
+import { truncate, UserError } from '@fourtwelve/text'
+import type { Command } from 'commander'
+import { basename, extname } from 'node:path'
+import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
+import type { CommandContext } from '../../terminal/command.ts'
+import { textStyle } from '../../terminal/output.ts'
+import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
+import { formatFilesVerdict } from './files-verdict.ts'
+import { worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
+import { openReport, writeReport } from '../../page/write-page.ts'
+import type { Io, TextSink } from '../../terminal/io.ts'
+import { runFile, type FileResult, type RunDeps } from './run-file.ts'
+import {
+  checkRunOptions,
+  readAddresses,
+  readRate,
+  readSeed,
+  readSetting,
+  type RunOptions,
+} from '../../inputs/run-options.ts'
+
+const NAME_WIDTH = Math.max(...Object.keys(CURRENT_PRESETS).map((name) => name.length))
+
+const EXAMPLES = `
+Examples:
+  $ fourtwelve run scenario.yaml
+  $ fourtwelve run "scenarios/01*.yaml"          a bundled scenario, from any directory
+  $ fourtwelve run scenario.yaml --lag 5s --mitigation new-token-forwarding
+  $ fourtwelve run *.yaml --strict --junit report.xml
+  $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
+  $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
+
+--against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if it could not remove everything. After kill -9, \`fourtwelve cleanup\` removes what it has left.
+
+Values of a client's \`mitigation\` in a file (\`compare --help\` has all names for --mitigation):
+${Object.entries(CURRENT_PRESETS)
+  .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
+  .join('\n')}
+
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs), 4 invalid input, \
+5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
+`
+
+export function addRunCommand(program: Command, { io, finish }: CommandContext): void {
+  program
+    .command('run')
+    .description(
+      'Runs scenarios on a simulated cluster and checks the results. With several files, it prints a summary of each, and the details of those that did not pass.',
+    )
+    .argument('<file...>', 'scenario files, or patterns such as *.yaml')
+    .option('--lag <lag>', 'replication lag instead of the one in the file: 1.5s, or a range such as 300ms..3s')
+    .option('--mitigation <name>', 'apply a mitigation that compare prints: batch, sticky+longer-wal-wait')
+    .option('--strict', 'exit with 3 for failed or stale jobs that the file does not check')
+    .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
+    .addOption(dialectOption())
+    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .option('--live', 'run on a live cluster in real time, over HTTP')
+    .option(
+      '--against <address,...>',
+      'also run on a real Vault or OpenBao: list every node, or one load balancer',
+      readAddresses,
+    )
+    .option('--yes', 'with --against: do not ask before writing')
+    .option(
+      '--rate <n>',
+      `with --against: the most requests a second to each address (default: ${DEFAULT_RATE}, or less under a quota)`,
+      readRate,
+    )
+    .option('--verbose', 'print all steps, figures, lags and invariants of each scenario')
+    .option('--json', 'print one line of JSON for each file')
+    .option('--report <file>', 'write a page that shows the run, and works offline')
+    .option('--junit <file>', 'write JUnit XML')
+    .option('--history <file>', 'write the history as NDJSON, or as MessagePack to *.msgpack')
+    .option('--twice', 'run twice and verify that both runs are identical')
+    .option('--trace', 'print every event (with --json to standard error)')
+    .option('--mutant <name>', 'inject a known bug (see `fourtwelve mutants --list`)')
+    .option('--update-expected', 'rewrite the golden file of each scenario: expected/<name>.txt')
+    .addHelpText('after', EXAMPLES)
+    .action(async (files: readonly string[], { dialect, ...options }: Partial<RunOptions> & DialectFlag) =>
+      finish(
+        await run(
+          files,
+          { ...options, set: withDialect(dialect, [...(options.set ?? []), ...listLag(options.lag)]) },
+          io,
+        ),
+      ),
+    )
+}
+
+const listLag = (lag: string | undefined): RunOptions['set'] => (lag === undefined ? [] : [['lag', lag]])
+
+async function run(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
+  checkRunOptions(options)
+  refuseVaultFile(options.lag, io.readText)
+  if (options.against !== undefined) return (await import('./against.ts')).runAgainst(files, options, io)
+  if (options.mutant !== undefined) {
+    ;(await import('../../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
+  }
+  const mitigate = await loadMitigation(options.mitigation)
+  const began = io.now()
+  // The output files are opened first, so that an invalid path is reported before a long run.
+  const history = options.history === undefined ? null : openHistory(options.history, io)
+  const junit = openFile(options.junit, io)
+  if (options.report !== undefined && files.length > 1)
+    throw new UserError('--report is for one scenario: run the others separately')
+  const page = openReport(options.report, io)
+  const results: FileResult[] = []
+  const isList = files.length > 1 && options.verbose !== true
+  const label = labelsOf(files)
+  for (const [at, file] of files.entries()) {
+    if (at > 0 && !isList && options.json !== true) io.stdout.write('\n')
+    results.push(
+      await runFile(file, {
+        io,
+        options,
+        mitigate,
+        history,
+        page: page === null ? null : (data) => writeReport(page, () => data),
+        label: isList ? label(file) : null,
+      }),
+    )
+  }
+  history?.close()
+  junit?.write(junitXml(results.map(({ suite }) => suite)))
+  junit?.close()
+  const codes = results.map(({ code }) => code)
+  if (files.length > 1 && options.json !== true) {
+    const time = ` in ${((io.now() - began) / 1000).toFixed(1)}s`
+    io.stdout.write(`\n${formatFilesVerdict(results, time, textStyle(io.stdout, io.env))}`)
+  }
+  return worstExitCode(codes)
+}
+
+/** Loads the code of mitigations only if one is named, because most runs do not need it. */
+async function loadMitigation(name: string | undefined): Promise<RunDeps['mitigate']> {
+  if (name === undefined) return (scenario) => scenario
+  const { addMitigation, readMitigation } = await import('./mitigation-option.ts')
+  const mitigation = readMitigation(name)
+  return (scenario) => addMitigation(mitigation, scenario)
+}
+
+const openFile = (path: string | undefined, io: Io): TextSink | null =>
+  path === undefined ? null : io.createFile(path, 'replace')
+
+/** Identifies a file in a list: `01` for `01-fresh-token.yaml`, otherwise its name. All labels have the same width. */
+function labelsOf(files: readonly string[]): (file: string) => string {
+  const labelOf = (file: string): string => {
+    const name = basename(file, extname(file))
+    return /^\d+(?=-)/.exec(name)?.[0] ?? truncate(name, LABEL_MAX)
+  }
+  const width = Math.max(0, ...files.map((file) => labelOf(file).length))
+  return (file) => labelOf(file).padEnd(width)
+}
+
+const LABEL_MAX = 24

@@ -1,0 +1,226 @@
+/**
+ * Runs one scenario file and prints the result.
+ * Errors are printed and returned, so that the next file can run. With --json, standard output has only JSON.
+ */
+
+import {
+  collectWrongJobs,
+  compareCommand,
+  fuzzCommand,
+  isUnchecked,
+  reproCommand,
+  runJsonLine,
+  runLine,
+  runText,
+  startTranscript,
+  type JunitSuite,
+  type WrongJob,
+} from '@fourtwelve/report'
+import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
+import type { HistoryRecord } from '@fourtwelve/protocol'
+import type { FinishedJob, Scenario } from '@fourtwelve/scenario'
+import type { HistoryWriter } from '@fourtwelve/files/history'
+import { basename } from 'node:path'
+import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
+import { internalError } from '../../terminal/errors.ts'
+import { loadScenario } from '../../inputs/load-scenario.ts'
+import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
+import type { Io } from '../../terminal/io.ts'
+import type { RunOptions } from '../../inputs/run-options.ts'
+import { showRunProgress } from './run-progress.ts'
+import { realCryptoFor } from '../../runners/scenario-crypto.ts'
+import { GivenError } from '@fourtwelve/scenario/simulated'
+import { UserError } from '@fourtwelve/text'
+import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
+import { textStyle } from '../../terminal/output.ts'
+import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
+import type { FileEnding } from './files-verdict.ts'
+import { expectedFile } from './expected-file.ts'
+
+export interface FileResult extends FileEnding {
+  readonly suite: JunitSuite
+}
+
+export interface RunDeps {
+  readonly io: Io
+  readonly options: RunOptions
+  /** Applies `--mitigation`, and throws UserError if it does not fit the scenario. */
+  readonly mitigate: (scenario: Scenario) => Scenario
+  readonly history: HistoryWriter | null
+  /** Writes the page of --report. */
+  readonly page: ((data: PageData) => void) | null
+  /** Identifies the file in a list of several. Null: print the whole report. */
+  readonly label: string | null
+}
+
+export async function runFile(file: string, deps: RunDeps): Promise<FileResult> {
+  const { io, options } = deps
+  const loaded = loadScenario(file, {
+    set: options.set,
+    seed: options.seed ?? null,
+    readText: io.readText,
+    warn: (warning) => io.stderr.write(`${warning}\n`),
+  })
+  if ('problems' in loaded) {
+    const problems =
+      options.lag === undefined
+        ? loaded.problems
+        : loaded.problems.map((text) => text.replace(/^--set lag=(.*?): lag\S*: /, '--lag $1: '))
+    return notRun(file, EXIT.badInput, problems.join('\n'), io)
+  }
+  if (options.live === true && loaded.scenario.runtime === 'simulation') {
+    return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
+  }
+  const { set, mitigation } = options
+  const command = reproCommand({ file, seed: loaded.scenario.seed, set, mitigation, live: options.live === true })
+  const isStrict = options.strict === true
+  const repro = [
+    command,
+    ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
+    ...(isStrict ? ['--strict'] : []),
+  ].join(' ')
+  try {
+    const scenario = deps.mitigate(loaded.scenario)
+    const first = await runOnce(scenario, deps)
+    const { report } = first
+    const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
+    print(first, { file, repro }, difference === null, deps)
+    if (difference !== null) {
+      io.stderr.write(`${file} is not deterministic: ${difference}\n${repro} --twice\n`)
+      return { code: EXIT.notDeterministic, suite: { kind: 'not-run', file, why: `not deterministic: ${difference}` } }
+    }
+    if (options.updateExpected === true) await updateExpected(file, first, io)
+    if (first.recording !== null) {
+      const { runData } = await import('../../page/run-data.ts')
+      deps.page?.(
+        runData(report, {
+          file: basename(file),
+          recording: first.recording,
+          command: repro,
+          isChanged: isChanged(options),
+        }),
+      )
+    }
+    const code = isStrict && isUnchecked(report) ? EXIT.thresholdMissed : exitCodeOf(report.evaluation.verdict)
+    return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict } }
+  } catch (error) {
+    if (error instanceof InterruptedError) throw error
+    if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)
+    if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, io)
+    if (error instanceof ViolationError) return notRun(file, EXIT.fail, `${file}: ${error.message}\n${repro}`, io)
+    return notRun(file, EXIT.internalError, internalError(error, repro, io.env), io)
+  }
+}
+
+function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): FileResult {
+  stderr.write(`${why}\n`)
+  return { code, suite: { kind: 'not-run', file, why } }
+}
+
+interface OneRun extends RecordedRun {
+  /** The text of the golden file, which is collected only with --update-expected. */
+  readonly transcript: string
+  /** The recording for `--report`, or null without that flag. */
+  readonly recording: Recording | null
+  readonly wrongJobs: readonly WrongJob[]
+}
+
+/** Runs the scenario, and writes its history and trace meanwhile. */
+async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
+  const { io, options, history } = deps
+  const listeners: { observe(record: HistoryRecord): void; end(fingerprint: string | null): void }[] = []
+  const digests = startLineDigests()
+  if (options.twice === true) listeners.push({ observe: digests.observe, end: () => undefined })
+  if (history !== null) {
+    listeners.push({ observe: (record) => history.write(record), end: () => undefined })
+  }
+  if (options.trace === true) {
+    const output = options.json === true ? io.stderr : io.stdout
+    listeners.push(startTranscript((line) => output.write(`${line}\n`), Number.POSITIVE_INFINITY))
+  }
+  const recorder = options.report === undefined ? null : createRecorder()
+  if (recorder !== null) listeners.push({ observe: recorder.observe, end: () => undefined })
+  const collector = collectWrongJobs()
+  listeners.push({ observe: collector.observe, end: () => undefined })
+  const onJob = (job: FinishedJob): void => {
+    recorder?.job(job)
+    collector.onJob(job)
+  }
+  const onExchange = recorder?.exchange
+  const expected: string[] = []
+  if (options.updateExpected === true) listeners.push(startTranscript((line) => expected.push(line)))
+
+  const observe = (record: HistoryRecord): void => {
+    for (const listener of listeners) listener.observe(record)
+  }
+  const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
+  const report = await showRunProgress(scenario, io, async (onProgress) => {
+    // The lines of --trace would run into the progress line.
+    const all = { observe, onJob, onExchange, warn, ...(options.trace === true ? {} : { onProgress }) }
+    return options.live === true
+      ? (await import('../../runners/live-run.ts')).runLive(scenario, all, io.watchSignals?.())
+      : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
+  })
+  for (const listener of listeners) listener.end(report.fingerprint)
+  if (options.trace === true && options.json !== true) io.stdout.write('\n')
+  return {
+    report,
+    lines: digests.lines,
+    transcript: `${expected.join('\n')}\n`,
+    recording: recorder?.recording() ?? null,
+    wrongJobs: collector.list(),
+  }
+}
+
+async function runAgain(scenario: Scenario, io: Io): Promise<RecordedRun> {
+  const { lines, observe } = startLineDigests()
+  const report = await showRunProgress(scenario, io, async (onProgress) =>
+    simulateScenario(scenario, { observe, onProgress, realCrypto: await realCryptoFor(scenario) }),
+  )
+  return { report, lines }
+}
+
+/** Only writes the golden file of a run that passed. */
+async function updateExpected(file: string, { report, transcript }: OneRun, io: Io): Promise<void> {
+  const path = expectedFile(file)
+  const { verdict } = report.evaluation
+  if (verdict !== 'pass') {
+    return io.stderr.write(`${path}: not written, because the verdict is ${verdict}\n`)
+  }
+  const before = io.readText(path)
+  const change = 'error' in before ? 'created' : before.text === transcript ? 'unchanged' : 'changed: review the diff'
+  const sink = io.createFile(path, 'replace')
+  sink.write(transcript)
+  sink.close()
+  io.stderr.write(`${path}: ${change}\n`)
+  // Closing a file defers signals. They are delivered now, because the next simulation would block them.
+  await deliverSignals()
+}
+
+const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
+  set.length > 0 || mitigation !== undefined || mutant !== undefined
+
+function print(
+  { report, wrongJobs }: OneRun,
+  { file, repro }: { readonly file: string; readonly repro: string },
+  isRepeated: boolean,
+  { io, options, label }: RunDeps,
+): void {
+  const { stdout, env } = io
+  if (options.json === true) return stdout.write(`${runJsonLine(report, repro)}\n`)
+  const { set, mitigation } = options
+  const text = {
+    style: textStyle(stdout, env),
+    repro,
+    compare: compareCommand({ file, set }),
+    // `fuzz` has no --mitigation, so it would test another scenario.
+    fuzz: mitigation === undefined ? fuzzCommand({ file, set }) : undefined,
+    mitigation,
+    wrongJobs,
+    isChanged: isChanged(options),
+    ranTwice: options.twice === true && isRepeated,
+    isVerbose: options.verbose === true,
+    isStrict: options.strict === true,
+  }
+  stdout.write(label === null ? runText(report, text) : runLine(report, { ...text, label }))
+}

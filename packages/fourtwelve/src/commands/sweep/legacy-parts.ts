@@ -1,0 +1,66 @@
+/** Lets a sweep continue from a part of 1.3.0 or older, whose digest includes the version of that release. */
+
+import { isDeepStrictEqual } from 'node:util'
+import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
+import type { SweepHead } from '@fourtwelve/report'
+import type { Scenario } from '@fourtwelve/scenario'
+import { digestOf } from '../../shards/digest.ts'
+import { listWordings } from '../../shards/legacy-scenarios.ts'
+import { listDigests, type Part } from '../../shards/part.ts'
+
+/** The releases that have written each `version` of a part. */
+const RELEASES: Readonly<Record<number, readonly string[]>> = {
+  1: ['1.0.0'],
+  2: ['1.1.0'],
+  3: ['1.2.0', '1.3.0'],
+  4: ['1.3.0'],
+}
+const LATER_SETTINGS = ['dialect', 'listener']
+const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover']
+const SWITCH_DEFAULTS = { ...DEFAULT_SERVER_CONFIG.switches, failover: 'real' }
+
+/**
+ * Removes the `keys` that have their default value. Any other value stays, because it means that the file has changed.
+ */
+const dropDefaults = (values: object, keys: readonly string[], defaults: object): object =>
+  Object.fromEntries(
+    Object.entries(values).filter(
+      ([key, value]) => !keys.includes(key) || !isDeepStrictEqual(value, Reflect.get(defaults, key)),
+    ),
+  )
+
+/** The digest of format 1 is of the file as release 1.0.0 parsed it. */
+function asReleased(written: Scenario): object {
+  const switches = dropDefaults(written.server.switches, LATER_SWITCHES, SWITCH_DEFAULTS)
+  const server = dropDefaults({ ...written.server, switches }, LATER_SETTINGS, DEFAULT_SERVER_CONFIG)
+  const text = JSON.stringify({ ...written, server, crypto: 'fake' }, (key, value: unknown) =>
+    key === 'rejections' && value === null ? undefined : value,
+  )
+  return JSON.parse(text) as object
+}
+
+interface Work {
+  readonly name: string
+  /** The scenario as it is simulated. */
+  readonly scenario: Scenario
+  /** As the file has it. Null for a built-in workload, which the command alone determines. */
+  readonly written: Scenario | null
+}
+
+export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Work): boolean {
+  if (written === null) return true
+  const candidates = earlier.version === 1 ? [asReleased(written)] : listWordings(scenario, name)
+  const releases = RELEASES[earlier.version] ?? []
+  return releases.some((release) => candidates.some((one) => earlier.digest === digestOf(one, release)))
+}
+
+/**
+ * A continued part keeps the release that began it. It also keeps its earlier digests, so that it still merges with the
+ * parts that were not continued.
+ */
+export function continueHead(fresh: SweepHead, earlier: SweepHead | null): SweepHead {
+  if (earlier === null) return fresh
+  if (earlier.release !== undefined) return { ...fresh, release: earlier.release }
+  const { release: _, ...head } = fresh
+  return { ...head, earlier_digests: listDigests(earlier).filter((digest) => digest !== head.digest) }
+}

@@ -1,0 +1,84 @@
+/** The result of a sweep as a part that can be saved and joined. */
+
+import { sweepJson, type SweepJson } from '@fourtwelve/report'
+import { PARTS, type Scenario } from '@fourtwelve/scenario'
+import { z } from 'zod'
+import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
+import type { SweepRuns } from './sweep-runs.ts'
+
+export interface SweepPart extends SweepJson {
+  /** What the page needs to repeat each point. Only a finished shard has it. */
+  readonly runs?: SweepRuns | undefined
+}
+
+const share = z.number().min(0).max(1)
+const time = z.number().min(0).nullable()
+const place = { lag_ms: z.number().min(0).nullable(), standbys: z.int().min(0), jobs_per_second: z.number().nullable() }
+
+const row = z.object({
+  mitigation: z.string(),
+  jobs: z.int().min(0),
+  failed: z.int().min(0),
+  failed_share: share,
+  failed_interval: z.tuple([share, share]),
+  old_value: z.int().min(0),
+  old_value_share: share,
+  old_value_interval: z.tuple([share, share]),
+  missed_hand_over: z.int().min(0).exactOptional(),
+  missed_hand_over_share: share.exactOptional(),
+  job_time_ms: z.object({ p50: time, p95: time }),
+  active_share: share,
+  writes_per_job: z.number().min(0),
+  change: z.string(),
+  active_busy: z.number().min(0).exactOptional(),
+  standby_busy: z.number().min(0).exactOptional(),
+  max_jobs_per_second: z.number().min(0).nullable().exactOptional(),
+  parts: z.array(z.enum(PARTS)).exactOptional(),
+})
+
+const runs = z.object({
+  // The scenarios are not validated in depth, because only the page runs them.
+  scenarios: z.record(
+    z.string(),
+    z.custom<Scenario>((value) => typeof value === 'object' && value !== null),
+  ),
+  points: z.record(
+    z.string(),
+    z.object({ scenario: z.string(), lag: z.number().min(0).optional(), mitigation: z.string(), command: z.string() }),
+  ),
+})
+
+const sweep: z.ZodType<SweepPart> = z.object({
+  kind: z.literal('sweep'),
+  ...PART_FIELDS,
+  version: z.literal([1, 2, 3, 4, 5]),
+  release: z.string().exactOptional(),
+  earlier_digests: z.array(z.string()).exactOptional(),
+  workload: z.string(),
+  seed: z.int(),
+  mitigations: z.array(z.string()),
+  not_applicable: z.array(z.string()),
+  left_out: z.record(z.string(), z.string()).exactOptional(),
+  assumptions: z.array(z.string()).exactOptional(),
+  axis: z.enum(['lag', 'standbys', 'rate']),
+  points: z.array(z.object({ ...place, rows: z.array(row) })),
+  break_points: z.array(
+    z.object({
+      ...place,
+      mitigation: z.string(),
+      kind: z.enum(['stops-being-enough', 'never-enough', 'half-of-jobs-fail', 'old-values', 'node-full']),
+      text: z.string(),
+    }),
+  ),
+  runs: runs.optional(),
+})
+
+export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
+
+export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
+  const { points: _, break_points: __, runs: ___, ...head } = parts[0]
+  return sweepJson(
+    { ...head, shard: null },
+    parts.flatMap(({ points }) => points),
+  )
+}

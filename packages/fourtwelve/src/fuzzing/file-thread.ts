@@ -1,0 +1,96 @@
+/**
+ * Implements a worker thread of `fuzz FILE`, which either simulates a series of seeds or shrinks the scenario of one
+ * failing seed.
+ */
+
+import { readTextFile } from '@fourtwelve/files'
+import { createTraceSource } from '@fourtwelve/files/trace-files'
+import {
+  simulateSeed,
+  shrinkFile,
+  writeScenarioFile,
+  type Bounds,
+  type Simulator,
+  type SeedPlan,
+  type Subject,
+} from '@fourtwelve/fuzzer'
+import { MICROS_PER_MS, type JsonObject } from '@fourtwelve/protocol'
+import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { createRandomStreams } from '@fourtwelve/simulation'
+import { UserError } from '@fourtwelve/text'
+import { simulateScenario } from '../runners/simulate-scenario.ts'
+import type { FileFinding, SeedCounts } from './file-result.ts'
+
+export interface FileTask extends SeedPlan {
+  readonly file: JsonObject
+  readonly bounds: Bounds
+  readonly mutant: string | null
+  readonly shrinks: boolean
+}
+
+export interface FileSeedRun extends SeedCounts {
+  readonly kind: 'ran'
+  readonly seed: number
+}
+
+export interface FileFound extends FileFinding {
+  readonly kind: 'found'
+}
+
+export function createSimulator(): Simulator {
+  const traces = createTraceSource('.', readTextFile, [])
+  return {
+    parse(file) {
+      const read = parseScenario(JSON.stringify(file), { file: 'drawn.yaml', traces })
+      return 'problems' in read ? read.problems.map(formatProblem).join('\n') : read.scenario
+    },
+    run(scenario, listeners) {
+      try {
+        const { run, evaluation, events } = simulateScenario(scenario, { ...listeners, realCrypto: null })
+        return { run, evaluation, events: events ?? 0 }
+      } catch (error) {
+        if (error instanceof UserError) throw error
+        return error instanceof Error ? error.message : String(error)
+      }
+    },
+  }
+}
+
+/**
+ * Parses the user's scenario from its JSON form. Throws UserError if that fails, which can happen when a valid YAML
+ * file is too large once its aliases are expanded.
+ */
+export function parsePrepared(file: JsonObject, simulator: Simulator): Scenario {
+  const scenario = simulator.parse(file)
+  if (typeof scenario === 'string') throw new UserError(`the file cannot be fuzzed: ${scenario}`)
+  return scenario
+}
+
+export function fuzzFileSeeds(task: FileTask, post: (message: FileSeedRun | FileFound) => void): void {
+  const { file, bounds } = task
+  const simulator = createSimulator()
+  const subject: Subject = { file, bounds, simulator, scenario: parsePrepared(file, simulator) }
+  const end = performance.now() + (task.milliseconds ?? Infinity)
+  for (let nth = 0; nth < task.count && (nth === 0 || performance.now() < end); nth += 1) {
+    const seed = task.first + nth * task.step
+    const { totals, last } = simulateSeed(subject, seed, (name) =>
+      createRandomStreams(seed).stream(`fuzz file ${name}`),
+    )
+    const [broken] = last.broken
+    const failing = broken === undefined ? [] : [seed]
+    post({ kind: 'ran', seed, ...totals, seeds_run: 1, seeds_failed: failing.length, failing_seeds: failing })
+    if (broken === undefined || !task.shrinks) continue
+    const shrunk = shrinkFile(subject, last, broken)
+    return post({
+      kind: 'found',
+      seed,
+      expectation: broken.name,
+      sentence: shrunk.sentence,
+      lag_ms: shrunk.lag / MICROS_PER_MS,
+      faults: shrunk.faults.map(({ name }) => name),
+      scenario: writeScenarioFile(shrunk.file, ['Found by `fourtwelve fuzz FILE`, then shrunk.']),
+      tries: shrunk.tries,
+      cut_short: shrunk.isCutShort,
+    })
+  }
+}

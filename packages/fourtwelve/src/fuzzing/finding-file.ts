@@ -1,0 +1,56 @@
+/** Writes the scenario of a finding to a file, and says how to run it. */
+
+import type { FuzzFinding } from '@fourtwelve/fuzzer'
+import { shellQuote } from '@fourtwelve/text'
+import { Option } from 'commander'
+import { join } from 'node:path'
+import { loadScenario } from '../inputs/load-scenario.ts'
+import { simulateScenario } from '../runners/simulate-scenario.ts'
+import { writeFile } from './result-files.ts'
+import type { Io } from '../terminal/io.ts'
+
+export interface FindingFile {
+  readonly file: string
+  /** Why the file could not be written, or null. */
+  readonly problem: string | null
+  readonly repro: string
+  /** Verdict of the same scenario without the mutant. Null: there was no mutant. */
+  readonly withoutMutant: string | null
+}
+
+const DEFAULT_OUT = 'failures'
+
+export const outOption = (): Option =>
+  new Option('--out <dir>', 'directory for the failing scenario; no file is replaced').default(DEFAULT_OUT, DEFAULT_OUT)
+
+const NAMES_TRIED_MAX = 1_000
+
+/**
+ * Chooses a file name that overwrites no earlier finding, which the user may have edited: `a-1.2.yaml` after
+ * `a-1.yaml`.
+ */
+function findPlace(path: string, scenario: string, io: Io): { readonly file: string; readonly isWritten: boolean } {
+  for (let nth = 1; nth <= NAMES_TRIED_MAX; nth += 1) {
+    const file = nth === 1 ? path : path.replace(/\.yaml$/, `.${nth}.yaml`)
+    const existing = io.readText(file)
+    if ('error' in existing || existing.text === scenario) return { file, isWritten: 'text' in existing }
+  }
+  return { file: path, isWritten: false }
+}
+
+export function writeFinding(
+  { invariant, seed, scenario }: Pick<FuzzFinding, 'invariant' | 'seed' | 'scenario'>,
+  mutant: string | null,
+  out: string,
+  io: Io,
+): FindingFile {
+  const name = `${mutant === null ? '' : `${mutant}-`}${invariant}-${seed}.yaml`
+  const { file, isWritten } = findPlace(join(out, name), scenario, io)
+  const problem = isWritten ? null : writeFile(file, scenario, 'refuse', io)
+  const repro = `npx fourtwelve run ${shellQuote(problem === null ? file : name)}${mutant === null ? '' : ` --mutant ${mutant}`}`
+  if (mutant === null) return { file, problem, repro, withoutMutant: null }
+  const loaded = loadScenario(file, { set: [], seed: null, readText: () => ({ text: scenario }) })
+  if ('problems' in loaded) throw new Error(`${file} was written, but cannot be read: ${loaded.problems.join('\n')}`)
+  const withoutMutant = simulateScenario(loaded.scenario, { realCrypto: null }).evaluation.verdict
+  return { file, problem, repro, withoutMutant }
+}
