@@ -1,6 +1,14 @@
 /** `fourtwelve import FILE...` */
 
-import { CLIENTS_DEFAULT, CLIENTS_MAX, importFiles, type Imported, type Input } from '@fourtwelve/importer'
+import {
+  CLIENTS_DEFAULT,
+  CLIENTS_MAX,
+  describeImport,
+  importFiles,
+  toImportJson,
+  type Imported,
+  type Input,
+} from '@fourtwelve/importer'
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
@@ -9,8 +17,6 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
-import { toImportJson } from './report.ts'
-import { describeImport } from './screen.ts'
 
 interface ImportOptions extends DialectFlag {
   readonly output?: string

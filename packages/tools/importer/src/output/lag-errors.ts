@@ -1,10 +1,13 @@
 /** Formats the part of the output of `fourtwelve import` that reports the errors that lag has caused. */
 
 import { describeShare } from '@fourtwelve/explain'
-import { describeHarmless, describeRequest, NOT_IN_LOG, type Imported, type LagCount } from '@fourtwelve/importer'
 import { DIALECTS } from '@fourtwelve/protocol'
 import { count, countOutOf, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
+import type { Imported } from '../import-files.ts'
+import type { LagCount } from '../lag/lag-count.ts'
+import { describeHarmless, describeRequest } from '../lag/lag-errors.ts'
+import { NOT_IN_LOG } from '../scenario/write-scenario.ts'
 
 const KINDS_SHOWN_MAX = 10
 

@@ -1,21 +1,13 @@
 /** What `fourtwelve import` found, in the detail of `--verbose` and as JSON. */
 
-import {
-  countStale,
-  describeCoverage,
-  describeHandOver,
-  describeJob,
-  formatPath,
-  formatRate,
-  listHandOvers,
-  NOT_IN_LOG,
-  type Client,
-  type Imported,
-  type Observed,
-} from '@fourtwelve/importer'
 import type { JsonObject } from '@fourtwelve/protocol'
 import { JOB_TERM, count, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
+import type { Imported } from '../import-files.ts'
+import { describeJob, type Client } from '../jobs/clients.ts'
+import { describeHandOver, formatPath, listHandOvers } from '../jobs/hand-overs.ts'
+import { countStale, type Observed } from '../reads/observed.ts'
+import { describeCoverage, formatRate, NOT_IN_LOG } from '../scenario/write-scenario.ts'
 import { describeLagErrors, toLagErrorsJson, toSilentJson } from './lag-errors.ts'
 
 export function describeDetails(imported: Imported, style: TextStyle): readonly Section[] {

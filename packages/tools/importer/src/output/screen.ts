@@ -1,7 +1,6 @@
 /** Lays out what `fourtwelve import` prints: an overview, the warnings, and last whether lag has done harm. */
 
 import { describeShare } from '@fourtwelve/explain'
-import { countStale, listHandOvers, type Imported, type LagCount } from '@fourtwelve/importer'
 import { DIALECTS } from '@fourtwelve/protocol'
 import {
   count,
@@ -17,6 +16,10 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
+import type { Imported } from '../import-files.ts'
+import { listHandOvers } from '../jobs/hand-overs.ts'
+import type { LagCount } from '../lag/lag-count.ts'
+import { countStale } from '../reads/observed.ts'
 import { countSilent, describeSilentRequests, HOW_TO_TELL, listKinds, SILENT_HARM } from './lag-errors.ts'
 import { describeDetails, describeLag, describeSettings } from './report.ts'
 
