@@ -16,7 +16,7 @@ const SLOW = '**/*.slow.test.ts'
 /** Slow tests that only compute. CI runs them with a low priority, in the time in which the other slow tests wait. */
 const BUSY = [
   'packages/{reporting/*,checking/*}/test/**/*.slow.test.ts',
-  'packages/fourtwelve/test/{check-heap,compare,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
+  'packages/fourtwelve/test/**/{check-heap,compare,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
   'packages/tools/importer/test/real-log.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
   'test/corpus/simulate*.slow.test.ts',
@@ -33,7 +33,7 @@ const WAITING_WORKERS = availableParallelism() + 1
 const LONG = '**/*.long.test.ts'
 /** These replace functions of built packages, so vitest has to load those. */
 const MOCKS = [
-  'packages/fourtwelve/test/exec-defaults.test.ts',
+  'packages/fourtwelve/test/commands/exec/exec-defaults.test.ts',
   'packages/runtimes/live/test/plans-on-disk.test.ts',
   'packages/runtimes/simulation/test/replay-matches-state.test.ts',
   'packages/runtimes/simulation/test/replies-match-model.test.ts',

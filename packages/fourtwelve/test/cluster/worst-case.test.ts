@@ -1,0 +1,64 @@
+/** The controls that depend on a client's requests, and not on time. */
+
+import { simulate, startCluster, type TestCluster } from 'fourtwelve'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { call, createToken, tokenStatus } from '../vault-calls.ts'
+
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await startCluster({ lag: '0s', balancer: 'worst-case', config: { election_timeout: '30s' } })
+})
+afterAll(() => cluster.stop())
+beforeEach(async () => {
+  await cluster.reset()
+})
+
+const nodeOf = async (method: string, path: string, body?: object): Promise<string | null> =>
+  (await call(cluster.url, method, path, { token: cluster.token, ...(body && { body }) })).header('x-fourtwelve-node')
+
+test('worst-case writes on the active node, and reads on the standby that is furthest behind', async () => {
+  await cluster.hold('n2')
+  expect(await nodeOf('PUT', 'secret/data/a', { data: { v: 1 } })).toBe('n0')
+  expect(await nodeOf('GET', 'secret/data/a')).toBe('n2')
+  await cluster.pause('n2')
+  expect(await nodeOf('GET', 'secret/data/a')).toBe('n1')
+  await cluster.condition('n1', 'sealed')
+  expect(await nodeOf('GET', 'secret/data/a')).toBe('n0')
+})
+
+test('worst-case sends health checks to the active node, live and simulated', async () => {
+  const listStatuses = async ({ url }: { readonly url: string }): Promise<number[]> => [
+    (await fetch(`${url}/v1/sys/health`)).status,
+    (await fetch(`${url}/v1/sys/health`, { method: 'HEAD' })).status,
+    (await fetch(`${url}/v1/sys/health?standbyok=true`)).status,
+  ]
+  expect(await listStatuses(cluster)).toEqual([200, 200, 200])
+  expect(await simulate({}, listStatuses)).toEqual([200, 200, 200])
+  expect(await nodeOf('GET', 'secret/data/v1/sys/health')).not.toBe('n0')
+})
+
+test('a hold of the control API ends after its rejections, also for the status and a restart', async () => {
+  const body = JSON.stringify({ link: 'n2', rejections: 2 })
+  const headers = { 'Content-Type': 'application/json' }
+  expect((await fetch(`${cluster.controlAddress}/hold`, { method: 'POST', headers, body })).status).toBe(200)
+  const token = await createToken(cluster.url, cluster.token)
+  await cluster.waitUntilApplied('n1')
+  expect(await tokenStatus(cluster.url, token)).toBe(412)
+  expect((await cluster.status())['faults']).toEqual([{ fault: 'hold', target: 'n0->n2', parameters: 'rejections 2' }])
+  expect([await tokenStatus(cluster.url, token), await tokenStatus(cluster.url, token)]).toEqual([412, 200])
+  expect((await cluster.status())['faults']).toEqual([])
+  const faults = (await cluster.history()).flatMap((record) => (record.kind === 'fault' ? [record.fault] : []))
+  expect(faults).toEqual(['hold', 'release'])
+
+  await cluster.restart('n2')
+  await createToken(cluster.url, cluster.token)
+  await cluster.waitUntilApplied('n2')
+})
+
+test('a hold counts each of many concurrent requests once', async () => {
+  await cluster.hold('n1', { rejections: 3 })
+  const token = await createToken(cluster.url, cluster.token)
+  await cluster.waitUntilApplied('n2')
+  const statuses = await Promise.all(Array.from({ length: 10 }, () => tokenStatus(cluster.address('n1'), token)))
+  expect(statuses.filter((status) => status === 412)).toHaveLength(3)
+})

@@ -1,0 +1,40 @@
+/** `compare` and `sweep` with more jobs than a node can handle. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { command } from '../../memory-io.ts'
+
+const JOBS = '--lag 20ms --only active-only --set duration=300ms --jobs 1'
+const print = async (words: string, ...more: string[]): Promise<string> =>
+  (await command([...`${words} ${JOBS}`.split(' '), ...more])).out
+
+it('compare gives an overloaded row no tick, until the servers have enough cores', async () => {
+  const text = await print('compare --rate 400/s')
+  expect(text).toMatch(/^\? active-only/m)
+  expect(text).toContain('Overloaded with 2 cores (--cores): active-only (full at 200 jobs/s).')
+  expect(text).not.toContain('would be safe')
+  expect(JSON.parse(await print('compare --rate 400/s --cores 8 --json'))).toMatchObject({
+    rows: [{ verdict: 'safe', active_busy: 0.5, max_jobs_per_second: 800 }],
+    recommendation: { text: expect.stringContaining('With 8 cores (--cores), the active node is full at 800 jobs/s.') },
+    command: expect.stringContaining('--cores 8'),
+  })
+})
+
+it('sweep marks where a node is full, and the saved points of the older model', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-overload-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'sweep.json')
+  const sweep = (): Promise<string> => print('sweep --over rate=100/s,400/s', '--save', file)
+  const text = await sweep()
+  expect(text).toMatch(/^active-only +·{20}!{40}$/m)
+  expect(text).toContain('the active node is full above 200 jobs a second')
+  expect(await sweep()).toBe(text)
+
+  const older: unknown = JSON.parse(readFileSync(file, 'utf8'), (key, value: unknown) =>
+    key === 'standby_busy' || key === 'max_jobs_per_second' ? undefined : value,
+  )
+  writeFileSync(file, JSON.stringify(older))
+  expect(await sweep()).toMatch(/^active-only +\?{60}$[^]*The load of 2 points comes from an older model/m)
+})

@@ -1,0 +1,142 @@
+/** `fourtwelve exec` with real processes. */
+
+import { execFileSync, spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { BIN, startIn } from '../../start-process.ts'
+
+const exec = (...argv: readonly string[]): ReturnType<ReturnType<typeof startIn>> => startIn('.')('exec', ...argv)
+const script = (text: string): readonly string[] => ['--', process.execPath, '--input-type=module', '-e', text]
+
+test('runs a command with the address and token of a cluster, and ends with its code', () => {
+  const { code, out, err } = exec(
+    '--lag',
+    '1m',
+    ...script(`
+      const { VAULT_ADDR, VAULT_TOKEN, FOURTWELVE_STANDBYS, FOURTWELVE_CONTROL, FOURTWELVE_READY_FILE } = process.env
+      const created = await fetch(VAULT_ADDR + '/v1/auth/token/create', {
+        method: 'POST', headers: { 'X-Vault-Token': VAULT_TOKEN }, body: '{"policies":["default"]}',
+      })
+      const token = (await created.json()).auth.client_token
+      for (const address of [VAULT_ADDR, ...FOURTWELVE_STANDBYS.split(',')])
+        console.log((await fetch(address + '/v1/auth/token/lookup-self', { headers: { 'X-Vault-Token': token } })).status)
+      console.log((await fetch(FOURTWELVE_CONTROL + '/status')).status)
+      console.log(FOURTWELVE_READY_FILE)
+      process.exit(7)`),
+  )
+  const [readyFile = '', ...statuses] = out.trim().split('\n').toReversed()
+  expect([code, err, statuses]).toEqual([
+    7,
+    'fourtwelve: 4 requests, 2 got a 412, 0 stale reads\n',
+    ['200', '412', '412', '200'],
+  ])
+  expect(existsSync(readyFile)).toBe(false)
+})
+
+test('lets fourtwelve ctl find the cluster, whose token stays the same after a reset', () => {
+  const { code, out } = exec('--standbys', '0', '--', process.execPath, BIN, 'ctl', 'reset', '--json')
+  expect([code, JSON.parse(out)]).toMatchObject([0, { root_token: 'root' }])
+})
+
+test('passes a signal on, and ends with the code of the command', async () => {
+  const text = `process.on('SIGTERM', () => process.exit(9)); setInterval(() => undefined, 1000); console.log('runs')`
+  const child = spawn(process.execPath, [BIN, 'exec', '--standbys', '0', ...script(text)], { stdio: 'pipe' })
+  child.stdout.once('data', () => child.kill('SIGTERM'))
+  expect(await new Promise((done) => child.once('exit', done))).toBe(9)
+})
+
+test('says what is wrong if the command cannot be started', () => {
+  expect(exec('--standbys', '0', '--', 'no-such-command')).toEqual({
+    code: 4,
+    out: '',
+    err: 'fourtwelve: no-such-command cannot be started: no such file or directory\n',
+  })
+})
+
+test('passes on neither the namespace of another Vault nor our compile cache', () => {
+  const argv = [
+    BIN,
+    'exec',
+    '--standbys',
+    '0',
+    ...script('console.log(process.env.VAULT_NAMESPACE ?? process.env.BAO_ADDR ?? process.env.NODE_COMPILE_CACHE)'),
+  ]
+  expect(
+    execFileSync(process.execPath, argv, {
+      env: { VAULT_NAMESPACE: 'admin', BAO_ADDR: 'http://127.0.0.1:1' },
+      encoding: 'utf8',
+      stdio: 'pipe',
+    }),
+  ).toBe('undefined\n')
+})
+
+const SEND = `const send = (address, path, body, token = process.env.VAULT_TOKEN) =>
+  fetch(address + '/v1/' + path, { method: body ? 'POST' : 'GET', body: JSON.stringify(body), headers: { 'X-Vault-Token': token } })
+  const { VAULT_ADDR: active, FOURTWELVE_STANDBYS: standby, FOURTWELVE_CONTROL: control } = process.env;`
+
+test('warns if lag affected no request, and fails for that with --require-412', () => {
+  const read = script(`${SEND} await send(active, 'sys/mounts')`)
+  const { code, err } = exec('--standbys', '0', '--balancer', 'plain', ...read)
+  expect(code).toBe(0)
+  expect(err).toMatch(
+    /^fourtwelve: warning: lag affected no request.*\nhint: .*worst-case.*\nfourtwelve: 1 request, 0 got a 412, 0 stale reads\n$/s,
+  )
+  expect(exec('--standbys', '0', '--require-412', ...read)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('error: no request got a 412'),
+  })
+})
+
+test('counts stale reads of any path, also before a reset, but not what the reset has removed', () => {
+  const { code, err } = exec(
+    '--standbys',
+    '1',
+    '--lag',
+    '1m',
+    ...script(`${SEND}
+    await send(active, 'secret/data/a', { data: { color: 'red' } })
+    await send(active, 'sys/policies/acl/a', { policy: '# none' })
+    for (const path of ['secret/data/a', 'sys/policies/acl/a', 'secret/data/other']) await send(standby, path)
+    await send(active, 'secret/data/a')
+    await fetch(control + '/reset', { method: 'POST' })
+    await send(standby, 'secret/data/a')`),
+  )
+  expect([code, err]).toEqual([0, 'fourtwelve: 7 requests, 0 got a 412, 2 stale reads\n'])
+})
+
+test('says so if only reads got a 412', () => {
+  const { err } = exec(
+    '--standbys',
+    '1',
+    '--lag',
+    '1m',
+    ...script(`${SEND}
+    const { auth } = await (await send(active, 'auth/token/create', { policies: ['default'] })).json()
+    await send(active, 'cubbyhole/a', { color: 'red' }, auth.client_token)
+    await send(standby, 'cubbyhole/a', undefined, auth.client_token)`),
+  )
+  expect(err).toMatch(/^fourtwelve: note: only reads got a 412.*3 requests, 1 got a 412/s)
+})
+
+test('counts a listing that lacks a new secret as stale, and not the read of another secret', () => {
+  const text = `${SEND}
+    await send(active, 'secret/data/app/new', { data: {} })
+    await send(standby, 'secret/metadata/app/?list=true')
+    await send(standby, 'secret/data/app/other')`
+  expect(exec('--standbys', '1', '--lag', '1m', ...script(text)).err).toContain(
+    '3 requests, 0 got a 412, 1 stale read\n',
+  )
+})
+
+test('runs --setup on the active node, does not count it, and starts the command when the standbys have it', () => {
+  const setup = `"${process.execPath}" --input-type=module -e "
+    const send = (path, body) => fetch(process.env.VAULT_ADDR + '/v1/' + path, { method: body ? 'POST' : 'GET', headers: { 'X-Vault-Token': 'root' }, body })
+    await send('secret/data/app', JSON.stringify({ data: { color: 'blue' } }))
+    console.log('STATUS=' + (await send('secret/data/app')).status)" >> "$FOURTWELVE_ENV"`
+  const read = script(`
+    const { VAULT_ADDR, VAULT_TOKEN, STATUS } = process.env
+    console.log(STATUS, (await fetch(VAULT_ADDR + '/v1/secret/data/app', { headers: { 'X-Vault-Token': VAULT_TOKEN } })).status)`)
+  const { code, out, err } = exec('--lag', '1s', '--balancer', 'worst-case', '--setup', setup, ...read)
+  expect([code, out, err]).toEqual([0, '200 200\n', expect.stringContaining('1 request, 0 got a 412, 0 stale reads')])
+  expect(exec('--standbys', '0', '--setup', 'exit 3', ...read)).toMatchObject({ code: 4, out: '' })
+})

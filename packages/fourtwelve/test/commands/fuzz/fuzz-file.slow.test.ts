@@ -1,0 +1,238 @@
+/** `fuzz FILE`. `run` is the referee of each finding. Most tests do without threads, which are slow to start. */
+
+import { main } from 'fourtwelve/commands'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { loadFile } from '../../../dist/commands/fuzz/load-file.js'
+import { readBounds } from '../../../dist/commands/fuzz/bound-options.js'
+import { fuzzFileSeeds } from '../../../dist/fuzzing/file-thread.js'
+import { command, memoryIo } from '../../memory-io.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-file-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const fuzz = (text: string, ...flags: string[]) =>
+  command(['fuzz', 'a.yaml', '--jobs', '1', ...flags], { files: { 'a.yaml': text } })
+
+async function fuzzJson(text: string, ...flags: string[]) {
+  const { code, out } = await fuzz(text, '--json', ...flags)
+  return { code, ...JSON.parse(out) }
+}
+
+/** Returns the last message of a thread: the first finding, or else the result of the last seed. */
+function search(text: string, { faults = [], set = [], count = 30 } = {}) {
+  const { file } = loadFile('a.yaml', set, memoryIo({ files: { 'a.yaml': text } }))
+  const plan = { first: 1, step: 1, count, milliseconds: null, mutant: null, shrinks: true }
+  const messages = []
+  fuzzFileSeeds({ ...plan, file, bounds: readBounds({ faults }) }, (message) => messages.push(message))
+  return messages.at(-1)
+}
+
+const run = async (text: string, ...flags: string[]) =>
+  (await command(['run', 'b.yaml', ...flags], { files: { 'b.yaml': text } })).code
+
+const writeJobs = (client: string, more = '') => `
+topology: { standbys: 2 }
+duration: 2s
+given:
+  policies: { app: 'path "secret/*" { capabilities = ["read"] }' }
+  users: { ci: { password: pw, token_policies: [app] } }
+  secrets: { secret/data/app: { v: 1 }, secret/data/unused: { v: 1 } }
+clients:
+  - name: ci
+    arrival: { rate: 4/s }
+    ${client}
+    flow:
+      - { post: auth/userpass/login/ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
+      - { get: secret/data/app, token: tok, pause: [250ms, 40ms, 900ms] }
+      - { get: auth/token/lookup-self, token: tok }
+${more}`
+
+it('stops a seed that outlasts --for, and shows progress meanwhile', async () => {
+  const io = memoryIo({ files: { 'a.yaml': writeJobs('retry: { max: 2 }') }, isTerminal: true })
+  const flags = '--for 100ms --lag 0s..10ms --set duration=240h --jobs 1 --json'.split(' ')
+  expect(await main(['fuzz', 'a.yaml', ...flags], io)).toBe(2)
+  expect(JSON.parse(io.out())).toMatchObject({
+    verdict: 'inconclusive',
+    seeds_run: 0,
+    gaps: [expect.stringContaining('No seed finished within 100ms: raise --for')],
+  })
+  expect(io.err()).toMatch(/^each seed simulates about 3,?456,?000 jobs[^]*0 seeds finished/)
+})
+
+describe('a finding', () => {
+  it('has the lag that the quickest job and its retries outlast, and one job', async () => {
+    const text = writeJobs('retry: { max: 2, min: 300ms, max_wait: 300ms }')
+    const finding = search(text)
+    // The pause, waits of 300ms and 600ms, and one millisecond more.
+    expect(finding).toMatchObject({ lag_ms: 941, faults: [] })
+    expect(finding.sentence).toBe(
+      'A lag of 941ms is enough to make a job of ci fail: GET secret/data/app gets 412 (required index state not ' +
+        'present) from n1 in the last of 3 attempts.',
+    )
+    const { clients, topology, given } = parse(finding.scenario)
+    expect({ clients, topology }).toMatchObject({
+      clients: [{ flows_max: 1, flow: [{ node: 'n0' }, { node: 'n1' }] }],
+      topology: { standbys: 1 },
+    })
+    expect(JSON.stringify(given)).not.toContain('unused')
+    expect([await run(finding.scenario), await run(finding.scenario, '--set', 'lag=940ms')]).toEqual([3, 0])
+  })
+
+  it('is found in a file of `import`, and is written', async () => {
+    const imported = readFileSync(
+      new URL('../../../../../test/releases/16d3840/imported.yaml', import.meta.url),
+      'utf8',
+    )
+    const { code, out, files } = await fuzz(imported, '--set', 'duration=10s', '--seeds', '1..1')
+    expect(code).toBe(1)
+    expect(out).toMatch(/^FAIL {2}A lag of 3ms is enough to make a job of deploy /m)
+    expect(out).toMatch(/: npx fourtwelve run failures\/a-1\.yaml\n/)
+    expect(await run(files.get('failures/a-1.yaml') ?? '')).toBe(3)
+  })
+
+  it('keeps the writer of a hand-over, and drops other clients', () => {
+    const finding = search(`
+duration: 2s
+given: { secrets: { secret/data/db: { v: old } } }
+clients:
+  - { name: other, arrival: { rate: 2/s }, flow: [{ get: sys/mounts }] }
+  - { name: writer, arrival: { rate: 2/s }, flow: [{ put: secret/data/db, body: { data: { v: new } }, hand_over: db }] }
+  - { name: reader, arrival: { per_hand_over: 1 }, flow: [{ get: secret/data/db, after: db, pause: 50ms }] }`)
+    expect(finding.sentence).toMatch(
+      /^A lag of 51ms is enough to make a job of reader miss another job's write: n1 answers /,
+    )
+    expect(parse(finding.scenario).clients.map(({ name }) => name)).toEqual(['writer', 'reader'])
+  })
+
+  it('keeps a client without which another would fail at any lag', () => {
+    const finding = search(`
+duration: 1s
+clients:
+  - { name: writer, arrival: once, routing: n0, flow: [{ put: secret/data/db, body: { data: { v: 1 } } }] }
+  - { name: reader, arrival: once, routing: n1, flow: [{ get: secret/data/db, pause: 100ms }] }`)
+    expect(finding.lag_ms).toBe(100)
+    expect(parse(finding.scenario).clients).toHaveLength(2)
+  })
+
+  it('keeps the load of a limit on a share', async () => {
+    const text = writeJobs('routing: random', 'expect: { thresholds: { failed_jobs: [rate<0.2] } }')
+    const finding = search(text)
+    expect(finding.sentence).toMatch(/to miss failed_jobs rate<0\.2: the value is 0\.\d+\.$/)
+    expect(parse(finding.scenario).clients).toEqual(parse(text).clients)
+    expect(await run(finding.scenario, '--set', `lag=${finding.lag_ms - 1}ms`)).toBe(0)
+  })
+
+  it.each(['step-down', 'crash', 'pause', 'partition'])('can take a %s and no lag', async (fault) => {
+    const text = writeJobs('routing: active-only', 'server: { election_timeout: 500ms }\ncooldown: 1s')
+    const finding = search(text, { faults: [fault] })
+    expect(finding).toMatchObject({ expectation: 'wrong_jobs count==0', lag_ms: 0, faults: [fault] })
+    expect(finding.sentence).toMatch(`A ${fault} `)
+    expect([await run(finding.scenario), await run(finding.scenario, '--set', 'faults=[]')]).toEqual([3, 0])
+  })
+
+  it('says so if a script fails without lag', () => {
+    const finding = search('steps: [{ node: n1, get: secret/data/none, expect: 200 }, { node: n1, get: sys/mounts }]')
+    expect(finding.sentence).toMatch(/^It takes no lag and no fault to make GET secret\/data\/none fail: .*404/)
+  })
+
+  it('can be an invariant', async () => {
+    const { finding } = await fuzzJson(writeJobs('mitigation: fast-retry'), '--mutant', 'index-before-write')
+    expect(finding.sentence).toContain('to violate token-index-covers-write: ')
+  })
+})
+
+describe('the verdict', () => {
+  const retrying = (more: string) => writeJobs('mitigation: fast-retry', more)
+  const limited = 'expect: { thresholds: { http_500: [count==0] } }'
+  it.each([
+    ['has no jobs and expects nothing', 'steps: [{ node: n1, get: sys/mounts }]', []],
+    ['has no standby', retrying(''), ['--set', 'standbys=0']],
+    ['no lag and no fault to try', retrying(''), ['--lag', '0s..0s']],
+    ['which is not simulated', retrying('steps: [{ node: n0, post: sys/mounts/pki, body: { type: pki } }]'), []],
+    ['No run has sent a request', retrying(''), ['--shard', '2/2']],
+  ])('is inconclusive with "%s"', async (words, text, flags) => {
+    const { code, out } = await fuzz(text, '--seeds', '1..1', ...flags)
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`UNKNOWN .*${words}`))
+    expect(code).toBe(2)
+  })
+
+  it.each([
+    ['must-happen condition http_503 >= 1', retrying('expect: { must_happen: [http_503 >= 1] }'), {}],
+    ['No job of ci succeeded in any run', retrying(limited), { set: [['given.users.ci.password', 'other']] }],
+    // Seed 2 has the highest lag only in runs with fixed routes.
+    [
+      'No run had a lag of 5s',
+      retrying('expect: { thresholds: { http_500: [count==0], failed_jobs: [rate<0.2] } }'),
+      { count: 2 },
+    ],
+    // The only request comes after the time in which a file can have faults.
+    [
+      'No run had a crash',
+      'duration: 1s\nsteps: [{ wait: 2s }, { node: n1, get: sys/mounts, expect: 200 }]',
+      { faults: ['crash'] },
+    ],
+  ])('notes the gap "%s"', (words, text, options) => {
+    expect(search(text, { count: 1, ...options }).gaps.join()).toContain(words)
+  })
+})
+
+it('warns of a pass with the root token', async () => {
+  const { code, out } = await fuzz(writeJobs('').replaceAll(', token: tok', ''), '--seeds', '1..1')
+  expect([code, out]).toEqual([0, expect.stringContaining('ci uses only the root token')])
+})
+
+it('warns of a pass if a step replaces the drawn lag', async () => {
+  const text = 'steps: [{ lag: 100ms, link: n0->n1 }, { get: sys/mounts, node: n1, expect: 200 }]'
+  const { code, out, err } = await fuzz(text, '--seeds', '1..8')
+  expect([code, out + err]).toEqual([0, expect.stringContaining('warning: The file sets its own lag')])
+})
+
+describe('parts', () => {
+  const text = writeJobs('mitigation: go')
+  const flags = ['--seeds', '1..3', '--lag', '0s..4s', '--json']
+
+  it('join into the result of one machine', async () => {
+    const whole = await fuzz(text, ...flags)
+    const parts = await Promise.all(['1/2', '2/2'].map((shard) => fuzz(text, ...flags, '--shard', shard)))
+    const files = { one: parts[0].out, two: parts[1].out }
+    const merged = await command(['merge', 'two', 'one', '--json'], { files })
+    expect([merged.code, merged.out]).toEqual([1, whole.out])
+    expect(merged.files.get('failures/a-1.yaml')).toBe(JSON.parse(whole.out).finding.scenario)
+    const other = JSON.stringify({ ...JSON.parse(files.two), digest: '0' })
+    expect((await command(['merge', 'one', 'other'], { files: { ...files, other } })).err).toContain('different files')
+  })
+
+  it('continue after the seeds that were saved, and only for the same file', async () => {
+    const save = ['--seeds', '1..2', '--save', join(folder, 'saved.json')]
+    const passing = writeJobs('mitigation: fast-retry')
+    const { code: _, ...whole } = await fuzzJson(passing, ...save)
+    writeFileSync(save[3], JSON.stringify({ ...whole, finished: false, seeds_run: 1, runs: 100 }))
+    expect(await fuzzJson(passing, ...save)).toMatchObject({ seeds_run: 2, runs: 100 + whole.runs / 2 })
+    const { code, out, files } = await fuzz(passing, ...save)
+    expect({ code, files: files.size }).toEqual({ code: 0, files: 1 })
+    expect(out).toMatch(
+      /^Simulated 2 seeds with \d+ jobs[^]*\nPASS {2}No run broke an invariant or an expectation \(wrong_jobs count==0\)/,
+    )
+    expect((await fuzz(text, ...save)).err).toContain('has another result')
+  })
+})
+
+it.each([
+  [['a.yaml', '--lag', '2s'], "write '0s..2s'"],
+  [['a.yaml', '--lag', '5s..1s'], 'write 1s..5s'],
+  [['a.yaml', '--faults', 'crash,kill'], 'There is no fault "kill"'],
+  [['a.yaml', '--outage', '0s..1s'], '--outage is for faults that last'],
+  [['a.yaml', '--set', 'lag=1s'], 'use --lag'],
+  [['a.yaml', '--wide'], '--wide is for random scenarios'],
+  [['a.yaml', '--set', 'given.requests=[{put: no/mount}]'], 'enable no first'],
+  [['--lag', '0s..1s'], '--lag is for a scenario'],
+  [['missing.yaml'], 'missing.yaml: no such file'],
+])('rejects %j before it runs', async (argv, words) => {
+  const { code, out, err } = await command(['fuzz', ...argv], { files: { 'a.yaml': writeJobs('') } })
+  expect({ code, out }).toEqual({ code: 4, out: '' })
+  expect(err.replaceAll('\n', ' ')).toContain(words)
+})

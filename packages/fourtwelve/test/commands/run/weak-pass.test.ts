@@ -1,0 +1,78 @@
+/** A scenario that expects too little exits with 0, but its verdict must show what went wrong. */
+
+import { expect, test } from 'vitest'
+import { command } from '../../memory-io.ts'
+
+const writeFile = (request, rest = '', client = '') => ({
+  'a.yaml': `duration: 1s\nclients: [{ name: a, sessions: 2, arrival: once, ${client}flow: [${request}] }]\n${rest}`,
+})
+const run = async (files) => {
+  const { code, out, err } = await command(['run', 'a.yaml'], { files })
+  return { code, text: (out + err).replaceAll(/\s+/g, ' ') }
+}
+
+test('the verdict counts the jobs that failed', async () => {
+  expect(await run(writeFile('{ get: secret/data/none }'))).toEqual({
+    code: 0,
+    text: expect.stringContaining('UNCHECKED 2 of 2 jobs failed, and the file does not check that.'),
+  })
+})
+
+test.each([
+  ['platform: kubernetes', true],
+  ['platform: aws\nbalancing: connection', true],
+  ['platform: aws\nbalancing: request', false],
+  ['', false],
+])('with %j, a pass of active-only warns of open connections: %s', async (platform, warns) => {
+  const { code, text } = await run(writeFile('{ get: sys/mounts }', platform, 'routing: active-only, '))
+  expect([code, text.includes('open connections on this platform stay on a standby')]).toEqual([0, warns])
+})
+
+test('a missed `expect` of a job is not called met', async () => {
+  const { text } = await run(
+    writeFile('{ get: sys/mounts, expect: 404 }', 'expect: { thresholds: { http_412: [count==0] } }'),
+  )
+  expect(text).toContain('expected status 404, got 200')
+  expect(text).not.toContain('PASS')
+})
+
+test("a mitigation of compare that is no client's leads to its key", async () => {
+  expect(await run(writeFile('{ get: sys/mounts }', '', 'mitigation: new-token-forwarding, '))).toEqual({
+    code: 4,
+    text: expect.stringContaining('settings of Vault into `server`'),
+  })
+})
+
+test('unchecked jobs show in a list and in JUnit, and fail with --strict', async () => {
+  const files = writeFile('{ get: secret/data/none }')
+  const list = await command(['run', 'a.yaml', 'a.yaml', '--junit', 'j.xml'], { files })
+  expect([list.code, /✓|pass/i.test(list.out)]).toEqual([0, false])
+  expect(list.files.get('j.xml')).toContain('<skipped message="unchecked: 2 of 2 jobs failed')
+  const strict = await command(['run', 'a.yaml', '--strict', '--junit', 'j.xml'], { files })
+  expect([strict.code, strict.files.get('j.xml')]).toEqual([3, expect.stringContaining('<failure message="unchecked')])
+  expect(strict.files.get('j.xml')).toContain('Repeat with: npx fourtwelve run a.yaml --seed 1 --strict')
+  expect(strict.out).not.toContain('with --strict')
+  expect(strict.out).toMatch(/^FAIL {2}2 of 2 jobs failed/m)
+  expect((await command(['run', 'a.yaml', 'a.yaml', '--strict'], { files })).out).toMatch(/^FAIL {2}2 files/m)
+})
+
+test('a 412 that a retry has overcome does not send a mistake in the file to compare', async () => {
+  const flow = `{ post: auth/token/create, node: n0, body: { policies: [default] }, save: { mine: auth.client_token } },
+    { get: secret/data/forbidden, token: mine }`
+  const { text } = await run(writeFile(flow, 'lag: 400ms', 'mitigation: go, routing: n1, '))
+  expect(text).toMatch(/requests [1-9] of \d+ got 412.* 403 /)
+  expect(text).not.toContain('find a fix')
+})
+
+test('the JUnit file of a search that passes has its warnings', async () => {
+  const files = writeFile('{ get: sys/mounts }')
+  const search = await command(['fuzz', 'a.yaml', '--seeds', '1..1', '--junit', 'j.xml'], { files })
+  expect(search.code).toBe(0)
+  expect(search.files.get('j.xml')).toContain('<skipped message="a uses only the root token')
+})
+
+test('failed jobs that a threshold allows are a pass, also with --strict', async () => {
+  const files = writeFile('{ get: secret/data/none }', 'expect: { thresholds: { failed_jobs: [count<3] } }')
+  const { code, out } = await command(['run', 'a.yaml', '--strict'], { files })
+  expect([code, out]).toEqual([0, expect.stringContaining('PASS  2 of 2 jobs failed, which the file allows')])
+})

@@ -1,0 +1,26 @@
+/** `fourtwelve serve --uninitialized`: what `vault operator init` and `unseal` do to a new cluster. */
+
+import { expect, test } from 'vitest'
+import { serve } from '../../serve-process.ts'
+import { call } from '../../vault-calls.ts'
+
+test('waits for sys/init; its nodes join, and are unsealed one by one', async () => {
+  const { ready, end } = await serve({}, '--standbys', '1', '--uninitialized')
+  expect(ready).toMatchObject({ root_token: null, unseal_key: null })
+  const { n0 = '', n1 = '' } = ready.addresses
+  const health = async (address: string): Promise<number> => (await call(address, 'GET', 'sys/health')).status
+  expect([await health(n0), await health(n1)]).toEqual([501, 501])
+
+  const keys = { secret_shares: 1, secret_threshold: 1 }
+  const { body } = await call(n0, 'PUT', 'sys/init', { body: keys })
+  const {
+    keys: [key],
+    root_token: token,
+  } = body as unknown as { keys: [string]; root_token: string }
+  await expect.poll(() => health(n1)).toBe(503)
+  for (const address of [n0, n1]) await call(address, 'PUT', 'sys/unseal', { body: { key } })
+  expect([await health(n0), await health(n1)]).toEqual([200, 473])
+  expect((await call(n1, 'GET', 'auth/token/lookup-self', { token })).status).toBe(200)
+  // On Windows, a process cannot handle SIGTERM, so it has no exit code.
+  expect(await end('SIGTERM')).toBe(process.platform === 'win32' ? null : 0)
+})

@@ -1,0 +1,54 @@
+/** The code cache of the installed command changes how long a start takes, and nothing else. */
+
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+
+const LOAD = `
+import { keepCode, loadFile } from '${new URL('../../build/dist/start/code-cache.js', import.meta.url).href}'
+const { answer } = loadFile(process.argv[1], 'test')
+keepCode()
+process.stdout.write(answer())`
+
+function createBundle(statement = '') {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-cache-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'bundle.cjs')
+  writeFileSync(file, `const { read } = require('./part.cjs'); exports.answer = () => { ${statement}; return read() }`)
+  const write = (answer: string) => writeFileSync(join(folder, 'part.cjs'), `exports.read = () => '${answer}'`)
+  write('old')
+  const run = () => execFileSync(process.execPath, ['--input-type=module', '-e', LOAD, file], { encoding: 'utf8' })
+  return { write, run, cache: join(folder, `code-cache/${process.version}-${process.arch}/test/part.cjs`) }
+}
+
+test('is written once, and again when the bundle or the cache has changed', { timeout: 60_000 }, () => {
+  const { write, run, cache } = createBundle()
+  expect(run()).toBe('old')
+  const { ino, mode } = statSync(cache)
+  // Windows reports every writable file as writable by all.
+  expect(mode & 0o022).toBe(process.platform === 'win32' ? 0o022 : 0)
+  expect([run(), statSync(cache).ino]).toEqual(['old', ino])
+  // It has the same length, which is all that V8 compares.
+  write('new')
+  expect(run()).toBe('new')
+  writeFileSync(cache, readFileSync(cache, 'latin1').replace('new', 'bad'), 'latin1')
+  expect(run()).toBe('new')
+})
+
+test('is left out where it cannot be written', { timeout: 60_000 }, () => {
+  const { run, cache } = createBundle()
+  mkdirSync(cache, { recursive: true })
+  expect(run()).toBe('old')
+  expect(readdirSync(dirname(cache))).toEqual(['bundle.cjs', 'part.cjs'])
+})
+
+test('is accepted although the command changes a flag of V8', { timeout: 60_000 }, () => {
+  const { run, cache } = createBundle(
+    "require('node:v8').setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')",
+  )
+  expect(run()).toBe('old')
+  const { ino } = statSync(cache)
+  expect([run(), statSync(cache).ino]).toEqual(['old', ino])
+})

@@ -1,0 +1,185 @@
+/** The image of the `Dockerfile` in podman, with real clients, and the examples that use it. */
+
+import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { chownSync, existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { shellQuote } from '@fourtwelve/text'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { parse } from 'yaml'
+import { lacks, shouldSkip } from '../../../../test/skip.ts'
+import { COMMAND_MS_MAX, copyExample, folder, must, ROOT, run } from './packed-package.ts'
+import { buildImage, IMAGE, PODMAN } from './podman.ts'
+import { kubernetesMachines, runOneMachine } from '../shards/several-machines.ts'
+import { tokenStatus } from '../vault-calls.ts'
+
+const POLL = { timeout: COMMAND_MS_MAX, interval: 500 }
+/** Docker mounts no /tmp of its own, as podman would. */
+const RUN = `${PODMAN} run --read-only --read-only-tmpfs=false --cap-drop all`
+const USER = 1000
+const GZIP_START = '1f8b'
+
+/** Without podman's own log: where there is no systemd, it complains that it cannot schedule health checks. */
+const podman = async (words: string): Promise<string> =>
+  (await must(`${PODMAN} ${words}`)).replaceAll(/^time=".*/gm, '').trim()
+
+/** Returns the name of the container, which is removed after the test. */
+async function runDetached(options: string, command: string): Promise<string> {
+  const id = randomUUID()
+  onTestFinished(async () => void (await podman(`rm --force --ignore --volumes --time 0 ${id}`)))
+  await must(`${RUN} --detach --name ${id} ${options} ${IMAGE} ${command}`)
+  return id
+}
+
+/** Starts a container, and waits until it is healthy. Its port is mapped to a random one. */
+async function startContainer(options = '', command = ''): Promise<{ readonly id: string; readonly url: string }> {
+  const id = await runDetached(`--publish 127.0.0.1::8200 ${options}`, command)
+  await waitUntilHealthy(id)
+  return { id, url: `http://${await podman(`port ${id} 8200`)}` }
+}
+
+async function waitUntilHealthy(id: string): Promise<void> {
+  while ((await run(`${PODMAN} healthcheck run ${id}`)).code !== 0)
+    expect(await podman(`inspect --format {{.State.Status}} ${id}`), await podman(`logs ${id}`)).toBe('running')
+}
+
+/** Returns the exit code, which is 137 if the container had to be killed. */
+async function stopContainer(id: string): Promise<number> {
+  await podman(`stop --time 120 ${id}`)
+  return Number(await podman(`wait ${id}`))
+}
+
+const isSkipped =
+  lacks('podman', '--version') ||
+  lacks('runc', '--version') ||
+  lacks('slirp4netns', '--version') ||
+  shouldSkip(process.getuid?.() === 0 ? null : 'the tests of the image need root')
+
+describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
+  beforeAll(buildImage, 2 * COMMAND_MS_MAX)
+  afterAll(() => podman('rm --all --force --volumes --time 0'))
+
+  test('serves as a user, stays healthy without its active node, and stops cleanly', async () => {
+    const { id, url } = await startContainer()
+    expect(await podman(`exec ${id} node -p 'process.getuid()'`)).toBe(String(USER))
+    const leader = await fetch(`${url}/n1/v1/sys/leader`)
+    expect(await leader.json()).toMatchObject({ is_self: false, leader_address: `${url}/n0` })
+    await podman(`exec ${id} fourtwelve ctl kill active`)
+    await podman(`healthcheck run ${id}`)
+    expect(await stopContainer(id)).toBe(0)
+    const volume = await podman(`inspect --format '{{(index .Mounts 0).Source}}' ${id}`)
+    expect(await must(`ls -A ${volume}`)).toBe('')
+  })
+
+  test.skipIf(lacks('vault', 'version'))('the CLI follows the redirect of a standby to the mapped port', async () => {
+    const { url } = await startContainer('', '--root-token other')
+    const path = 'sys/storage/raft/snapshot'
+    const headers = { 'X-Vault-Token': 'other' }
+    const redirect = await fetch(`${url}/n1/v1/${path}`, { headers, redirect: 'manual' })
+    expect(redirect.headers.get('Location')).toBe(`${url}/n0/v1/${path}`)
+    await must(`VAULT_ADDR=${url}/n1 VAULT_TOKEN=other vault read -format=raw ${path} > saved.snap`)
+    expect(readFileSync(join(folder, 'saved.snap')).toString('hex', 0, 2)).toBe(GZIP_START)
+  })
+
+  test('`server -dev` takes its token and address from flags, and keeps the lag', async () => {
+    const command = 'server -dev -dev-root-token-id=ci -dev-listen-address 0.0.0.0:1234'
+    const id = await runDetached('--publish 127.0.0.1::1234', command)
+    await waitUntilHealthy(id)
+    const url = `http://${await podman(`port ${id} 1234`)}`
+    expect([await tokenStatus(url, 'ci'), await tokenStatus(url, 'root')]).toEqual([200, 403])
+    expect(await podman(`logs ${id}`)).toMatch(/lag 300ms[^]*perfstandbyok/)
+  })
+
+  test.skipIf(lacks('vault', 'version'))('replaces the dev server in the Compose file of the manual', async () => {
+    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(readFileSync(`${ROOT}docs/installation.md`, 'utf8')) ?? []
+    const { vault, setup } = parse(diff.replaceAll(/^(?:-.*\n|.)/gm, '')).services
+    const options = Object.entries(vault.environment).map((pair) => `--env ${pair.join('=')}`)
+    const { id, url } = await startContainer(options.join(' '), vault.command)
+    await podman(`exec ${id} ${vault.healthcheck.test.slice(1).join(' ')}`)
+    await podman(`exec ${id} fourtwelve ctl hold all`)
+    const variables = Object.entries(setup.environment).map((pair) => pair.join('=').replace('http://vault:8200', url))
+    const script = [...setup.entrypoint, ...setup.command].map((word) => shellQuote(word))
+    expect(await must([...variables, ...script].join(' '))).toMatch(/^role_id [^]*^version +1$/m)
+  })
+
+  test('a command that computes in its main thread ends at the signal', async () => {
+    const scenario = '/opt/fourtwelve/scenarios/01-fresh-token-on-lagging-standby.yaml'
+    const id = await runDetached('', `run ${`${scenario} `.repeat(1_000)}`)
+    await expect.poll(() => podman(`top ${id} args`), POLL).toMatch(/^node /m)
+    expect(await stopContainer(id)).toBe(143)
+  })
+
+  test('a command gets its standard input, and the container its exit code', async () => {
+    const explained = await must(`echo 'required index state not present' | ${RUN} --rm -i ${IMAGE} explain`)
+    expect(explained).toContain('412')
+    expect((await run(`${RUN} --rm ${IMAGE} --standbys many`)).code).toBe(4)
+  })
+
+  test('V8 accepts the code cache, so that a start that may write it changes nothing', async () => {
+    const list = `node -p 'fs.readdirSync(".", { recursive: true }).map((name) => [name, fs.statSync(name).mtimeMs]).join("\\n")'`
+    const script = `cd /opt/fourtwelve/dist/code-cache && ${list} && echo @ && sh /warm.sh 2> /dev/null && ${list}`
+    const warm = `--volume ${ROOT}packages/fourtwelve/image/warm-code-cache.sh:/warm.sh:ro`
+    const out = await podman(`run --rm --user 0 ${warm} --entrypoint sh ${IMAGE} -c ${shellQuote(script)}`)
+    const [before, after] = out.split('\n@\n')
+    for (const purpose of ['serve', 'node', 'ctl', 'compare']) expect(before).toContain(`/${purpose}/`)
+    expect(after).toBe(before)
+  })
+
+  describe.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))('hvac gets a 412', () => {
+    beforeAll(async () => {
+      const requirements = `${ROOT}test/clients/python/requirements.txt`
+      await must(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${requirements} testcontainers`)
+    }, COMMAND_MS_MAX)
+
+    test.each([
+      ['compose.yaml', 'services.vault.environment'],
+      ['service.github.yaml', 'jobs.test.services.vault.env'],
+      ['service.gitlab.yaml', 'test.variables'],
+    ])('with the variables of %s', async (name, path) => {
+      const example = parse(readFileSync(new URL(`../../examples/${name}`, import.meta.url), 'utf8'))
+      const variables: Record<string, string> = path.split('.').reduce((value, key) => value[key], example)
+      const options = Object.entries(variables).map((pair) => `--env ${shellQuote(pair.join('='))}`)
+      const { id, url } = await startContainer(options.join(' '))
+      await podman(`exec ${id} fourtwelve ctl hold all`)
+      const program = `import hvac
+client = hvac.Client("${url}", token="root")
+client.token = client.auth.token.create(policies=["default"])["auth"]["client_token"]
+client.session.hooks["response"].append(lambda response, **_: print("status", response.status_code))
+client.auth.token.lookup_self()`
+      const { out } = await run(`venv/bin/python -c ${shellQuote(program)}`)
+      expect(out).toMatch(/^status 412$[^]*required index state not present/m)
+    })
+
+    test('in Testcontainers', async () => {
+      const socket = join(folder, 'podman.sock')
+      const service = spawn('sh', ['-c', `exec ${PODMAN} system service --time 0 unix://${socket}`], {
+        stdio: 'ignore',
+      })
+      const ended = once(service, 'exit')
+      onTestFinished(async () => void (service.kill() && (await ended)))
+      await expect.poll(() => existsSync(socket), POLL).toBe(true)
+      copyExample('test_container.py')
+      // Ryuk is an image that would have to be pulled.
+      const variables = `DOCKER_HOST=unix://${socket} TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CONNECTION_MODE=docker_host TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1`
+      expect(await must(`${variables} venv/bin/pytest test_container.py`)).toContain('1 passed')
+    })
+  })
+
+  test('the four containers of the indexed job, and the one that merges, print what one machine prints', async () => {
+    const command = 'sweep --over lag=100ms..5s --over standbys=1,2 --only none,go --set duration=2s --rate 10/s'
+    const { directory, parts, merge } = kubernetesMachines(command)
+    // As `fsGroup` does.
+    chownSync(directory, 0, USER)
+    await must(`chmod 770 ${directory}`)
+    const runStep = ({ script, env }: typeof merge): Promise<string> => {
+      const variables = Object.entries(env).map((pair) => `--env ${shellQuote(pair.join('='))}`)
+      const options = `--rm --network none --volume ${directory}:${directory} ${variables.join(' ')} --entrypoint sh`
+      return must(`${RUN} ${options} ${IMAGE} -c ${shellQuote(script)} 2> /dev/null`)
+    }
+    expect(parts).toHaveLength(4)
+    // As in Kubernetes, the merge starts before the parts have ended.
+    const [merged] = await Promise.all([merge, ...parts].map(runStep))
+    expect(merged).toBe((await runOneMachine(command)).out.trim())
+  })
+})

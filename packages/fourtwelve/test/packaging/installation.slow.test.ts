@@ -1,0 +1,107 @@
+/** The repository itself can be installed: from git, with npx, and as the file that `npm pack` writes at its root. */
+
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
+import { writeExamples } from './manual-examples.ts'
+import { COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
+
+const clone = join(folder, 'clone')
+const address = `git+${pathToFileURL(clone).href}`
+const COMPARE = 'compare --lag 300ms --only go --runs 1'
+const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
+
+// A repository of its own has the changes that are not committed yet, and nothing that is built.
+beforeAll(async () => {
+  const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
+  for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(clone, file))
+  await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', clone)
+}, COMMAND_MS_MAX)
+
+const USE = `import { startCluster, type StartOptions } from 'fourtwelve'
+const options: StartOptions = { standbys: 0 }
+void startCluster(options).then(async (cluster) => {
+  console.log((await fetch(cluster.url + '/v1/sys/health')).status)
+  await cluster.stop()
+})
+// @ts-expect-error: there is no such option
+export const misspelled = () => startCluster({ standby: 1 })
+`
+
+/** Packs the copy, because packing rebuilds the bundle, which other tests are using in the original. */
+async function packRoot(): Promise<string> {
+  await must('npm ci --no-audit --no-fund --prefer-offline --ignore-scripts', clone)
+  const printed = await must(`npm pack --silent --pack-destination ${folder}`, clone)
+  return join(folder, /\S+\.tgz/.exec(printed)?.[0] ?? printed)
+}
+
+// An installation from git packs the root, too, so CI runs only one of the rows.
+describe.each(
+  sampleRows(2, [
+    ['git', () => Promise.resolve(address)],
+    ['pack', packRoot],
+  ] as const),
+)('npm install from %s', { timeout: COMMAND_MS_MAX }, (name, findSource) => {
+  const project = join(folder, name)
+  beforeAll(async () => {
+    mkdirSync(project)
+    await must(`npm init --yes && ${INSTALL} ${await findSource()}`, project)
+  }, COMMAND_MS_MAX)
+
+  test.each([
+    ['run scenarios/01*.yaml', /^PASS /m],
+    [COMPARE, /^. go /m],
+    ['playground --out page.html && grep -c "<html" page.html', /^1$/m],
+    [
+      `serve --port 0 --standbys 0 --tls --ready-file ready.json & server=$!
+       while kill -0 $server && [ ! -f ready.json ]; do sleep 0.1; done
+       FOURTWELVE_READY_FILE=ready.json node_modules/.bin/fourtwelve ctl status > status.txt
+       kill $server; wait $server && sed 's/^/status: /' status.txt`,
+      /^status: n0 .* active /m,
+    ],
+  ])('gives the command: %s', async (words, expected) => {
+    expect(await must(`node_modules/.bin/fourtwelve ${words}`, project)).toMatch(expected)
+  })
+
+  test('gives startCluster with its types, for import and require', async () => {
+    for (const file of ['use.mts', 'use.cts']) writeFileSync(join(project, file), USE)
+    await must(`${ROOT}node_modules/.bin/tsc --strict --module nodenext use.mts use.cts`, project)
+    expect(await must('node use.mjs && node use.cjs', project)).toBe('200\n200')
+  })
+
+  test('type-checks the examples of the manual, as ES modules and as CommonJS', async () => {
+    for (const name of ['vitest', 'fast-check'])
+      symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name))
+    const files = writeExamples(ROOT, project)
+    expect(files.length).toBeGreaterThanOrEqual(8)
+    await must(
+      `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext ${files.join(' ')}`,
+      project,
+    )
+  })
+
+  test('has every page and picture that its manual links to', () => {
+    expect(findBrokenLinks(project)).toEqual([])
+  })
+})
+
+// This builds the whole repository a third time.
+leaveToLong(() =>
+  test('npx runs it from git, and says that it is not installed', { timeout: COMMAND_MS_MAX }, async () => {
+    const empty = join(folder, 'empty')
+    mkdirSync(empty)
+    // npx keeps what it installs in its cache for good.
+    const out = await must(`npx --yes --cache ${folder}/cache ${address} ${COMPARE}`, empty)
+    expect(out).toMatch(/^. go /m)
+    expect(out).toContain('fourtwelve is not installed here')
+  }),
+)
+
+test('the root package names the same versions as the packages in its bundle', () => {
+  const read = (path: string) => JSON.parse(readFileSync(join(ROOT, path, 'package.json'), 'utf8'))
+  const bundled = readdirSync(join(ROOT, 'node_modules/@fourtwelve')).map((name) => `node_modules/@fourtwelve/${name}`)
+  const used = [...bundled, 'packages/fourtwelve'].map((path) => read(path).dependencies)
+  expect(Object.assign({}, ...used)).toMatchObject(read('.').dependencies)
+})

@@ -1,0 +1,354 @@
+/** The packed npm package in an empty folder: command line, examples and types, on each supported version of Node.js. */
+
+import { EXIT } from 'fourtwelve/commands'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
+import { runs } from '../../../../test/random-runs.ts'
+import { lacks } from '../../../../test/skip.ts'
+import {
+  COMMAND_MS_MAX,
+  copyExample,
+  findBrokenLinks,
+  folder,
+  installNode,
+  installPacked,
+  ROOT,
+  run,
+} from './packed-package.ts'
+
+beforeAll(async () => {
+  await installPacked('vitest@4', 'jest@30', 'typescript@7', '@types/node', 'fast-check@3')
+  for (const name of ['vitest.test.js', 'jest.test.cjs', 'node.test.mjs']) copyExample(name)
+  writePropertyTests()
+}, COMMAND_MS_MAX)
+
+/** The example of docs/property-tests.md for each runner. Each has it once more, with a client that does not retry. */
+function writePropertyTests(): void {
+  const page = readFileSync(new URL('../../../../docs/property-tests.md', import.meta.url), 'utf8')
+  const example = /^```js\n([^]*?)^```/m.exec(page)?.[1] ?? ''
+  const once = example.slice(example.indexOf('const given')).replace('RETRIES = 6', 'RETRIES = 0')
+  const both = `${example.replace('(property)', '(property, { numRuns: 20 })')}\n{\n${once}}\n`
+  const forJest = both
+    .replace(/.*'vitest'\n/, '')
+    .replaceAll(/^import (?:\* as )?(.+) from (.+)$/gm, 'const $1 = require($2)')
+  writeFileSync(join(folder, 'property.test.js'), both)
+  writeFileSync(join(folder, 'property.test.mjs'), both.replace("'vitest'", "'node:test'"))
+  writeFileSync(join(folder, 'property.test.cjs'), forJest.replaceAll(' as sleep', ': sleep'))
+}
+
+const MODULE_KINDS = sampleRows(3, [
+  '--module nodenext',
+  '--module node16',
+  '--module esnext --moduleResolution bundler',
+])
+
+describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { timeout: COMMAND_MS_MAX }, (version) => {
+  let path: readonly string[] = []
+  beforeAll(async () => {
+    path = [await installNode(version)]
+    expect((await run('node --version', path)).out).toContain(`v${version}.`)
+  }, COMMAND_MS_MAX)
+
+  test.each([
+    ['npx fourtwelve --version', /^\d+\.\d+\.\d+$/],
+    ['npx fourtwelve run scenarios/0*.yaml', /^PASS  9 files in /m],
+    ['npx fourtwelve playground --out playground.html && grep -c "<html" playground.html', /^1$/m],
+    ['npx fourtwelve compare --lag 300ms --only go --runs 2 --jobs 2', /^\S go /m],
+    ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^PASS  all invariants held$/m],
+    [
+      'npx fourtwelve bench --only first --lags 50ms --jobs 2 --rate 50 --standbys 1 && grep -c "<svg" fourtwelve-bench/*.svg',
+      /^batch tokens +[\d.,]+ ms [^]*^1$/m,
+    ],
+    ['npx fourtwelve exec --tls --standbys 0 -- npx fourtwelve ctl status', /^n0 .* active /m],
+  ])('%s', async (line, expected) => {
+    const { code, out } = await run(line, path)
+    expect(out.trim()).toMatch(expected)
+    expect(code).toBe(0)
+  })
+
+  test.each([
+    ['npx vitest run vitest.test.js', /Tests +2 passed \(2\)/],
+    ['npx jest --testMatch "**/jest.test.cjs"', /Tests: +2 passed, 2 total/],
+    ['node --test node.test.mjs', /pass 2$/m],
+  ])('the example passes: %s', async (line, expected) => {
+    const { code, out } = await run(line, path)
+    expect(out).toMatch(expected)
+    expect(code).toBe(0)
+  })
+
+  test.each(
+    sampleRows(3, [
+      ['npx vitest run property.test.js', /Tests +1 failed \| 1 passed/],
+      ['npx jest --testMatch "**/property.test.cjs"', /Tests: +1 failed, 1 passed/],
+      ['node --test property.test.mjs', /pass 1\n.*fail 1$/m],
+    ]),
+  )('the property test passes, and fails for a client without retries: %s', async (line, expected) => {
+    const { out } = await run(line, path)
+    expect(out).toMatch(expected)
+    expect(out).toContain('{"lag":"1ms","route":[],"faults":[]}')
+    expect(out).toContain('n1  GET secret/data/app  412')
+  })
+})
+
+/** Logs in and reads a secret. It repeats each request, not the login: a new token is missing on a standby again. */
+const CLIENT = `
+export async function readSecret(url) {
+  const { auth } = await request(url + '/v1/auth/userpass/login/ci', { method: 'POST', body: '{"password": "pw"}' })
+  const { data } = await request(url + '/v1/secret/data/app', { headers: { 'X-Vault-Token': auth.client_token } })
+  return data.data
+}
+async function request(url, options) {
+  for (;;) {
+    const response = await fetch(url, options).catch(() => null)
+    if (response?.ok) return response.json()
+    await new Promise((done) => setTimeout(done, 100))
+  }
+}`
+
+test('the first example of docs/testing-clients.md passes', async () => {
+  const text = readFileSync(new URL('../../../../docs/testing-clients.md', import.meta.url), 'utf8')
+  writeFileSync(join(folder, 'first.test.ts'), /^```ts\n([^]*?)^```/m.exec(text)?.[1] ?? '')
+  writeFileSync(join(folder, 'my-client.js'), CLIENT)
+  expect((await run('npx vitest run first.test.ts')).out).toMatch(/Tests +1 passed/)
+})
+
+test('the property "no harm" of docs/property-tests.md fails only for a job that hides an error', async () => {
+  const page = readFileSync(join(ROOT, 'docs/property-tests.md'), 'utf8')
+  const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
+  const correct = blocks.find((code) => code.includes('no harm')) ?? ''
+  const jobs = [
+    correct.replace('numRuns: 300', `seed: 1, numRuns: ${runs(30, 300)}`),
+    ...['{}', "return { color: 'default' }"].map((bug) =>
+      correct.replace('throw error', bug).replace('numRuns', 'seed: 1, endOnFailure: true, numRuns'),
+    ),
+  ]
+  writeFileSync(join(folder, 'harm.test.js'), [blocks[0], ...jobs.map((job) => `{\n${job}}`)].join('\n'))
+  const { out } = await run('npx vitest run harm.test.js -t "no harm"')
+  expect(out).toMatch(/Tests +2 failed \| 1 passed/)
+  expect(out).toContain('the program failed: the job tried to change the existing secret')
+  expect(out).toContain("'default'")
+})
+
+leaveToLong(() =>
+  test('the model-based example is in the package, and passes', async () => {
+    const example = 'node_modules/fourtwelve/packages/fourtwelve/examples/consistency.test.ts'
+    expect((await run(`cp ${example} . && npx vitest run consistency.test.ts`)).out).toMatch(/Tests +2 passed/)
+  }),
+)
+
+leaveToLong(() =>
+  test('the examples for startCluster fail with a client that does not retry', async () => {
+    const withoutRetries = (name) => readExample(name).replace('attempt === 50', 'attempt === 1')
+    for (const name of ['vitest.test.js', 'jest.test.cjs', 'node.test.mjs'])
+      writeFileSync(join(folder, `once-${name}`), withoutRetries(name))
+    writeFileSync(
+      join(folder, 'my-client.js'),
+      CLIENT.replace(/await new Promise.*/, 'throw new Error(`: ${response?.status}`)'),
+    )
+    for (const line of [
+      'npx vitest run once-vitest.test.js',
+      'npx jest --testMatch "**/once-jest.test.cjs"',
+      'node --test once-node.test.mjs',
+      'npx vitest run first.test.ts',
+    ]) {
+      expect(await run(line)).toEqual({ code: 1, out: expect.stringContaining(': 412') })
+    }
+  }),
+)
+
+test('the ten lines of the README fail as it shows, and pass with its fix', async () => {
+  const text = readFileSync(join(folder, 'node_modules/fourtwelve/README.md'), 'utf8')
+  const example = /^```ts\n([^]*?)\n```/m.exec(text)?.[1] ?? ''
+  expect(example.split('\n').length).toBeLessThanOrEqual(10)
+  writeFileSync(join(folder, 'readme.test.ts'), example)
+  const fix = /`(replication: .*?)` after/.exec(text)?.[1]
+  writeFileSync(join(folder, 'readme-fixed.test.ts'), example.replace('...conditions,', `$& ${fix},`))
+  const { out } = await run('npx vitest run readme')
+  expect(out).toMatch(/Tests +1 failed \| 1 passed/)
+  expect(out).toMatch(/FAIL +readme\.test\.ts/)
+  const shown = /^```text\n([^]*?)\n```/m.exec(text)?.[1].split('\n') ?? []
+  expect(shown).toHaveLength(3)
+  for (const line of shown) expect(out).toContain(line)
+})
+
+test('has every page and picture that its manual links to', () => {
+  expect(findBrokenLinks(folder)).toEqual([])
+})
+
+test('a release does not replace a folder with other files', async () => {
+  mkdirSync(join(folder, 'mine/work'), { recursive: true })
+  const { out } = await run(`node ${fileURLToPath(new URL('../../build/dist/main.js', import.meta.url))} mine`)
+  expect(out).toContain('mine is not empty')
+  expect(existsSync(join(folder, 'mine/work'))).toBe(true)
+})
+
+test('has types for every kind of module, also with skipLibCheck: false', async () => {
+  writeFileSync(
+    join(folder, 'types.mts'),
+    `import { startCluster, type StartOptions } from 'fourtwelve'
+const options: StartOptions = { standbys: 2, lag: '300ms' }
+await using cluster = await startCluster(options)
+await cluster.kill('active', { loses: 'nothing' })
+export const active: string = await cluster.waitUntilActive()
+// @ts-expect-error: by how much is missing
+await cluster.slowDisk('n1')
+`,
+  )
+  writeFileSync(
+    join(folder, 'types.cts'),
+    `import { startCluster, type TestCluster } from 'fourtwelve'
+export const started: Promise<TestCluster> = startCluster()
+`,
+  )
+  const property = `import fc from 'fast-check'
+import { anyConditions, simulate } from 'fourtwelve'
+export const run = fc.asyncProperty(anyConditions({ faults: ['crash'] }), (conditions) =>
+  simulate({ ...conditions, dialect: 'openbao' }, async ({ kill }) => kill('n1')))
+export const url: Promise<string> = simulate({}, (cluster) => cluster.url)
+// @ts-expect-error: no such fault
+anyConditions({ faults: ['crush'] })
+// @ts-expect-error: no such condition
+anyConditions().map(({ lags }) => lags)
+`
+  for (const name of ['property.mts', 'property.cts']) writeFileSync(join(folder, name), property)
+  for (const kind of MODULE_KINDS) {
+    const line = `npx tsc --noEmit --strict --skipLibCheck false --target es2022 ${kind} *.mts *.cts`
+    expect(await run(line)).toEqual({ code: 0, out: '' })
+  }
+})
+
+test('needs fast-check only for anyConditions', async () => {
+  const compile = 'npx tsc --noEmit --strict --skipLibCheck false --module nodenext types.mts types.cts'
+  const call = `node -e "require('fourtwelve').anyConditions()"`
+  const { out } = await run(
+    `mv node_modules/fast-check hidden; ${compile} && ${call}; mv hidden node_modules/fast-check`,
+  )
+  expect(out).toContain('anyConditions: fast-check is not installed: run npm install --save-dev fast-check')
+})
+
+test('loads mutants, although the bundle has renamed functions', async () => {
+  const command = 'npx fourtwelve run scenarios/01*.yaml --mutant'
+  expect((await run(`${command} no-token-index-check`)).out).toContain('valid-token-never-rejected violated')
+  // Its function has another name in the bundle. The others are from the packages of clients and formats.
+  for (const name of ['index-before-write', 'oldest-index-kept', 'mac-not-checked']) {
+    const { code, out } = await run(`${command} ${name}`)
+    // They may not change this scenario. A mutant that is not loaded is an internal error.
+    expect(code, out).toBeLessThanOrEqual(EXIT.inconclusive)
+  }
+})
+
+test('names the license of everything in it', () => {
+  const licenses = readFileSync(join(folder, 'node_modules/fourtwelve/dist/LICENSES.txt'), 'utf8')
+  for (const name of ['zod', 'yaml', 'undici', 'preact']) expect(licenses).toMatch(new RegExp(`^${name} \\d`, 'm'))
+  // A name alone is no notice.
+  expect(licenses.split(/^-{80}$/m).filter((notice) => notice.length < 500)).toEqual([])
+})
+
+const options = { timeout: COMMAND_MS_MAX }
+
+const CLIENTS = fileURLToPath(new URL('../../../../test/clients/', import.meta.url))
+const readExample = (name: string): string => readFileSync(new URL(`../../examples/${name}`, import.meta.url), 'utf8')
+
+/** The command at the top of an example. */
+const commandIn = (name: string): string => /npx fourtwelve exec [^"\n]+/.exec(readExample(name))?.[0] ?? ''
+
+leaveToLong(() =>
+  test.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))(
+    'pytest with hvac, with the command of the GitHub Actions workflow',
+    options,
+    async () => {
+      await run(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${CLIENTS}python/requirements.txt`)
+      copyExample('test_vault.py')
+      const { jobs } = parse(readExample('github-actions.yaml')) as {
+        readonly jobs: { readonly test: { readonly steps: readonly { readonly run?: string }[] } }
+      }
+      for (const line of [jobs.test.steps.at(-1)?.run ?? '', commandIn('test_vault.py')])
+        expect((await run(line, [join(folder, 'venv/bin')])).out).toMatch(/^=+ 2 passed in /m)
+    },
+  ),
+)
+
+test.skipIf(lacks('go', 'version'))('go test with the client of HashiCorp', options, async () => {
+  mkdirSync(join(folder, 'go'))
+  copyExample('vault_test.go', 'go/vault_test.go')
+  for (const file of ['go.mod', 'go.sum']) writeFileSync(join(folder, 'go', file), readFileSync(`${CLIENTS}go/${file}`))
+  const { code, out } = await run(`cd go && ${commandIn('vault_test.go')} -v`)
+  expect(out).toMatch(/^--- PASS: TestMyClientSurvivesA412 [^]*^--- PASS: TestMyClientSurvivesAFailover /m)
+  expect(code).toBe(0)
+})
+
+const POM = `<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>example</groupId>
+  <artifactId>example</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.source>17</maven.compiler.source>
+    <maven.compiler.target>17</maven.compiler.target>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>5.13.4</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+      </plugin>
+    </plugins>
+  </build>
+</project>
+`
+
+// Maven first downloads its plugins, which takes too long for CI.
+leaveToLong(() =>
+  test.skipIf(lacks('mvn', '--version'))('JUnit', options, async () => {
+    mkdirSync(join(folder, 'java/src/test/java'), { recursive: true })
+    copyExample('VaultTest.java', 'java/src/test/java/VaultTest.java')
+    writeFileSync(join(folder, 'java/pom.xml'), POM)
+    expect((await run(`cd java && ${commandIn('VaultTest.java')} --batch-mode`)).out).toMatch(
+      /Tests run: 2, Failures: 0/,
+    )
+  }),
+)
+
+test('the entry point, the options and the health check of the Dockerfile', options, async () => {
+  const dockerfile = readFileSync(join(ROOT, 'Dockerfile'), 'utf8')
+  const [, flags = ''] = /FOURTWELVE_OPTIONS="(.+)"/.exec(dockerfile) ?? []
+  const [, words = ''] = /^HEALTHCHECK .* CMD (.+)$/m.exec(dockerfile) ?? []
+  const check = (JSON.parse(words) as readonly string[]).join(' ')
+  const { code, out } = await run(
+    `export FOURTWELVE_READY_FILE=ready.json FOURTWELVE_OPTIONS='${flags} --host 127.0.0.1 --port 0'
+     sh ${ROOT}packages/fourtwelve/image/entrypoint.sh > serve.log 2>&1 &
+     for i in $(seq 100); do sleep 0.2; ${check} > status.log 2>&1 && break; done
+     kill $!; wait $! && cat status.log serve.log`,
+    [join(folder, 'node_modules/.bin')],
+  )
+  expect(out).toMatch(/^n0 .* active /m)
+  expect(out).toMatch(/^ +n1 +http:\/\/127\.0\.0\.1:\d+\/n1 /m)
+  expect(code).toBe(0)
+})
+
+leaveToLong(() =>
+  test('the workflows install the packed file', options, async () => {
+    const [line, other] = ['github-actions.yaml', 'several-machines.github.yaml'].map(
+      (name) => /npm install .+/.exec(readExample(name))?.[0],
+    )
+    expect(other).toBe(line)
+    // In the root directory, npx can find only the global one.
+    const { out } = await run(
+      `export npm_config_prefix=${folder}/global && ${line} && cd / && npx --offline fourtwelve --version`,
+    )
+    expect(out).toMatch(/^\d+\.\d+\.\d+$/m)
+  }),
+)
