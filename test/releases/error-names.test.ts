@@ -2,7 +2,7 @@
 
 import { explain } from '@fourtwelve/explain'
 import { describe, expect, test } from 'vitest'
-import { KNOWN_ERRORS } from '../../packages/tools/explain/dist/known-errors.js'
+import { KNOWN_ERRORS } from '../../packages/tools/explain/dist/catalog/known-errors.js'
 import { readValues, RELEASES } from './releases.ts'
 
 describe.each(RELEASES.slice(RELEASES.indexOf('16d3840')))('release %s', (release) => {

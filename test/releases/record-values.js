@@ -30,7 +30,9 @@ for (const line of Object.keys(JSON.parse(files['surface.json']).json)) {
 /** Returns the name that `explain` gives to a response with the title of each error, and to each status alone. */
 async function listErrorNames(dist) {
   const { explain } = await load(`${dist}/explain.js`)
-  const list = existsSync(resolve(build, dist, 'known-errors.js')) ? 'known-errors.js' : 'find-errors.js'
+  // Earlier releases have the list in other files.
+  const places = ['catalog/known-errors.js', 'known-errors.js', 'find-errors.js']
+  const list = places.find((place) => existsSync(resolve(build, dist, place)))
   const { KNOWN_ERRORS } = await load(`${dist}/${list}`)
   const respond = (path, status) => `URL: GET https://vault/v1/${path}\nCode: ${status}.`
   const texts = KNOWN_ERRORS.flatMap(({ title, status, pattern }) => {

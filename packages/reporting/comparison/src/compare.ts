@@ -3,15 +3,20 @@
  * so that a difference comes from the mitigation.
  */
 
-import { chooseCandidates, type CandidateOptions, type Exclusion } from './candidates.ts'
-import { checkEvidence, type Evidence } from './evidence.ts'
-import { findLimits } from './find-limits.ts'
-import { findOtherCauses, type OtherCauses } from './other-causes.ts'
-import { measureFailover, type Failover } from './read-outage.ts'
-import { recommend, type ComparedMitigation, type Recommendation, type RecommendOptions } from './recommend.ts'
-import type { RunWorkload } from './sample.ts'
-import { simulateCandidates, type SampleOptions } from './simulate-candidates.ts'
-import type { Workload } from './workload.ts'
+import { chooseCandidates, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
+import { checkEvidence, type Evidence } from './steps/check-evidence.ts'
+import { findLimits } from './steps/find-limits.ts'
+import { findOtherCauses, type OtherCauses } from './steps/find-other-causes.ts'
+import { measureFailover, type Failover } from './steps/read-outage.ts'
+import {
+  recommend,
+  type ComparedMitigation,
+  type Recommendation,
+  type RecommendOptions,
+} from './recommending/recommend.ts'
+import type { RunWorkload } from './measuring/sample.ts'
+import { simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
+import type { Workload } from './workloads/workload.ts'
 
 export interface Comparison extends Evidence, OtherCauses {
   /** The result with the fewest failed jobs comes first. */

@@ -1,6 +1,6 @@
 /** What each mitigation does to the jobs of a workload, and which to use. Pure: the caller runs the scenarios. */
 
-export { CHANGES } from './changes.ts'
+export { CHANGES } from './mitigations/changes.ts'
 export {
   applyMitigation,
   clientsOf,
@@ -17,11 +17,17 @@ export {
   writeCode,
   type Change,
   type Mitigation,
-} from './mitigation.ts'
-export { ALL_MITIGATIONS, listMitigations, MITIGATION_NAMES, MITIGATIONS, parseMitigation } from './all-mitigations.ts'
-export { compareAcrossClusters, type AcrossClusters } from './across-clusters.ts'
-export { clientResults, isHelped, type ClientResult } from './known-clients.ts'
-export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './rank.ts'
+} from './mitigations/mitigation.ts'
+export {
+  ALL_MITIGATIONS,
+  listMitigations,
+  MITIGATION_NAMES,
+  MITIGATIONS,
+  parseMitigation,
+} from './mitigations/all-mitigations.ts'
+export { compareAcrossClusters, type AcrossClusters } from './recommending/across-clusters.ts'
+export { clientResults, isHelped, type ClientResult } from './recommending/known-clients.ts'
+export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './recommending/rank.ts'
 export {
   addEffort,
   BUSY_MAX,
@@ -31,26 +37,33 @@ export {
   type ComparedMitigation,
   type Recommendation,
   type Verdict,
-} from './recommend.ts'
-export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './axes.ts'
+} from './recommending/recommend.ts'
+export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
 export { compareMitigations, type Comparison } from './compare.ts'
-export { RUNS_MAX } from './simulate-candidates.ts'
-export { findReadOnlyFix } from './read-only-fix.ts'
-export { INDEX_FROM_EVENTS } from './writers-index.ts'
-export { findRequirement } from './requirement.ts'
-export type { Weakness } from './limit-test.ts'
-export { thinSample } from './thin-sample.ts'
-export { shareRuns } from './share-runs.ts'
-export { measureShortlist } from './shortlist.ts'
-export { countRunsInRound, playRun, type RunWorkload } from './sample.ts'
-export { findLagLimit, SEARCHED_LAG_MAX } from './lag-limit.ts'
-export { findWorstLag } from './worst-lag.ts'
-export { fitJobs, RATE_MAX } from './fit-jobs.ts'
-export { getSituation, getStatedLag, rateOf, type Workload } from './workload.ts'
-export { findPlatform, listPrograms } from './situation.ts'
-export { estimateBusy, estimateCapacity, isOverloaded } from './node-load.ts'
+export { RUNS_MAX } from './steps/simulate-candidates.ts'
+export { findReadOnlyFix } from './recommending/read-only-fix.ts'
+export { INDEX_FROM_EVENTS } from './mitigations/writers-index.ts'
+export { findRequirement } from './mitigations/requirement.ts'
+export type { Weakness } from './lag-limits/limit-test.ts'
+export { thinSample } from './measuring/thin-sample.ts'
+export { shareRuns } from './measuring/share-runs.ts'
+export { measureShortlist } from './recommending/shortlist.ts'
+export { countRunsInRound, playRun, type RunWorkload } from './measuring/sample.ts'
+export { findLagLimit, SEARCHED_LAG_MAX } from './lag-limits/lag-limit.ts'
+export { findWorstLag } from './workloads/worst-lag.ts'
+export { fitJobs, RATE_MAX } from './measuring/fit-jobs.ts'
+export { getSituation, getStatedLag, rateOf, type Workload } from './workloads/workload.ts'
+export { findPlatform, listPrograms } from './workloads/situation.ts'
+export { estimateBusy, estimateCapacity, isOverloaded } from './measuring/node-load.ts'
 export type { Snippet } from './lines/index.ts'
-export { breakPoints, isSampleTooSmall, nextValues, type BreakPointKind, type CurvePoint, type Range } from './curve.ts'
+export {
+  breakPoints,
+  isSampleTooSmall,
+  nextValues,
+  type BreakPointKind,
+  type CurvePoint,
+  type Range,
+} from './sweep/curve.ts'
 export {
   builtInWorkload,
   DEFAULT_FLOWS,
@@ -59,7 +72,7 @@ export {
   WORKLOADS,
   writeWorkload,
   type WorkloadName,
-} from './workloads.ts'
+} from './built-in/workloads.ts'
 export {
   activeShare,
   addTotals,
@@ -82,9 +95,9 @@ export {
   writesPerJob,
   type Interval,
   type JobTotals,
-} from './results.ts'
-export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
-export { hasStep, rehearse } from './rehearsal.ts'
+} from './measuring/results.ts'
+export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
+export { hasStep, rehearse } from './measuring/rehearsal.ts'
 export {
   LINES,
   writeBatchRoleLines,
@@ -100,13 +113,13 @@ export {
   scaleServiceTimes,
   SERVICE_TIMES,
   type ClusterCosts,
-} from './service-times.ts'
-export { findDependencies } from './dependencies.ts'
-export { checkLagErrors, type LagErrorCheck } from './lag-error-check.ts'
-export { findGaps, type Gap } from './evidence.ts'
-export type { LogCheck } from './log-check.ts'
-export type { ReadOutage } from './read-outage.ts'
-export { leavesReadsToStandbys } from './standby-reads.ts'
-export { explainForwarding, findVersion, nameServers, predates } from './versions.ts'
-export { strandsClients } from './kept-connections.ts'
-export { describeRead, listReadsWithinLag } from './unsimulated-reads.ts'
+} from './measuring/service-times.ts'
+export { findDependencies } from './lag-limits/dependencies.ts'
+export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
+export { findGaps, type Gap } from './steps/check-evidence.ts'
+export type { LogCheck } from './evidence/log-check.ts'
+export type { ReadOutage } from './steps/read-outage.ts'
+export { leavesReadsToStandbys } from './mitigations/standby-reads.ts'
+export { explainForwarding, findVersion, nameServers, predates } from './workloads/versions.ts'
+export { strandsClients } from './workloads/kept-connections.ts'
+export { describeRead, listReadsWithinLag } from './evidence/unsimulated-reads.ts'

@@ -1,7 +1,7 @@
 import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import { SERVICE_TIMES } from '../src/service-times.ts'
+import { SERVICE_TIMES } from '../src/measuring/service-times.ts'
 import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './play.ts'
 
 describe('the sample', () => {

@@ -1,12 +1,12 @@
 /** Reports of runs and histories: text, JSON, JUnit XML and transcripts. */
 
-export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check-report.ts'
-export { comparisonCsv, comparisonJson, type ComparisonJson } from './comparison-json.ts'
-export { comparisonMarkdown, describeSetup, listExclusions } from './comparison-text.ts'
-export { comparisonText } from './comparison-screen.ts'
-export { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
-export { jobText, listAssumptions, type ComparisonReport } from './comparison-report.ts'
-export type { ComparisonRow } from './comparison-rows.ts'
+export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check/check-report.ts'
+export { comparisonCsv, comparisonJson, type ComparisonJson } from './compare/comparison-json.ts'
+export { comparisonMarkdown, describeSetup, listExclusions } from './compare/comparison-text.ts'
+export { comparisonText } from './compare/comparison-screen.ts'
+export { listMainResults, writeAdvice, type Advice } from './compare/comparison-advice.ts'
+export { jobText, listAssumptions, type ComparisonReport } from './compare/comparison-report.ts'
+export type { ComparisonRow } from './compare/comparison-rows.ts'
 export {
   AXIS_KEYS,
   curvesOf,
@@ -16,16 +16,16 @@ export {
   type SweepHead,
   type SweepJson,
   type SweepPoint,
-} from './sweep-json.ts'
-export { breakPointTexts, describeOlderLoad, nameCurves, sweepText } from './sweep-text.ts'
-export { figureRow, type FigureRow } from './comparison-rows.ts'
-export { createUncheckedCase, junitXml, type Case, type JunitSuite } from './junit.ts'
+} from './sweep/sweep-json.ts'
+export { breakPointTexts, describeOlderLoad, nameCurves, sweepText } from './sweep/sweep-text.ts'
+export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
+export { createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
 export { compareCommand, fuzzCommand, reproCommand } from './repro-command.ts'
-export { runJson, runJsonLine, type RunJson } from './run-json.ts'
-export type { RunReport } from './run-report.ts'
-export { runLine, runText } from './run-text.ts'
-export { cutLines, fitItems, fitScreen } from './fit-screen.ts'
-export { judgeRun } from './run-verdict.ts'
+export { runJson, runJsonLine, type RunJson } from './run/run-json.ts'
+export type { RunReport } from './run/run-report.ts'
+export { runLine, runText } from './run/run-text.ts'
+export { cutLines, fitItems, fitScreen } from './run/fit-screen.ts'
+export { judgeRun } from './run/run-verdict.ts'
 export {
   suggestCheck,
   describeUnchecked,
@@ -34,12 +34,12 @@ export {
   listWrongJobs,
   type JobGroup,
   type ReadCount,
-} from './unchecked-jobs.ts'
-export { collectWrongJobs, formatFirstJob, type WrongJob } from './wrong-job.ts'
-export { startTranscript, TRANSCRIPT_LINES_MAX } from './transcript.ts'
-export { conditionValue, formatCondition, verdictReason } from './verdict-text.ts'
-export { LEGACY_CHECK_JSON } from './legacy-json.ts'
-export { CLIENT_COLUMNS, clientCells } from './client-lines.ts'
+} from './run/unchecked-jobs.ts'
+export { collectWrongJobs, formatFirstJob, type WrongJob } from './run/wrong-job.ts'
+export { startTranscript, TRANSCRIPT_LINES_MAX } from './transcript/transcript.ts'
+export { conditionValue, formatCondition, verdictReason } from './run/verdict-text.ts'
+export { LEGACY_CHECK_JSON } from './run/legacy-json.ts'
+export { CLIENT_COLUMNS, clientCells } from './compare/client-lines.ts'
 export { buildGradeGrid, GRID_MARKS, type GradeGrid } from './grade/grade-grid.ts'
 export { gradeMarkdown } from './grade/grade-markdown.ts'
 export {
@@ -77,7 +77,7 @@ export {
 } from './grade/grade-sentences.ts'
 export { gradeJunit } from './grade/grade-junit.ts'
 export { gradeText } from './grade/grade-text.ts'
-export { ownClientTable, type OwnClientTable } from './own-clients.ts'
-export { addOutdatedShares } from './comparison-rows.ts'
-export { describeUnreproduced, lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
+export { ownClientTable, type OwnClientTable } from './compare/own-clients.ts'
+export { addOutdatedShares } from './compare/comparison-rows.ts'
+export { describeUnreproduced, lagErrorsJson, type LagErrorJson } from './compare/lag-errors.ts'
 export { applyCurrentWording } from './released-wording.ts'

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { load } from '../../comparison/test/play.ts'
-import { listServerWarnings } from '../dist/server-warnings.js'
+import { listServerWarnings } from '../dist/compare/server-warnings.js'
 
 test.each([
   [{}, []],

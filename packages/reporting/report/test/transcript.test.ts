@@ -13,7 +13,7 @@ import {
 } from '@fourtwelve/protocol'
 import { startTranscript, TRANSCRIPT_LINES_MAX } from '@fourtwelve/report'
 import { describe, expect, it } from 'vitest'
-import { shortKey } from '../dist/transcript-details.js'
+import { shortKey } from '../dist/transcript/transcript-details.js'
 
 const [n0, n1] = ['n0' as NodeId, 'n1' as NodeId]
 const index = encodeIndexState(

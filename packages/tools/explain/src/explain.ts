@@ -1,18 +1,18 @@
 /** Everything that a pasted text reveals. It is the output of `explain --json`, and holds no whole token. */
 
-import { AccessLogCounter, listNotable, type AccessLog } from './access-log.ts'
-import { adviseRetry } from './advise-retry.ts'
-import { decodeIndex, type IndexFields } from './decode-index.ts'
-import { decodeToken, type TokenFields } from './decode-token.ts'
-import { findErrors, type FoundError, type UnrecognizedError } from './find-errors.ts'
-import { findNodes, type NodeStatus } from './find-nodes.ts'
-import { findIndexes, findTokens, unquote, VALUES_MAX } from './find-values.ts'
-import { HEALTH_CODES } from './health-codes.ts'
-import type { LagRole, RetryAdvice } from './known-error.ts'
-import { findByStatus } from './known-errors.ts'
-import { findLegacyName } from './legacy-names.ts'
-import { measureDistances, type Distance, type Requirement } from './measure-distances.ts'
-import { readOutputs, type CommandOutput } from './read-outputs.ts'
+import { AccessLogCounter, listNotable, type AccessLog } from './readers/access-log.ts'
+import { adviseRetry } from './readers/advise-retry.ts'
+import { decodeIndex, type IndexFields } from './readers/decode-index.ts'
+import { decodeToken, type TokenFields } from './readers/decode-token.ts'
+import { findErrors, type FoundError, type UnrecognizedError } from './readers/find-errors.ts'
+import { findNodes, type NodeStatus } from './readers/find-nodes.ts'
+import { findIndexes, findTokens, unquote, VALUES_MAX } from './readers/find-values.ts'
+import { HEALTH_CODES } from './catalog/health-codes.ts'
+import type { LagRole, RetryAdvice } from './catalog/known-error.ts'
+import { findByStatus } from './catalog/known-errors.ts'
+import { findLegacyName } from './catalog/legacy-names.ts'
+import { measureDistances, type Distance, type Requirement } from './readers/measure-distances.ts'
+import { readOutputs, type CommandOutput } from './readers/read-outputs.ts'
 
 /** The fields that all findings share: what it means, whether lag causes it, and whether a retry helps. */
 export interface Finding {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { explain } from '../dist/index.js'
-import { SLICE_LENGTH } from '../dist/slice-text.js'
+import { SLICE_LENGTH } from '../dist/readers/slice-text.js'
 
 test.each([
   'Code: 403. Errors:\\n\\n* 2 errors occurred:\\n\\t* permission denied\\n\\t* invalid token',

@@ -3,7 +3,7 @@ import { parseScenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { expect, test } from 'vitest'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
-import { describeUnreproduced } from '../../../reporting/report/src/lag-errors.ts'
+import { describeUnreproduced } from '../../../reporting/report/src/compare/lag-errors.ts'
 import { countJobs, hash, importTexts, makeToken, readSecret, send, writeSecret } from './made-up-log.ts'
 
 /** The lines of one request, and the node that logs them. Node 0 is active. */

@@ -4,7 +4,7 @@
  */
 
 import { PLAIN } from '@fourtwelve/text'
-import { junitXml, type Case } from '../junit.ts'
+import { junitXml, type Case } from '../run/junit.ts'
 import { explainFailure } from './grade-details.ts'
 import type { GradedTrial, GradeReport } from './grade-report.ts'
 import { describeResult, listFailures } from './grade-sentences.ts'

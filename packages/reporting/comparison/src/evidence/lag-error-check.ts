@@ -1,0 +1,29 @@
+/** Checks whether the simulation reproduces the errors that lag has caused in the audit logs of the real cluster. */
+
+import type { LoggedLagError, Scenario } from '@fourtwelve/scenario'
+import { EXPLAINED_FACTOR_MAX } from './log-check.ts'
+import { rejectedShare, shareInterval, type JobTotals } from '../measuring/results.ts'
+
+export interface LagErrorCheck extends LoggedLagError {
+  /** The number of errors that the simulation predicts for as many requests as the log has. */
+  readonly predicted: number
+  /**
+   * Whether the simulation reproduces these errors, which means that the log does not have significantly more than
+   * `EXPLAINED_FACTOR_MAX` times the predicted number. If it does not, it cannot show which mitigation prevents them.
+   */
+  readonly isReproduced: boolean
+}
+
+/**
+ * Compares each kind of lag error in the audit log with the simulation. `today` has the simulated totals without any
+ * mitigation.
+ */
+export const checkLagErrors = ({ lagErrors = [] }: Scenario, today: JobTotals): readonly LagErrorCheck[] =>
+  lagErrors.map((logged, at) => {
+    // A silent request is one that a standby accepted although it may have lacked a write. It produces no error, so the
+    // simulated errors cannot reproduce it.
+    if (logged.isSilent) return { ...logged, predicted: 0, isReproduced: false }
+    const share = rejectedShare(today, at)
+    const isReproduced = shareInterval(logged.errors, logged.requests).low <= EXPLAINED_FACTOR_MAX * share
+    return { ...logged, predicted: share * logged.requests, isReproduced }
+  })

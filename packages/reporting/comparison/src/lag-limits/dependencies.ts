@@ -1,0 +1,188 @@
+/** Finds out which reads of a job depend on which writes, by comparing the storage keys that the requests touch. */
+
+import { micros, nodeId, sharesKey } from '@fourtwelve/protocol'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import {
+  findAwaited,
+  findFirstWriter,
+  listChain,
+  namesUsedBy,
+  type ClientLoad,
+  type Exchange,
+  type FlowRequest,
+  type Measurements,
+  type Scenario,
+} from '@fourtwelve/scenario'
+import { planRehearsal } from '../measuring/rehearsal.ts'
+
+/**
+ * A write and a read that depends on it. Each number is the index of a request in a client's flow (its list of
+ * requests).
+ */
+interface Dependency {
+  readonly write: number
+  readonly read: number
+}
+
+interface HandedDependency extends Dependency {
+  /**
+   * Which client made the write, as an index into the reader's chain of writers: 0 is the client that the reader waits
+   * for, 1 is the client that this writer waits for, and so on. `write` is an index into that client's flow.
+   */
+  readonly writer: number
+  /**
+   * Whether the reader's request uses a value that the write returned, such as a new token. Such a request fails on a
+   * node that has not applied the write.
+   */
+  readonly isByValue: boolean
+}
+
+export interface Dependencies {
+  /** The dependencies in which a job reads what it has written itself. */
+  readonly own: readonly Dependency[]
+  /**
+   * The dependencies in which a job reads what another job has written, or uses a value that the other job has handed
+   * over.
+   */
+  readonly handed: readonly HandedDependency[]
+}
+
+const RECORDED = new WeakMap<Scenario, Measurements['flowSteps']>()
+let lastRun: { readonly key: string; readonly flowSteps: Measurements['flowSteps'] } | null = null
+
+/** Runs each job once on a standby. The last run is kept, because most mitigations do not change it. */
+function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
+  const known = RECORDED.get(scenario)
+  if (known !== undefined) return known
+  const planned = sendToStandby(planRehearsal(scenario))
+  const key = JSON.stringify(planned)
+  if (lastRun?.key !== key) lastRun = { key, flowSteps: runWorkload(planned).measurements.flowSteps }
+  RECORDED.set(scenario, lastRun.flowSteps)
+  return lastRun.flowSteps
+}
+
+const KNOWN = new WeakMap<Scenario, readonly Dependencies[]>()
+
+/**
+ * Returns the dependencies of each client, in the order of `scenario.clients`. It finds them by simulating each
+ * client's job once without lag.
+ */
+export function findDependencies(scenario: Scenario): readonly Dependencies[] {
+  const known = KNOWN.get(scenario)
+  if (known !== undefined) return known
+  const { clients } = scenario
+  const flowSteps = recordSteps(scenario)
+  const findExample = ({ name }: ClientLoad, at: number): Exchange | null => flowSteps.find(name, at).example
+  const pair = (writer: ClientLoad, reader: ClientLoad): readonly Dependency[] =>
+    reader.flow.flatMap((reading, read) =>
+      writer.flow.flatMap((writing, write) =>
+        isReadBack(reading, writing) || isReadOf(findExample(reader, read), findExample(writer, write))
+          ? [{ write, read }]
+          : [],
+      ),
+    )
+  const listHanded = (reader: ClientLoad): readonly HandedDependency[] => {
+    const chain = listChain(reader, clients)
+    const waitsAt = reader.flow.findIndex(({ after }) => after !== undefined)
+    return chain.flatMap((client, writer) => {
+      const handsAt = client.flow.findIndex(({ handOver }) => handOver === findAwaited(chain[writer - 1] ?? reader))
+      const values = writer === 0 ? (client.flow[handsAt]?.save.map(({ name }) => name) ?? []) : []
+      const byValue = reader.flow.flatMap((request, read) =>
+        namesUsedBy(request).some(({ name }) => values.includes(name)) ? [{ write: handsAt, read }] : [],
+      )
+      const isByValue = ({ read }: Dependency): boolean =>
+        reader.flow[read]?.method !== 'GET' && byValue.some((one) => one.read === read)
+      return [
+        ...pair(client, reader).map((one) => ({ ...one, writer, isByValue: isByValue(one) })),
+        ...byValue.map((one) => ({ ...one, writer, isByValue: true })),
+      ].filter(({ write, read }) => write <= handsAt && read >= waitsAt)
+    })
+  }
+  const found = clients.map((client) => ({
+    own: pair(client, client).filter(({ write, read }) => write < read),
+    handed: listHanded(client),
+  }))
+  KNOWN.set(scenario, found)
+  return found
+}
+
+/** A read of data that another job writes. That job can belong to the same client. */
+export interface SharedRead extends Dependency {
+  readonly writer: ClientLoad
+  /** Whether a stale answer can fail the job, even when the data has been written before. */
+  readonly canFailJob: boolean
+}
+
+export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonly SharedRead[] {
+  const flowSteps = recordSteps(scenario)
+  return scenario.clients.flatMap((writer) => {
+    const removes = writer.flow.some(({ method, path }) => method === 'DELETE' || /\/(delete|destroy)\//.test(path))
+    const reusesSession = writer === reader && reader.sessions !== null
+    return reader.flow.flatMap((reading, read) =>
+      writer.flow.flatMap((writing, write) => {
+        if (!reusesSession && [reading, writing].every(({ path }) => path.includes('${session}'))) return []
+        const isShared =
+          isReadBack(reading, writing) ||
+          isReadOf(flowSteps.find(reader.name, read).example, flowSteps.find(writer.name, write).example)
+        return isShared ? [{ writer, write, read, canFailJob: removes || usesAnswer(reading) }] : []
+      }),
+    )
+  })
+}
+
+/** Returns whether a job needs more from a read than that the data exists. Decrypting is such a read. */
+const usesAnswer = ({ method, save, expect }: FlowRequest): boolean =>
+  (method !== 'GET' && method !== 'LIST') || save.length > 0 || (expect !== null && expect.body.length > 0)
+
+/** Returns these clients together with all that hand-overs link them to. */
+export function listLinkedClients({ clients }: Scenario, some: readonly ClientLoad[]): readonly ClientLoad[] {
+  const firstWriters = new Set(some.map((client) => findFirstWriter(client, clients)))
+  return clients.filter((client) => firstWriters.has(findFirstWriter(client, clients)))
+}
+
+/**
+ * Returns whether `read` is a GET of the same path that the other request writes or deletes. Comparing paths also
+ * covers a read that is expected to find nothing, for which the simulation keeps no example to compare storage keys
+ * with.
+ */
+const isReadBack = (read: FlowRequest, { method, path }: FlowRequest): boolean =>
+  read.method === 'GET' && read.path === path && method !== 'GET' && method !== 'LIST'
+
+/**
+ * Returns whether the read consulted a storage key that the write changed. A write that creates a token does not count,
+ * because a standby that lacks the token refuses or forwards the request instead of returning stale data.
+ */
+const isReadOf = (read: Exchange | null, write: Exchange | null): boolean =>
+  read?.served.lastWritten === 0 &&
+  write !== null &&
+  write.served.lastWritten > 0 &&
+  (write.reply.body?.['auth'] ?? null) === null &&
+  sharesKey(read.served, write.served)
+
+/**
+ * Returns the scenario with its requests routed to a standby that serves reads. This is needed because the simulator
+ * records which storage keys a read consults only on nodes that can lag.
+ */
+function sendToStandby(scenario: Scenario): Scenario {
+  const { server, topology, clients } = scenario
+  const [first, ...others] = topology
+  return {
+    ...scenario,
+    cooldown: micros(0),
+    topology: [{ ...first, standbys: Math.max(1, first.standbys) }, ...others],
+    server: {
+      ...server,
+      disable_performance_standby: false,
+      listener: { ...server.listener, consistency_missing_header_forward: false },
+      switches: { ...server.switches, storage: 'raft', edition: 'enterprise' },
+    },
+    clients: clients.map((client) => ({
+      ...client,
+      mitigation: 'none',
+      flow: client.flow.map((request) => {
+        const isInFirst = request.node === null && (request.cluster ?? client.cluster) === first.name
+        return { ...request, forward: false, node: isInFirst ? nodeId(1, first.name) : request.node }
+      }),
+    })),
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Tests a lag limit with a few jobs in a row, on a standby that lags from the start. These runs include a user's first
+ * login, and whatever a job leaves behind for the next one.
+ */
+
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
+import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findSharedReads, listLinkedClients } from './dependencies.ts'
+import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
+import { rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
+
+const JOBS_TOGETHER = 3
+/** Two sessions, or two jobs of a burst, stand for any higher number. */
+const PARALLEL_JOBS_MAX = 2
+/** A longer time between jobs is shortened to this, which is still above every lag that the search tries. */
+const GAP_MAX: Micros = seconds(50)
+/** A job takes slightly longer than in the dry run, whose disks and nodes need no time. */
+const GAP_MIN: Micros = milliseconds(10)
+
+/** Returns no tests for a client whose jobs are independent of everything before them. */
+export function listTestsTogether(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
+  const shared = findSharedReads(scenario, client).filter(
+    ({ writer, canFailJob }) => canFailJob || nameOrigin(scenario, writer) !== nameOrigin(scenario, client),
+  )
+  const listTests = (weakness: Weakness, writers: readonly ClientLoad[], jobs: number): readonly LimitTest[] => {
+    const clients = listLinkedClients(scenario, [client, ...writers])
+    const plan = (route: Route, lag: Micros): Scenario =>
+      planJobs(scenario, clients, (one) => (one === client ? route : ON_ACTIVE), jobs, lag)
+    return listRoutes(
+      scenario,
+      client,
+      shared.map(({ read }) => read),
+    ).map((route) => ({
+      weakness,
+      plan: (lag) => plan(route, lag),
+      control: () => plan(ON_ACTIVE, micros(0)),
+    }))
+  }
+  const sharesData = shared.length > 0 || keepsIndex(client) || scenario.steps.some(({ kind }) => kind === 'request')
+  const ofLogin = findLoginWeakness(scenario, client)
+  return [
+    ...(ofLogin === null ? [] : listTests(ofLogin, [], sharesData ? 1 : JOBS_TOGETHER)),
+    ...(sharesData
+      ? listTests(
+          'shared-data',
+          shared.map(({ writer }) => writer),
+          JOBS_TOGETHER,
+        )
+      : []),
+  ]
+}
+
+/** Returns a name that a client has in common with its copies for other programs, and with its hand-overs' readers. */
+function nameOrigin({ clients }: Scenario, client: ClientLoad): string {
+  const { name, sessionName = name } = findFirstWriter(client, clients)
+  return sessionName
+}
+
+/** Returns whether a job can send the X-Vault-Index of an earlier job. */
+function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
+  const { index } = CLIENT_PRESETS[mitigation]
+  return index.kind === 'remember' && (index.sharedBy === 'all' || sessions !== null)
+}
+
+/** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
+function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | null {
+  const steps = rehearse(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+  if (steps.some((step) => step.kind === 'login' && step.ttl < steps.length * GAP_MAX)) return 'timing'
+  const given = new Set(scenario.given.requests.map(({ path, body }) => JSON.stringify([path, body])))
+  const isFirst = client.flow.some(
+    ({ path, body }, at) => steps[at]?.kind === 'login' && !given.has(JSON.stringify([path, body])),
+  )
+  return isFirst ? 'first-login' : null
+}
+
+function planJobs(
+  scenario: Scenario,
+  clients: readonly ClientLoad[],
+  chooseRoute: (client: ClientLoad) => Route,
+  jobs: number,
+  lag: Micros,
+): Scenario {
+  const jobTime = micros(rehearse(scenario).time + GAP_MIN)
+  const planned = clients.map((client) => {
+    const sessions = client.sessions === null ? null : Math.min(client.sessions, PARALLEL_JOBS_MAX)
+    return {
+      ...followRoute(scenario, client, chooseRoute(client)),
+      sessions,
+      arrival: planArrival(client, jobTime),
+      flowsMax: Math.min(client.flowsMax ?? Infinity, jobs),
+    }
+  })
+  const intervals = planned.map(({ arrival }) =>
+    arrival.kind === 'closed' ? arrival.think + jobTime + Math.min(lag, GAP_MAX) : 'per' in arrival ? arrival.per : 0,
+  )
+  const duration = micros((jobs - 1) * Math.max(...intervals) + jobTime)
+  return withConstantLag({ ...removeFaults(scenario), clients: planned, duration }, lag)
+}
+
+/**
+ * Keeps the time between the jobs of a session, up to about GAP_MAX. Jobs that arrive at random follow each other at
+ * once.
+ */
+function planArrival({ arrival, sessions }: ClientLoad, jobTime: Micros): ClientLoad['arrival'] {
+  if (arrival.kind === 'once') return arrival
+  if (arrival.kind === 'per-hand-over') return { ...arrival, count: 1 }
+  if (arrival.kind === 'closed') return { ...arrival, think: micros(Math.min(arrival.think, GAP_MAX)) }
+  const { kind, per, count, burst = 1 } = arrival
+  const stretch = Math.max(burst, sessions ?? 1, PARALLEL_JOBS_MAX) / PARALLEL_JOBS_MAX
+  const gap = kind === 'poisson' ? jobTime : Math.min((stretch * per) / count, jobTime + GAP_MAX)
+  return { kind: 'constant-rate', count: 1, per: micros(Math.ceil(gap)), burst: Math.min(burst, PARALLEL_JOBS_MAX) }
+}

@@ -1,0 +1,129 @@
+/**
+ * Finds the highest lag at which all jobs still work. A sample of random jobs would miss rare failures, so the search
+ * simulates jobs with the worst possible timing and routing (see unlucky-jobs.ts). That search is exact for one job
+ * alone. Limit tests then try to refute its result with several jobs, and with the outages of the file.
+ */
+
+import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
+import { listInterruptions } from './interrupted-jobs.ts'
+import { listTestsTogether } from './jobs-together.ts'
+import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
+import type { LimitTest, Weakness } from './limit-test.ts'
+import { listOutageTests } from './outage-jobs.ts'
+import type { JobTotals } from '../measuring/results.ts'
+import type { RunWorkload } from '../measuring/sample.ts'
+import { planUnluckyJobs } from './unlucky-jobs.ts'
+
+/** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
+export type LagLimit = Micros | 'any'
+
+/**
+ * The lags that the search tries. The reported limit is the highest of these at which all jobs work. The list ends at
+ * 45 s, because a client that waits longer can run into its timeout.
+ */
+const STEPS: readonly Micros[] = [
+  1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 500, 600, 1000, 1500, 2000, 3000, 4000, 5000, 7000, 10_000, 15_000, 20_000,
+  25_000, 30_000, 35_000, 40_000, 45_000,
+].map(milliseconds)
+/** The highest lag that the search tries. Jobs that work at this lag may also work at a higher one. */
+export const SEARCHED_LAG_MAX: Micros = micros(Math.max(...STEPS))
+const STUCK: Micros = seconds(30 * 86_400)
+/**
+ * Each lag is simulated at this fraction of its value. If a client waited exactly as long as the lag, tiny differences
+ * in timing would decide whether its job works.
+ */
+const JUST_BELOW = 0.995
+
+export interface FoundLimit {
+  readonly limit: LagLimit
+  /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
+  readonly weakness?: Weakness
+  /** Whether jobs failed a test whose timing real jobs may never have, so that the true limit may be lower. */
+  readonly isLimitUnknown?: true
+}
+
+interface LimitSearch {
+  /** How long a job takes without lag. */
+  readonly jobTime: Micros
+  readonly run: RunWorkload
+  /** Whether a job that reads a stale value still counts as working. */
+  readonly allowsStale?: boolean
+}
+
+export type IsEnough = (limit: LagLimit) => boolean
+
+const countHarm = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
+  failed + (allowsStale ? 0 : missedWrites)
+
+/** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
+export async function findLagLimit(scenario: Scenario, search: LimitSearch): Promise<FoundLimit> {
+  const limit = await findLimitOfOneJob(scenario, search)
+  let found: FoundLimit = limit === 'any' ? { limit } : { limit, weakness: 'timing' }
+  for (const test of limit === 0 ? [] : listLimitTests(scenario)) {
+    const holdsAt = (lag: Micros): Promise<boolean> => passesTest(test, lag, search)
+    if (found.limit === 0) break
+    if (await holdsAt(chooseLag(found.limit))) continue
+    if (test.isHypothetical === true) return { ...found, isLimitUnknown: true }
+    found = { limit: await searchBelow(found.limit, holdsAt), weakness: test.weakness }
+  }
+  const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
+  return isStranded ? { ...found, weakness: 'step-down' } : found
+}
+
+/**
+ * Returns the highest lag at which each worst-case job works by itself, which is an upper bound of `findLagLimit`. A
+ * caller that only needs to know whether the limit is high enough can pass `isEnough`, and gets a rougher bound sooner.
+ */
+export async function findLimitOfOneJob(
+  scenario: Scenario,
+  { jobTime, run, allowsStale }: LimitSearch,
+  isEnough?: IsEnough,
+): Promise<LagLimit> {
+  // The jobs must also work after a step-down, which can leave clients connected to a standby.
+  const afterStepDown = applyStepDown(scenario)
+  const holdsAt = async (lag: Micros): Promise<boolean> => {
+    for (const planned of planUnluckyJobs(afterStepDown, jobTime, lag))
+      if (countHarm(await run(planned), allowsStale) > 0) return false
+    return true
+  }
+  return (await holdsAt(STUCK)) ? 'any' : searchBelow('any', holdsAt, isEnough)
+}
+
+/** The hypothetical tests come last, so that they test the final limit. */
+function listLimitTests(scenario: Scenario): readonly LimitTest[] {
+  const afterStepDown = applyStepDown(scenario)
+  return [
+    ...afterStepDown.clients.flatMap((client) => listInterruptions(afterStepDown, client)),
+    ...afterStepDown.clients.flatMap((client) => listTestsTogether(afterStepDown, client)),
+    ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
+  ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
+}
+
+async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {
+  const ignoresStale = allowsStale === true || test.countsOnlyFailures === true
+  const harm = countHarm(await run(test.plan(lag)), ignoresStale)
+  return harm === 0 || harm <= countHarm(await run(test.control(lag)), ignoresStale)
+}
+
+const chooseLag = (limit: LagLimit): Micros => (limit === 'any' ? STUCK : micros(limit * JUST_BELOW))
+
+/**
+ * Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. The search
+ * returns the upper end of the remaining range as soon as `isEnough` gives the same answer for both ends.
+ */
+async function searchBelow(
+  refuted: LagLimit,
+  holdsAt: (lag: Micros) => Promise<boolean>,
+  isEnough?: IsEnough,
+): Promise<Micros> {
+  const getStep = (at: number): Micros => STEPS[at] ?? micros(0)
+  let [good, bad] = [-1, refuted === 'any' ? STEPS.length : STEPS.indexOf(refuted)]
+  while (bad - good > 1) {
+    if (isEnough !== undefined && isEnough(getStep(bad - 1)) === isEnough(getStep(good))) return getStep(bad - 1)
+    const middle = Math.floor((good + bad) / 2)
+    if (await holdsAt(chooseLag(getStep(middle)))) good = middle
+    else bad = middle
+  }
+  return getStep(good)
+}

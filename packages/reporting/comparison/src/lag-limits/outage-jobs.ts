@@ -1,0 +1,101 @@
+/**
+ * Tests a lag limit during the outages of a scenario file, such as a cut link or a killed node. A random sample has
+ * few jobs at those times, and hardly any that stay on the affected node for all their retries.
+ */
+
+import { clusterOf, micros, milliseconds, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { nodesOfTopology } from '@fourtwelve/runtime-contract'
+import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
+import { listLinkedClients } from './dependencies.ts'
+import { withConstantLag, type LimitTest } from './limit-test.ts'
+import { rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
+import { putOff } from './unlucky-jobs.ts'
+
+/** These faults only change the lag, and `findWorstLag` accounts for them. */
+const LAG_FAULTS: readonly string[] = ['lag', 'spike', 'hold', 'release', 'slow-apply', 'slow-disk']
+const JUST_AFTER: Micros = milliseconds(1)
+
+export function listOutageTests(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
+  if (client.routing.kind === 'active-only') return []
+  const nodes = client.routing.kind === 'node' ? [client.routing.node] : nodesOfTopology(scenario.topology)
+  return listOutages(scenario).flatMap((faults) => {
+    const times = new Set(faults.flatMap(({ at, for: lasts }) => [at, at + (lasts ?? 0) / 2, at + (lasts ?? 0)]))
+    const routes = listRoutes(scenario, client).filter(({ until }) => until === Infinity)
+    return [...times].flatMap((time) =>
+      routes.flatMap((route) => {
+        // The request before the switch is sent at `time`, so that the affected node lacks what that request writes.
+        const pauses = client.flow.slice(0, Math.max(1, route.from)).reduce((sum, { pause }) => sum + pause, 0)
+        const startsAt = Math.max(0, Math.round(time) + JUST_AFTER - pauses)
+        const plan = (node: NodeId | null, lag: Micros): Scenario => {
+          const clients = listLinkedClients(scenario, [client]).map((one) => {
+            const job = sendTo(scenario, one, one === client ? route : ON_ACTIVE, node)
+            return one === findFirstWriter(one, scenario.clients) ? putOff(job, 0, startsAt) : job
+          })
+          return withConstantLag(
+            { ...removeFaults(scenario), faults, clients, duration: findEnd(scenario, faults) },
+            lag,
+          )
+        }
+        return nodes.map((node): LimitTest => ({
+          weakness: 'outage',
+          plan: (lag) => plan(node, lag),
+          control: (lag) => plan(null, lag),
+        }))
+      }),
+    )
+  })
+}
+
+/** Returns when the last fault ends. The scenario's duration ends all faults, and a shorter run saves time. */
+function findEnd({ duration }: Scenario, faults: readonly TimedFault[]): Micros {
+  const last = Math.max(...faults.map(({ at }) => at)) + JUST_AFTER
+  const end = Math.max(...faults.map(({ at, for: lasts }) => at + (lasts ?? Infinity)))
+  return micros(Math.max(last, Math.min(end, duration ?? 0)))
+}
+
+/** Returns one job that uses whichever node is active, except where its route sends it to `node`. */
+function sendTo(scenario: Scenario, client: ClientLoad, { from }: Route, node: NodeId | null): ClientLoad {
+  return {
+    ...followRoute(scenario, client, ON_ACTIVE),
+    routing: { kind: 'active-only' },
+    flow: client.flow.map((request, at) => {
+      const isMoved = node !== null && at >= from && clusterOf(node) === (request.cluster ?? client.cluster)
+      return { ...request, node: request.node ?? (isMoved ? node : null), longerPauses: undefined }
+    }),
+  }
+}
+
+/**
+ * Returns the sets of faults to test. The faults with a known time stay together, because one can end or worsen
+ * another. Each repeated fault is tested alone, for its longest time, and on both roles if its target is random.
+ */
+function listOutages(scenario: Scenario): readonly (readonly TimedFault[])[] {
+  const timed = scenario.faults.filter((row) => row.kind === 'once')
+  let waited = 0
+  for (const step of scenario.steps) {
+    if (step.kind === 'wait') waited += step.for
+    if (step.kind === 'fault') timed.push({ ...step, kind: 'once', at: micros(waited) })
+  }
+  const at = micros(rehearse(scenario).time + JUST_AFTER)
+  const repeated = scenario.faults.flatMap((row) =>
+    row.kind === 'once'
+      ? []
+      : row.faults
+          .flatMap(listTargets)
+          .map((fault): TimedFault[] => [{ kind: 'once', at, fault, for: row.for?.max ?? null }]),
+  )
+  return [timed, ...repeated]
+    .map((faults) => faults.filter(({ fault }) => !LAG_FAULTS.includes(fault.kind)))
+    .filter((faults) => faults.length > 0)
+}
+
+function listTargets(fault: TimedFault['fault']): readonly TimedFault['fault'][] {
+  if ('node' in fault && fault.node === 'random')
+    return [
+      { ...fault, node: 'standby' },
+      { ...fault, node: 'active' },
+    ]
+  if (!('link' in fault) || typeof fault.link === 'string' || fault.link.from !== 'random') return [fault]
+  return [fault, { ...fault, link: { ...fault.link, from: 'active' } }]
+}

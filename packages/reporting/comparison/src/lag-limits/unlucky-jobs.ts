@@ -1,0 +1,244 @@
+/**
+ * Builds the worst-case jobs of a workload. Such a job switches from the active node to a lagging standby at the worst
+ * moment, stays on that standby for all its retries, and waits the shortest time between retries that its client
+ * allows.
+ */
+
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { constantLag } from '@fourtwelve/runtime-contract'
+import { clusterOf, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import {
+  findFirstWriter,
+  listChain,
+  namesUsedBy,
+  withRetry,
+  type ClientLoad,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
+import { findDependencies, findSharedReads, type Dependencies } from './dependencies.ts'
+import type { JobStep } from '../measuring/job-steps.ts'
+import { planRehearsal, playOnce, rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
+import { changeLags } from '../workloads/workload.ts'
+
+/** The time between the starts of the worst-case jobs, which keeps them from affecting each other. */
+export const APART: Micros = milliseconds(250)
+
+/**
+ * One worst case for a job: when the standby starts to lag, and when the job switches to it. `lagsFrom` and `movesAt`
+ * are indexes of requests in a flow.
+ */
+interface BadLuck {
+  /**
+   * The index of the request at which the standby starts to lag. The standby has applied everything that was written
+   * before this request.
+   */
+  readonly lagsFrom: number
+  /**
+   * If set, `lagsFrom` refers to the flow of another client whose write this job waits for. The value is that client's
+   * index in the chain of writers, where 0 is the client that this job waits for directly.
+   */
+  readonly writer?: number
+  /** The index of the first request that the load balancer sends to the standby. All later requests go there too. */
+  readonly movesAt: number
+}
+
+/**
+ * Returns scenarios that run every worst-case job of each client at the given lag. One ordinary job per client runs
+ * before the lag begins, because a standby would forward a user's first login, which would hide the lag.
+ */
+export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): readonly Scenario[] {
+  const { jobs } = rehearse(scenario)
+  const dependencies = findDependencies(scenario)
+  const cases = scenario.clients.flatMap((client, at) =>
+    listBadLuck(
+      client,
+      jobs[at] ?? [],
+      dependencies[at] ?? { own: [], handed: [] },
+      listChain(client, scenario.clients).length,
+    ).map((luck) => ({ client, luck })),
+  )
+  // The cases wait in the middle of their jobs, where another case's write would make a check-and-set fail.
+  const conflicting = scenario.clients.filter(
+    (client, at) =>
+      jobs[at]?.some(({ kind }) => kind === 'write') === true &&
+      findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob),
+  )
+  const together = cases.filter(({ client }) => !conflicting.includes(client))
+  const alone = cases.filter(({ client }) => conflicting.includes(client))
+  return [
+    planCases(scenario, together, jobTime, lag),
+    ...alone.map((one) => planCases(scenario, [one], micros(2 * jobTime + APART), lag)),
+  ]
+}
+
+/** `lead` is the time for the ordinary jobs, and for the requests of each case that come before the lag. */
+function planCases(
+  scenario: Scenario,
+  cases: readonly { readonly client: ClientLoad; readonly luck: BadLuck }[],
+  lead: Micros,
+  lag: Micros,
+): Scenario {
+  const prepared = listPrepared(scenario)
+  const spread = (cases.length + 1) * APART
+  const begins = micros(lead + spread)
+  const unlucky = cases.flatMap(({ client, luck }, nth) => {
+    const pinned = pinJob(scenario, loseIndex(client), luck.movesAt)
+    const before = client.flow.slice(0, luck.lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
+    const jobsOfCase =
+      client.arrival.kind === 'per-hand-over'
+        ? addWriters(scenario, client, pinned, luck, begins + nth * APART)
+        : [putOff(putOff(pinned, 0, Math.max(0, lead - before) + nth * APART), luck.lagsFrom, spread)]
+    return jobsOfCase.map((job) => separate(job, nth, prepared.has(findFirstWriter(client, scenario.clients).name)))
+  })
+  return {
+    ...startLagAt(scenario, begins, lag),
+    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
+  }
+}
+
+/** Returns the scenario without faults, and with standbys that keep up until `begins` and lag from then on. */
+export function startLagAt(scenario: Scenario, begins: Micros, lag: Micros): Scenario {
+  const spikes = { every: begins, for: begins, add: lag, jitter: 0 }
+  return {
+    ...removeFaults(scenario),
+    duration: begins,
+    lag: changeLags({ default: constantLag(micros(0)), links: [] }, (model) => ({ ...model, spikes })),
+  }
+}
+
+export const putOff = (client: ClientLoad, position: number, delay: number): ClientLoad => ({
+  ...client,
+  flow: client.flow.map((request, at) =>
+    at === position ? { ...request, pause: micros(request.pause + delay) } : request,
+  ),
+})
+
+const PREPARED = new WeakMap<Scenario, ReadonlySet<string>>()
+
+/**
+ * Returns the names of the clients that must keep their original session name. Their jobs fail under a new name,
+ * because the scenario has prepared data for the original one, such as a secret with `${session}` in its path.
+ */
+export function listPrepared(scenario: Scenario): ReadonlySet<string> {
+  const { clients } = scenario
+  const usesSession = clients.some(({ flow }) => flow.flatMap(namesUsedBy).some(({ name }) => name === 'session'))
+  if (!usesSession) return new Set()
+  const known = PREPARED.get(scenario)
+  if (known !== undefined) return known
+  const { measurements } = runWorkload(planRehearsal(eachClient(scenario, (client) => separate(client, 0, false))))
+  const failing = clients.filter(
+    ({ name }) => measurements.value({ name: 'failed_jobs', client: `${name} 0` }, { kind: 'count' }) > 0,
+  )
+  const prepared = new Set(failing.map((client) => findFirstWriter(client, clients).name))
+  PREPARED.set(scenario, prepared)
+  return prepared
+}
+
+/**
+ * Returns a copy of the client with names that are unique to the worst case number `nth`, so that the cases do not
+ * interfere. Its hand-overs then reach only jobs of the same case, and a secret with `${session}` in its path does not
+ * exist yet. If `isPrepared` is set, the session name is kept.
+ */
+export function separate(client: ClientLoad, nth: number, isPrepared: boolean): ClientLoad {
+  const session = client.sessionName ?? client.name
+  const rename = (name: string | undefined): string | undefined => (name === undefined ? name : `${name} ${nth}`)
+  return {
+    ...client,
+    name: `${client.name} ${nth}`,
+    // A client's name cannot contain a dot, so no other client has this session name.
+    sessionName: isPrepared ? session : `${session}.${nth}`,
+    flow: client.flow.map((request) => ({
+      ...request,
+      handOver: rename(request.handOver),
+      after: rename(request.after),
+    })),
+  }
+}
+
+/**
+ * Returns the reader together with the clients whose writes it waits for, timed so that the lag begins at the chosen
+ * request. The writers use the active node, because a standby waits until it has applied a write that it forwards,
+ * which would hide its lag.
+ */
+function addWriters(
+  scenario: Scenario,
+  client: ClientLoad,
+  reader: ClientLoad,
+  { lagsFrom, writer }: BadLuck,
+  untilLag: number,
+): readonly ClientLoad[] {
+  const chain = listChain(client, scenario.clients).map((one) => pinJob(scenario, one, Infinity))
+  const putOffWriter = (nth: number, position: number, delay: number): readonly ClientLoad[] =>
+    chain.map((one, at) => (at === nth ? putOff(one, position, delay) : one))
+  if (writer !== undefined) return [reader, ...putOffWriter(writer, lagsFrom, untilLag)]
+  const { arrival, flow } = client
+  const isBeforeWrite = lagsFrom < flow.findIndex(({ after }) => after !== undefined)
+  const ahead = 'ahead' in arrival && arrival.ahead.length > 0 ? Math.min(...arrival.ahead) : 0
+  return [putOff(reader, lagsFrom, untilLag), ...(isBeforeWrite ? putOffWriter(0, 0, untilLag + ahead) : chain)]
+}
+
+/**
+ * Models the worst case for an OpenBao Go client that several jobs share. That client keeps the last index it saw from
+ * any job, so it may send an old index that every node already has. Other clients are returned unchanged.
+ */
+function loseIndex(client: ClientLoad): ClientLoad {
+  if (client.mitigation !== 'bao-strong-shared') return client
+  return { ...client, mitigation: 'go', flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })) }
+}
+
+/**
+ * Lists the combinations of when the standby starts to lag and when the job switches to it. The lag may start at any
+ * write, not only at the login: a standby that has the token but lacks a later write can return stale data, whereas a
+ * standby that lacks the token may forward the request.
+ */
+function listBadLuck(
+  { routing, flow }: ClientLoad,
+  steps: readonly JobStep[],
+  { own, handed }: Dependencies,
+  writers: number,
+): readonly BadLuck[] {
+  const listMoves = (wanted: readonly number[]): readonly number[] => {
+    if (routing.kind === 'active-only') return [flow.length]
+    if (routing.kind === 'sticky' || routing.kind === 'node') return [0]
+    return [...new Set(wanted)].filter((at) => at < flow.length)
+  }
+  const ofOwn = flow.flatMap((_, lagsFrom) => {
+    if (lagsFrom > 0 && steps[lagsFrom]?.kind === 'read') return []
+    const reads = own.flatMap(({ write, read }) => (write === lagsFrom ? [read] : []))
+    return listMoves(lagsFrom === 0 ? [...flow.keys()] : [lagsFrom + 1, ...reads]).map((movesAt) => ({
+      lagsFrom,
+      movesAt,
+    }))
+  })
+  // Also let the lag start at each writer's first request, because a write can affect the reader without sharing a
+  // storage key with its reads. A policy is an example.
+  const waitsAt = flow.findIndex(({ after }) => after !== undefined)
+  const firstWrites = Array.from({ length: writers }, (_, writer) => ({ writer, write: 0, read: waitsAt }))
+  const ofWriter = [...firstWrites, ...handed].flatMap(({ writer, write, read }) =>
+    listMoves([read]).map((movesAt): BadLuck => ({ lagsFrom: write, writer, movesAt })),
+  )
+  return [...ofOwn, ...ofWriter]
+}
+
+export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {
+  const { routing } = client
+  const pin = (request: FlowRequest, at: number): FlowRequest => {
+    const named = request.node ?? (routing.kind === 'node' ? routing.node : null)
+    const cluster = named === null ? (request.cluster ?? client.cluster) : clusterOf(named)
+    const standby = topology.some(({ name, standbys }) => name === cluster && standbys > 0) ? 1 : 0
+    const isFirstJob = movesAt === client.flow.length && routing.kind !== 'active-only'
+    const node = (isFirstJob ? null : named) ?? nodeId(at < movesAt ? 0 : standby, cluster)
+    return { ...request, node, longerPauses: undefined }
+  }
+  const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+  const waits =
+    retry.kind === 'none' ? [] : retry.kind === 'listed' ? retry.waits.map(({ min }) => min) : [retry.minWait]
+  return {
+    ...playOnce(client),
+    retry: waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) },
+    flow: client.flow.map(pin),
+  }
+}

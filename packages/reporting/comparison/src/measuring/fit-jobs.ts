@@ -1,0 +1,155 @@
+/** Sizes the runs of a workload: enough jobs, the whole distribution of its lag, and some of its stalls. */
+
+import {
+  DEFAULT_CHANGES_EVERY,
+  statedLag,
+  type LagModel,
+  type LagPlan,
+  type Spikes,
+} from '@fourtwelve/runtime-contract'
+import { micros, MICROS_PER_SECOND, seconds, type Micros } from '@fourtwelve/protocol'
+import { findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { changeLags, listLags, rateOf, type SampledLag, type Workload } from '../workloads/workload.ts'
+
+/** Fewer jobs than this are no basis for advice. */
+export const JOBS_MIN = 100
+/** A run with this many jobs fits a heap of 512 MB. */
+const RUN_JOBS_MAX = 25_000
+/** The highest rate, in jobs per second. No real active node handles that many. */
+export const RATE_MAX = 10_000
+/** `fitJobs` aims for at least the jobs that arrive in this time, so that an overloaded node visibly falls behind. */
+const RUN_TIME_MIN: Micros = seconds(5)
+/** Rare jobs, which hardly overlap, are compressed toward this time, because simulating idle heartbeats is slow. */
+const SPARSE_RUN_TIME: Micros = seconds(500)
+/** A round, in which a changing lag takes all its values, is sped up if it would last longer than this. */
+const ROUND_TIME_MAX: Micros = seconds(3_600)
+/** With a changing lag or stalls, this time takes the place of RUN_TIME_MIN. */
+const CHANGING_LAG_TIME: Micros = seconds(50)
+const STALLS_IN_RUN = 2
+/** The time between simulated stalls is not a round number, so that evenly spaced jobs hit every phase of a stall. */
+const BETWEEN_STALLS: Micros = micros(7_309_000)
+/**
+ * A run's duration has this margin, because jobs arrive at random. 100 jobs hardly ever need 1.5 times their mean time.
+ */
+const SPARE_TIME = 1.5
+
+const isChanging = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist !== 'constant'
+
+export const findStalls = (plan: LagPlan): Spikes | null =>
+  listLags(plan).flatMap((model) => (model.kind === 'sampled' ? (model.spikes ?? []) : []))[0] ?? null
+
+/** Returns the time in which the lag of every link takes all its values. It is 0 if no lag changes. */
+export const measureRound = (plan: LagPlan): number =>
+  Math.max(
+    0,
+    ...listLags(plan).map((model) => {
+      const stated = isChanging(model) ? statedLag(model) : null
+      return stated === null ? 0 : stated.values * stated.changesEvery
+    }),
+  )
+
+/** Counts the jobs that start at a rate. */
+const countJobs = ({ clients, duration }: Scenario): number =>
+  clients.reduce((sum, client) => {
+    const { arrival, flowsMax } = client
+    const jobs =
+      'per' in arrival
+        ? ((duration ?? 0) * arrival.count) / arrival.per
+        : ((duration ?? 0) / MICROS_PER_SECOND) * findJobRate(client, clients)
+    return sum + Math.min(flowsMax ?? Infinity, jobs)
+  }, 0)
+
+export function checkSize(workload: Workload): string | null {
+  const rate = rateOf(workload) ?? 0
+  return rate > RATE_MAX
+    ? `the clients start ${rate} jobs a second, but the limit is ${RATE_MAX}/s: lower the rate`
+    : null
+}
+
+/** Lowers the rate of a run that has too many jobs and must keep its length. */
+export function thinJobs(scenario: Scenario): Workload {
+  const factor = countJobs(scenario) / RUN_JOBS_MAX
+  const rate = rateOf(scenario)
+  if (factor <= 1 || rate === null) return scenario
+  const thin = (client: ClientLoad): ClientLoad => {
+    const { arrival, flowsMax } = client
+    if (!('per' in arrival)) return client
+    return {
+      ...client,
+      arrival: { ...arrival, per: micros(Math.ceil(arrival.per * factor)) },
+      flowsMax: flowsMax === null ? null : Math.ceil(flowsMax / factor),
+    }
+  }
+  return { ...scenario, clients: scenario.clients.map(thin), stated: { rate, lag: scenario.lag, weight: 1 } }
+}
+
+/**
+ * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
+ * because they depend on it.
+ */
+export function needsFitting(scenario: Scenario): boolean {
+  const { clients, faults, steps, lag } = scenario
+  const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
+  if (!isSteady || faults.length + steps.length > 0) return false
+  const jobs = countJobs(scenario)
+  return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
+}
+
+/** Sets a workload's duration and number of jobs so that a run samples its whole lag. */
+export function fitJobs(scenario: Scenario): Workload {
+  const rate = rateOf(scenario)
+  if (rate === null) return scenario
+  const stalls = findStalls(scenario.lag)
+  const timeMin = stalls !== null || measureRound(scenario.lag) > 0 ? CHANGING_LAG_TIME : RUN_TIME_MIN
+  const wanted = Math.max(JOBS_MIN, countJobs(scenario), (rate * timeMin) / MICROS_PER_SECOND)
+  const jobs = Math.min(RUN_JOBS_MAX, Math.ceil(wanted))
+  const statedTime = Math.ceil((jobs / rate) * MICROS_PER_SECOND)
+
+  const stallTime = stalls === null ? 0 : stalls.for + stalls.add
+  const every = micros(Math.min(stalls?.every ?? 0, stallTime + BETWEEN_STALLS))
+  const shortest = Math.max(Math.min(statedTime, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
+  const fitted = changeLags(scenario.lag, (model) => fitRound(model, shortest))
+  const round = measureRound(fitted)
+  const time = round === 0 ? shortest : Math.ceil(shortest / round) * round
+  const isCompressed = stalls !== null && every < stalls.every
+  // The lag starts one interval ahead, because its first stall comes only then, and a run would have one too few.
+  const lag = changeLags(fitted, (model) =>
+    model.spikes === null
+      ? model
+      : { ...model, startsAt: every, spikes: isCompressed ? { ...model.spikes, every, jitter: 0 } : model.spikes },
+  )
+  const fitClient = (client: ClientLoad): ClientLoad => {
+    const { arrival } = client
+    if (!('per' in arrival)) return client
+    return {
+      ...client,
+      arrival: { ...arrival, per: micros(Math.round(arrival.per * (time / statedTime))) },
+      flowsMax: Math.max(1, Math.round((jobs * (rateOf({ clients: [client] }) ?? 0)) / rate)),
+    }
+  }
+  const stated = { rate, lag: scenario.lag, weight: isCompressed ? every / stalls.every : 1 }
+  return {
+    ...scenario,
+    duration: micros(Math.ceil(SPARE_TIME * time)),
+    clients: scenario.clients.map(fitClient),
+    lag,
+    ...(time === statedTime && round === 0 && stalls === null ? {} : { stated }),
+  }
+}
+
+/**
+ * The top of a lag's distribution, and how many such parts one lag value (a slice) has. A lag falls by at most a second
+ * per second, so changing it too quickly would cut off this tail.
+ */
+const TAIL = { from: 0.99, to: 0.995, partsOfSlice: 5 }
+
+/** Chooses how often a lag changes. Unless the user has stated that, the aim is to cover all its values in `time`. */
+function fitRound(model: SampledLag, time: number): SampledLag {
+  const stated = isChanging(model) ? statedLag(model) : null
+  if (stated === null) return model
+  const { quantile, values } = stated
+  const isChosen = model.changesEvery !== DEFAULT_CHANGES_EVERY || model.distribution.dist === 'trace'
+  const forTail = (quantile(TAIL.to) - quantile(TAIL.from)) * TAIL.partsOfSlice
+  const wanted = isChosen ? model.changesEvery : Math.max(time / values, forTail)
+  return { ...model, changesEvery: micros(Math.ceil(Math.min(wanted, ROUND_TIME_MAX / values))) }
+}

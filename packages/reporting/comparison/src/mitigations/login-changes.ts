@@ -1,0 +1,150 @@
+/** Changes how the clients of a workload log in. A dry run shows where they log in, and what needs a service token. */
+
+import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import { GivenError } from '@fourtwelve/scenario/simulated'
+import type { FlowRequest, Given, Scenario } from '@fourtwelve/scenario'
+import { formatMountPath, USERS_MOUNT, type Login } from '../measuring/job-steps.ts'
+import { writeBatchRoleLines, type LoginRole, type Snippet } from '../lines/index.ts'
+import type { NotApplicable } from './mitigation.ts'
+import { hasStep, rehearse } from '../measuring/rehearsal.ts'
+import type { Workload } from '../workloads/workload.ts'
+
+const NO_LOGIN: NotApplicable = { reason: 'no job logs in successfully' }
+
+const listServiceLogins = (scenario: Scenario): readonly Login[] =>
+  rehearse(scenario).jobs.flatMap((steps) =>
+    steps.flatMap((step) => (step.kind === 'login' && !step.isBatch ? [step] : [])),
+  )
+
+const listRoles = (scenario: Scenario): readonly LoginRole[] =>
+  listServiceLogins(scenario).flatMap(({ role }) => role ?? [])
+
+type ChangeRequest = (
+  request: FlowRequest,
+  place: { readonly isLogin: boolean; readonly followsLogin: boolean },
+) => readonly FlowRequest[]
+
+function changeFlows(scenario: Scenario, change: ChangeRequest): Scenario {
+  const { jobs } = rehearse(scenario)
+  const clients = scenario.clients.map((client, nth) => {
+    const isLogin = (at: number): boolean => jobs[nth]?.[at]?.kind === 'login'
+    return {
+      ...client,
+      flow: client.flow.flatMap((request, at) =>
+        change(request, { isLogin: isLogin(at), followsLogin: isLogin(at - 1) }),
+      ),
+    }
+  })
+  return { ...scenario, clients }
+}
+
+export const pauseAfterLogin = (scenario: Scenario, pause: Micros): Scenario | NotApplicable =>
+  hasStep(scenario, 'login')
+    ? changeFlows(scenario, (request, { followsLogin }) => [
+        // A job that waits for a hand-over sleeps meanwhile, so its read comes no later after the write.
+        followsLogin && request.after === undefined ? { ...request, pause: micros(request.pause + pause) } : request,
+      ])
+    : NO_LOGIN
+
+const BATCH_TTL_STEP: Micros = seconds(600)
+
+/**
+ * Chooses a TTL that covers a job twice. It never exceeds the role's current TTL, since the token cannot be revoked.
+ */
+export function chooseBatchTtl(scenario: Scenario): string {
+  const wanted = Math.max(1, Math.ceil((2 * rehearse(scenario).time) / BATCH_TTL_STEP)) * BATCH_TTL_STEP
+  return formatDuration(micros(Math.min(wanted, ...listServiceLogins(scenario).map(({ ttl }) => ttl || wanted))))
+}
+
+export function writeBatchLines(workload: Workload): readonly Snippet[] {
+  const generalize = (role: LoginRole): LoginRole =>
+    role.type === 'userpass'
+      ? { ...role, type: 'approle', mount: 'approle', role: 'YOUR_ROLE' }
+      : { ...role, role: 'YOUR_ROLE' }
+  return listRoles(workload).map((role) =>
+    writeBatchRoleLines(workload.isBuiltIn === true ? generalize(role) : role, chooseBatchTtl(workload)),
+  )
+}
+
+export function batchTokens(scenario: Scenario): Scenario | NotApplicable {
+  const changed = tryBatchTokens(scenario, (ttl) => ({
+    ...scenario,
+    given: changeRoles(scenario, (fields) => ({ ...fields, token_type: 'batch', token_ttl: ttl })),
+  }))
+  if ('reason' in changed || listServiceLogins(changed).length === 0) return changed
+  return { reason: 'the auth method is tuned to service tokens, or `given` does not write the role' }
+}
+
+const CHILD_POLICY = 'create-child-tokens'
+
+/** After each login, a job creates a batch token from its service token. */
+export const childBatchTokens = (scenario: Scenario, hcl: string): Scenario | NotApplicable =>
+  listRoles(scenario).some(({ namespace }) => namespace !== '')
+    ? { reason: 'it is not simulated for logins in a namespace' }
+    : tryBatchTokens(scenario, (ttl) => {
+        const given = changeRoles(scenario, withPolicy)
+        return {
+          ...changeFlows(scenario, (request, { isLogin }) => (isLogin ? withChildToken(request, ttl) : [request])),
+          given: { ...given, policies: [...given.policies, { place: CHILD_POLICY, name: CHILD_POLICY, hcl }] },
+        }
+      })
+
+/** Tries the changed jobs in a dry run, so that the simulated Vault reports what a batch token cannot do. */
+function tryBatchTokens(scenario: Scenario, change: (ttl: string) => Scenario): Scenario | NotApplicable {
+  if (!hasStep(scenario, 'login')) return NO_LOGIN
+  if (listServiceLogins(scenario).length === 0) return { reason: 'the jobs have batch tokens already' }
+  const changed = change(chooseBatchTtl(scenario))
+  try {
+    const { error } = rehearse(changed)
+    if (error === null || rehearse(scenario).error !== null) return changed
+    if (hasStep(scenario, 'renewal')) return { reason: 'jobs renew their token, which a batch token does not allow' }
+    if (hasStep(scenario, 'child')) return { reason: 'jobs create child tokens, which a batch token cannot' }
+    return { reason: `with a batch token, jobs fail with ${error}` }
+  } catch (error) {
+    if (error instanceof GivenError) return { reason: `Vault refuses it for the role: ${String(error.cause)}` }
+    throw error
+  }
+}
+
+/** Changes every role of the auth methods that jobs log in with, because each session may have a role of its own. */
+function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObject): Given {
+  const { given } = scenario
+  const folders = listRoles(scenario).map(
+    (role) => `${formatMountPath(role)}${role.type === 'userpass' ? 'users' : 'role'}/`,
+  )
+  const isRole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
+  const hasUsers = isRole(`${formatMountPath(USERS_MOUNT)}users/`)
+  return {
+    ...given,
+    users: given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user)),
+    requests: given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row)),
+  }
+}
+
+function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest[] {
+  const saved = request.save.find((save) => save.from === 'body' && save.path.join('.') === 'auth.client_token')
+  if (saved === undefined) return [request]
+  const create: FlowRequest = {
+    ...request,
+    path: 'auth/token/create',
+    pause: micros(0),
+    longerPauses: undefined,
+    handOver: undefined,
+    after: undefined,
+    query: {},
+    body: { type: 'batch', ttl },
+    token: { kind: 'saved', name: saved.name },
+    save: [saved],
+    expect: null,
+  }
+  return [request, create]
+}
+
+/** Vault reads `token_policies`, and `policies` only without it. Each is a list, or a text with commas. */
+function withPolicy(fields: JsonObject): JsonObject {
+  const key = fields['token_policies'] === undefined && fields['policies'] !== undefined ? 'policies' : 'token_policies'
+  return { ...fields, [key]: [...listOf(fields[key]), CHILD_POLICY] }
+}
+
+const listOf = (value: JsonValue | undefined): readonly JsonValue[] =>
+  typeof value === 'string' ? value.split(',') : Array.isArray(value) ? value : []

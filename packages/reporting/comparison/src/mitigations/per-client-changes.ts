@@ -1,0 +1,58 @@
+/** Chooses a change for each program separately, for a user with several programs or with one that has no snippet. */
+
+import { PROGRAMS, type RetryPreset } from '@fourtwelve/client'
+import type { ClientLoad } from '@fourtwelve/scenario'
+import { CLIENT_CHANGES, KV_PREFLIGHT, setPreset } from './client-changes.ts'
+import { EFFORT, type Change } from './mitigation.ts'
+import { describeOwnCode, needsOwnCode, OWN_CODE_PRESETS } from './own-code.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
+
+function changeEachClient(
+  kind: 'retry' | 'index',
+  change: Pick<Change, 'phrase' | 'line' | 'effort' | 'coversOneCluster'>,
+): Change {
+  const findPreset = (client: ClientLoad): RetryPreset | undefined => {
+    const { best } = PROGRAMS[client.program ?? 'other']
+    return needsOwnCode(client) ? OWN_CODE_PRESETS[kind] : (best?.[kind] ?? best?.retry)
+  }
+  return {
+    ...change,
+    needs: kind === 'retry' ? 'token-index' : 'index',
+    parts: ['jobs'],
+    decides: 'retries',
+    code: (workload) =>
+      workload.clients
+        .filter((client) => !needsOwnCode(client))
+        .flatMap((client) => CLIENT_CHANGES[findPreset(client) ?? 'none'].code({ ...workload, clients: [client] })),
+    instructions: ({ clients }) => describeOwnCode(clients, OWN_CODE_PRESETS[kind]),
+    price({ clients }) {
+      const left = clients.filter((client) => findPreset(client) === undefined)
+      const titles = new Set(left.map(({ program, name }) => (program === undefined ? name : PROGRAMS[program].title)))
+      return [
+        ...(titles.size === 0 ? [] : [`There are no such lines for ${[...titles].join(' or ')}.`]),
+        ...(clients.some(({ program }) => program === 'cli') ? [KV_PREFLIGHT] : []),
+      ].join(' ')
+    },
+    apply: (workload) =>
+      workload.clients.some(findPreset)
+        ? eachClient(workload, (client) => {
+            const preset = findPreset(client)
+            return preset === undefined ? client : setPreset(client, preset)
+          })
+        : { reason: 'none of the clients is known to have a setting for retries' },
+  }
+}
+
+export const PER_CLIENT_CHANGES: Readonly<Record<'retry-per-client' | 'index-per-client', Change>> = {
+  'retry-per-client': changeEachClient('retry', {
+    phrase: 'make each client retry a 412',
+    line: 'retries in each client',
+    effort: EFFORT.retryCode,
+  }),
+  'index-per-client': changeEachClient('index', {
+    phrase: 'make each client retry, and send X-Vault-Index where it can',
+    line: 'index in each client',
+    effort: EFFORT.indexCode,
+    coversOneCluster: true,
+  }),
+}

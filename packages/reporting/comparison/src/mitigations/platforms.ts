@@ -1,0 +1,109 @@
+/**
+ * Describes for each platform how to send requests only to the active node, or keep each client on one node, or why the
+ * platform cannot do that. docs/compare-reference.md#platforms has the sources.
+ */
+
+import type { Scenario } from '@fourtwelve/scenario'
+import { describeCure } from '../workloads/kept-connections.ts'
+import { LINES, type Snippet } from '../lines/index.ts'
+import { pointClients } from '../lines/platforms.ts'
+import { findPlatform } from '../workloads/situation.ts'
+import { getSituation } from '../workloads/workload.ts'
+
+export interface Routing {
+  readonly code: readonly Snippet[]
+  /** Sentences about the extra costs and caveats of this routing on this platform. */
+  readonly price: string
+  /**
+   * A few words that name the setting to change, for the comparison table. It is absent for HAProxy, for which the
+   * mitigation's default text is used.
+   */
+  readonly line?: string
+  readonly obstacle?: string
+}
+
+const refuse = (obstacle: string): Routing => ({ code: [], price: '', line: 'not on this platform', obstacle })
+
+/**
+ * The warning for a health check that only the active node passes. An Auto Scaling group that used such a check would
+ * keep replacing the standbys.
+ */
+const STANDBYS_FAIL_CHECK = 'Standbys fail the health check: do not replace machines by it.'
+
+/**
+ * Returns the warning that standbys will fail the health check, or an empty string on Kubernetes and nginx. The Helm
+ * charts probe pods with `vault status` instead, and nginx has no health checks.
+ */
+export const warnOfHealthCheck = (scenario: Scenario): string =>
+  ['kubernetes', 'nginx'].includes(findPlatform(scenario) ?? '') ? '' : STANDBYS_FAIL_CHECK
+
+/**
+ * Returns the HAProxy snippet with the given name. If the load balancer picks a node per connection, it most likely
+ * passes TLS through, so the variant for TLS passthrough is used.
+ */
+const pickHaproxyLines = (name: 'activeOnly' | 'sticky' | 'baoActiveOnly', scenario: Scenario): Snippet =>
+  LINES[getSituation(scenario).balancing === 'connection' ? (`${name}Passthrough` as const) : name]
+
+export function routeToActive(scenario: Scenario): Routing {
+  const isOpenBao = scenario.server.dialect === 'openbao'
+  const platform = findPlatform(scenario)
+  const { activeAddress } = getSituation(scenario)
+  switch (platform) {
+    case 'kubernetes':
+      return {
+        line: 'the active Service',
+        code: [
+          pointClients(isOpenBao ? 'openbao' : 'vault', activeAddress),
+          // If the address of the active Service is known, the Service already exists, so the Helm values that enable
+          // it are not needed.
+          ...(activeAddress === undefined ? [isOpenBao ? LINES.baoHelmActiveService : LINES.helmActiveService] : []),
+        ],
+        price:
+          `${describeCure(scenario)} The Service needs service_registration "kubernetes", and the servers' certificate must name it. Do not set externalVaultAddr in their release: the chart would remove them.`.trimStart(),
+      }
+    case 'nginx':
+      return refuse('open-source nginx has no health checks that find the active node')
+    case 'aws':
+      return {
+        line: 'health check /v1/sys/health',
+        code: [LINES.awsActiveOnly],
+        price: [
+          'For about 10 s after a failover, standbys may get requests.',
+          describeCure(scenario),
+          'Give an Auto Scaling group the health check type EC2 first, or it replaces the standbys.',
+          isOpenBao ? 'With consistency_missing_header_forward, standbys pass this check, too.' : '',
+        ]
+          .filter((sentence) => sentence !== '')
+          .join(' '),
+      }
+    default: {
+      return {
+        code: [pickHaproxyLines(isOpenBao ? 'baoActiveOnly' : 'activeOnly', scenario)],
+        price: STANDBYS_FAIL_CHECK,
+      }
+    }
+  }
+}
+
+export function routeBySource(scenario: Scenario): Routing {
+  switch (findPlatform(scenario)) {
+    case 'kubernetes':
+      return refuse('the Helm charts have no value for session affinity')
+    case 'nginx':
+      return {
+        line: 'hash $remote_addr',
+        code: [LINES.nginxSticky],
+        price: 'A sealed node keeps its clients, because nginx does not check it.',
+      }
+    case 'aws':
+      return getSituation(scenario).balancing === 'connection'
+        ? {
+            line: 'stickiness by source_ip',
+            code: [LINES.awsSticky],
+            price: 'It needs a TCP listener: a TLS listener has no sticky sessions.',
+          }
+        : refuse("an ALB needs cookies for it, which Vault's clients do not keep (for an NLB: --balancing connection)")
+    default:
+      return { code: [pickHaproxyLines('sticky', scenario)], price: '' }
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Determines from the configuration whether standbys answer reads from their own state. This does not depend on what a
+ * sample of simulated jobs happens to show.
+ */
+
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import { applyStepDown } from '../workloads/kept-connections.ts'
+import { applyMitigation, type Mitigation } from './mitigation.ts'
+import type { Workload } from '../workloads/workload.ts'
+
+export function readsOnStandbys({ routing, mitigation }: ClientLoad, { server, topology }: Scenario): boolean {
+  const { forward, index } = CLIENT_PRESETS[mitigation]
+  const servesReads =
+    topology.some(({ standbys }) => standbys > 0) &&
+    server.switches.edition === 'enterprise' &&
+    !server.disable_performance_standby &&
+    !(server.listener.consistency_missing_header_forward && index.kind === 'forget')
+  return servesReads && routing.kind !== 'active-only' && forward !== 'always'
+}
+
+export const hasStandbyReads = (scenario: Scenario): boolean =>
+  scenario.clients.some((client) => readsOnStandbys(client, scenario))
+
+/**
+ * Caches the results of `leavesReadsToStandbys`, which is called many times per recommendation and may have to run a
+ * simulation.
+ */
+const KNOWN = new WeakMap<Workload, Map<string, boolean>>()
+
+export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload): boolean {
+  const known = KNOWN.get(workload) ?? new Map<string, boolean>()
+  KNOWN.set(workload, known)
+  if (!known.has(mitigation.name)) {
+    const changed = applyMitigation(mitigation, workload) ?? workload
+    known.set(mitigation.name, hasStandbyReads(changed))
+  }
+  return known.get(mitigation.name) === true
+}
+
+/**
+ * Whether standbys may serve reads under a mitigation, including the reads of clients that a step-down leaves on a
+ * standby.
+ */
+export function mayReadOnStandbys(mitigation: Mitigation, workload: Workload): boolean {
+  const changed = applyStepDown(applyMitigation(mitigation, workload) ?? workload)
+  return hasStandbyReads(changed)
+}

@@ -1,0 +1,44 @@
+/** Completes the row of each candidate with the lag up to which it is safe. */
+
+import type { Candidate } from './choose-candidates.ts'
+import { isUnconfirmed, type Evidence } from './check-evidence.ts'
+import { findLagLimit, findLimitOfOneJob, type IsEnough, type LagLimit } from '../lag-limits/lag-limit.ts'
+import { rank } from '../recommending/rank.ts'
+import type { ComparedMitigation } from '../recommending/recommend.ts'
+import { rehearse } from '../measuring/rehearsal.ts'
+import { countOutdated } from '../measuring/results.ts'
+import type { RunWorkload } from '../measuring/sample.ts'
+import { measureShortlist } from '../recommending/shortlist.ts'
+import type { Samples } from './simulate-candidates.ts'
+import { capLimit } from '../evidence/unsimulated-reads.ts'
+import type { Workload } from '../workloads/workload.ts'
+
+interface LimitInputs {
+  readonly samples: Samples
+  /** The shortlist needs the evidence, because an unconfirmed candidate cannot rule out the others. */
+  readonly evidence: Evidence
+  readonly simulate: RunWorkload
+  readonly onlyMain: boolean
+  readonly isBrief: boolean
+}
+
+/** Returns the rows, with the fewest failed jobs first. */
+export async function findLimits(
+  candidates: readonly Candidate[],
+  workload: Workload,
+  { samples, evidence, simulate, onlyMain, isBrief }: LimitInputs,
+): Promise<readonly ComparedMitigation[]> {
+  const search = { jobTime: rehearse(workload).time, run: simulate }
+  const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
+    const { mitigation, changed } = candidate
+    const totals = await samples.getTotals(candidate)
+    const allowsStale = countOutdated(totals) > 0
+    const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
+    const row = { mitigation, totals, ...found }
+    return capLimit({ ...row, isUnconfirmed: isUnconfirmed(row, workload, evidence) }, workload)
+  }
+  if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
+  const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>
+    findLimitOfOneJob(candidate.changed, search, isEnough)
+  return rank(await measureShortlist(candidates, workload, { measure, screen, preview: samples.preview }, isBrief))
+}

@@ -1,0 +1,230 @@
+/**
+ * The result of a sweep as JSON: what `--json` prints, `--save` writes, and `merge` joins.
+ *
+ * Invariant: it depends on the points alone, not on the order in which they were run. A shard has whole curves, so the
+ * joined result of all shards is the result of one machine.
+ */
+
+import { breakPoints, type AxisName, type BreakPointKind } from '@fourtwelve/comparison'
+import { count } from '@fourtwelve/text'
+import { addOutdatedShares, formatLagMs, type FigureRow, type SituationFigures } from '../compare/comparison-rows.ts'
+
+export interface SweepJson {
+  readonly kind: 'sweep'
+  /**
+   * Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. Format 3 adds hand-overs.
+   * Format 4 adds `earlier_digests`. Format 5 adds `release`, and leaves the release and all prose out of `digest`.
+   * Its rows have `standby_busy` and `max_jobs_per_second`, unless an earlier release has simulated them.
+   */
+  readonly version: 1 | 2 | 3 | 4 | 5
+  /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
+  readonly release?: string
+  /** The command that repeats the sweep. It is the same for all shards. */
+  readonly command: string
+  /** A digest of the workload, so that results of different files are not merged. */
+  readonly digest: string
+  /** The digests of the same workload in the earlier releases that have saved this part. */
+  readonly earlier_digests?: readonly string[]
+  /** The shard that this result covers, or null for the whole sweep. */
+  readonly shard: Shard | null
+  /** This is false while the sweep runs, and if it was interrupted. */
+  readonly finished: boolean
+  readonly workload: string
+  readonly seed: number
+  /** The names of the mitigations, in the order of each point's rows. */
+  readonly mitigations: readonly string[]
+  readonly not_applicable: readonly string[]
+  /** Why each mitigation that has no curve was left out. */
+  readonly left_out?: Readonly<Record<string, string>>
+  readonly assumptions?: readonly string[]
+  /** The axis of the curves. */
+  readonly axis: AxisName
+  readonly points: readonly SweepPoint[]
+  readonly break_points: readonly SweepBreakPoint[]
+}
+
+export interface Shard {
+  /** The shard's number, from 1. */
+  readonly place: number
+  readonly of: number
+}
+
+export interface SweepPoint {
+  /** The lag, or null if it is not constant. */
+  readonly lag_ms: number | null
+  readonly standbys: number
+  /** The total rate of jobs, or null if the clients have no rate. */
+  readonly jobs_per_second: number | null
+  readonly rows: readonly SweepRow[]
+}
+
+export type SweepRow = FigureRow & Partial<SituationFigures>
+
+/** Returns whether release 1.3.0 or older has simulated the row. Its load then lacks forwarding and standbys. */
+export const hasOlderLoad = (row: SweepRow): boolean => row.standby_busy === undefined
+
+export const hasFullNode = (row: SweepRow): boolean =>
+  !hasOlderLoad(row) && Math.max(row.active_busy ?? 0, row.standby_busy ?? 0) > 1
+
+interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {
+  readonly mitigation: string
+  readonly kind: BreakPointKind
+  /** A description such as `jobs fail above 3.05s of lag`. */
+  readonly text: string
+}
+
+/** The key of a point for each axis. */
+export const AXIS_KEYS: Readonly<Record<AxisName, 'lag_ms' | 'standbys' | 'jobs_per_second'>> = {
+  lag: 'lag_ms',
+  standbys: 'standbys',
+  rate: 'jobs_per_second',
+}
+
+export type SweepHead = Omit<SweepJson, 'points' | 'break_points'>
+
+/** `points` may have any order, and several entries for the same place. */
+export function sweepJson(head: SweepHead, points: readonly SweepPoint[]): SweepJson {
+  const joined = new Map<string, SweepPoint>()
+  for (const { rows, ...place } of points) {
+    const key = JSON.stringify([place.lag_ms, place.standbys, place.jobs_per_second])
+    joined.set(key, { ...place, rows: [...(joined.get(key)?.rows ?? []), ...rows] })
+  }
+  const order = (row: FigureRow): number => head.mitigations.indexOf(row.mitigation)
+  const sorted = [...joined.values()]
+    .map(({ rows, ...place }) => ({ ...place, rows: rows.toSorted((a, b) => order(a) - order(b)) }))
+    .toSorted(
+      (a, b) =>
+        a.standbys - b.standbys ||
+        (a.jobs_per_second ?? 0) - (b.jobs_per_second ?? 0) ||
+        (a.lag_ms ?? 0) - (b.lag_ms ?? 0),
+    )
+  return { ...head, points: sorted, break_points: breakPointsOf(head, sorted) }
+}
+
+/** The points of each curve: one mitigation, and the same values on all axes but one. */
+export function curvesOf(
+  { axis, mitigations }: Pick<SweepHead, 'axis' | 'mitigations'>,
+  points: readonly SweepPoint[],
+): readonly SweepCurve[] {
+  const curves = new Map<string, SweepCurve & { readonly points: (SweepPoint & { readonly row: SweepRow })[] }>()
+  for (const point of points) {
+    for (const row of point.rows) {
+      const others = { ...point, [AXIS_KEYS[axis]]: null }
+      const key = JSON.stringify([
+        others.standbys,
+        others.jobs_per_second,
+        others.lag_ms,
+        mitigations.indexOf(row.mitigation),
+      ])
+      const curve = curves.get(key) ?? { mitigation: row.mitigation, points: [] }
+      curve.points.push({ ...point, row })
+      curves.set(key, curve)
+    }
+  }
+  return [...curves.values()]
+}
+
+export interface SweepCurve {
+  readonly mitigation: string
+  /** A curve has at least one point. The points are sorted along the axis. */
+  readonly points: readonly (SweepPoint & { readonly row: SweepRow })[]
+}
+
+function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly SweepBreakPoint[] {
+  const key = AXIS_KEYS[head.axis]
+  return curvesOf(head, points).flatMap(({ mitigation, points: curve }) => {
+    const [first] = curve
+    if (first === undefined) return []
+    const measured = curve.map((point) => ({
+      x: point[key] ?? 0,
+      failedShare: point.row.failed_share,
+      oldValueShare: addOutdatedShares(point.row),
+      isFull: hasFullNode(point.row),
+    }))
+    return breakPoints(measured).map(({ kind, x }): SweepBreakPoint => {
+      // An interpolated number of standbys is rounded up to an integer.
+      const value = head.axis === 'standbys' ? Math.ceil(x) : Math.round(x * 100) / 100
+      return {
+        mitigation,
+        kind,
+        lag_ms: first.lag_ms,
+        standbys: first.standbys,
+        jobs_per_second: first.jobs_per_second,
+        [key]: value,
+        text:
+          kind === 'node-full'
+            ? describeFullNode(curve, head.axis)
+            : describeBreakPoint(kind, value, measured, head.axis, nameOutdated(curve.map(({ row }) => row))),
+      }
+    })
+  })
+}
+
+/** Returns the parts of the axis in which a node is full. A point stands for the values that are nearest to it. */
+export function listFullSpans({ points }: SweepCurve, axis: AxisName): readonly { from: number; to: number }[] {
+  const values = points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
+  const spans: { from: number; to: number }[] = []
+  for (const [at, { row }] of points.entries()) {
+    if (!hasFullNode(row)) continue
+    const value = values[at] ?? 0
+    const [before, after] = [values[at - 1] ?? value, values[at + 1] ?? value]
+    const [from, to] = [(before + value) / 2, (value + after) / 2]
+    const last = spans.at(-1)
+    if (last?.to === from) last.to = to
+    // The load grows in proportion to the rate, so the model knows where between two rates the node gets full.
+    else spans.push({ from: axis === 'rate' ? Math.max(before, row.max_jobs_per_second ?? 0) : from, to })
+  }
+  return spans
+}
+
+/** Says where a node is full. More standbys lower the load, so a curve can also be full at its beginning only. */
+function describeFullNode(curve: SweepCurve['points'], axis: AxisName): string {
+  const full = curve.filter(({ row }) => hasFullNode(row))
+  const { active_busy: active = 0, standby_busy: standby = 0, max_jobs_per_second: rate } = full[0]?.row ?? {}
+  const node = active >= standby ? 'the active node' : 'a standby'
+  if (axis === 'rate') return `${node} is full above ${AXIS_TEXTS.rate(rate ?? 0)}`
+  const [first, ...later] = full.map((point) => AXIS_TEXTS[axis](point[AXIS_KEYS[axis]] ?? 0))
+  return `${node} is full ${later.length === 0 ? `at ${first}` : `from ${first} to ${later.at(-1)}`}`
+}
+
+type JobBreakKind = Exclude<BreakPointKind, 'node-full'>
+
+/**
+ * Names the kind of stale read in these rows. The wording is that of earlier releases, because it is part of the JSON.
+ */
+export function nameOutdated(rows: readonly FigureRow[]): string {
+  if (rows.every(({ missed_hand_over: missed = 0 }) => missed === 0)) return 'read an old value'
+  return rows.some(({ old_value: old }) => old > 0) ? 'read an old value or miss a hand-over' : 'miss a hand-over'
+}
+
+/** Points that differ by more than this factor do not show where between them a curve breaks. */
+const WIDE_GAP = 1.25
+
+function describeBreakPoint(
+  kind: JobBreakKind,
+  value: number,
+  points: readonly { readonly x: number }[],
+  axis: AxisName,
+  outdated: string,
+): string {
+  const format = AXIS_TEXTS[axis]
+  const below = points.findLast(({ x }) => x <= value)?.x ?? value
+  const above = points.find(({ x }) => x > value)?.x ?? value
+  const text = BREAK_POINT_TEXTS[kind](format(value), outdated)
+  if (axis === 'standbys' || above <= below * WIDE_GAP) return text
+  if (kind === 'stops-being-enough') return `jobs begin to fail between ${format(below)} and ${format(above)}`
+  return kind === 'half-of-jobs-fail' && value > below ? `${text} (interpolated)` : text
+}
+
+const BREAK_POINT_TEXTS: Readonly<Record<JobBreakKind, (value: string, outdated: string) => string>> = {
+  'stops-being-enough': (value) => `jobs fail above ${value}`,
+  'never-enough': (value) => `jobs fail at ${value} already`,
+  'half-of-jobs-fail': (value) => `half of them fail at ${value}`,
+  'old-values': (value, outdated) => `some ${outdated} from ${value}`,
+}
+
+const AXIS_TEXTS: Readonly<Record<AxisName, (value: number) => string>> = {
+  lag: (ms) => `${formatLagMs(ms)} of lag`,
+  standbys: (standbys) => count(standbys, 'standby'),
+  rate: (rate) => `${rate} jobs a second`,
+}

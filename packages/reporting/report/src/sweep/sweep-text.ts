@@ -1,0 +1,250 @@
+/** The result of a sweep as text: a chart, a table, and the break points in words. */
+
+import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
+import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { fits, textTable, type Column } from '@fourtwelve/text/table'
+import { jobText } from '../compare/comparison-report.ts'
+import { groupByReason } from '../compare/comparison-text.ts'
+import { addOutdatedShares, formatLagMs, percent } from '../compare/comparison-rows.ts'
+import { applyCurrentWording } from '../released-wording.ts'
+import {
+  AXIS_KEYS,
+  curvesOf,
+  hasFullNode,
+  hasOlderLoad,
+  listFullSpans,
+  nameOutdated,
+  type SweepCurve,
+  type SweepJson,
+  type SweepPoint,
+  type SweepRow,
+} from './sweep-json.ts'
+
+const CHART_WIDTH_MAX = 60
+/** The narrowest chart still has room for the labels of its first and last value. */
+const CHART_WIDTH_MIN = 12
+/** The bars show the share of failed jobs, from a few to all. */
+const BARS = '▁▂▃▄▅▆▇█'
+const RIGHT = '·'
+const OLD_VALUE = '░'
+const FULL = '!'
+const OLDER_LOAD = '?'
+/** The table has columns for at most this many values of the axis. */
+const VALUES_MAX = 9
+
+const AXIS_VALUES: Readonly<Record<AxisName, (value: number) => string>> = {
+  lag: formatLagMs,
+  standbys: String,
+  rate: (rate) => `${rate}/s`,
+}
+
+/** Formats one chart for each combination of the other axes. The verbose text adds a table to each. */
+export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean): string {
+  const { axis, break_points: breakPoints, points, shard } = sweep
+  const key = AXIS_KEYS[axis]
+  const groups = new Map<string, SweepPoint[]>()
+  for (const point of points) {
+    const place = placeText({ ...point, [key]: null }, axis)
+    groups.set(place, [...(groups.get(place) ?? []), point])
+  }
+  const right = sweep.mitigations.filter(
+    (name) =>
+      points.some(({ rows }) => rows.some((row) => row.mitigation === name)) &&
+      breakPoints.every(({ mitigation }) => mitigation !== name),
+  )
+  const range = rangeOf(points, key)
+  const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
+  const outdated = applyCurrentWording(nameOutdated(points.flatMap(({ rows }) => rows)))
+  const assumed = sweep.assumptions === undefined ? '' : ` Assumed: ${sweep.assumptions.join('; ')}.`
+  const allRows = points.flatMap(({ rows }) => rows)
+  const isAnyFull = allRows.some(hasFullNode)
+  const legend = [
+    `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,
+    ...(isAnyFull ? [`${FULL} no job fails, but a node is full (--cores sets the size of the servers)`] : []),
+    ...(allRows.some((row) => cellOf(row) === OLDER_LOAD)
+      ? [`${OLDER_LOAD} all jobs work, but it is unknown whether a node is full`]
+      : []),
+  ]
+  const verdict =
+    right.length === 0
+      ? `With each of these mitigations, ${isAnyFull ? 'a node is full, or ' : ''}jobs fail or read a stale value in this range.`
+      : `No job failed or read a stale value${isAnyFull ? ', and no node was full,' : ''} in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
+  return formatScreen(
+    {
+      subject: wrap(jobText(sweep.workload)),
+      results: [
+        ...[...groups].flatMap(([place, group]) => [
+          [place, ...chart(curvesOf(sweep, group), axis, range, style)],
+          isVerbose ? table(curvesOf(sweep, group), axis, style) : [],
+        ]),
+        legend.map((line) => style.dim(line)),
+        formatLabeled([...breakPointTexts(sweep)], style),
+        isVerbose ? wrap(JOB_TERMS + assumed) : [],
+      ],
+      warnings: [...listNotes(sweep), ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`])],
+      hints: [
+        ...(isVerbose ? [] : ['--verbose adds the share of failed jobs at each point, and the assumptions']),
+        'the command compare recommends a mitigation, and prints how to apply it',
+      ],
+      verdict: wrap(verdict).map(style.bold),
+    },
+    style,
+  )
+}
+
+/** Names the smallest sample, because a rarer failure can go unseen. */
+function describeNone({ points }: SweepJson, mitigations: readonly string[]): string {
+  const samples = points.flatMap(({ rows }) =>
+    rows.flatMap((row) => (mitigations.includes(row.mitigation) ? [row.jobs] : [])),
+  )
+  return `(at least ${samples.reduce((a, b) => Math.min(a, b))} jobs at each point)`
+}
+
+/** Returns a sentence about the points whose load comes from the model of an earlier release, if there are any. */
+export function describeOlderLoad({ points }: SweepJson): readonly string[] {
+  const older = points.flatMap(({ rows }) => rows.filter(hasOlderLoad)).length
+  return older === 0
+    ? []
+    : [
+        `The load of ${count(older, 'point')} comes from an older model. To see where a node is full, run the sweep with a new file.`,
+      ]
+}
+
+function listNotes(sweep: SweepJson): readonly string[] {
+  const { points, left_out: leftOut = {} } = sweep
+  const rows = points.flatMap((point) => point.rows)
+  const busy = new Set(rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : [])))
+  for (const { mitigation } of rows.filter(hasFullNode)) busy.delete(mitigation)
+  const reasons = Object.entries(leftOut).map(([mitigation, reason]) => ({ mitigation, reason }))
+  return [
+    ...(busy.size === 0
+      ? []
+      : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
+    ...describeOlderLoad(sweep),
+    ...groupByReason('Left out', reasons),
+  ]
+}
+
+/** Maps the name of each curve that has break points to a text such as `jobs fail above 3.05s of lag`. */
+export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
+  const nameOf = nameCurves(sweep)
+  const lines = new Map<string, string[]>()
+  for (const point of sweep.break_points) {
+    const curve = nameOf(point.mitigation, point)
+    // `old-values` follows the break points of failures, so if it is a curve's first, no job fails on that curve.
+    const before =
+      lines.get(curve) ??
+      (point.kind === 'old-values' ? [`no job fails ${describeNone(sweep, [point.mitigation])}`] : [])
+    lines.set(curve, [...before, applyCurrentWording(point.text)])
+  }
+  return new Map(Array.from(lines, ([curve, texts]) => [curve, texts.join('; ')]))
+}
+
+type Place = Omit<SweepPoint, 'rows'>
+
+/** Returns a function that names a curve `go`, or `go (3 standbys)` if the other axes have several values. */
+export function nameCurves({ axis, points }: SweepJson): (mitigation: string, place: Place) => string {
+  const placeOf = (place: Place): string => placeText({ ...place, [AXIS_KEYS[axis]]: null }, axis)
+  const hasPlaces = new Set(points.map(placeOf)).size > 1
+  return (mitigation, place) => (hasPlaces ? `${mitigation} (${placeOf(place)})` : mitigation)
+}
+
+const placeText = ({ lag_ms: lag, standbys, jobs_per_second: rate }: Place, axis: AxisName): string =>
+  [
+    ...(lag === null ? [] : [`lag ${formatLagMs(lag)}`]),
+    ...(axis === 'standbys' ? [] : [count(standbys, 'standby')]),
+    ...(rate === null ? [] : [`${rate} jobs a second`]),
+  ].join(', ')
+
+type AxisKey = (typeof AXIS_KEYS)[AxisName]
+
+interface AxisRange {
+  readonly from: number
+  readonly to: number
+}
+
+function rangeOf(points: readonly SweepPoint[], key: AxisKey): AxisRange {
+  const values = points.map((point) => point[key] ?? 0)
+  return { from: Math.min(...values), to: Math.max(...values) }
+}
+
+/** A line for each mitigation. A cell shows the nearest measured point. */
+function chart(
+  curves: readonly SweepCurve[],
+  axis: AxisName,
+  { from, to }: AxisRange,
+  style: TextStyle,
+): readonly string[] {
+  const width = Math.max(...curves.map(({ mitigation }) => mitigation.length)) + 2
+  const cells = Math.max(CHART_WIDTH_MIN, Math.min(CHART_WIDTH_MAX, style.columns - width))
+  const key = AXIS_KEYS[axis]
+  const cellAt = (curve: SweepCurve, cell: number): string => {
+    const value = from + ((cell + 0.5) / cells) * (to - from)
+    const distance = (point: SweepPoint): number => Math.abs((point[key] ?? 0) - value)
+    const nearest = curve.points.reduce((best, point) => (distance(point) < distance(best) ? point : best))
+    return cellOf(
+      nearest.row,
+      listFullSpans(curve, axis).some((span) => span.from <= value && value <= span.to),
+    )
+  }
+  const [first, last] = [AXIS_VALUES[axis](from), AXIS_VALUES[axis](to)]
+  return [
+    ...curves.map(
+      (curve) =>
+        curve.mitigation.padEnd(width) + Array.from({ length: cells }, (_, cell) => cellAt(curve, cell)).join(''),
+    ),
+    style.dim(`${' '.repeat(width)}${first}${last.padStart(cells - first.length)}`),
+  ]
+}
+
+function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): string {
+  const { failed_share: failed } = row
+  if (failed > 0) return BARS[Math.min(BARS.length - 1, Math.floor(failed * BARS.length))] ?? ''
+  if (isFull) return FULL
+  if (addOutdatedShares(row) > 0) return OLD_VALUE
+  return hasOlderLoad(row) ? OLDER_LOAD : RIGHT
+}
+
+/** Tabulates failed jobs at the axis values that all curves share. A narrow terminal gets fewer of these values. */
+function table(
+  curves: readonly SweepCurve[],
+  axis: AxisName,
+  style: TextStyle,
+  limit: number = VALUES_MAX,
+): readonly string[] {
+  const key = AXIS_KEYS[axis]
+  const valuesOf = ({ points }: SweepCurve): readonly number[] => points.map((point) => point[key] ?? 0)
+  const common = (curves[0] === undefined ? [] : valuesOf(curves[0])).filter((value) =>
+    curves.every((curve) => valuesOf(curve).includes(value)),
+  )
+  const values = evenly(common, limit)
+  const columns: readonly Column[] = [
+    { title: 'jobs that fail', align: 'left' },
+    ...values.map((value): Column => ({ title: AXIS_VALUES[axis](value), align: 'right' })),
+  ]
+  const rows = curves.map((curve) => ({
+    cells: [
+      { text: curve.mitigation },
+      ...values.map((value) => {
+        const point = curve.points.find((one) => (one[key] ?? 0) === value)
+        return {
+          text:
+            point === undefined ? '' : point.row.failed === 0 ? `0/${point.row.jobs}` : percent(point.row.failed_share),
+        }
+      }),
+    ],
+  }))
+  return limit > 2 && !fits(columns, rows, style)
+    ? table(curves, axis, style, limit - 1)
+    : textTable(columns, rows, { style })
+}
+
+/** Picks at most `limit` of the sorted values, spread as evenly as possible. */
+function evenly(values: readonly number[], limit: number): readonly number[] {
+  const [from = 0, to = 0] = [values[0], values.at(-1)]
+  const nearest = (wanted: number): number =>
+    values.reduce((best, value) => (Math.abs(value - wanted) < Math.abs(best - wanted) ? value : best), from)
+  return values.length <= limit
+    ? values
+    : [...new Set(Array.from({ length: limit }, (_, at) => nearest(from + (at * (to - from)) / (limit - 1))))]
+}
