@@ -3,7 +3,7 @@
 import type { JsonObject } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { pathInNamespace } from '../packages/runtimes/http/dist/server/request-headers.js'
-import { play } from '../packages/checking/scenario/test/play-scenario.ts'
+import { play } from '../packages/checking/scenario/test/simulate-text.ts'
 import type { PathSpec } from '../packages/vault/node/dist/backend/path-spec.js'
 import { listApiPaths } from '../packages/vault/node/dist/index.js'
 import { CATALOG } from '../packages/vault/plugins/dist/index.js'

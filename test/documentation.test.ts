@@ -40,7 +40,7 @@ import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { listApiPaths } from '../packages/vault/node/dist/index.js'
 import { CATALOG } from '../packages/vault/plugins/dist/index.js'
 import { MARKED_ROWS } from './fields/marked-rows.ts'
-import { CODE_BLOCKS } from './lines/code-blocks.ts'
+import { CODE_BLOCKS } from './snippets/code-blocks.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const REWRITE = 'npx vitest run test/documentation.test.ts -u'

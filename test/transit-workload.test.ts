@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { play } from '../packages/checking/scenario/test/play-scenario.ts'
+import { play } from '../packages/checking/scenario/test/simulate-text.ts'
 
 const MANUAL = readFileSync(new URL('../docs/vault/secrets.md', import.meta.url), 'utf8')
 const [, JOBS = ''] = /transit\.yaml[^]*?```yaml\n([^]*?)```/.exec(MANUAL) ?? []

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { Difference } from './compare-answers.ts'
-import type { PlayedStep } from './play.ts'
+import type { PlayedStep } from './run-sequence.ts'
 import { REASONS, repeatForReasons } from './repetitions.ts'
 
 const [CLOCK, RACE] = REASONS.map(({ name }) => name)

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parseSeconds } from '../../packages/vault/sdk/dist/formats/index.js'
 import type { Difference } from './compare-answers.ts'
-import type { PlayedStep } from './play.ts'
+import type { PlayedStep } from './run-sequence.ts'
 
 interface Reason {
   readonly name: string

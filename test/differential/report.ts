@@ -1,7 +1,7 @@
 /** What a comparison found, as text. */
 
 import { mkdirSync, writeFileSync } from 'node:fs'
-import type { PlayedStep } from './play.ts'
+import type { PlayedStep } from './run-sequence.ts'
 import type { Referee } from './referees.ts'
 import { REASONS } from './repetitions.ts'
 import type { Comparison, Counts, Kind } from './search.ts'

@@ -2,7 +2,7 @@
 
 import type { Area } from './areas/area.ts'
 import { isSuccess, type Difference } from './compare-answers.ts'
-import { play, type PlayedStep, type Servers } from './play.ts'
+import { play, type PlayedStep, type Servers } from './run-sequence.ts'
 import { findOperations, type Operation } from './registry.ts'
 import { repeatForReasons } from './repetitions.ts'
 import type { Sequence } from './sequence.ts'

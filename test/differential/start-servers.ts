@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
 import { startPeer } from './peer.ts'
-import type { Servers } from './play.ts'
+import type { Servers } from './run-sequence.ts'
 import type { Referee } from './referees.ts'
 import { startFourtwelve, startReal } from './server.ts'
 

@@ -3,7 +3,7 @@
 import { listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test } from 'vitest'
-import { send, startVault } from '../lines/tools.ts'
+import { send, startVault } from '../snippets/tools.ts'
 import { lacks } from '../skip.ts'
 
 const shapeOf = (path: string) => path.replaceAll(/^\/|\/$/g, '').replaceAll(/\{\w+\}|:\w+[*?]?/g, '*')

@@ -12,7 +12,7 @@ import {
   send,
   writeSecret,
 } from '../../packages/tools/importer/test/made-up-log.ts'
-import { startServer } from '../lines/tools.ts'
+import { startServer } from '../snippets/tools.ts'
 import { lacks } from '../skip.ts'
 import { DEPLOY_PAUSE_MS, recordTraffic, recordTransit, ROOT, startVault } from './traffic.ts'
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { saveFile, startServer } from '../lines/tools.ts'
+import { saveFile, startServer } from '../snippets/tools.ts'
 
 export const ROOT = 'root'
 export const DEPLOY_PAUSE_MS = 150

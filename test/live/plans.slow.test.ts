@@ -9,7 +9,7 @@ import { expect, test } from 'vitest'
 import type { Plan } from '../../packages/runtimes/simulation/test/plan.ts'
 import { plans } from '../../packages/runtimes/simulation/test/random-plans.ts'
 import { runs } from '../random-runs.ts'
-import { playLive } from './play-live.ts'
+import { playLive } from './run-live-plan.ts'
 
 const PLANS = runs(6, 24)
 /** For one plan, on a busy machine. */

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { send } from '../lines/tools.ts'
+import { send } from '../snippets/tools.ts'
 
 const OPTIONS = { standbys: 1, lag: '0ms', given: { requests: [{ put: 'sys/mounts/given', body: { type: 'kv-v2' } }] } }
 

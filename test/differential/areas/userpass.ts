@@ -41,7 +41,7 @@ const PARAMETERS = fields({
 const FEW = PARAMETERS.map((all): JsonObject => Object.fromEntries(Object.entries(all).slice(0, 2)))
 /**
  * No duration is so short that a lock could end between the two servers' answers. Texts that do not parse are left to
- * `test/lines/logins.slow.test.ts`, because Vault keeps a part of such a tune in its memory.
+ * `test/snippets/logins.slow.test.ts`, because Vault keeps a part of such a tune in its memory.
  */
 const LOCKOUT = fields({
   lockout_threshold: fc.constantFrom<JsonObject[string]>('1', 1, '2', '0', '', true),

@@ -7,8 +7,8 @@ export { CURRENT_PRESETS, type OpenBaoPreset } from './client-presets.ts'
 export { EMPTY_MEMORY, MEMORY_STATES_MAX, mergeStates, remember, type IndexMemory } from './index-memory.ts'
 export { mergeReplicationStates } from './merge-replication-states.ts'
 export { prepare } from './prepare-request.ts'
-export { CLIENT_LINES } from './lines/index.ts'
-export type { Snippet } from './lines/snippet.ts'
+export { CLIENT_LINES } from './snippets/index.ts'
+export type { Snippet } from './snippets/snippet.ts'
 export {
   nameProgram,
   PROGRAM_NAMES,

@@ -6,7 +6,7 @@
 import type { Dialect, DialectName } from '@fourtwelve/protocol'
 import type { ClientPreset } from './accepted-presets.ts'
 import type { VaultPreset } from './client-presets.ts'
-import type { ClientLineName } from './lines/index.ts'
+import type { ClientLineName } from './snippets/index.ts'
 
 export const PROGRAM_NAMES = [
   'hvac',

@@ -1,7 +1,7 @@
 /** Scenarios with several clusters: their names, and where requests and faults go. */
 
 import { describe, expect, test } from 'vitest'
-import { play } from './play-scenario.ts'
+import { play } from './simulate-text.ts'
 import { goodScenario, problemLines } from './read-valid-file.ts'
 
 const TWO = `question: q

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { play } from './play-scenario.ts'
+import { play } from './simulate-text.ts'
 
 const withRouting = (routing: string): readonly string[] => {
   const { calls } = play(`question: q

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { decodeIndexState, isIndexStateError, tokenKind, walIndex, type IndexState } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { play } from './play-scenario.ts'
+import { play } from './simulate-text.ts'
 import { goodScenario } from './read-valid-file.ts'
 
 const file = new URL('../../../../scenarios/17-forged-index-and-token.yaml', import.meta.url)

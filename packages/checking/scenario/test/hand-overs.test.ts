@@ -1,6 +1,6 @@
 import { parseScenario } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
-import { play } from './play-scenario.ts'
+import { play } from './simulate-text.ts'
 
 const WRITE = { put: 'secret/data/db', body: { data: { a: '${session}' } }, hand_over: 'db' }
 const READ = { get: 'secret/data/db', after: 'db' }

@@ -2,7 +2,7 @@
 
 import { parseScenario } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
-import { play, type Played } from './play-scenario.ts'
+import { play, type Played } from './simulate-text.ts'
 
 const playSteps = (steps: readonly string[], more = ''): Played =>
   play(`question: q\ntopology: { standbys: 2 }\ncooldown: 1s\n${more}\nsteps: [${steps.join(', ')}]\n`)

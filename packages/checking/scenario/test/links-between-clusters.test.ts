@@ -1,7 +1,7 @@
 /** What lag and faults of the link between two clusters do to reads and writes in the secondary. */
 
 import { expect, test } from 'vitest'
-import { failures, play, type Played } from './play-scenario.ts'
+import { failures, play, type Played } from './simulate-text.ts'
 
 const TWO = 'question: q\ntopology: { clusters: { east: { standbys: 1 }, west: { standbys: 2 } } }\n'
 const write = (node: string, v: number, expected: string = '200'): string =>

@@ -4,7 +4,7 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { createDeadlines } from '../dist/requests/deadlines.js'
 import { withRetry } from '../dist/run/sessions.js'
-import { failures, play, type Played } from './play-scenario.ts'
+import { failures, play, type Played } from './simulate-text.ts'
 
 const countsOf = ({ run }: Played): ReturnType<Played['run']['measurements']['counts']> => run.measurements.counts()
 

@@ -1,6 +1,6 @@
 import type { ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
-import { failures, play, type Played } from './play-scenario.ts'
+import { failures, play, type Played } from './simulate-text.ts'
 
 /** The calls and replies of all requests, in order. */
 const exchanges = ({

@@ -1,7 +1,7 @@
 import { NO_BODY } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { requestOf } from '../dist/requests/request.js'
-import { failures, play } from './play-scenario.ts'
+import { failures, play } from './simulate-text.ts'
 import { goodScenario } from './read-valid-file.ts'
 
 test('`values` can be used in paths, queries, bodies, tokens and expected bodies', () => {

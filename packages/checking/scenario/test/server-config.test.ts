@@ -3,7 +3,7 @@ import { SWITCHES, type JsonObject, type Switches } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play, type Played } from './play-scenario.ts'
+import { play, type Played } from './simulate-text.ts'
 
 /** Any combination of switches. */
 const switches: fc.Arbitrary<JsonObject> = fc.record(

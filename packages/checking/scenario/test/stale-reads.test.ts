@@ -1,7 +1,7 @@
 /** The active node is the referee: a read on a held standby is stale exactly if its answer differs from that node's. */
 
 import { expect, test } from 'vitest'
-import { play } from './play-scenario.ts'
+import { play } from './simulate-text.ts'
 
 const GIVEN = {
   policies: { app: 'path "secret/*" { capabilities = ["read"] }' },

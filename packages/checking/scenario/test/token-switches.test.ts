@@ -1,7 +1,7 @@
 /** The switches `invalid_token: accepted` and `kv_preflight` (docs/vault/requests.md#wrong-hmac). */
 
 import { expect, test } from 'vitest'
-import { failures, play } from './play-scenario.ts'
+import { failures, play } from './simulate-text.ts'
 
 const CREATE = {
   node: 'n0',

@@ -1,6 +1,6 @@
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { failures, play, type Played } from './play-scenario.ts'
+import { failures, play, type Played } from './simulate-text.ts'
 
 const HOUR = 3_600 * MICROS_PER_SECOND
 /** Without heartbeats, which would be millions of events in a year. */

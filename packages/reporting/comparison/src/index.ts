@@ -55,7 +55,7 @@ export { fitJobs, RATE_MAX } from './measuring/fit-jobs.ts'
 export { getSituation, getStatedLag, rateOf, type Workload } from './workloads/workload.ts'
 export { findPlatform, listPrograms } from './workloads/situation.ts'
 export { estimateBusy, estimateCapacity, isOverloaded } from './measuring/node-load.ts'
-export type { Snippet } from './lines/index.ts'
+export type { Snippet } from './snippets/index.ts'
 export {
   breakPoints,
   isSampleTooSmall,
@@ -97,14 +97,14 @@ export {
   type JobTotals,
 } from './measuring/results.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
-export { hasStep, rehearse } from './measuring/rehearsal.ts'
+export { hasStep, rehearse } from './measuring/dry-run.ts'
 export {
   LINES,
   writeBatchRoleLines,
   writeChildBatchLines,
   writeSidecarLines,
   writeWalWaitLines,
-} from './lines/index.ts'
+} from './snippets/index.ts'
 export {
   CLUSTER_COSTS,
   DEFAULT_CORES,

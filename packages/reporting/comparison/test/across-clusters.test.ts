@@ -1,7 +1,7 @@
 import { compareAcrossClusters, listMitigations, parseMitigation } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import { expect, it } from 'vitest'
-import { load, run } from './play.ts'
+import { load, run } from './run-comparison.ts'
 
 it('batch tokens without a parent, and the index of the Go client, work across clusters', async () => {
   const { token, secret } = await compareAcrossClusters(

@@ -3,7 +3,7 @@
 import { estimateBusy, writeCode } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
 import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
-import { acrossClusters, CHILD, compare, DATABASE_JOBS, jobs, READ, WRITE } from './play.ts'
+import { acrossClusters, CHILD, compare, DATABASE_JOBS, jobs, READ, WRITE } from './run-comparison.ts'
 
 const HCP = 'role,jobs,sidecar'
 const LOOKUP = { get: 'auth/token/lookup-self', token: 'tok' }

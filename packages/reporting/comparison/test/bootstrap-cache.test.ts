@@ -2,7 +2,7 @@
 
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { expect, test } from 'vitest'
-import { acrossClusters, load, READ, WRITE } from './play.ts'
+import { acrossClusters, load, READ, WRITE } from './run-comparison.ts'
 
 const SHORT = { duration: '1s', lag: '300ms' }
 

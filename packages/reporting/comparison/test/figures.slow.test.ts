@@ -2,7 +2,7 @@ import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, ra
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { SERVICE_TIMES } from '../src/measuring/service-times.ts'
-import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './play.ts'
+import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './run-comparison.ts'
 
 describe('the sample', () => {
   it.each([

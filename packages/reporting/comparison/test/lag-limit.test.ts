@@ -1,7 +1,7 @@
 import { findLagLimit, rehearse } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { expect, it } from 'vitest'
-import { jobs, load, LOGIN, READ, run } from './play.ts'
+import { jobs, load, LOGIN, READ, run } from './run-comparison.ts'
 
 function findLimit(file) {
   const workload = load(file)

@@ -3,7 +3,7 @@
 import { applyMitigation, MITIGATIONS, totalsOf } from '@fourtwelve/comparison'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { expect, test } from 'vitest'
-import { acrossClusters, load, READ, WRITE } from './play.ts'
+import { acrossClusters, load, READ, WRITE } from './run-comparison.ts'
 
 const SHORT = { duration: '2s', lag: '300ms' }
 

@@ -1,7 +1,7 @@
 import { CHANGES } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
 import { createKey, signToken } from '../../../vault/sdk/test/formats/jose/sign-token.ts'
-import { CHILD, DATABASE_JOBS, jobs, load, LOGIN, READ, run } from './play.ts'
+import { CHILD, DATABASE_JOBS, jobs, load, LOGIN, READ, run } from './run-comparison.ts'
 
 it.each([
   ['renew their token', jobs([{ post: 'auth/token/renew-self', token: 'tok' }])],

@@ -1,6 +1,6 @@
 import { CHANGES, estimateCapacity, judge, NO_JOBS, parseMitigation, recommend } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
-import { acrossClusters, jobs, load, LOGIN, READ, run, WRITE } from './play.ts'
+import { acrossClusters, jobs, load, LOGIN, READ, run, WRITE } from './run-comparison.ts'
 
 const FEW = { duration: '1s' }
 const asRoot = ({ token: _, ...request }) => request

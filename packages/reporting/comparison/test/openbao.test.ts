@@ -1,6 +1,6 @@
 import { applyMitigation, listMitigations, parseMitigation, tryMitigation, writeCode } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { compare, load } from './play.ts'
+import { compare, load } from './run-comparison.ts'
 
 const OPENBAO = { dialect: 'openbao' }
 const SHORT = { ...OPENBAO, duration: '3s' }

@@ -2,7 +2,7 @@
 
 import { applyMitigation, findObstacle, listMitigations, parseMitigation, writeCode } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { compare, load } from './play.ts'
+import { compare, load } from './run-comparison.ts'
 
 test.each([
   ['retry-per-client', { client: 'spring' }, ['fast-retry'], 0, /Spring .*repeat any request that gets a 412/],

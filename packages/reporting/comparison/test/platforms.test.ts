@@ -2,7 +2,7 @@
 
 import { applyMitigation, findObstacle, parseMitigation, strandsClients, writeCode } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { compare, jobs, load } from './play.ts'
+import { compare, jobs, load } from './run-comparison.ts'
 
 function describeLines(name, flags) {
   const [mitigation, workload] = [parseMitigation(name), load('write-and-read', flags)]

@@ -1,7 +1,7 @@
 import { listMitigations, measureShortlist, NO_JOBS, rank, recommend } from '@fourtwelve/comparison'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { load, withoutLosers } from './play.ts'
+import { load, withoutLosers } from './run-comparison.ts'
 
 const WORKLOADS = [
   {},

@@ -1,6 +1,6 @@
 import { rateOf, thinSample } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
-import { jobs, load, READ } from './play.ts'
+import { jobs, load, READ } from './run-comparison.ts'
 
 const LAG = { lag: '300ms..3s' }
 

@@ -2,7 +2,7 @@
 
 import { findRequirement, parseMitigation, tryMitigation } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { compare, load } from './play.ts'
+import { compare, load } from './run-comparison.ts'
 
 const bao = (version?: string) => ({ dialect: 'openbao', ...(version && { 'server.version': `"${version}"` }) })
 const vault = (version: string) => ({ 'server.version': `"${version}"` })

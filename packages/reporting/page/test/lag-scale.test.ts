@@ -7,7 +7,7 @@ import { formatLag } from '../dist/frame/format.js'
 import { describeLag } from '../dist/lag/handle-lag.js'
 import { createScale, findNearest, lagAfterKey } from '../dist/lag/lag-scale.js'
 import { describeLimit } from '../dist/lag/strip.js'
-import { fitJob, measureLag } from '../dist/loom/fit-window.js'
+import { fitJob, measureLag } from '../dist/timeline/fit-window.js'
 
 it('has the lag as a step of its scale, and away from its left end', () => {
   const lags = fc.oneof(fc.integer({ min: 2_000, max: 1_000_000 }), fc.integer({ min: 2_000, max: 600_000_000 }))

@@ -2,7 +2,7 @@
 
 import { comparisonJson } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
-import { compare } from '../../comparison/test/play.ts'
+import { compare } from '../../comparison/test/run-comparison.ts'
 
 test('the recommendation keeps its released sentences', async () => {
   const { workload: scenario, ...comparison } = await compare('job', { only: 'active-only', duration: '1s' })

@@ -1,7 +1,7 @@
 import { comparisonMarkdown, comparisonText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
-import { compare, jobs, READ } from '../../comparison/test/play.ts'
+import { compare, jobs, READ } from '../../comparison/test/run-comparison.ts'
 
 /** Returns the output for the terminal and the Markdown, each as one line. */
 async function print(source, flags): Promise<readonly string[]> {

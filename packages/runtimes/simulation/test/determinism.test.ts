@@ -9,7 +9,7 @@ import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { plans } from './random-plans.ts'
-import { historyText, play } from './play-plan.ts'
+import { historyText, play } from './simulate-plan.ts'
 
 test('another seed gives another history and another fingerprint', () => {
   const actions: Plan['actions'] = [{ at: 5, node: 0, request: 'write', token: 0 }]

@@ -6,7 +6,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play } from './play-plan.ts'
+import { play } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 
 const RUNS = runs(40)

@@ -7,7 +7,7 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
-import { play, type PlayedPlan } from './play-plan.ts'
+import { play, type PlayedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 
 function expectValid(plan: Plan, { verdicts, results, sent, simulation }: PlayedPlan): void {

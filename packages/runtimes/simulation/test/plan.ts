@@ -1,5 +1,5 @@
 /**
- * A plan is a small run as plain data: a cluster, and the requests and faults with their times. `play-plan.ts` runs it
+ * A plan is a small run as plain data: a cluster, and the requests and faults with their times. `simulate-plan.ts` runs it
  * in the simulation, `test/live` on a live cluster.
  */
 

@@ -4,7 +4,7 @@ import type { RandomStream } from '@fourtwelve/simulation'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play, type PlayedPlan } from './play-plan.ts'
+import { play, type PlayedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 
 const KEYS = {

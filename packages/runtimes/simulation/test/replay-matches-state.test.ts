@@ -11,7 +11,7 @@ import { runs } from '../../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs, type Prefix } from './model/known-logs.ts'
 import { observeNodes, type NodeObserver } from './model/node-observer.ts'
 import type { Plan } from './plan.ts'
-import { play } from './play-plan.ts'
+import { play } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 import * as fc from 'fast-check'
 

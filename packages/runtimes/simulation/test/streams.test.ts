@@ -3,7 +3,7 @@
 import { linkId, micros, milliseconds, nodeId, type ApplyRecord, type CommitRecord } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
 import { sampled, type Action, type Plan } from './plan.ts'
-import { play, type PlayedPlan } from './play-plan.ts'
+import { play, type PlayedPlan } from './simulate-plan.ts'
 
 const uniform = (
   max: number,

@@ -13,7 +13,7 @@ import {
   type Measurements,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { planRehearsal } from '../measuring/rehearsal.ts'
+import { planRehearsal } from '../measuring/dry-run.ts'
 
 /**
  * A write and a read that depends on it. Each number is the index of a request in a client's flow (its list of

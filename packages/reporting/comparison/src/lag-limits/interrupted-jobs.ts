@@ -8,9 +8,9 @@ import { micros, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, namesUsedBy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import type { LimitTest } from './limit-test.ts'
-import { rehearse } from '../measuring/rehearsal.ts'
+import { rehearse } from '../measuring/dry-run.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
-import { APART, listPrepared, putOff, separate, startLagAt } from './unlucky-jobs.ts'
+import { APART, listPrepared, putOff, separate, startLagAt } from './worst-case-jobs.ts'
 
 /** A hand-over puts the write and the read in order. Its name has a space, so no scenario file can use it. */
 const INTERRUPTION = 'other write'

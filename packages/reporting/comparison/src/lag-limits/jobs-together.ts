@@ -8,7 +8,7 @@ import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
-import { rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { rehearse, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
 
 const JOBS_TOGETHER = 3

@@ -1,6 +1,6 @@
 /**
  * Finds the highest lag at which all jobs still work. A sample of random jobs would miss rare failures, so the search
- * simulates jobs with the worst possible timing and routing (see unlucky-jobs.ts). That search is exact for one job
+ * simulates jobs with the worst possible timing and routing (see worst-case-jobs.ts). That search is exact for one job
  * alone. Limit tests then try to refute its result with several jobs, and with the outages of the file.
  */
 
@@ -13,7 +13,7 @@ import type { LimitTest, Weakness } from './limit-test.ts'
 import { listOutageTests } from './outage-jobs.ts'
 import type { JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
-import { planUnluckyJobs } from './unlucky-jobs.ts'
+import { planUnluckyJobs } from './worst-case-jobs.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
 export type LagLimit = Micros | 'any'

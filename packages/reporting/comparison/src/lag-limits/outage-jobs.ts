@@ -8,9 +8,9 @@ import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
-import { rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { rehearse, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
-import { putOff } from './unlucky-jobs.ts'
+import { putOff } from './worst-case-jobs.ts'
 
 /** These faults only change the lag, and `findWorstLag` accounts for them. */
 const LAG_FAULTS: readonly string[] = ['lag', 'spike', 'hold', 'release', 'slow-apply', 'slow-disk']

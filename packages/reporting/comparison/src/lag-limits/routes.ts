@@ -1,8 +1,8 @@
 /** Lists the ways in which a load balancer can divide a job's requests between the active node and a standby. */
 
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { rehearse } from '../measuring/rehearsal.ts'
-import { pinJob } from './unlucky-jobs.ts'
+import { rehearse } from '../measuring/dry-run.ts'
+import { pinJob } from './worst-case-jobs.ts'
 
 /** The requests from the index `from` up to, but not including, `until` go to the standby. */
 export interface Route {

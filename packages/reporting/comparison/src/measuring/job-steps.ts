@@ -2,7 +2,7 @@
 
 import { seconds, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { valueAt, type Exchange, type Given } from '@fourtwelve/scenario'
-import type { LoginRole } from '../lines/index.ts'
+import type { LoginRole } from '../snippets/index.ts'
 
 export interface Login {
   readonly kind: 'login'

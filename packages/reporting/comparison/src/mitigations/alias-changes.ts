@@ -2,7 +2,7 @@
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import { rehearse } from '../measuring/rehearsal.ts'
+import { rehearse } from '../measuring/dry-run.ts'
 
 /** The claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes that differ from one job to the next. */
 const CLAIM_OF_A_JOB =

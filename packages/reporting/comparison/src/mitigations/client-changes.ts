@@ -10,7 +10,7 @@ import {
 } from '@fourtwelve/client'
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { LINES, writeSidecarLines, type Snippet } from '../lines/index.ts'
+import { LINES, writeSidecarLines, type Snippet } from '../snippets/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { findOwner, listPrograms } from '../workloads/situation.ts'
 import type { Feature } from '../workloads/versions.ts'

@@ -4,9 +4,9 @@ import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type 
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import type { FlowRequest, Given, Scenario } from '@fourtwelve/scenario'
 import { formatMountPath, USERS_MOUNT, type Login } from '../measuring/job-steps.ts'
-import { writeBatchRoleLines, type LoginRole, type Snippet } from '../lines/index.ts'
+import { writeBatchRoleLines, type LoginRole, type Snippet } from '../snippets/index.ts'
 import type { NotApplicable } from './mitigation.ts'
-import { hasStep, rehearse } from '../measuring/rehearsal.ts'
+import { hasStep, rehearse } from '../measuring/dry-run.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 const NO_LOGIN: NotApplicable = { reason: 'no job logs in successfully' }

@@ -5,8 +5,8 @@
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeCure } from '../workloads/kept-connections.ts'
-import { LINES, type Snippet } from '../lines/index.ts'
-import { pointClients } from '../lines/platforms.ts'
+import { LINES, type Snippet } from '../snippets/index.ts'
+import { pointClients } from '../snippets/platforms.ts'
 import { findPlatform } from '../workloads/situation.ts'
 import { getSituation } from '../workloads/workload.ts'
 

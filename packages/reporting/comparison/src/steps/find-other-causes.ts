@@ -2,7 +2,7 @@
 
 import { isBaseline } from '../mitigations/mitigation.ts'
 import type { MitigationResult } from '../recommending/rank.ts'
-import { removeLag } from '../measuring/rehearsal.ts'
+import { removeLag } from '../measuring/dry-run.ts'
 import { NO_JOBS, type JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import type { Workload } from '../workloads/workload.ts'

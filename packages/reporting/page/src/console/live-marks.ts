@@ -1,8 +1,8 @@
 /** Draws the requests of the last seconds as marks on the lanes. Where marks would crowd, some are left out. */
 
 import type { NodeId } from '@fourtwelve/protocol'
-import type { Geometry } from '../loom/geometry.ts'
-import { MARK_SPACE } from '../loom/marks.ts'
+import type { Geometry } from '../timeline/geometry.ts'
+import { MARK_SPACE } from '../timeline/marks.ts'
 import { hasFailed, isOutdated, isRefused, type RecordedRequest, type Recording } from '../recording/recording.ts'
 
 interface Refusal {

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import { hasFailed, isOutdated, type RecordedRequest } from '../recording/recording.ts'
-import { explainRefusal } from './live-loom.tsx'
+import { explainRefusal } from './live-timeline.tsx'
 import { drawDiamond } from './live-marks.ts'
 
 const COLUMNS = 25

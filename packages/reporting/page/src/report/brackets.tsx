@@ -1,10 +1,10 @@
 /** Faults, as brackets below the lanes of their nodes. */
 
 import type { JSX } from 'preact'
-import type { Geometry } from '../loom/geometry.ts'
-import { FLAG_WIDTH, flagTop } from '../loom/shapes.tsx'
-import type { Story } from '../loom/story.ts'
-import { textWidth } from '../loom/text-width.ts'
+import type { Geometry } from '../timeline/geometry.ts'
+import { FLAG_WIDTH, flagTop } from '../timeline/shapes.tsx'
+import type { Story } from '../timeline/story.ts'
+import { textWidth } from '../timeline/text-width.ts'
 import type { Recording } from '../recording/recording.ts'
 import { lastingFaults } from './lasting-faults.ts'
 

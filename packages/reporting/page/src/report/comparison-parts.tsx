@@ -3,7 +3,7 @@
 import type { JSX } from 'preact'
 import { ClientTable, type ClientTableProps } from '../frame/client-table.tsx'
 import { SweepProgress } from '../lag/sweep-progress.tsx'
-import { MarkIcon } from '../loom/shapes.tsx'
+import { MarkIcon } from '../timeline/shapes.tsx'
 import { Legend } from '../playground/legend.tsx'
 import { selectShown, type ComparisonState } from './comparison-store.ts'
 import { ComparisonTable } from './comparison-table.tsx'

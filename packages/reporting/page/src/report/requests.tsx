@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import { formatTime } from '../frame/format.ts'
-import { explainStaleRead } from '../loom/steps.ts'
+import { explainStaleRead } from '../timeline/steps.ts'
 import { isOutdated, isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
 import type { JobPart } from './job-part.ts'

@@ -1,7 +1,7 @@
 /** The report of one run: what happened, and the scenario to run it again. */
 
 import type { Scenario } from '@fourtwelve/scenario'
-import type { ZoneKinds } from '../loom/marks.ts'
+import type { ZoneKinds } from '../timeline/marks.ts'
 import type { RecordedJob, Recording } from '../recording/recording.ts'
 
 export interface RunData {

@@ -4,7 +4,7 @@ import { batch, computed, effect, signal, type ReadonlySignal, type Signal } fro
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/handle-lag.ts'
 import { isKept, listWorstJobs } from '../recording/worst-job.ts'
-import type { ZoneKinds } from '../loom/marks.ts'
+import type { ZoneKinds } from '../timeline/marks.ts'
 import { listAnswers, type Answer, type AnswerKey } from '../simulator/answers.ts'
 import {
   firstProblem,

@@ -1,7 +1,7 @@
 /** The mitigations that the playground offers, which are the common choices. `compare` has more. */
 
 import type { DialectName } from '@fourtwelve/protocol'
-import type { ZoneKinds } from '../loom/marks.ts'
+import type { ZoneKinds } from '../timeline/marks.ts'
 
 type VaultKey = 'retry' | 'index' | 'token' | 'proxy' | 'batch' | 'sticky'
 type OpenBaoKey = 'disable' | 'strong' | 'shared' | 'forward' | 'fail' | 'await' | 'wait'

@@ -12,7 +12,7 @@ import {
 } from '@fourtwelve/comparison'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import type { ZoneKinds } from '../loom/marks.ts'
+import type { ZoneKinds } from '../timeline/marks.ts'
 import { createRecorder } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
 import { zoneKindsOf } from './zone-kinds.ts'

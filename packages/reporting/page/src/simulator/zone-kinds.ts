@@ -3,7 +3,7 @@
 import { CLIENT_PRESETS, type ClientPolicy } from '@fourtwelve/client'
 import type { ServerConfig } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import type { ZoneKinds } from '../loom/marks.ts'
+import type { ZoneKinds } from '../timeline/marks.ts'
 
 /** The result depends on the server's configuration and on the scenario's first client. */
 export function zoneKindsOf({ server, clients }: Scenario): ZoneKinds {

@@ -27,7 +27,7 @@ import {
 import type { Plan } from '../plan/check-scenario.ts'
 import { isSeen, listUnchecked } from '../plan/observable.ts'
 import type { Connection } from '../remote/connect.ts'
-import type { Played } from '../remote/play.ts'
+import type { Played } from '../remote/run-remotely.ts'
 import type { Remains } from '../remote/inventory.ts'
 import { findCaveat } from './caveat.ts'
 

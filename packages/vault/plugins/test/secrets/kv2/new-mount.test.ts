@@ -1,7 +1,7 @@
 /** docs/vault/secrets.md#new-kv2-mount */
 
 import { expect, test } from 'vitest'
-import { failures, play } from '../../../../../checking/scenario/test/play-scenario.ts'
+import { failures, play } from '../../../../../checking/scenario/test/simulate-text.ts'
 
 const WAITS = { status: 400, error: 'Waiting for the primary to upgrade' }
 const APPLIED = { wait: '100ms' }

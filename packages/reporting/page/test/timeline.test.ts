@@ -3,10 +3,10 @@
 import { ANSWERS, listAnswers, simulate, type Recording } from '@fourtwelve/page'
 import { nodeId } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import { createGeometry, DESKTOP, PHONE, type Geometry } from '../dist/loom/geometry.js'
-import type { Label, ZoneKinds } from '../dist/loom/marks.js'
-import { usableTokenTime } from '../dist/loom/steps.js'
-import { tellStory, type Story } from '../dist/loom/story.js'
+import { createGeometry, DESKTOP, PHONE, type Geometry } from '../dist/timeline/geometry.js'
+import type { Label, ZoneKinds } from '../dist/timeline/marks.js'
+import { usableTokenTime } from '../dist/timeline/steps.js'
+import { tellStory, type Story } from '../dist/timeline/story.js'
 import { activeAt, appliedAt, lastWritten, requestsOf } from '../dist/recording/recording.js'
 
 const KINDS: ZoneKinds = { token: 'bad', write: 'old' }

@@ -2,9 +2,9 @@
 
 import type { ClusterStatus } from '@fourtwelve/runtime-contract'
 import type { JSX } from 'preact'
-import { createGeometry, DESKTOP, PHONE, type Geometry } from '../loom/geometry.ts'
-import { HEAD_WIDTH, LaneHead } from '../loom/shapes.tsx'
-import { drawThreads, drawTicks, missingAt, pathOf } from '../loom/threads.ts'
+import { createGeometry, DESKTOP, PHONE, type Geometry } from '../timeline/geometry.ts'
+import { HEAD_WIDTH, LaneHead } from '../timeline/shapes.tsx'
+import { drawThreads, drawTicks, missingAt, pathOf } from '../timeline/threads.ts'
 import { activeAt, isRefused, lastWritten, type RecordedRequest, type Recording } from '../recording/recording.ts'
 import { activeSpans, stopsOf } from './lane-states.ts'
 import { markRequests } from './live-marks.ts'

@@ -5,7 +5,7 @@ import { createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
 import { micros, seconds, type CryptoPort, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import { createSimulation, createFakeCrypto, type Simulation, type RandomStream } from '@fourtwelve/simulation'
 import { configOf, constant, GIVEN, lagOf, type Plan } from './plan.ts'
-import { playActions } from './play-actions.ts'
+import { playActions } from './run-actions.ts'
 
 export interface PlayedPlan {
   readonly simulation: Simulation

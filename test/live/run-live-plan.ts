@@ -13,7 +13,7 @@ import { adaptLiveCluster } from '../../packages/tools/test-cluster/dist/cluster
 import { startScenarioCluster } from '../../packages/tools/test-cluster/dist/cluster/scenario-cluster.js'
 import type { RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { configOf, GIVEN, lagOf, type Plan } from '../../packages/runtimes/simulation/test/plan.ts'
-import { playActions, type PlayedActions } from '../../packages/runtimes/simulation/test/play-actions.ts'
+import { playActions, type PlayedActions } from '../../packages/runtimes/simulation/test/run-actions.ts'
 import { readDisks } from './read-disks.ts'
 
 export interface PlayedLive {

@@ -1,5 +1,5 @@
 /**
- * The one source of the snippets that `compare`, the pages and the documents print for pasting. The tests in test/lines
+ * The one source of the snippets that `compare`, the pages and the documents print for pasting. The tests in test/snippets
  * execute each of them with the real tool, unless it is labeled as not run.
  */
 

@@ -19,7 +19,7 @@ import {
 } from '@fourtwelve/scenario'
 import { findDependencies, findSharedReads, type Dependencies } from './dependencies.ts'
 import type { JobStep } from '../measuring/job-steps.ts'
-import { planRehearsal, playOnce, rehearse, removeFaults } from '../measuring/rehearsal.ts'
+import { planRehearsal, playOnce, rehearse, removeFaults } from '../measuring/dry-run.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 import { changeLags } from '../workloads/workload.ts'
 

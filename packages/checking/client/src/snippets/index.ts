@@ -1,5 +1,5 @@
 /**
- * Collects the code and configuration snippets that users paste into their programs. The tests in test/lines run each
+ * Collects the code and configuration snippets that users paste into their programs. The tests in test/snippets run each
  * snippet with the real tool.
  */
 

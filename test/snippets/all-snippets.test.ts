@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import * as source from '../../packages/reporting/comparison/dist/lines/index.js'
+import * as source from '../../packages/reporting/comparison/dist/snippets/index.js'
 
 const { LINES, ...writers } = source
 
