@@ -3,7 +3,7 @@
 import type { JsonObject } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { pathInNamespace } from '../packages/runtimes/http/dist/server/request-headers.js'
-import { play } from '../packages/checking/scenario/test/simulate-text.ts'
+import { simulateText } from '../packages/checking/scenario/test/simulate-text.ts'
 import type { PathSpec } from '../packages/vault/node/dist/backend/path-spec.js'
 import { listApiPaths } from '../packages/vault/node/dist/index.js'
 import { CATALOG } from '../packages/vault/plugins/dist/index.js'
@@ -50,7 +50,7 @@ test.each<[string, JsonObject]>([
   ['a token in the body', { body: { token: '${fresh}' } }],
 ])('every path that gets %s that a standby has not applied satisfies the invariants', (_, request) => {
   const steps = [...SETUP, ...requests.map((row) => ({ ...row, ...request }))]
-  const { invariants, replies } = play(JSON.stringify({ topology: { standbys: 1 }, steps }))
+  const { invariants, replies } = simulateText(JSON.stringify({ topology: { standbys: 1 }, steps }))
   expect(invariants.flatMap(({ counterexample }) => counterexample?.explanation ?? [])).toEqual([])
   expect(replies.filter(({ status }) => status === 412).length).toBeGreaterThan(3)
 })

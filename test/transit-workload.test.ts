@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { play } from '../packages/checking/scenario/test/simulate-text.ts'
+import { simulateText } from '../packages/checking/scenario/test/simulate-text.ts'
 
 const MANUAL = readFileSync(new URL('../docs/vault/secrets.md', import.meta.url), 'utf8')
 const [, JOBS = ''] = /transit\.yaml[^]*?```yaml\n([^]*?)```/.exec(MANUAL) ?? []
@@ -11,7 +11,9 @@ test.each([
   ['300ms', true],
   ['0s', false],
 ])('with a lag of %s, a job fails to decrypt: %s', (lag, fails) => {
-  const { replies } = play(JOBS.replace('300ms', lag).replace('topology:', 'network: { client: 5ms }\ntopology:'))
+  const { replies } = simulateText(
+    JOBS.replace('300ms', lag).replace('topology:', 'network: { client: 5ms }\ntopology:'),
+  )
   expect(replies.length).toBeGreaterThan(60)
   expect(new Set(replies.map(({ status }) => status))).toEqual(new Set(fails ? [200, 400] : [200]))
 })

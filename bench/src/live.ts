@@ -3,7 +3,7 @@
  * from this process, which competes with the servers for CPU: the ratio is more reliable than the absolute numbers.
  */
 
-import { CONNECTIONS, forMs, playRound, type Request, type Server } from '@fourtwelve/benchmark/measuring/load'
+import { CONNECTIONS, forMs, runRound, type Request, type Server } from '@fourtwelve/benchmark/measuring/load'
 import { BATCH, LOOKUP, SERVICE, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
 import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
@@ -52,7 +52,7 @@ export async function measureLive(options: LiveOptions): Promise<readonly Sectio
     },
     { title: 'Batch tokens', request: BATCH, server, rivals: real },
   ]
-  return [...(await playContests(contests, options)), ...listMissingRivals().map((title) => ({ title, rows: [] }))]
+  return [...(await runContests(contests, options)), ...listMissingRivals().map((title) => ({ title, rows: [] }))]
 }
 
 /** Measures any running Vault or OpenBao. The tokens that it creates are children of `token`. */
@@ -63,22 +63,22 @@ export async function measureServer(address: string, token: string, options: Liv
     { title: 'Batch tokens', request: BATCH, server, rivals: {} },
     { title: 'Lookups', request: LOOKUP, server: await withNewToken(server, SERVICE), rivals: {} },
   ]
-  return playContests(contests, options)
+  return runContests(contests, options)
 }
 
-async function playContests(contests: readonly Contest[], { rounds, only }: LiveOptions): Promise<readonly Section[]> {
+async function runContests(contests: readonly Contest[], { rounds, only }: LiveOptions): Promise<readonly Section[]> {
   const sections: Section[] = []
   for (const contest of contests.filter(({ title }) => title.toLowerCase().includes(only.toLowerCase())))
-    sections.push(await playContest(contest, rounds))
+    sections.push(await runContest(contest, rounds))
   return sections
 }
 
-async function playContest({ title, request, server, rivals }: Contest, rounds: number): Promise<Section> {
+async function runContest({ title, request, server, rivals }: Contest, rounds: number): Promise<Section> {
   showProgress(title)
-  const play = async (one: Server, ms: number): Promise<number> => (await playRound(one, request, forMs(ms))).perSecond
+  const run = async (one: Server, ms: number): Promise<number> => (await runRound(one, request, forMs(ms))).perSecond
   const servers = [server, ...Object.values(rivals)]
-  for (const one of servers) await play(one, WARM_UP_MS)
-  const [own, ...others] = await takeTurns(rounds, servers, (one) => play(one, ROUND_MS))
+  for (const one of servers) await run(one, WARM_UP_MS)
+  const [own, ...others] = await takeTurns(rounds, servers, (one) => run(one, ROUND_MS))
   const names = others.length === 0 ? ['requests'] : Object.keys(rivals)
   return {
     title: `${title}, ${CONNECTIONS} connections.${others.length === 0 ? '' : ' Rival:'}`,

@@ -1,6 +1,6 @@
 /** One live node with many tokens: its memory, its restart, and whether it stalls when many of them end at once. */
 
-import { ask, forMs, forRequests, playRound, type Server } from '@fourtwelve/benchmark/measuring/load'
+import { ask, forMs, forRequests, runRound, type Server } from '@fourtwelve/benchmark/measuring/load'
 import { countTokens, create, LOOKUP, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
 import { figuresOf, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
@@ -46,7 +46,7 @@ async function fill(versions: readonly Version[], tokens: number): Promise<reado
     const cluster = await startNode({ ...version, env: { ...version.env, ...probe.env } })
     const parent = await withNewToken(cluster.active, create({ policies: ['root'] }))
     // After this warm-up, the code is compiled and the history is full, so only tokens add to the memory.
-    await playRound(cluster.active, create({ ttl: '24h' }), forRequests(TURNS * slice))
+    await runRound(cluster.active, create({ ttl: '24h' }), forRequests(TURNS * slice))
     const bytesBefore = await probe.measure(cluster)
     const ending = 2 * TURNS * slice
     nodes.push({ version, cluster, parent, ending, cpuMicros: [], probe, bytesBefore, stored: 0, bytesAfter: 0 })
@@ -54,7 +54,7 @@ async function fill(versions: readonly Version[], tokens: number): Promise<reado
   for (const isChild of [true, false])
     await takeTurns(2 * TURNS, nodes, async ({ cluster, parent, cpuMicros }) => {
       const request = create({ ttl: isChild ? '24h' : '1h' })
-      cpuMicros.push((await playRound(isChild ? parent : cluster.active, request, forRequests(slice))).cpuMicros)
+      cpuMicros.push((await runRound(isChild ? parent : cluster.active, request, forRequests(slice))).cpuMicros)
     })
   for (const node of nodes) {
     node.bytesAfter = await node.probe.measure(node.cluster)
@@ -107,7 +107,7 @@ async function measureStalls({ version, cluster: { data }, stored, ending, paren
   showProgress('revoking')
   const cluster = await startNode(version, data)
   const { active } = cluster
-  await playRound(active, LOOKUP, forMs(WARM_UP_MS), 1)
+  await runRound(active, LOOKUP, forMs(WARM_UP_MS), 1)
   const revoke = { path: 'auth/token/revoke', body: { token: parent.token } }
   const revokeMs = await slowestDuring(active, ask(active, revoke))
   await expectTokens(active, stored - ending - 1)
@@ -123,7 +123,7 @@ async function measureStalls({ version, cluster: { data }, stored, ending, paren
 async function slowestDuring(server: Server, work: Promise<unknown>): Promise<number> {
   let isDone = false
   const [{ maxMs }] = await Promise.all([
-    playRound(server, LOOKUP, () => !isDone, 1),
+    runRound(server, LOOKUP, () => !isDone, 1),
     work.finally(() => (isDone = true)),
   ])
   return maxMs

@@ -4,7 +4,7 @@
  */
 
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
-import { forMs, forRequests, playRound } from '@fourtwelve/benchmark/measuring/load'
+import { forMs, forRequests, runRound } from '@fourtwelve/benchmark/measuring/load'
 import { countTokens, create, SERVICE } from '@fourtwelve/benchmark/measuring/requests'
 import { median } from '@fourtwelve/benchmark/measuring/result'
 import { FLAT, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
@@ -42,15 +42,15 @@ async function measureLargeNode(tokens: number): Promise<Section> {
   let slowestMs = 0
   for (let percent = 0; percent < 100; percent += 10) {
     showProgress(`creating ${rounded(tokens)} tokens: ${percent}%`)
-    slowestMs = Math.max(slowestMs, (await playRound(large.active, SERVICE, forRequests(10 * hundredth))).maxMs)
+    slowestMs = Math.max(slowestMs, (await runRound(large.active, SERVICE, forRequests(10 * hundredth))).maxMs)
   }
   const bytes = large.memoryBytes()
   const small = await startCluster({ standbys: 0 })
-  await playRound(small.active, SERVICE, forRequests(4 * hundredth))
+  await runRound(small.active, SERVICE, forRequests(4 * hundredth))
   const ratios: number[] = []
   for (let round = 0; round < ROUNDS; round++) {
-    const base = await playRound(small.active, SERVICE, forRequests(hundredth))
-    ratios.push((await playRound(large.active, SERVICE, forRequests(hundredth))).cpuMicros / base.cpuMicros)
+    const base = await runRound(small.active, SERVICE, forRequests(hundredth))
+    ratios.push((await runRound(large.active, SERVICE, forRequests(hundredth))).cpuMicros / base.cpuMicros)
   }
   const rows: readonly Row[] = [
     { name: 'memory without mapped files', value: bytes / MIB, unit: 'MiB' },
@@ -78,7 +78,7 @@ async function soak(minutes: number): Promise<readonly Sample[]> {
   const seconds = (60 * minutes) / STEPS
   const samples: Sample[] = []
   for (let step = 1; step <= STEPS; step++) {
-    const { perSecond } = await playRound(cluster.active, create({ ttl: `${seconds}s` }), forMs(1000 * seconds))
+    const { perSecond } = await runRound(cluster.active, create({ ttl: `${seconds}s` }), forMs(1000 * seconds))
     const tokens = await countTokens(cluster.active)
     const [memoryMib, filesMib] = [Math.round(cluster.memoryBytes() / MIB), Math.round(cluster.fileBytes() / MIB)]
     samples.push({ perSecond: Math.round(perSecond), tokens, memoryMib, filesMib })

@@ -13,7 +13,7 @@ import { promisify } from 'node:util'
 import { BIN } from './clone-cluster.ts'
 import { showProgress } from './result.ts'
 import type { ImportedRow } from './twin-table.ts'
-import { playTraffic, prepareRoles, TRAFFIC, type Counted, type Traffic } from './twin-traffic.ts'
+import { sendTraffic, prepareRoles, TRAFFIC, type Counted, type Traffic } from './twin-traffic.ts'
 
 /**
  * The jobs per second and the duration in seconds for each type of job. With the resulting 500 jobs, a measured share
@@ -50,7 +50,7 @@ async function runCommand(cwd: string, ...words: readonly string[]): Promise<str
 interface Sample {
   /** The folder that contains the sample's audit log and the probe's file. */
   readonly folder: string
-  readonly played: readonly (readonly [Traffic, Counted])[]
+  readonly counts: readonly (readonly [Traffic, Counted])[]
 }
 
 async function recordSamples(parent: string): Promise<readonly Sample[]> {
@@ -66,8 +66,8 @@ async function recordSamples(parent: string): Promise<readonly Sample[]> {
     const folder = join(parent, `sample-${at + 1}`)
     mkdirSync(folder, { recursive: true })
     const start = statSync(log).size
-    const [played] = await Promise.all([
-      Promise.all(kinds.map(async (kind) => [kind, await playTraffic(kind, { ...LOAD, addresses, tokens })] as const)),
+    const [counts] = await Promise.all([
+      Promise.all(kinds.map(async (kind) => [kind, await sendTraffic(kind, { ...LOAD, addresses, tokens })] as const)),
       runCommand(
         folder,
         'probe',
@@ -81,19 +81,19 @@ async function recordSamples(parent: string): Promise<readonly Sample[]> {
       ),
     ])
     writeFileSync(join(folder, 'audit.log'), readFileSync(log).subarray(start))
-    writeFileSync(join(folder, 'counted.json'), JSON.stringify(played))
-    samples.push({ folder, played })
+    writeFileSync(join(folder, 'counted.json'), JSON.stringify(counts))
+    samples.push({ folder, counts })
   }
   await cluster.stop()
   return samples
 }
 
-async function predict({ folder, played }: Sample): Promise<readonly ImportedRow[]> {
+async function predict({ folder, counts }: Sample): Promise<readonly ImportedRow[]> {
   const files = ['audit.log', 'lag.json', '--output', 'mine.yaml', '--force']
   const { clients } = JSON.parse(await runCommand(folder, 'import', ...files, '--json')) as ImportJson
   const flags = ['--only', 'none', '--runs', String(RUNS), '--json']
   const { rows } = JSON.parse(await runCommand(folder, 'compare', 'mine.yaml', ...flags)) as CompareJson
-  return played.map(([{ title, roles }, measured]) => {
+  return counts.map(([{ title, roles }, measured]) => {
     const own = clients.filter(({ role }) => role === roles[0])
     const shares = rows[0]?.by_client.filter(({ name }) => own.some((client) => client.name === name)) ?? []
     const jobs = sum(shares.map((client) => client.jobs))

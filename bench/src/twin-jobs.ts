@@ -11,7 +11,7 @@ export interface Counts {
   readonly oldValue: number
 }
 
-export interface Play {
+export interface JobSettings {
   /** The name of the mitigation whose snippets configure the client. */
   readonly client: string
   /** Each attempt goes to a random one of these addresses, as behind a load balancer. */
@@ -90,10 +90,10 @@ func main() {
 }
 `
 
-export async function buildPlayer(
+export async function buildJobRunner(
   lines: Readonly<Record<string, readonly Snippet[]>>,
-): Promise<(play: Play) => Promise<Counts>> {
+): Promise<(settings: JobSettings) => Promise<Counts>> {
   const program = await buildGoProgram(writeProgram(lines))
-  return async (play) =>
-    JSON.parse((await promisify(execFile)(program, [JSON.stringify(play)], { env: {} })).stdout) as Counts
+  return async (settings) =>
+    JSON.parse((await promisify(execFile)(program, [JSON.stringify(settings)], { env: {} })).stdout) as Counts
 }

@@ -149,7 +149,7 @@ interface Load {
 
 const drawNormal = (): number => Math.sqrt(-2 * Math.log(1 - Math.random())) * Math.cos(2 * Math.PI * Math.random())
 
-export async function playTraffic({ runJob }: Traffic, { addresses, tokens, rate, seconds }: Load): Promise<Counted> {
+export async function sendTraffic({ runJob }: Traffic, { addresses, tokens, rate, seconds }: Load): Promise<Counted> {
   const send: Send = async (token, path, body) => {
     const response = await fetch(`${addresses[Math.floor(Math.random() * addresses.length)]}/v1/${path}`, {
       headers: token === '' ? {} : { 'X-Vault-Token': token },

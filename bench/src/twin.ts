@@ -18,10 +18,10 @@ import {
   applyMitigation,
   builtInWorkload,
   DEFAULT_FLOWS,
-  LINES,
+  SNIPPETS,
   MITIGATIONS,
   NO_JOBS,
-  playRun,
+  simulateRun,
   totalsOf,
   writeCode,
   type Mitigation,
@@ -33,7 +33,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { run } from './command.ts'
 import { showProgress, writeResult } from './result.ts'
 import { measureImported } from './twin-import.ts'
-import { buildPlayer, type Counts } from './twin-jobs.ts'
+import { buildJobRunner, type Counts } from './twin-jobs.ts'
 import { describeLoad, formatImportedTwin, formatTwin, measureSpread, type TwinRow } from './twin-table.ts'
 
 const RATE = 25
@@ -75,10 +75,10 @@ function loadWorkload(lag: string, client: 'go' | 'hvac'): Workload {
 async function predict({ name, lacksRetries }: Case, lag: string): Promise<Counts> {
   const changed = applyMitigation(findMitigation(name), loadWorkload(lag, lacksRetries ? 'hvac' : 'go'))
   if (changed === null) throw new Error(`${name} does not apply`)
-  const play = async (workload: Workload) => totalsOf(runWorkload(workload), workload)
+  const simulateOnce = async (workload: Workload) => totalsOf(runWorkload(workload), workload)
   let totals = NO_JOBS
   for (let nth = 0; measureSpread(totals) > SPREAD_MAX.predicted; nth += 1)
-    totals = addTotals(totals, await playRun(changed, nth, play))
+    totals = addTotals(totals, await simulateRun(changed, nth, simulateOnce))
   return { jobs: totals.jobs, failed: totals.failed, oldValue: totals.oldValue }
 }
 
@@ -94,13 +94,13 @@ async function measureTwin(server: string, jobsMax: number): Promise<Parameters<
   const example = loadWorkload('raft', 'go')
   const plan = (lines: string) => Promise.all([0, 1, 2].map(() => planListener(lines)))
   const [waiting, forwarding] = [
-    await plan(LINES.baoLongerIndexWait.text),
-    await plan(LINES.baoMissingHeaderForward.text),
+    await plan(SNIPPETS.baoLongerIndexWait.text),
+    await plan(SNIPPETS.baoMissingHeaderForward.text),
   ]
-  const [play, usual, withoutReads] = await Promise.all([
-    buildPlayer(Object.fromEntries(MITIGATIONS.openbao.map((one) => [one.name, writeCode(one, example)]))),
+  const [runJobs, usual, withoutReads] = await Promise.all([
+    buildJobRunner(Object.fromEntries(MITIGATIONS.openbao.map((one) => [one.name, writeCode(one, example)]))),
     startRealCluster(BAO, { delayable: true, hcl: (node) => `${waiting[node]?.hcl}${forwarding[node]?.hcl}` }),
-    startRealCluster(BAO, { hcl: () => LINES.baoDisableStandbyReads.text }),
+    startRealCluster(BAO, { hcl: () => SNIPPETS.baoDisableStandbyReads.text }),
   ])
   await Promise.all([usual, withoutReads].map(mountSecrets))
 
@@ -116,7 +116,7 @@ async function measureTwin(server: string, jobsMax: number): Promise<Parameters<
     const how = { client: name, isShared: name.endsWith('-shared'), hasRetries: lacksRetries !== true }
     let sum: Counts = { jobs: 0, failed: 0, oldValue: 0 }
     while (sum.jobs < jobsMax && measureSpread(sum) > SPREAD_MAX.measured) {
-      const { jobs, failed, oldValue } = await play({
+      const { jobs, failed, oldValue } = await runJobs({
         ...where,
         ...how,
         rate: RATE,

@@ -1,7 +1,7 @@
 /** The rows of the table in docs/clients.md: each client as it comes and with our fix, and what `grade` measured. */
 
 import type { ClientPreset, ProgramName } from '@fourtwelve/client'
-import { LINES, writeSidecarLines } from '@fourtwelve/comparison'
+import { SNIPPETS, writeSidecarSnippet } from '@fourtwelve/comparison'
 import type { GradeReport, TrialName, TrialResult } from '@fourtwelve/report'
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -58,20 +58,20 @@ const withSetting = (client: Client, setting: string, name: string): Row => ({
   setting,
   environment: { CLIENT_SETTING: name },
 })
-const withLines = (client: Client, setting: string, lines: string, preset: ClientPreset): Row => ({
+const withSnippet = (client: Client, setting: string, lines: string, preset: ClientPreset): Row => ({
   client,
   setting,
   environment: { CLIENT_LINES: lines },
   preset,
 })
 const withRetries = (client: Client, preset: ClientPreset): Row =>
-  withLines(client, '`VAULT_MAX_RETRIES=5`', LINES.envRetry5.text, preset)
+  withSnippet(client, '`VAULT_MAX_RETRIES=5`', SNIPPETS.envRetry5.text, preset)
 const sidecarRows = (client: Client, kind: 'agent' | 'proxy'): readonly Row[] => [
   { client, setting: AS_IT_COMES },
   {
     client,
     setting: '`enforce_consistency`',
-    environment: { SIDECAR_LINES: writeSidecarLines(kind, 'retry').text },
+    environment: { SIDECAR_SNIPPET: writeSidecarSnippet(kind, 'retry').text },
     preset: `${kind}-retry`,
   },
 ]
@@ -79,8 +79,8 @@ const sidecarRows = (client: Client, kind: 'agent' | 'proxy'): readonly Row[] =>
 export const ROWS: readonly Row[] = [
   plain(HVAC, { program: 'hvac' }),
   { ...withSetting(HVAC, 'the recipe of its manual', 'retry-recipe'), preset: 'hvac-retry' },
-  withLines(HVAC, 'our five retries', LINES.hvacRetry5.text, 'hvac-retry-5'),
-  withLines(HVAC, 'our `X-Vault-Index` and retries', LINES.hvacReadYourWrites.text, 'hvac-read-your-writes'),
+  withSnippet(HVAC, 'our five retries', SNIPPETS.hvacRetry5.text, 'hvac-retry-5'),
+  withSnippet(HVAC, 'our `X-Vault-Index` and retries', SNIPPETS.hvacReadYourWrites.text, 'hvac-read-your-writes'),
   proxied(HVAC),
   plain(GO, { preset: 'go', program: 'go' }),
   { ...withSetting(GO, '`&api.Config{}`', 'bare-config'), preset: 'go-no-retry' },
@@ -111,7 +111,7 @@ const TIMEOUT = '5m'
 export async function gradeRow(row: Row, only: readonly TrialName[] = []): Promise<GradeReport> {
   const { client, isProxied } = row
   const words = isProxied ? [...PROXY.run, ...client.run] : client.run
-  const lines = isProxied ? { SIDECAR_LINES: writeSidecarLines('proxy', 'retry').text } : {}
+  const lines = isProxied ? { SIDECAR_SNIPPET: writeSidecarSnippet('proxy', 'retry').text } : {}
   const flags = ['--config', CONFIG, '--timeout', TIMEOUT, ...only.flatMap((name) => ['--only', name])]
   // A compiled program does not show that it is the user's own.
   if (client === GO) flags.push('--client', 'go')

@@ -1,6 +1,6 @@
 /** Grades some clients again in some trials. All of them are too many for CI: see all-grades.long.test.ts. */
 
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import type { TrialName } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
@@ -64,5 +64,5 @@ describe.concurrent('grade', { timeout: BUILD_MS_MAX }, () => {
 
 test('the Go program has our lines', () => {
   const program = readFileSync(new URL('go/main.go', import.meta.url), 'utf8')
-  expect(program.replaceAll('\t', '')).toContain(LINES.goReadYourWritesRetry5.text)
+  expect(program.replaceAll('\t', '')).toContain(SNIPPETS.goReadYourWritesRetry5.text)
 })

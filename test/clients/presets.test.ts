@@ -27,11 +27,9 @@ function listWaits(preset: ClientPolicy, method: 'GET' | 'POST', status: number,
 const sum = (waits: readonly number[]) => waits.reduce((total, wait) => total + wait, 0)
 const passIf = (holds: boolean) => (holds ? 'pass' : 'fail')
 
-const PLAYED = ROWS.flatMap((row) =>
-  row.preset === undefined ? [] : [{ name: nameRow(row), preset: row.preset, row }],
-)
+const CASES = ROWS.flatMap((row) => (row.preset === undefined ? [] : [{ name: nameRow(row), preset: row.preset, row }]))
 
-describe.each(PLAYED)('$name is the preset $preset', ({ preset, row }) => {
+describe.each(CASES)('$name is the preset $preset', ({ preset, row }) => {
   const policy = CLIENT_PRESETS[preset]
 
   test('in the trials', () => {

@@ -79,9 +79,9 @@ describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
       const env = { ...cleanEnvironment(), CLIENT_TASK: 'job' }
       const { trials } = await grade(['--config', CONFIG, '--only', 'new-token'], nodeVault.run, env)
       expect(trials['new-token']?.error_line).toContain('required index state not present')
-      const SIDECAR_LINES = trials['new-token']?.fix?.lines?.text.replace(/listener "tcp" {[^}]*}/, '')
+      const SIDECAR_SNIPPET = trials['new-token']?.fix?.lines?.text.replace(/listener "tcp" {[^}]*}/, '')
       expect(
-        (await grade(['--config', CONFIG], [...PROXY.run, ...nodeVault.run], { ...env, SIDECAR_LINES })).code,
+        (await grade(['--config', CONFIG], [...PROXY.run, ...nodeVault.run], { ...env, SIDECAR_SNIPPET })).code,
       ).toBe(0)
     })
 
@@ -94,7 +94,7 @@ describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
       const flags = ['--only', 'step-down', '--tls', '--no-token', '--real-server', 'vault', '--setup', setup]
       // The test's Proxy has a listener on a free port, in place of the printed one.
       const configuration = CERTIFICATE_PROXY.text.replace(/listener "tcp" {[^}]*}/, '')
-      const env = { ...cleanEnvironment(), FOLDER: folder, SIDECAR_LINES: configuration }
+      const env = { ...cleanEnvironment(), FOLDER: folder, SIDECAR_SNIPPET: configuration }
       const inFolder = ['sh', '-c', 'cd "$FOLDER" && exec "$@"', 'sh']
       const login = 'curl -sf -o /dev/null -d {} "$VAULT_ADDR/v1/auth/cert/login"'
       const direct = `${login} --cacert "$VAULT_CACERT" --cert client.pem --key client-key.pem`

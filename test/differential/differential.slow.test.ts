@@ -8,10 +8,10 @@ import { describe, expect, test } from 'vitest'
 import { IS_LONG, runs } from '../random-runs.ts'
 import { lacks } from '../skip.ts'
 import { AREAS } from './areas/all-areas.ts'
-import { play } from './run-sequence.ts'
+import { runSequence } from './run-sequence.ts'
 import { findReferee } from './referees.ts'
 import { operationsOf } from './registry.ts'
-import { comparisonText, playedText } from './report.ts'
+import { comparisonText, describeOutcomes } from './report.ts'
 import { search } from './search.ts'
 import { parseSequence } from './sequence.ts'
 import { useServers } from './start-servers.ts'
@@ -33,9 +33,9 @@ describe.skipIf(lacks(referee.program, 'version'))(`compared with ${referee.name
 
   if (DIFFERENTIAL_SEQUENCE !== undefined)
     test('a given sequence gets the same answers', async () => {
-      const played = await play(getServers(), parseSequence(readFileSync(DIFFERENTIAL_SEQUENCE, 'utf8')))
-      console.info(playedText(played))
-      expect(played.filter(({ differences }) => differences.length > 0).length).toBe(0)
+      const result = await runSequence(getServers(), parseSequence(readFileSync(DIFFERENTIAL_SEQUENCE, 'utf8')))
+      console.info(describeOutcomes(result))
+      expect(result.filter(({ differences }) => differences.length > 0).length).toBe(0)
     })
   else
     test('random requests get the same answers', async () => {

@@ -28,7 +28,7 @@ export async function startPeer(): Promise<Peer> {
       if (first === null) return
       socket.unshift(first)
       // PostgreSQL's first message starts with its length.
-      if (first[0] === 0) playPostgres(socket)
+      if (first[0] === 0) imitatePostgres(socket)
       else kubernetes.emit('connection', socket)
     })
   })
@@ -68,7 +68,7 @@ const GREETING = [
 ]
 
 /** Answers the messages of PostgreSQL's protocol 3.0. No statement returns a row. */
-function playPostgres(socket: Socket): void {
+function imitatePostgres(socket: Socket): void {
   let pending = Buffer.alloc(0)
   let isGreeted = false
   let parameters = 0

@@ -2,13 +2,13 @@
 
 import { expect, test } from 'vitest'
 import type { Difference } from './compare-answers.ts'
-import type { PlayedStep } from './run-sequence.ts'
+import type { StepOutcome } from './run-sequence.ts'
 import { REASONS, repeatForReasons } from './repetitions.ts'
 
 const [CLOCK, RACE] = REASONS.map(({ name }) => name)
 const OK = { status: 200, body: null }
 
-const stepWith = (differences: readonly Difference[], real: PlayedStep['real'] = OK): PlayedStep => ({
+const stepWith = (differences: readonly Difference[], real: StepOutcome['real'] = OK): StepOutcome => ({
   step: { request: { method: 'GET', path: 'auth/token/lookup-self', token: 'root' } },
   real,
   ours: OK,
@@ -17,10 +17,10 @@ const stepWith = (differences: readonly Difference[], real: PlayedStep['real'] =
 })
 
 /** The first `times` sendings return these steps, and later ones agree. Each sending takes `ms`. */
-async function send(steps: readonly PlayedStep[], ms: number, times = 1) {
+async function send(steps: readonly StepOutcome[], ms: number, times = 1) {
   const repeated: (readonly string[])[] = []
   let now = 0
-  const played = await repeatForReasons(
+  const result = await repeatForReasons(
     async () => {
       now += ms
       return repeated.length < times ? steps : [stepWith([])]
@@ -28,7 +28,7 @@ async function send(steps: readonly PlayedStep[], ms: number, times = 1) {
     (reasons) => repeated.push(reasons),
     () => now,
   )
-  return { repeated, differences: played.flatMap(({ differences }) => differences) }
+  return { repeated, differences: result.flatMap(({ differences }) => differences) }
 }
 
 const ROUNDED: Difference = { at: 'answer', real: '400 more than 59m59s', ours: '400 more than 1h0m0s' }

@@ -6,12 +6,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parseSeconds } from '../../packages/vault/sdk/dist/formats/index.js'
 import type { Difference } from './compare-answers.ts'
-import type { PlayedStep } from './run-sequence.ts'
+import type { StepOutcome } from './run-sequence.ts'
 
 interface Reason {
   readonly name: string
   /** `ticks` is how often the clock reached a new second while the sequence was sent. */
-  explains(difference: Difference, step: PlayedStep, ticks: number, sequence: readonly PlayedStep[]): boolean
+  explains(difference: Difference, step: StepOutcome, ticks: number, sequence: readonly StepOutcome[]): boolean
 }
 
 export const REASONS: readonly Reason[] = [
@@ -38,26 +38,26 @@ const SENDINGS_MAX = 4
 
 /** Sends a sequence until no reason explains its differences. `onRepeat` gets the reasons for each repetition. */
 export async function repeatForReasons(
-  send: () => Promise<readonly PlayedStep[]>,
+  send: () => Promise<readonly StepOutcome[]>,
   onRepeat: (reasons: readonly string[]) => void,
   now: () => number = Date.now,
-): Promise<readonly PlayedStep[]> {
+): Promise<readonly StepOutcome[]> {
   const readSecond = (): number => Math.floor(now() / 1_000)
   for (let sendings = 1; ; sendings++) {
     const began = readSecond()
-    const played = await send()
-    const reasons = findReasons(played, readSecond() - began)
-    if (reasons.length === 0 || sendings === SENDINGS_MAX) return played
+    const result = await send()
+    const reasons = findReasons(result, readSecond() - began)
+    if (reasons.length === 0 || sendings === SENDINGS_MAX) return result
     onRepeat(reasons)
   }
 }
 
 /** Returns no reasons if nothing differs, or if one of the differences has no reason. */
-function findReasons(played: readonly PlayedStep[], ticks: number): readonly string[] {
+function findReasons(result: readonly StepOutcome[], ticks: number): readonly string[] {
   const names = new Set<string>()
-  for (const step of played) {
+  for (const step of result) {
     for (const difference of step.differences) {
-      const reason = REASONS.find((one) => one.explains(difference, step, ticks, played))
+      const reason = REASONS.find((one) => one.explains(difference, step, ticks, result))
       if (reason === undefined) return []
       names.add(reason.name)
     }
@@ -66,7 +66,7 @@ function findReasons(played: readonly PlayedStep[], ticks: number): readonly str
 }
 
 /** Lists the placeholders, such as `${a_accessor}`, of wrapping tokens and other tokens that have a use limit. */
-function listLimitedTokens(steps: readonly PlayedStep[]): readonly string[] {
+function listLimitedTokens(steps: readonly StepOutcome[]): readonly string[] {
   return steps
     .filter(({ real }) => /"num_uses":[1-9]|"wrap_info":\{/.test(JSON.stringify(real.body)))
     .flatMap(({ step }) => Object.keys(step.save ?? {}).map((name) => `\${${name}}`))
@@ -78,7 +78,7 @@ const TOKEN_NOT_FOUND = /invalid accessor|bad token|token not found|No token fou
 function isKnownOnlyToVault(
   placeholders: readonly string[],
   { at, real, ours }: Difference,
-  played: PlayedStep,
+  result: StepOutcome,
 ): boolean {
   const namesToken = (value: unknown): boolean =>
     placeholders.some((name) => JSON.stringify(value ?? null).includes(name))
@@ -88,9 +88,9 @@ function isKnownOnlyToVault(
       ours,
     )
   return (
-    namesToken(played.step.request.body) &&
-    TOKEN_NOT_FOUND.test(JSON.stringify(played.ours.body)) &&
-    !TOKEN_NOT_FOUND.test(JSON.stringify(played.real.body))
+    namesToken(result.step.request.body) &&
+    TOKEN_NOT_FOUND.test(JSON.stringify(result.ours.body)) &&
+    !TOKEN_NOT_FOUND.test(JSON.stringify(result.real.body))
   )
 }
 

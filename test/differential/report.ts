@@ -1,7 +1,7 @@
 /** What a comparison found, as text. */
 
 import { mkdirSync, writeFileSync } from 'node:fs'
-import type { PlayedStep } from './run-sequence.ts'
+import type { StepOutcome } from './run-sequence.ts'
 import type { Referee } from './referees.ts'
 import { REASONS } from './repetitions.ts'
 import type { Comparison, Counts, Kind } from './search.ts'
@@ -62,8 +62,8 @@ function kindLines({ difference: { at, real, ours }, sequence, times }: Kind, in
 const short = (text: string): string => (text.length > LINE_MAX ? `${text.slice(0, LINE_MAX)}...` : text)
 
 /** Every request of a sequence with both answers. */
-export const playedText = (played: readonly PlayedStep[]): string =>
-  played
+export const describeOutcomes = (result: readonly StepOutcome[]): string =>
+  result
     .flatMap(({ step, real, ours, differences, rows }) => [
       '',
       stepText(step),

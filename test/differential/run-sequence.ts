@@ -18,7 +18,7 @@ export interface Servers {
   readonly startedAt: number
 }
 
-export interface PlayedStep {
+export interface StepOutcome {
   readonly step: Step
   readonly real: Answer
   readonly ours: Answer
@@ -43,7 +43,7 @@ let runs = 0
  * Steps that use a value which was never saved are left out. Ends when only one server has succeeded: from there on
  * their states differ.
  */
-export async function play(servers: Servers, sequence: Sequence): Promise<readonly PlayedStep[]> {
+export async function runSequence(servers: Servers, sequence: Sequence): Promise<readonly StepOutcome[]> {
   const { referee, peer, real, ours, startedAt } = servers
   const run = runName((runs += 1))
   const side = (server: Server): Side => ({
@@ -57,7 +57,7 @@ export async function play(servers: Servers, sequence: Sequence): Promise<readon
     ]),
   })
   const [left, right] = [side(real), side(ours)]
-  const played: PlayedStep[] = []
+  const result: StepOutcome[] = []
   for (const step of sequence) {
     const [realRequest, ourRequest] = [fillRequest(step.request, left.saved), fillRequest(step.request, right.saved)]
     if (realRequest === null || ourRequest === null) continue
@@ -67,12 +67,12 @@ export async function play(servers: Servers, sequence: Sequence): Promise<readon
     const explained = all.map((difference) => findRow(referee.rows, step, difference))
     const differences = all.filter((_, at) => explained[at] === null)
     const rows = [...explained.filter((row) => row !== null), ...(unwarned === own ? [] : [WARNED])]
-    played.push({ step, real: theirs, ours: own, differences, rows })
+    result.push({ step, real: theirs, ours: own, differences, rows })
     if (isSuccess(theirs) !== isSuccess(own)) break
   }
-  for (const step of resetsOf(played.map((one) => one.step)))
+  for (const step of resetsOf(result.map((one) => one.step)))
     await Promise.all([left, right].map((one) => one.server.send(fillRequest(step.request, one.saved) ?? step.request)))
-  return played
+  return result
 }
 
 /** The normalized answer. Saves the values that the step names. */

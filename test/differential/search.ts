@@ -2,7 +2,7 @@
 
 import type { Area } from './areas/area.ts'
 import { isSuccess, type Difference } from './compare-answers.ts'
-import { play, type PlayedStep, type Servers } from './run-sequence.ts'
+import { runSequence, type StepOutcome, type Servers } from './run-sequence.ts'
 import { findOperations, type Operation } from './registry.ts'
 import { repeatForReasons } from './repetitions.ts'
 import type { Sequence } from './sequence.ts'
@@ -72,17 +72,17 @@ export async function search(servers: Servers, { areas, seed, requests }: Search
   for (const sequence of drawSequences(areas, seed)) {
     if (found.total.requests >= requests) break
     found.sequences += 1
-    const played = await repeatForReasons(() => play(servers, sequence), countRepetition)
-    for (const name of count(found, played)) await shrinkKind(servers, found.kinds, name)
+    const result = await repeatForReasons(() => runSequence(servers, sequence), countRepetition)
+    for (const name of count(found, result)) await shrinkKind(servers, found.kinds, name)
   }
   return found
 }
 
 /** Returns the kinds that were not known. */
-function count(found: Comparison, played: readonly PlayedStep[]): readonly string[] {
+function count(found: Comparison, result: readonly StepOutcome[]): readonly string[] {
   const names: string[] = []
-  const operations = findOperations(played.map(({ step }) => step))
-  for (const [at, one] of played.entries()) {
+  const operations = findOperations(result.map(({ step }) => step))
+  for (const [at, one] of result.entries()) {
     const { real, ours, differences, rows } = one
     for (const counts of countsOf(found, operations[at])) {
       counts.requests += 1
@@ -96,7 +96,7 @@ function count(found: Comparison, played: readonly PlayedStep[]): readonly strin
       if (known !== undefined) known.times += 1
       else {
         names.push(name)
-        found.kinds.set(name, { difference, sequence: played.slice(0, at + 1).map(({ step }) => step), times: 1 })
+        found.kinds.set(name, { difference, sequence: result.slice(0, at + 1).map(({ step }) => step), times: 1 })
       }
     }
   }
@@ -117,13 +117,13 @@ async function shrinkKind(servers: Servers, kinds: ReadonlyMap<string, Kind>, na
   const kind = kinds.get(name)
   if (kind === undefined || kinds.size > KINDS_SHRUNK_MAX) return
   kind.sequence = await shrink(kind.sequence, async (shorter) => {
-    const last = (await play(servers, shorter)).at(-1)
+    const last = (await runSequence(servers, shorter)).at(-1)
     return last?.differences.some((difference) => kindOf(last, difference) === name) === true
   })
 }
 
 /** Differences of one kind: two error texts, wherever they are returned; or one place in the answers to one path. */
-function kindOf({ step: { request } }: PlayedStep, { at, real, ours }: Difference): string {
+function kindOf({ step: { request } }: StepOutcome, { at, real, ours }: Difference): string {
   const shape = (value: unknown): string =>
     String(value)
       .replaceAll(/\d+/g, '0')

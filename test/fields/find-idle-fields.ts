@@ -39,9 +39,9 @@ const describe = ({ reply, logged }) =>
 function tryField(node, request, usual, field, read) {
   const { [field]: given, ...rest } = request.data
   const vary = (value) => node.attempt({ ...request, data: value === undefined ? rest : { ...rest, [field]: value } })
-  const witness = request.others?.[field]
+  const knownValue = request.others?.[field]
   const values =
-    witness === undefined ? VALUES.filter((value) => !('error' in read({ [field]: value }, field))) : [witness]
+    knownValue === undefined ? VALUES.filter((value) => !('error' in read({ [field]: value }, field))) : [knownValue]
   const places = []
   let isAnyAccepted = false
   for (const value of [...(given === undefined ? [] : [undefined]), ...values]) {
@@ -50,7 +50,7 @@ function tryField(node, request, usual, field, read) {
       request.method === 'GET' && value !== undefined ? JSON.stringify(value).replaceAll('"', '') : value,
     )
     if (!succeeds(varied)) {
-      if (value !== undefined && value === witness) return true
+      if (value !== undefined && value === knownValue) return true
       continue
     }
     if (!isDeepStrictEqual([...varied.writes.keys()], [...usual.writes.keys()])) return true

@@ -121,12 +121,12 @@ describe.for(['vault', 'bao'])('a real %s', { timeout: 180_000 }, (name) => {
     expect(scenario.match(/ after: /g)).toHaveLength(3)
     const flags = ['-dev', `-dev-root-token-id=${ROOT}`, '-dev-no-store-token']
     const { url } = await startServer((address) => [program, 'server', ...flags, `-dev-listen-address=${address}`])
-    const played = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
+    const result = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
     // A response of transit does not show which version of its key the node had.
-    expect(played.text).toMatch(
+    expect(result.text).toMatch(
       /Inconclusive on .*: no response tells whether transit\/decrypt\/cards has a stale value/,
     )
     for (const client of ['App', 'payments', 'reader'])
-      expect(played.text).toMatch(new RegExp(`${client} failed 0 of [1-9]`))
+      expect(result.text).toMatch(new RegExp(`${client} failed 0 of [1-9]`))
   })
 })

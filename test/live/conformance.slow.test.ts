@@ -17,7 +17,7 @@ const LOT = 4
 
 interface Started {
   readonly serving: RunningCluster
-  readonly played: LiveAdapter
+  readonly adapter: LiveAdapter
 }
 
 async function start({ name, spec }: ConformanceCase): Promise<Started> {
@@ -40,7 +40,7 @@ async function start({ name, spec }: ConformanceCase): Promise<Started> {
     },
     (heard) => void records.push(...heard),
   )
-  return { serving, played: adaptLiveCluster(serving, 1, serving.cluster.clock(), records) }
+  return { serving, adapter: adaptLiveCluster(serving, 1, serving.cluster.clock(), records) }
 }
 
 const lots = Array.from({ length: Math.ceil(CONFORMANCE_CASES.length / LOT) }, (_, at) =>
@@ -53,14 +53,14 @@ describe.each(lots.map((rows, at) => ({ rows, at: at + 1 })))('lot $at', ({ rows
     for (const row of rows) started.set(row, await start(row))
   })
   afterAll(async () => {
-    for (const { serving, played } of started.values()) {
-      await played.close()
+    for (const { serving, adapter } of started.values()) {
+      await adapter.close()
       await serving.stop()
     }
   })
 
   test.concurrent.each(rows)('$name', async (row) => {
-    const cluster = started.get(row)?.played.contract
+    const cluster = started.get(row)?.adapter.contract
     if (cluster === undefined) throw new Error('its cluster was not started')
     await new Promise<void>((resolve, reject) => {
       runCase(cluster, row, (error) => (error === null ? resolve() : reject(error)))

@@ -9,7 +9,7 @@ import { expect, test } from 'vitest'
 import type { Plan } from '../../packages/runtimes/simulation/test/plan.ts'
 import { plans } from '../../packages/runtimes/simulation/test/random-plans.ts'
 import { runs } from '../random-runs.ts'
-import { playLive } from './run-live-plan.ts'
+import { runLivePlan } from './run-live-plan.ts'
 
 const PLANS = runs(6, 24)
 /** For one plan, on a busy machine. */
@@ -23,7 +23,7 @@ test(
   async () => {
     await fc.assert(
       fc.asyncProperty(livePlans, async (plan) => {
-        const { verdicts, results, sent, disks } = await playLive(plan)
+        const { verdicts, results, sent, disks } = await runLivePlan(plan)
         const violated = verdicts.filter(({ verdict }) => verdict === 'violated')
         expect(violated.map(({ name, counterexample }) => `${name}: ${counterexample?.explanation}`)).toEqual([])
         expect(results.size).toBe(sent)

@@ -13,10 +13,10 @@ import { adaptLiveCluster } from '../../packages/tools/test-cluster/dist/cluster
 import { startScenarioCluster } from '../../packages/tools/test-cluster/dist/cluster/scenario-cluster.js'
 import type { RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { configOf, GIVEN, lagOf, type Plan } from '../../packages/runtimes/simulation/test/plan.ts'
-import { playActions, type PlayedActions } from '../../packages/runtimes/simulation/test/run-actions.ts'
+import { runActions, type ActionResults } from '../../packages/runtimes/simulation/test/run-actions.ts'
 import { readDisks } from './read-disks.ts'
 
-export interface PlayedLive {
+export interface LivePlanResult {
   readonly verdicts: readonly InvariantResult[]
   readonly results: ReadonlyMap<number, SendResult>
   readonly sent: number
@@ -36,20 +36,20 @@ const LAST_RECORDS_MS = 100
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** Throws if a request gets no reply, the nodes do not settle, or a node exits. */
-export async function playLive(plan: Plan): Promise<PlayedLive> {
+export async function runLivePlan(plan: Plan): Promise<LivePlanResult> {
   const data = mkdtempSync(join(tmpdir(), 'fourtwelve-plan-'))
   const records: HistoryRecord[] = []
   const exits: string[] = []
   try {
     const running = await serve(plan, data, records, exits)
-    let played: Omit<PlayedLive, 'disks'>
+    let result: Omit<LivePlanResult, 'disks'>
     try {
-      played = await playRunning(running, plan, records)
+      result = await runOnCluster(running, plan, records)
     } finally {
       await running.stop()
     }
     if (exits.length > 0) throw new Error(exits.join('; '))
-    return { ...played, disks: await readDisks(data) }
+    return { ...result, disks: await readDisks(data) }
   } finally {
     rmSync(data, { recursive: true })
   }
@@ -76,16 +76,16 @@ const serve = (plan: Plan, data: string, records: HistoryRecord[], exits: string
     { data, checkpointEvery: CHECKPOINT_EVERY, onNodeExit: (node, why) => void exits.push(`${node} exited: ${why}`) },
   )
 
-async function playRunning(
+async function runOnCluster(
   running: RunningCluster,
   plan: Plan,
   records: HistoryRecord[],
-): Promise<Omit<PlayedLive, 'disks'>> {
+): Promise<Omit<LivePlanResult, 'disks'>> {
   const { cluster } = running
   const start = cluster.clock()
   const live = adaptLiveCluster(running, plan.seed, start, records)
   try {
-    const actions = playActions(plan, live.contract)
+    const actions = runActions(plan, live.contract)
     await stopWhenAnswered(actions, live.contract.now)
     await recordFinalState(running, records)
     await sleep(LAST_RECORDS_MS)
@@ -110,7 +110,7 @@ async function playRunning(
   }
 }
 
-async function stopWhenAnswered({ results, sent, last }: PlayedActions, now: () => Micros): Promise<void> {
+async function stopWhenAnswered({ results, sent, last }: ActionResults, now: () => Micros): Promise<void> {
   const end = performance.now() + REPLIES_TIMEOUT_MS
   while (now() <= last || results.size < sent()) {
     if (performance.now() > end) throw new Error(`${sent() - results.size} of ${sent()} requests have no reply`)

@@ -13,10 +13,10 @@ const needsExactTimes = (name: string): boolean =>
   /^runtime: simulation\b/m.test(readFileSync(join(FOLDER, name), 'utf8'))
 /** One scenario for each mechanism, such as forwarding, elections and a second cluster. */
 const IN_CI = ['01', '02', '03', '15', '24', '43']
-const playable = readdirSync(FOLDER).filter((name) => name.endsWith('.yaml') && !needsExactTimes(name))
-const others = playable.filter((name) => !IN_CI.includes(name.slice(0, 2)))
+const runnable = readdirSync(FOLDER).filter((name) => name.endsWith('.yaml') && !needsExactTimes(name))
+const others = runnable.filter((name) => !IN_CI.includes(name.slice(0, 2)))
 /** CI also runs one of the other scenarios. */
-const files = [...playable.filter((name) => !others.includes(name)), ...sampleRows(others.length, others)]
+const files = [...runnable.filter((name) => !others.includes(name)), ...sampleRows(others.length, others)]
 /** The active node fails in these. How long an election takes depends on the machine, and so does what clients see. */
 const WITH_ELECTION = ['22', '23', '24', '29', '30', '31']
 const isTimed = (name: string): boolean => WITH_ELECTION.includes(name.slice(0, 2))

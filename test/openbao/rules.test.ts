@@ -21,7 +21,7 @@ import { startRun } from '@fourtwelve/scenario/simulated'
 import { parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { describe, expect, test } from 'vitest'
 import { LAG_RULES, RULES } from './rules.ts'
-import { playRule, prepare, RELEASE_MS, VARIANTS, type Request, type Twin, type Variant } from './twin.ts'
+import { runRule, prepare, RELEASE_MS, VARIANTS, type Request, type Twin, type Variant } from './twin.ts'
 
 const [ACTIVE, STANDBY, OTHER] = [nodeId(0), nodeId(1), nodeId(2)]
 const link = linkId(ACTIVE, STANDBY)
@@ -103,7 +103,7 @@ describe.each(Object.keys(VARIANTS) as Variant[])('OpenBao, %s', (variant) => {
   })
 
   test.each(RULES.filter((rule) => rule.variant === variant))('$name', async (rule) => {
-    const summary = await playRule(twin, rule, RULES.indexOf(rule))
+    const summary = await runRule(twin, rule, RULES.indexOf(rule))
     expect(summary).toMatchObject(rule.expected)
     const { status, by, errors = [] } = summary
     if (LAG_RULES.includes(rule) && by === 'standby' && errors.length > 0)

@@ -5,10 +5,10 @@ import { APP_POLICY, type Reply, type Request, type Rule, type Stage, type Varia
 type More = Omit<Request, 'method' | 'path'>
 type Expected = Rule['expected']
 
-const rule = (name: string, expected: Expected, play: Rule['play'], variant: Variant = 'default'): Rule => ({
+const rule = (name: string, expected: Expected, perform: Rule['perform'], variant: Variant = 'default'): Rule => ({
   name,
   variant,
-  play,
+  perform,
   expected,
 })
 
@@ -38,19 +38,19 @@ const FOREIGN = { cluster: '00000000-0000-0000-0000-000000000000' }
 
 /** Reads the secret on a standby that lacks its last write. `more` gets the index of that write. */
 const read =
-  (more: (index: string) => More): Rule['play'] =>
+  (more: (index: string) => More): Rule['perform'] =>
   async (stage) =>
     stage.standby(`GET ${stage.secret}`, more(await stage.fallBehind()))
-const readAhead = (...inconsistent: readonly string[]): Rule['play'] =>
+const readAhead = (...inconsistent: readonly string[]): Rule['perform'] =>
   read((index) => ({ index: [index], inconsistent }))
 /** Sends a request with an index that the standby lacks. */
 const ahead =
-  (line: string, more: More = {}): Rule['play'] =>
+  (line: string, more: More = {}): Rule['perform'] =>
   async (stage) =>
     stage.standby(line, { index: [await stage.fallBehind()], ...more })
 /** Sends a request to a standby that has everything. */
 const caughtUp =
-  (line: string, more: More = {}): Rule['play'] =>
+  (line: string, more: More = {}): Rule['perform'] =>
   async (stage) => {
     await stage.twin.hold()
     return stage.standby(line, more)
@@ -203,7 +203,7 @@ const HEADERS: readonly Rule[] = [
 ]
 
 const newToken =
-  (fields: object, line: string, more: (token: string) => More = (token) => ({ token })): Rule['play'] =>
+  (fields: object, line: string, more: (token: string) => More = (token) => ({ token })): Rule['perform'] =>
   async (stage) => {
     await stage.twin.hold()
     return stage.standby(line, more(await stage.createToken(fields)))
@@ -566,7 +566,7 @@ type Call = readonly [line: string, body?: object]
 
 /** Sends `last` to a standby that has applied `known` and lacks `missed`. In a line, KEY stands for the key's name. */
 const withKey =
-  (known: readonly Call[], missed: readonly Call[], last: Call): Rule['play'] =>
+  (known: readonly Call[], missed: readonly Call[], last: Call): Rule['perform'] =>
   async (stage) => {
     const arrange = async (calls: readonly Call[]): Promise<void> => {
       for (const [line, body] of calls) await stage.arrange(line.replace('KEY', stage.name), body)
@@ -797,7 +797,7 @@ async function createInlineLogin(stage: Stage, fields: object = {}): Promise<Mor
 
 /** Sends a request with an inline login to a standby that knows the role's entity, but lacks the secret's last write. */
 const inline =
-  (fields: object, line?: string, more: More = {}): Rule['play'] =>
+  (fields: object, line?: string, more: More = {}): Rule['perform'] =>
   async (stage) => {
     const login = await createInlineLogin(stage, fields)
     await stage.active(SHARED, login)

@@ -6,7 +6,7 @@ import { BAO, startRealCluster, type RealCluster } from '@fourtwelve/benchmark/s
 import { lacks } from '../skip.ts'
 import { createLiveTwin, createRealTwin } from './http-twin.ts'
 import { RULES } from './rules.ts'
-import { playRule, prepare, VARIANTS, waitForMount, type Twin, type Variant } from './twin.ts'
+import { runRule, prepare, VARIANTS, waitForMount, type Twin, type Variant } from './twin.ts'
 
 /** The variants of the two standbys of each real cluster. Its active node, which creates tokens, is like the first. */
 const CLUSTERS: readonly (readonly [Variant, Variant])[] = [
@@ -59,7 +59,7 @@ describe.skipIf(lacks(BAO, 'version'))('OpenBao and its twin', () => {
   afterAll(() => Promise.all(running.map((cluster) => cluster.stop())))
 
   test.each(RULES.map((rule, number) => ({ ...rule, number })))('$variant: $name', async (rule) => {
-    const [real, live] = await Promise.all(twins.get(rule.variant).map((twin) => playRule(twin, rule, rule.number)))
+    const [real, live] = await Promise.all(twins.get(rule.variant).map((twin) => runRule(twin, rule, rule.number)))
     expect(real).toMatchObject(rule.expected)
     expect(live).toEqual(real)
   })

@@ -57,7 +57,7 @@ export interface Rule {
   readonly name: string
   readonly variant: Variant
   /** Returns the reply that the rule is about. */
-  readonly play: (stage: Stage) => Promise<Reply>
+  readonly perform: (stage: Stage) => Promise<Reply>
   /** Compared with `summarize` of that reply. */
   readonly expected: Partial<Summary>
 }
@@ -176,9 +176,9 @@ export async function waitForMount(twin: Twin): Promise<void> {
   await eventually(async () => expect((await twin.send('standby', request)).status).toBe(200))
 }
 
-export async function playRule(twin: Twin, rule: Rule, number: number): Promise<Summary> {
+export async function runRule(twin: Twin, rule: Rule, number: number): Promise<Summary> {
   try {
-    return summarize(await rule.play(new Stage(twin, `rule${number}`)))
+    return summarize(await rule.perform(new Stage(twin, `rule${number}`)))
   } finally {
     await twin.release()
   }

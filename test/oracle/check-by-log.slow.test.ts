@@ -4,7 +4,7 @@ import { RegisterHistory, type RegisterOperation } from '@fourtwelve/checker'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { describe, expect, test } from 'vitest'
 import { checkByLog } from './check-by-log.ts'
-import { playRegisters, type RegisterRun, type RunWish } from './register-runs.ts'
+import { simulateRegisters, type RegisterRun, type RunWish } from './register-runs.ts'
 import { corrupt } from './corrupt-history.ts'
 
 const SEEDS = [1, 2, 3, 4]
@@ -22,7 +22,7 @@ const illegal = (run: RegisterRun): number =>
 
 describe.each(SEEDS)('with seed %d', (seed) => {
   test.each(FORWARDED)('forwarded reads are linearizable (faults: $withFaults)', (wish) => {
-    const run = playRegisters(wish, seed)
+    const run = simulateRegisters(wish, seed)
     expect(illegal(run)).toBe(0)
     expect(violated(run)).toEqual([])
     expect(checked(run, 'read-your-writes')).toBeGreaterThan(20)
@@ -30,13 +30,13 @@ describe.each(SEEDS)('with seed %d', (seed) => {
   })
 
   test('reads from lagging standbys are not, and violate no invariant', () => {
-    const run = playRegisters({ mitigation: 'none', withFaults: false }, seed)
+    const run = simulateRegisters({ mitigation: 'none', withFaults: false }, seed)
     expect(illegal(run)).toBeGreaterThan(0)
     expect(violated(run)).toEqual([])
   })
 
   test.each(['older', 'future', 'twice'] as const)('a corrupt reply is detected: %s', (how) => {
-    const run = playRegisters({ mitigation: 'unconditional-forward', withFaults: false }, seed)
+    const run = simulateRegisters({ mitigation: 'unconditional-forward', withFaults: false }, seed)
     const corrupted = corrupt(run.records, how, createRandomStreams(seed).stream('lies'))
     if (corrupted === null) throw new Error(`seed ${seed} has no reply to corrupt: ${how}`)
     expect(checkByLog(corrupted.records).get(corrupted.key)).toBe('Illegal')
@@ -46,7 +46,7 @@ describe.each(SEEDS)('with seed %d', (seed) => {
 test('exported writes without a response are those in the log', () => {
   let unanswered = 0
   for (const seed of SEEDS) {
-    const { records } = playRegisters({ mitigation: 'none', withFaults: true }, seed)
+    const { records } = simulateRegisters({ mitigation: 'none', withFaults: true }, seed)
     const exported: RegisterOperation[] = []
     const registers = new RegisterHistory((operation) => exported.push(operation))
     for (const record of records) registers.observe(record)

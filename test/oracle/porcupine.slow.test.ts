@@ -11,7 +11,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { runs } from '../random-runs.ts'
 import { checkByLog } from './check-by-log.ts'
 import { BUILD_MS_MAX, oracleFor, whyNot, type Verdict } from './oracle.ts'
-import { playRegisters, type Mitigation, type RunWish } from './register-runs.ts'
+import { simulateRegisters, type Mitigation, type RunWish } from './register-runs.ts'
 import { corrupt, type Corruption } from './corrupt-history.ts'
 import { shouldSkip } from '../skip.ts'
 
@@ -66,13 +66,13 @@ function exported(records: readonly HistoryRecord[]): readonly string[] {
   return lines
 }
 
-const played = (wish: RunWish, seed: number): NamedHistory => ({
+const result = (wish: RunWish, seed: number): NamedHistory => ({
   name: `seed ${seed}`,
-  records: playRegisters(wish, seed).records,
+  records: simulateRegisters(wish, seed).records,
 })
 
 function* runsOf(wish: RunWish): Iterable<NamedHistory> {
-  for (const seed of seeds) yield played(wish, seed)
+  for (const seed of seeds) yield result(wish, seed)
 }
 
 /** The history as recorded on other servers, without internal fields. */
@@ -135,7 +135,7 @@ describe.skipIf(isSkipped)('Porcupine', { timeout: seeds.length * SEED_MAX_MS },
   )
 
   test('reports an incomplete file', () => {
-    const { records } = played({ mitigation: 'none', withFaults: false }, 1)
+    const { records } = result({ mitigation: 'none', withFaults: false }, 1)
     const lines = exported(records)
     expect(check(lines.slice(0, -1).join(''))).toMatchObject({ code: 4, error: expect.stringContaining('breaks off') })
     expect(check(lines.toSpliced(3, 1).join(''))).toMatchObject({
@@ -155,7 +155,7 @@ interface CorruptHistory extends NamedHistory {
 
 function* corruptHistories(wish: RunWish): Iterable<CorruptHistory> {
   for (const seed of seeds) {
-    const { records } = playRegisters(wish, seed)
+    const { records } = simulateRegisters(wish, seed)
     for (const how of CORRUPTIONS) {
       const corrupted = corrupt(records, how, createRandomStreams(seed).stream(`lies: ${how}`))
       if (corrupted !== null) yield { name: `seed ${seed}, ${how}`, how, ...corrupted }

@@ -23,7 +23,7 @@ export interface RunWish {
   readonly withFaults: boolean
 }
 
-export function playRegisters({ mitigation, withFaults }: RunWish, seed: number): RegisterRun {
+export function simulateRegisters({ mitigation, withFaults }: RunWish, seed: number): RegisterRun {
   const file = `registers-${mitigation}${withFaults ? '-with-faults' : ''}`
   const text = JSON.stringify(scenarioOf(mitigation, withFaults, seed))
   const loaded = loadScenario(`${file}.yaml`, { set: [], seed, readText: () => ({ text }) })

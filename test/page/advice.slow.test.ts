@@ -54,7 +54,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       .waitFor()
     await page.locator('.advice[open]').waitFor()
     const squeeze = (text: string) => text.replaceAll(/\s+/g, ' ')
-    const parts = await page.locator('.advice :is(summary, .price, .warning, pre)').allInnerTexts()
+    const parts = await page.locator('.advice :is(summary, .cost, .warning, pre)').allInnerTexts()
     expect(parts.length).toBeGreaterThan(2)
     for (const part of parts) expect(squeeze(out)).toContain(squeeze(part))
     expect(await page.locator('tr:has(.badge) .title').allInnerTexts()).toEqual(marked)
@@ -77,7 +77,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       await page.getByText('more mitigations').click()
-      await page.locator('.others .loom').first().waitFor()
+      await page.locator('.others .timeline').first().waitFor()
       expect(await page.locator('.group .title').count()).toBe(rows.length)
       expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
       expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
@@ -86,7 +86,9 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       const html = readFileSync(path, 'utf8')
       // A report may be larger than the playground's 450 KB, because it also has a recorded run for each mitigation.
       expect(gzipSync(html).length).toBeLessThan(480_000)
-      expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="loom')))).length).toBeLessThan(60_000)
+      expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="timeline')))).length).toBeLessThan(
+        60_000,
+      )
       expect(problems).toEqual([])
     }),
   )

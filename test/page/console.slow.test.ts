@@ -43,7 +43,7 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
     expect((await send(2, 'auth/token/lookup-self', auth.client_token)).status).toBe(412)
     await see(page, /^n2 is \d+ entr(y|ies) behind/)
     await page.getByRole('row', { name: /GET auth\/token\/lookup-self n2 412/ }).waitFor()
-    await page.locator('.loom .mark.bad').first().waitFor()
+    await page.locator('.timeline .mark.bad').first().waitFor()
 
     await press(page, 'Release n2')
     await see(page, 'All standbys keep up')

@@ -181,7 +181,11 @@ describe.skipIf(!hasBrowser())('the page', () => {
       const { page } = await open('playground', '#lag=2.5s&with=retry&job=7&at=1.2s')
       // Until the comparison at this lag ends, the page counts its runs.
       await page.locator('.advice summary').waitFor({ timeout: 120_000 })
-      return [await shownFigures(page), await page.locator('main').innerText(), await page.locator('.loom').innerHTML()]
+      return [
+        await shownFigures(page),
+        await page.locator('main').innerText(),
+        await page.locator('.timeline').innerHTML(),
+      ]
     }
     const [first, second] = [await read(), await read()]
     expect(first).toEqual(second)
@@ -495,7 +499,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     // The other answers are those at this lag, too.
     await result.filter({ hasText: 'Do nothing' }).getByText('done in').waitFor()
     await page.getByRole('button', { name: 'Forward new tokens' }).click()
-    await page.locator('.loom .zone.fwd').first().waitFor()
+    await page.locator('.timeline .zone.fwd').first().waitFor()
   })
 
   it('runs a scenario with the lag of Raft again at a constant one', async () => {
@@ -552,7 +556,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const [, node = 'no node'] = /(n\d)\s+rejected\s+token/.exec(out) ?? []
     expect(await page.locator('.requests .chosen').innerText()).toMatch(new RegExp(`${node}\\s+403`))
     const read = (): Promise<readonly string[]> =>
-      page.locator('h1, .pill.time, .loom .head, .requests .chosen').allTextContents()
+      page.locator('h1, .pill.time, .timeline .head, .requests .chosen').allTextContents()
     const atViolation = await read()
     await page.locator('[data-job="30"]').click()
     await page.getByRole('slider', { name: 'Lag of the standbys' }).press('End')
@@ -567,7 +571,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
 
   it('needs no color to tell a forwarded request from another, or a failed job from a stale value', async () => {
     const { page } = await open('playground', '#with=token')
-    const shapeOf = (kind: string): Promise<string> => page.locator(`.loom .mark.${kind}`).first().innerHTML()
+    const shapeOf = (kind: string): Promise<string> => page.locator(`.timeline .mark.${kind}`).first().innerHTML()
     expect(await shapeOf('fwd')).not.toBe(await shapeOf('ok'))
     expect(await page.locator('.legend > :has(.job.bad)').innerText()).toContain('failed')
     expect(await page.locator('.legend > :has(.job.old)').innerText()).toContain('stale value')

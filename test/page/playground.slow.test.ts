@@ -38,7 +38,7 @@ describe.skipIf(!hasBrowser())('the playground', () => {
     await page.getByRole('button', { name: 'OpenBao' }).click()
     await page.waitForURL(/#dialect=openbao/)
     await page.getByRole('radio', { name: /Index, and retry/ }).check()
-    await page.locator('.loom').getByText('429').first().waitFor()
+    await page.locator('.timeline').getByText('429').first().waitFor()
     await page.waitForURL(/#dialect=openbao&with=fail/)
     await page.reload()
     await page.getByText('compare --dialect openbao --lag 1.5s').waitFor()
@@ -50,10 +50,10 @@ describe.skipIf(!hasBrowser())('the playground', () => {
 
   it('shows the nodes at the time that somebody points at, and keeps it after a click', async () => {
     const page = await open('')
-    const [time, head] = [page.locator('.pill.time'), page.locator('.loom .head').first()]
+    const [time, head] = [page.locator('.pill.time'), page.locator('.timeline .head').first()]
     const shown = async (): Promise<readonly string[]> => [await time.innerHTML(), await head.innerHTML()]
     const before = await shown()
-    const lane = await page.locator('.loom .lane').first().boundingBox()
+    const lane = await page.locator('.timeline .lane').first().boundingBox()
     if (lane === null) throw new Error('there is no lane')
     const [x, y] = [lane.x + lane.width / 2, lane.y + lane.height / 2]
     await page.mouse.move(x, y)

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import * as source from '../../packages/reporting/comparison/dist/snippets/index.js'
 
-const { LINES, ...writers } = source
+const { SNIPPETS, ...writers } = source
 
 const readTests = (ending: string) =>
   readdirSync(new URL('.', import.meta.url))
@@ -12,25 +12,25 @@ const readTests = (ending: string) =>
 
 test('every snippet is in a test that executes it or is labeled as not run, and CI runs all but five', () => {
   const uses = [
-    ...Object.entries(LINES).flatMap(([name, { tested }]) => (/not run/.test(tested) ? [] : `LINES.${name}\\b`)),
+    ...Object.entries(SNIPPETS).flatMap(([name, { tested }]) => (/not run/.test(tested) ? [] : `SNIPPETS.${name}\\b`)),
     ...Object.keys(writers).map((name) => `${name}\\(`),
   ]
   const slow = readTests('.slow.test.ts')
   const onlyLong = uses.filter((use) => !new RegExp(use).test(slow))
   const names = ['ansibleRetry', 'javaRetry', 'rubyRetry', 'rubyRetry20', 'springProxy']
-  expect(onlyLong.toSorted()).toEqual(names.map((name) => `LINES.${name}\\b`).toSorted())
+  expect(onlyLong.toSorted()).toEqual(names.map((name) => `SNIPPETS.${name}\\b`).toSorted())
   for (const use of onlyLong) expect(readTests('.long.test.ts')).toMatch(new RegExp(use))
 })
 
 test('every snippet fits 15 lines of 76 columns', () => {
   const role = { mount: 'gitlab-jwt', role: 'deploy-to-production', namespace: 'admin/platform' }
   for (const { text } of [
-    ...Object.values(LINES),
-    writers.writeSidecarLines('proxy', 'forward'),
-    writers.writeWalWaitLines('1m30s'),
-    writers.writeChildBatchLines('1h30m'),
-    writers.writeBatchRoleLines({ ...role, type: 'jwt' }, '1h30m'),
-    writers.writeBatchRoleLines({ ...role, type: 'approle' }, '1h30m'),
+    ...Object.values(SNIPPETS),
+    writers.writeSidecarSnippet('proxy', 'forward'),
+    writers.writeWalWaitSnippet('1m30s'),
+    writers.writeChildBatchSnippet('1h30m'),
+    writers.writeBatchRoleSnippet({ ...role, type: 'jwt' }, '1h30m'),
+    writers.writeBatchRoleSnippet({ ...role, type: 'approle' }, '1h30m'),
   ]) {
     expect(text).toMatch(/^(.{1,76}\n){0,14}.{1,76}$/)
   }

@@ -1,8 +1,8 @@
-import { LINES, writeBatchRoleLines, writeChildBatchLines } from '@fourtwelve/comparison'
+import { SNIPPETS, writeBatchRoleSnippet, writeChildBatchSnippet } from '@fourtwelve/comparison'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { lacks } from '../skip.ts'
-import { holdStandby, logIn, SECRET, startLinesCluster } from './cluster.ts'
+import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
 import { runShell, send, startVault } from './tools.ts'
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -50,7 +50,7 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
       const mount = `team's-${type}`
       const roles = `auth/${mount}/${type === 'userpass' ? 'users' : 'role'}`
       const change = (role: string) =>
-        runAsRoot(url, writeBatchRoleLines({ type, mount, role, namespace: '' }, '10m').text)
+        runAsRoot(url, writeBatchRoleSnippet({ type, mount, role, namespace: '' }, '10m').text)
       await configure(url, `sys/auth/${mount}`, { type })
       await configure(url, `${roles}/ci`, { ...TOKENS, ...ROLES[type] })
       const before = await send(url, `${roles}/ci`, 'root')
@@ -83,20 +83,20 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     const url = await startVault()
     await configure(url, `sys/auth/${type}`, { type })
     await configure(url, `auth/${type}/role/ci`, { ...(type === 'jwt' ? ROLES.jwt : {}), ...settings })
-    const { text } = writeBatchRoleLines({ type, mount: type, role: 'ci', namespace: '' }, '10m')
+    const { text } = writeBatchRoleSnippet({ type, mount: type, role: 'ci', namespace: '' }, '10m')
     expect(await runAsRoot(url, text)).toMatchObject({ code })
     expect((await send(url, `auth/${type}/role/ci`, 'root')).data).toMatchObject(after)
   })
 
   test.each(['approle', 'jwt'] as const)('a role of %s changes in its own namespace only', async (type) => {
-    await using cluster = await startLinesCluster({ standbys: 0 })
+    await using cluster = await startSnippetCluster({ standbys: 0 })
     const { url } = cluster
     await configure(url, 'sys/namespaces/admin', {})
     for (const prefix of ['', 'admin/']) {
       await configure(url, `${prefix}sys/auth/ci`, { type })
       await configure(url, `${prefix}auth/ci/role/ci`, { ...TOKENS, ...ROLES[type] })
     }
-    const { text } = writeBatchRoleLines({ type, mount: 'ci', role: 'ci', namespace: 'admin' }, '10m')
+    const { text } = writeBatchRoleSnippet({ type, mount: 'ci', role: 'ci', namespace: 'admin' }, '10m')
     expect(await runAsRoot(url, text)).toMatchObject({ code: 0 })
     const { data } = await send(url, 'auth/ci/role/ci', 'root')
     expect(data['token_type']).toBe('default')
@@ -108,7 +108,7 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
   })
 
   test('a standby that lags accepts the next login after the change', async () => {
-    await using cluster = await startLinesCluster()
+    await using cluster = await startSnippetCluster()
     const { url } = cluster
     // The first login creates an entity, which the standby needs.
     await logIn(url)
@@ -116,7 +116,7 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     expect((await send(cluster.address('n1'), SECRET, await logIn(url))).status).toBe(412)
     await runAsRoot(
       url,
-      writeBatchRoleLines({ type: 'userpass', mount: 'userpass', role: 'ci', namespace: '' }, '10m').text,
+      writeBatchRoleSnippet({ type: 'userpass', mount: 'userpass', role: 'ci', namespace: '' }, '10m').text,
     )
     expect((await send(cluster.address('n1'), SECRET, await logIn(url))).status).toBe(200)
   })
@@ -125,14 +125,14 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     const url = await startVault()
     const { auth } = await send(url, 'auth/token/create', 'root', { policies: ['children'] })
     const runJob = () =>
-      runShell(`${writeChildBatchLines('10m').text}\necho continued >&2\nvault token lookup -format=json`, {
+      runShell(`${writeChildBatchSnippet('10m').text}\necho continued >&2\nvault token lookup -format=json`, {
         VAULT_ADDR: url,
         VAULT_TOKEN: auth.client_token,
       })
     const refused = await runJob()
     expect(refused.code).toBe(2)
     expect(refused.errors).not.toContain('continued')
-    await configure(url, 'sys/policy/children', { policy: LINES.childBatchPolicy.text })
+    await configure(url, 'sys/policy/children', { policy: SNIPPETS.childBatchPolicy.text })
     expect(JSON.parse((await runJob()).out)).toMatchObject({
       data: { type: 'batch', creation_ttl: 600, orphan: false },
     })

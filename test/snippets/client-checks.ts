@@ -22,7 +22,7 @@ import {
   releaseStandby,
   SECRET,
   SHORT_WAIT,
-  startLinesCluster,
+  startSnippetCluster,
 } from './cluster.ts'
 import { runShell, saveFile, start, type Environment } from './tools.ts'
 
@@ -33,7 +33,10 @@ const WRITE = [SECRET, JSON.stringify(RED)]
 export function useTlsCluster() {
   let cluster: TestCluster
   beforeAll(async () => {
-    cluster = await startLinesCluster({ tls: true, replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
+    cluster = await startSnippetCluster({
+      tls: true,
+      replication: { ...SHORT_WAIT, allow_forwarding_via_header: true },
+    })
   })
   beforeEach(async () => {
     await cluster.reset()

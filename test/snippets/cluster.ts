@@ -10,7 +10,7 @@ export const RED = { data: { color: 'red' } }
 /** A held standby would otherwise delay each response that it forwards by two seconds. */
 export const SHORT_WAIT = { best_effort_wal_wait_duration: '10ms' }
 
-export const startLinesCluster = (options: Parameters<typeof startCluster>[0] = {}) =>
+export const startSnippetCluster = (options: Parameters<typeof startCluster>[0] = {}) =>
   startCluster({
     standbys: 1,
     lag: '0ms',

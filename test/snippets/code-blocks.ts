@@ -1,26 +1,26 @@
 /** The code blocks that documentation.test.ts writes into the documents, by the name in their marker. */
 
-import { LINES, writeBatchRoleLines, writeSidecarLines, writeWalWaitLines } from '@fourtwelve/comparison'
+import { SNIPPETS, writeBatchRoleSnippet, writeSidecarSnippet, writeWalWaitSnippet } from '@fourtwelve/comparison'
 
 const ROLE = { role: 'YOUR_ROLE', namespace: '' }
 
 const BLOCKS = [
-  ['the environment', 'sh', LINES.envRetry5],
-  ['curl', 'sh', LINES.curlRetry],
-  ['hvac retries', 'python', LINES.hvacRetry5],
-  ['Go retries', 'go', LINES.goFastRetry],
-  ['hvac with the index', 'python', LINES.hvacReadYourWrites],
-  ['Go with the index', 'go', LINES.goReadYourWritesRetry5],
-  ['forwarding by header', 'hcl', LINES.forwardingByHeader],
-  ['new tokens', 'hcl', LINES.newTokenForwarding],
-  ['plain standbys', 'hcl', LINES.disablePerformanceStandby],
-  ['a longer wait', 'hcl', writeWalWaitLines('10s')],
-  ['Agent', 'hcl', writeSidecarLines('agent', 'retry')],
-  ['the active node', 'haproxy', LINES.activeOnly],
-  ['the active Service', 'yaml', LINES.activeServiceAddress],
-  ['sticky sessions', 'haproxy', LINES.sticky],
-  ['an AppRole', 'sh', writeBatchRoleLines({ ...ROLE, type: 'approle', mount: 'approle' }, '10m')],
-  ['a JWT role', 'sh', writeBatchRoleLines({ ...ROLE, type: 'jwt', mount: 'jwt' }, '10m')],
+  ['the environment', 'sh', SNIPPETS.envRetry5],
+  ['curl', 'sh', SNIPPETS.curlRetry],
+  ['hvac retries', 'python', SNIPPETS.hvacRetry5],
+  ['Go retries', 'go', SNIPPETS.goFastRetry],
+  ['hvac with the index', 'python', SNIPPETS.hvacReadYourWrites],
+  ['Go with the index', 'go', SNIPPETS.goReadYourWritesRetry5],
+  ['forwarding by header', 'hcl', SNIPPETS.forwardingByHeader],
+  ['new tokens', 'hcl', SNIPPETS.newTokenForwarding],
+  ['plain standbys', 'hcl', SNIPPETS.disablePerformanceStandby],
+  ['a longer wait', 'hcl', writeWalWaitSnippet('10s')],
+  ['Agent', 'hcl', writeSidecarSnippet('agent', 'retry')],
+  ['the active node', 'haproxy', SNIPPETS.activeOnly],
+  ['the active Service', 'yaml', SNIPPETS.activeServiceAddress],
+  ['sticky sessions', 'haproxy', SNIPPETS.sticky],
+  ['an AppRole', 'sh', writeBatchRoleSnippet({ ...ROLE, type: 'approle', mount: 'approle' }, '10m')],
+  ['a JWT role', 'sh', writeBatchRoleSnippet({ ...ROLE, type: 'jwt', mount: 'jwt' }, '10m')],
 ] as const
 
 export const CODE_BLOCKS = Object.fromEntries(

@@ -1,6 +1,6 @@
 /** `grade` recognizes Ansible, Spring and the Java driver, and its lines make each pass. They are too heavy for CI. */
 
-import { LINES, writeSidecarLines } from '@fourtwelve/comparison'
+import { SNIPPETS, writeSidecarSnippet } from '@fourtwelve/comparison'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
@@ -31,17 +31,17 @@ describe('the lines for', { timeout: BUILD_MS_MAX }, () => {
       saveFile('play.yaml', `-\n${(readClient('ansible/play.yaml') + lines).replaceAll(/^/gm, '  ')}`),
     ]
     const before = await gradeIn('crash', play(''))
-    expect([before.report.client, before.trials['crash']?.fix?.lines]).toEqual(['ansible', LINES.ansibleRetry])
+    expect([before.report.client, before.trials['crash']?.fix?.lines]).toEqual(['ansible', SNIPPETS.ansibleRetry])
     const trials = 'new-token,long-lag,step-down,crash,rate-limit,overload,bad-login'
-    const { results } = await gradeIn(trials, play(LINES.ansibleRetry.text))
+    const { results } = await gradeIn(trials, play(SNIPPETS.ansibleRetry.text))
     expect(new Set(Object.values(results))).toEqual(new Set(['pass']))
   })
 
   test.skipIf(shouldSkip(noJava))('the Java driver', async () => {
     await build(JAVA)
     const before = await gradeIn('new-token', JAVA.run)
-    expect([before.report.client, before.trials['new-token']?.fix?.lines]).toEqual(['java', LINES.javaRetry])
-    expect(readClient('java/src/main/java/Main.java')).toContain(LINES.javaRetry.text.split('\n').at(-1))
+    expect([before.report.client, before.trials['new-token']?.fix?.lines]).toEqual(['java', SNIPPETS.javaRetry])
+    expect(readClient('java/src/main/java/Main.java')).toContain(SNIPPETS.javaRetry.text.split('\n').at(-1))
     const { results } = await gradeIn('new-token,long-lag,bad-login', JAVA.run, { CLIENT_SETTING: 'after-login' })
     expect(new Set(Object.values(results))).toEqual(new Set(['pass']))
   })
@@ -49,14 +49,14 @@ describe('the lines for', { timeout: BUILD_MS_MAX }, () => {
   test.skipIf(shouldSkip(noSpring ?? noProxy))('Spring', async () => {
     await build(SPRING)
     const before = await gradeIn('step-down', SPRING.run)
-    expect([before.report.client, before.trials['step-down']?.fix?.lines]).toEqual(['spring', LINES.springProxy])
+    expect([before.report.client, before.trials['step-down']?.fix?.lines]).toEqual(['spring', SNIPPETS.springProxy])
     expect(before.trials['step-down']?.output).toContain('It has started without its secret.')
     // The Proxy of the test has a free port, which it passes on as VAULT_ADDR.
-    const properties = LINES.springProxy.text.replace(/http:.*/, '$${VAULT_ADDR}')
+    const properties = SNIPPETS.springProxy.text.replace(/http:.*/, '$${VAULT_ADDR}')
     const env = { SPRING_CONFIG_ADDITIONAL_LOCATION: saveFile('application.properties', properties) }
     const alone = await gradeIn('step-down', SPRING.run, env)
     expect(alone.trials['step-down']?.output).not.toContain('It has started without its secret.')
-    const proxied = { ...env, SIDECAR_LINES: writeSidecarLines('proxy', 'retry').text }
+    const proxied = { ...env, SIDECAR_SNIPPET: writeSidecarSnippet('proxy', 'retry').text }
     const { results } = await gradeIn('new-token,crash', [...PROXY.run, ...SPRING.run], proxied)
     expect(new Set(Object.values(results))).toEqual(new Set(['pass']))
   })

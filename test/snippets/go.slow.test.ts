@@ -1,4 +1,4 @@
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { execFile } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
@@ -11,14 +11,14 @@ import { checkClient, useTlsCluster } from './client-checks.ts'
 const FOLDER = fileURLToPath(new URL('../../tmp/clients/go-lines/', import.meta.url))
 
 const CASES = [
-  ['go', LINES.goRetry2],
-  ['go-retry-5', LINES.goRetry5],
-  ['fast-retry', LINES.goFastRetry],
-  ['read-your-writes', LINES.goReadYourWrites],
-  ['read-your-writes-retry-5', LINES.goReadYourWritesRetry5],
-  ['fast-read-your-writes', LINES.goFastReadYourWrites],
-  ['conditional-forward', LINES.goConditionalForward],
-  ['unconditional-forward', LINES.goUnconditionalForward],
+  ['go', SNIPPETS.goRetry2],
+  ['go-retry-5', SNIPPETS.goRetry5],
+  ['fast-retry', SNIPPETS.goFastRetry],
+  ['read-your-writes', SNIPPETS.goReadYourWrites],
+  ['read-your-writes-retry-5', SNIPPETS.goReadYourWritesRetry5],
+  ['fast-read-your-writes', SNIPPETS.goFastReadYourWrites],
+  ['conditional-forward', SNIPPETS.goConditionalForward],
+  ['unconditional-forward', SNIPPETS.goUnconditionalForward],
 ] as const
 
 const writeCases = (place: string) =>
@@ -73,5 +73,5 @@ describe.skipIf(lacks('go', 'version'))('the Go client', () => {
 
   describe.each(CASES)('%s', (preset) => checkClient(getCluster, preset, () => [`${FOLDER}client`, preset]))
   describe('with the variable for an operator', () =>
-    checkClient(getCluster, 'go-retry-5', () => ['env', LINES.operatorRetry5.text, `${FOLDER}client`, 'unchanged']))
+    checkClient(getCluster, 'go-retry-5', () => ['env', SNIPPETS.operatorRetry5.text, `${FOLDER}client`, 'unchanged']))
 })

@@ -1,6 +1,6 @@
 /** The lines for the active node, in front of real servers that speak TLS. */
 
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -17,8 +17,8 @@ const SETUPS: readonly Setup[] = [
 ]
 
 for (const [binary, snippets] of [
-  [VAULT, [LINES.activeOnly, LINES.activeOnlyPassthrough]],
-  [BAO, [LINES.baoActiveOnly, LINES.baoActiveOnlyPassthrough]],
+  [VAULT, [SNIPPETS.activeOnly, SNIPPETS.activeOnlyPassthrough]],
+  [BAO, [SNIPPETS.baoActiveOnly, SNIPPETS.baoActiveOnlyPassthrough]],
 ] as const)
   test.skipIf(lacks(binary, 'version') || lacks('haproxy', '-v') || lacks('openssl', 'version'))(
     `HAProxy finds the active node of ${binary}, however it handles TLS`,

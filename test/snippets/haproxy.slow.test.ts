@@ -1,10 +1,10 @@
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import type { TestCluster } from 'fourtwelve'
 import { Agent } from 'node:http'
 import { Agent as TlsAgent, type RequestOptions } from 'node:https'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { lacks } from '../skip.ts'
-import { holdStandby, logIn, SECRET, startLinesCluster } from './cluster.ts'
+import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
 import { followComment, startHaproxy, type Setup } from './haproxy.ts'
 import { eventually } from './tools.ts'
 
@@ -34,11 +34,11 @@ async function balance(cluster: TestCluster, setup: Setup, lines: string, token 
 const hasNoHaproxy = lacks('haproxy', '-v')
 
 test.skipIf(hasNoHaproxy)('the lines for the active node end the 412 that a new token gets', async () => {
-  await using cluster = await startLinesCluster({ standbys: 2 })
+  await using cluster = await startSnippetCluster({ standbys: 2 })
   await holdStandby(cluster)
   const token = await logIn(cluster.url)
   expect(await (await balance(cluster, SETUPS[0], '', token)).readOften()).toContain('n1 412')
-  const { readOften } = await balance(cluster, SETUPS[0], LINES.activeOnly.text, token)
+  const { readOften } = await balance(cluster, SETUPS[0], SNIPPETS.activeOnly.text, token)
   await eventually(async () => expect(await readOften()).toEqual(['n0 200']))
 })
 
@@ -46,10 +46,10 @@ describe.skipIf(hasNoHaproxy).each(SETUPS)('HAProxy in mode $mode, with TLS: $tl
   const tls = setup.tls !== 'none'
 
   test('uses only the active node, and moves an open connection after a step-down', async () => {
-    await using cluster = await startLinesCluster({ standbys: 2, tls })
+    await using cluster = await startSnippetCluster({ standbys: 2, tls })
     await cluster.waitUntilApplied('all')
     const readers = []
-    for (const lines of [LINES.activeOnly, LINES.activeOnlyPassthrough]) {
+    for (const lines of [SNIPPETS.activeOnly, SNIPPETS.activeOnlyPassthrough]) {
       const { read, readOften, listDown } = await balance(cluster, setup, followComment(lines, setup))
       await eventually(() => expect(listDown()).toEqual(['n1', 'n2']))
       expect(await readOften()).toEqual(['n0 200'])
@@ -63,10 +63,10 @@ describe.skipIf(hasNoHaproxy).each(SETUPS)('HAProxy in mode $mode, with TLS: $tl
   })
 
   test('keeps each address on one node, and still uses the standbys that run', async () => {
-    await using cluster = await startLinesCluster({ standbys: 2, tls })
+    await using cluster = await startSnippetCluster({ standbys: 2, tls })
     await cluster.waitUntilApplied('all')
     await cluster.kill('n2')
-    for (const lines of [LINES.sticky, LINES.stickyPassthrough]) {
+    for (const lines of [SNIPPETS.sticky, SNIPPETS.stickyPassthrough]) {
       const { readOften, listDown } = await balance(cluster, setup, followComment(lines, setup))
       // The last server is checked last, so the others have passed by then.
       await eventually(() => expect(listDown()).toEqual(['n2']))
@@ -79,9 +79,9 @@ describe.skipIf(hasNoHaproxy).each(SETUPS)('HAProxy in mode $mode, with TLS: $tl
 
 test.skipIf(hasNoHaproxy)('HAProxy passes TLS through to only the active node of OpenBao', async () => {
   const setup = { mode: 'tcp', tls: 'passthrough' } as const
-  await using cluster = await startLinesCluster({ standbys: 2, tls: true, dialect: 'openbao' })
+  await using cluster = await startSnippetCluster({ standbys: 2, tls: true, dialect: 'openbao' })
   await cluster.waitUntilApplied('all')
-  for (const lines of [LINES.baoActiveOnly, LINES.baoActiveOnlyPassthrough]) {
+  for (const lines of [SNIPPETS.baoActiveOnly, SNIPPETS.baoActiveOnlyPassthrough]) {
     const { readOften, listDown } = await balance(cluster, setup, followComment(lines, setup))
     await eventually(() => expect(listDown()).toEqual(['n1', 'n2']))
     expect(await readOften()).toEqual(['n0 200'])

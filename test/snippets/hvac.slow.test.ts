@@ -1,4 +1,4 @@
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
 import { shouldSkip } from '../skip.ts'
@@ -24,9 +24,9 @@ describe.skipIf(shouldSkip(await whyNot(HVAC)))('hvac', () => {
 
   describe.each([
     ['none', ''],
-    ['hvac-retry', LINES.hvacRetry.text],
-    ['hvac-retry-5', LINES.hvacRetry5.text],
-    ['hvac-read-your-writes', LINES.hvacReadYourWrites.text],
+    ['hvac-retry', SNIPPETS.hvacRetry.text],
+    ['hvac-retry-5', SNIPPETS.hvacRetry5.text],
+    ['hvac-read-your-writes', SNIPPETS.hvacReadYourWrites.text],
   ] as const)('%s', (preset, lines) => checkClient(getCluster, preset, () => [HVAC.run[0], '-c', writeProgram(lines)]))
 
   test('keeps the newest index when a thread is late, and gives it to no other client', async () => {
@@ -40,9 +40,9 @@ def delay_first(response, **_):
         arrived.set()
         overtaken.wait()
 client.session.hooks["response"].append(delay_first)
-${LINES.hvacReadYourWrites.text}
+${SNIPPETS.hvacReadYourWrites.text}
 second = client = hvac.Client()
-${LINES.hvacReadYourWrites.text}
+${SNIPPETS.hvacReadYourWrites.text}
 write = lambda: first.secrets.kv.v2.create_or_update_secret("app", {"a": "b"})
 late = threading.Thread(target=write)
 late.start(); arrived.wait(); write(); overtaken.set(); late.join()

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createKey, signToken } from '../../packages/vault/sdk/test/formats/jose/sign-token.ts'
 import { lacks } from '../skip.ts'
-import { startLinesCluster } from './cluster.ts'
+import { startSnippetCluster } from './cluster.ts'
 import { runShell, send, startVault } from './tools.ts'
 
 const KEY = createKey('ES256')
@@ -25,7 +25,7 @@ async function startReviewer() {
 }
 
 async function startFourtwelve() {
-  const cluster = await startLinesCluster({ standbys: 0, given: {}, switches: { invalid_token: 'accepted' } })
+  const cluster = await startSnippetCluster({ standbys: 0, given: {}, switches: { invalid_token: 'accepted' } })
   onTestFinished(() => cluster.stop())
   return cluster.url
 }

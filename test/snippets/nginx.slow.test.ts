@@ -1,10 +1,10 @@
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { existsSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
 import { lacks } from '../skip.ts'
-import { SECRET, startLinesCluster } from './cluster.ts'
+import { SECRET, startSnippetCluster } from './cluster.ts'
 import { saveFile, startServer } from './tools.ts'
 
 /** Debian builds it apart. */
@@ -13,7 +13,7 @@ const TEMPORARY = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name
 
 describe.skipIf(lacks('nginx', '-v')).each(['http', 'stream'])('nginx, in the block %s', (block) => {
   test('keeps a client on one node only with the lines', async () => {
-    await using cluster = await startLinesCluster({ standbys: 2 })
+    await using cluster = await startSnippetCluster({ standbys: 2 })
     await cluster.waitUntilApplied('all')
     const servers = ['n0', 'n1', 'n2'].map((node) => `server ${new URL(cluster.address(node)).host};`).join(' ')
     async function listNodes(lines: string) {
@@ -39,6 +39,6 @@ describe.skipIf(lacks('nginx', '-v')).each(['http', 'stream'])('nginx, in the bl
       return nodes
     }
     expect((await listNodes('')).size).toBe(3)
-    expect((await listNodes(LINES.nginxSticky.text)).size).toBe(1)
+    expect((await listNodes(SNIPPETS.nginxSticky.text)).size).toBe(1)
   })
 })

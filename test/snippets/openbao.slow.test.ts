@@ -1,6 +1,6 @@
 /** Executes the lines for OpenBao on a real cluster, whose standbys are held so that nothing depends on a race. */
 
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -13,20 +13,20 @@ import { eventually, saveFile, send, start, startServer } from './tools.ts'
 
 const LACKS_HVAC = shouldSkip(await whyNot(HVAC))
 
-const GO_LINES = {
+const GO_SNIPPETS = {
   none: [],
-  strong: [LINES.baoGoStrong],
-  forward: [LINES.baoGoStrong, LINES.baoGoForward],
-  await: [LINES.baoGoStrong, LINES.baoGoAwait],
-  fail: [LINES.baoGoStrong, LINES.baoGoFail],
-  'fail-5': [LINES.baoGoStrong, LINES.baoGoFail, LINES.baoGoRetry5],
-  shared: [LINES.baoGoStrong],
+  strong: [SNIPPETS.baoGoStrong],
+  forward: [SNIPPETS.baoGoStrong, SNIPPETS.baoGoForward],
+  await: [SNIPPETS.baoGoStrong, SNIPPETS.baoGoAwait],
+  fail: [SNIPPETS.baoGoStrong, SNIPPETS.baoGoFail],
+  'fail-5': [SNIPPETS.baoGoStrong, SNIPPETS.baoGoFail, SNIPPETS.baoGoRetry5],
+  shared: [SNIPPETS.baoGoStrong],
 }
 
 // With `shared`, a clone has begun to read before the write, and gets its response after it.
 const GO_PROGRAM = `package main
 import ("fmt"; "os"; "github.com/openbao/openbao/api/v2")
-${writeNewClient(GO_LINES)}
+${writeNewClient(GO_SNIPPETS)}
 func main() {
   client, path := newClient(os.Args[1], api.DefaultConfig()), os.Args[2]
   arrived, written, done := make(chan bool), make(chan bool), make(chan bool)
@@ -82,20 +82,20 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
   let cluster, waiting, forwarding
   let keys = 0
   beforeAll(async () => {
-    waiting = await planListener(LINES.baoLongerIndexWait.text)
-    forwarding = await planListener(LINES.baoMissingHeaderForward.text)
+    waiting = await planListener(SNIPPETS.baoLongerIndexWait.text)
+    forwarding = await planListener(SNIPPETS.baoMissingHeaderForward.text)
     cluster = await startRealCluster(BAO, {
       delayable: true,
       // A standby then stays one for at least 10 s without a word of its leader.
       raft: (node) => (node === 0 ? {} : { performance_multiplier: '10' }),
-      hcl: (node) => ['', waiting.hcl + forwarding.hcl, LINES.baoDisableStandbyReads.text][node],
+      hcl: (node) => ['', waiting.hcl + forwarding.hcl, SNIPPETS.baoDisableStandbyReads.text][node],
     })
     await ask(cluster.active, 'POST', 'sys/mounts/kv', { type: 'kv' })
   }, 120_000)
   afterAll(() => cluster?.stop())
 
   /** Gives each job a key that is blue on the held standby. A job makes it red, and prints what it then reads. */
-  async function play(jobs, node = cluster.standby) {
+  async function runOnce(jobs, node = cluster.standby) {
     const paths = jobs.map(() => `kv/key-${++keys}`)
     for (const path of paths) await ask(cluster.active, 'POST', path, { color: 'blue' })
     await until(() => ask(node, 'GET', paths.at(-1)))
@@ -117,8 +117,8 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
   const CLI_JOB = shell(`${BAO} write "$1" color=red && ${BAO} read -field=color "$1"`)
 
   test('serves an old value, unless the configuration lets it forward', async () => {
-    expect(await play([[CLI_JOB], [CLI_JOB, forwarding.address]])).toEqual(['204 200 blue', '204 200 red'])
-    expect(await play([[CLI_JOB]], cluster.node(2))).toEqual(['204 200 red'])
+    expect(await runOnce([[CLI_JOB], [CLI_JOB, forwarding.address]])).toEqual(['204 200 blue', '204 200 red'])
+    expect(await runOnce([[CLI_JOB]], cluster.node(2))).toEqual(['204 200 red'])
   })
 
   test('gets five retries from its command line with the variable', async () => {
@@ -126,15 +126,15 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
     const future = btoa(JSON.stringify({ cluster: cluster_id, value: '1000000' }))
     // The command line refuses to send this header itself.
     const read = (lines: string) => [shell(`${lines}\n${BAO} read "$1"`), undefined, ['X-Vault-Index', future]]
-    expect(await play([read(''), read(LINES.baoEnvRetry5.text)])).toEqual(['429', '429 429 429 429 429 429'])
+    expect(await runOnce([read(''), read(SNIPPETS.baoEnvRetry5.text)])).toEqual(['429', '429 429 429 429 429 429'])
   })
 
   test.skipIf(lacks('go', 'version'))(
     'and its Go client',
     async () => {
       const program = await buildGoProgram(GO_PROGRAM)
-      const names = Object.keys(GO_LINES)
-      const results = await play([...names.map((name) => [[program, name]]), [[program, 'await'], waiting.address]])
+      const names = Object.keys(GO_SNIPPETS)
+      const results = await runOnce([...names.map((name) => [[program, name]]), [[program, 'await'], waiting.address]])
       expect(Object.fromEntries([...names, 'await longer'].map((name, at) => [name, results[at]]))).toEqual({
         none: '204 200 blue',
         strong: '204 200 red',
@@ -153,12 +153,12 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
     'and hvac',
     async () => {
       await build(HVAC)
-      const [forward, wait] = [LINES.baoHvacForward, LINES.baoHvacAwait].map(({ text }) => [
+      const [forward, wait] = [SNIPPETS.baoHvacForward, SNIPPETS.baoHvacAwait].map(({ text }) => [
         HVAC.run[0],
         '-c',
         writeHvacProgram(text),
       ])
-      expect(await play([[forward], [wait], [wait, waiting.address]])).toEqual([
+      expect(await runOnce([[forward], [wait], [wait, waiting.address]])).toEqual([
         '204 200 red',
         '204 429',
         '204 200 red',
@@ -168,8 +168,10 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
   )
 
   test.skipIf(lacks('curl', '--version'))('and curl', async () => {
-    const [forward, wait] = [LINES.baoCurlForward, LINES.baoCurlAwait].map(({ text }) => shell(writeCurlScript(text)))
-    expect(await play([[forward], [wait], [wait, waiting.address]])).toEqual([
+    const [forward, wait] = [SNIPPETS.baoCurlForward, SNIPPETS.baoCurlAwait].map(({ text }) =>
+      shell(writeCurlScript(text)),
+    )
+    expect(await runOnce([[forward], [wait], [wait, waiting.address]])).toEqual([
       '204 404 200 red',
       '204 429 429',
       '204 404 200 red',
@@ -193,7 +195,7 @@ frontend clients
   default_backend bao
 backend bao
   http-response set-header X-Server %s
-${LINES.baoActiveOnly.text}
+${SNIPPETS.baoActiveOnly.text}
 ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200ms`).join('\n')}
 `
       return ['haproxy', '-db', '-f', saveFile('haproxy.cfg', config)]
@@ -205,7 +207,7 @@ ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200
   })
 
   test('cannot be unsealed through a listener that forwards', async () => {
-    const { address, hcl } = await planListener(LINES.baoMissingHeaderForward.text)
+    const { address, hcl } = await planListener(SNIPPETS.baoMissingHeaderForward.text)
     await using alone = await startRealCluster(BAO, {
       standbys: 0,
       hcl: () => hcl,

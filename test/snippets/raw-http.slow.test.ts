@@ -48,7 +48,7 @@ async function exchange(port: number, ca: string | null, bytes: string) {
   return received
 }
 
-async function play(port: number, ca: string) {
+async function run(port: number, ca: string) {
   const answers: Record<string, unknown> = {}
   for (const [name, bytes] of Object.entries(OVER_TLS))
     answers[name] = (await exchange(port, ca, bytes + LAST)).match(/HTTP\/1\.1 \d+/g)
@@ -75,7 +75,7 @@ async function startVault() {
 test.skipIf(lacks('vault', 'version'))('raw UTF-8, line ends after a body, and plain HTTP to a TLS port', async () => {
   const [vault, cluster] = await Promise.all([startVault(), startCluster({ standbys: 0, tls: true, rootToken: TOKEN })])
   onTestFinished(() => cluster.stop())
-  const real = await play(vault.port, vault.ca)
+  const real = await run(vault.port, vault.ca)
   expect(real['UTF-8 in a query']).toEqual(['HTTP/1.1 200', 'HTTP/1.1 200'])
-  expect(await play(Number(new URL(cluster.url).port), cluster.ca ?? '')).toEqual(real)
+  expect(await run(Number(new URL(cluster.url).port), cluster.ca ?? '')).toEqual(real)
 })

@@ -1,6 +1,6 @@
 /** CI cannot install gems. To run this file, install the gem `vault`, or put its lib folder in RUBYLIB. */
 
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { describe } from 'vitest'
 import { lacks } from '../skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
@@ -18,8 +18,8 @@ end
 `
 
 describe.skipIf(lacks('ruby', '-rvault', '-e', 'Vault')).each([
-  ['vault-ruby-retry', LINES.rubyRetry],
-  ['vault-ruby-retry-20', LINES.rubyRetry20],
+  ['vault-ruby-retry', SNIPPETS.rubyRetry],
+  ['vault-ruby-retry-20', SNIPPETS.rubyRetry20],
 ] as const)('%s', (preset, lines) => {
   checkClient(useTlsCluster(), preset, () => ['ruby', '-rvault', '-e', writeProgram(lines)])
 })

@@ -1,12 +1,12 @@
 /** Only Vault Enterprise has performance standbys, so these lines are parsed as HCL and given to a live cluster. */
 
-import { LINES, writeWalWaitLines } from '@fourtwelve/comparison'
+import { SNIPPETS, writeWalWaitSnippet } from '@fourtwelve/comparison'
 import type { JsonObject } from '@fourtwelve/protocol'
 import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { parseHcl } from '../../packages/vault/sdk/dist/formats/hcl/parse-hcl.js'
 import type { HclItem } from '../../packages/vault/sdk/dist/formats/hcl/syntax.js'
-import { holdStandby, logIn, RED, releaseStandby, SECRET, startLinesCluster } from './cluster.ts'
+import { holdStandby, logIn, RED, releaseStandby, SECRET, startSnippetCluster } from './cluster.ts'
 import { send } from './tools.ts'
 
 const LONGER_THAN_DEFAULT_WAIT_MS = 3000
@@ -24,16 +24,16 @@ const convertItems = (items: readonly HclItem[]): JsonObject =>
 async function startWith(lines: string) {
   const parsed = parseHcl(lines)
   if (parsed.kind === 'error') throw new Error(parsed.error)
-  const cluster = await startLinesCluster({ config: convertItems(parsed.items) })
+  const cluster = await startSnippetCluster({ config: convertItems(parsed.items) })
   await holdStandby(cluster)
   return cluster
 }
 
 test.concurrent.each([
   ['', 412, 'blue', 400, 473],
-  [LINES.newTokenForwarding.text, 200, 'blue', 400, 473],
-  [LINES.forwardingByHeader.text, 412, 'blue', 200, 473],
-  [LINES.disablePerformanceStandby.text, 200, 'red', 400, 429],
+  [SNIPPETS.newTokenForwarding.text, 200, 'blue', 400, 473],
+  [SNIPPETS.forwardingByHeader.text, 412, 'blue', 200, 473],
+  [SNIPPETS.disablePerformanceStandby.text, 200, 'red', 400, 429],
 ])(
   'with `%s`, a new token gets %i, a read %s, X-Vault-Forward %i, and sys/health %i',
   async (lines, token, color, header, health) => {
@@ -56,7 +56,7 @@ test.concurrent('by default, a login through a standby that lags returns a token
 })
 
 test.concurrent('with a longer wait, it returns when the standby has the token', async () => {
-  await using cluster = await startWith(writeWalWaitLines('30s').text)
+  await using cluster = await startWith(writeWalWaitSnippet('30s').text)
   const standby = cluster.address('n1')
   const read = logIn(standby).then((token) => send(standby, SECRET, token))
   await setTimeout(LONGER_THAN_DEFAULT_WAIT_MS)

@@ -1,4 +1,4 @@
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,12 +6,12 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { lacks } from '../skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
-import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startLinesCluster } from './cluster.ts'
+import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
 import { runShell } from './tools.ts'
 
 const PROGRAM = `set -eu
 sleep() { echo "wait $1" >&2; read -r line; }
-${LINES.curlRetry.text}
+${SNIPPETS.curlRetry.text}
 while [ $# -gt 0 ]; do
   curl412 -sS --fail --cacert "$VAULT_CACERT" -H "X-Vault-Token: $VAULT_TOKEN" \${2:+-d "$2"} "$VAULT_ADDR/v1/$1"
   shift 2
@@ -25,17 +25,19 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
   })
 
   test.each([
-    ['the retry prints only the last body', `${LINES.curlRetry.text}\ncurl412 ${READ}`, true],
-    ['a pause outlasts the lag', `${LINES.sleep.text}\ncurl ${READ}`, false],
+    ['the retry prints only the last body', `${SNIPPETS.curlRetry.text}\ncurl412 ${READ}`, true],
+    ['a pause outlasts the lag', `${SNIPPETS.sleep.text}\ncurl ${READ}`, false],
   ])('%s', async (_, script, isHeld) => {
-    await using cluster = await startLinesCluster()
+    await using cluster = await startSnippetCluster()
     await (isHeld ? holdStandby(cluster, 1) : cluster.lag('n1', '2s'))
     const read = runShell(script, { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) })
     expect(JSON.parse((await read).out)).toMatchObject({ data: { data: { color: 'blue' } } })
   })
 
   test('the examples of the manual show that a standby lags, and read a write through it', async () => {
-    await using cluster = await startLinesCluster({ replication: { ...SHORT_WAIT, allow_forwarding_via_header: true } })
+    await using cluster = await startSnippetCluster({
+      replication: { ...SHORT_WAIT, allow_forwarding_via_header: true },
+    })
     await holdStandby(cluster)
     const written = ['412', 'explain', 'mitigations']
       .map((page) => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
@@ -70,10 +72,10 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
 describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
   test.each([
     ['fails at the first 412 by default', '', 1, 2],
-    ['survives two 412s with 2 retries', LINES.envRetry2.text, 2, 0],
-    ['survives three 412s with 5 retries', LINES.envRetry5.text, 3, 0],
+    ['survives two 412s with 2 retries', SNIPPETS.envRetry2.text, 2, 0],
+    ['survives three 412s with 5 retries', SNIPPETS.envRetry5.text, 3, 0],
   ])('%s, and sends a wrong password once', async (_, lines, refusals, code) => {
-    await using cluster = await startLinesCluster()
+    await using cluster = await startSnippetCluster()
     await holdStandby(cluster, refusals)
     const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
     expect(await runShell(`${lines}\nvault read ${SECRET}`, environment)).toMatchObject({ code })
@@ -86,9 +88,9 @@ describe.skipIf(lacks('vault', 'version'))('the vault CLI', () => {
     ['403', 'kv get secret/app', 2],
     ['403', `read ${SECRET}`, 0],
   ])('with kv_preflight %s and retries, vault %s', async (kv_preflight, words, code) => {
-    await using cluster = await startLinesCluster({ switches: { kv_preflight } })
+    await using cluster = await startSnippetCluster({ switches: { kv_preflight } })
     await holdStandby(cluster, 1)
     const environment = { VAULT_ADDR: cluster.address('n1'), VAULT_TOKEN: await logIn(cluster.url) }
-    expect(await runShell(`${LINES.envRetry5.text}\nvault ${words}`, environment)).toMatchObject({ code })
+    expect(await runShell(`${SNIPPETS.envRetry5.text}\nvault ${words}`, environment)).toMatchObject({ code })
   })
 })

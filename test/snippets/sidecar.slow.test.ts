@@ -1,4 +1,4 @@
-import { writeSidecarLines } from '@fourtwelve/comparison'
+import { writeSidecarSnippet } from '@fourtwelve/comparison'
 import { describe, expect, test } from 'vitest'
 import { lacks } from '../skip.ts'
 import {
@@ -9,7 +9,7 @@ import {
   releaseStandby,
   SECRET,
   SHORT_WAIT,
-  startLinesCluster,
+  startSnippetCluster,
 } from './cluster.ts'
 import { saveFile, send, startServer } from './tools.ts'
 
@@ -21,7 +21,7 @@ describe.skipIf(lacks('vault', 'version')).each(['agent', 'proxy'] as const)('va
   ] as const)(
     'with %s returns no old value, and repeats no write and no wrong password',
     async (when, statuses, text) => {
-      await using cluster = await startLinesCluster({
+      await using cluster = await startSnippetCluster({
         replication: { ...SHORT_WAIT, allow_forwarding_via_header: when === 'forward' },
       })
       const { url } = await startServer((address) => {
@@ -31,7 +31,7 @@ listener "tcp" {
   address     = "${address}"
   tls_disable = true
 }
-${writeSidecarLines(kind, when).text}`
+${writeSidecarSnippet(kind, when).text}`
         return ['vault', kind, '-config', saveFile(`${kind}.hcl`, config)]
       })
       // The reader has a token of its own, as in a hand-over.

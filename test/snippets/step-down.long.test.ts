@@ -1,6 +1,6 @@
 /** What `compare` says of `active-only` after a step-down holds on a real OpenBao, and so do its cures. */
 
-import { LINES } from '@fourtwelve/comparison'
+import { SNIPPETS } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
 import { ask, BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { lacks } from '../skip.ts'
@@ -17,7 +17,7 @@ const waitForOwnReads = ({ address, token }) =>
 
 test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([
   ['', STALE_BEHIND_SERVICE],
-  [LINES.baoDisableStandbyReads.text, FRESH_EVERYWHERE],
+  [SNIPPETS.baoDisableStandbyReads.text, FRESH_EVERYWHERE],
 ])('kept connections to a real OpenBao with %j, after a step-down', { timeout: 180_000 }, async (hcl, expected) => {
   await using cluster = await startRealCluster(BAO, { delayable: true, hcl: () => hcl })
   const { active, addresses } = cluster
@@ -27,5 +27,5 @@ test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([
     active.hold()
   }
   const nodes = { addresses, token: active.token, holdFirst }
-  expect(await readAfterStepDown(nodes, LINES.baoActiveOnly)).toEqual(expected)
+  expect(await readAfterStepDown(nodes, SNIPPETS.baoActiveOnly)).toEqual(expected)
 })

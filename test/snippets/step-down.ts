@@ -52,7 +52,7 @@ async function readText(url: string, agent: Agent, headers: Readonly<Record<stri
  * The secret is blue before the step-down. The new active node makes it red while the former one is held. Returns the
  * color that each client then reads.
  */
-export async function readAfterStepDown({ addresses, token, holdFirst }: Nodes, haproxyLines: Snippet) {
+export async function readAfterStepDown({ addresses, token, holdFirst }: Nodes, haproxySnippet: Snippet) {
   const [first = '', ...others] = addresses
   const headers = { 'X-Vault-Token': token }
   const write = async (address: string, color: string) =>
@@ -67,7 +67,7 @@ export async function readAfterStepDown({ addresses, token, holdFirst }: Nodes, 
   }
   const balancers = []
   for (const mode of ['http', 'tcp'] as const) {
-    const haproxy = await startHaproxy(addresses, null, { mode, tls: 'none' }, haproxyLines.text)
+    const haproxy = await startHaproxy(addresses, null, { mode, tls: 'none' }, haproxySnippet.text)
     await eventually(() => expect(haproxy.listDown()).toHaveLength(others.length))
     const agent = createAgent()
     readers[`haproxy ${mode}`] = async () => (await haproxy.read(SECRET, { agent, headers })).text

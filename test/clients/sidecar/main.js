@@ -1,5 +1,5 @@
 /**
- * Starts `vault agent` or `vault proxy`, as the first argument says, with SIDECAR_LINES in its configuration.
+ * Starts `vault agent` or `vault proxy`, as the first argument says, with SIDECAR_SNIPPET in its configuration.
  * Further arguments are a command, which runs with the sidecar as its VAULT_ADDR. Without them, the sidecar logs in by
  * AppRole, and this program reads and writes through it with that token, without retries of its own.
  */
@@ -46,7 +46,7 @@ const config = `listener "tcp" {
   tls_disable = true
 }
 ${file === undefined ? autoAuth : ''}
-${process.env.SIDECAR_LINES ?? 'api_proxy {}'}`
+${process.env.SIDECAR_SNIPPET ?? 'api_proxy {}'}`
 const sidecar = spawn('vault', [kind, '-config', save('config.hcl', config)], { stdio: 'ignore' })
 sidecar.once('exit', (code) => fail(`vault ${kind} exited with ${code}`))
 process.once('exit', () => sidecar.kill('SIGKILL'))

@@ -7,7 +7,7 @@ export { CURRENT_PRESETS, type OpenBaoPreset } from './client-presets.ts'
 export { EMPTY_MEMORY, MEMORY_STATES_MAX, mergeStates, remember, type IndexMemory } from './index-memory.ts'
 export { mergeReplicationStates } from './merge-replication-states.ts'
 export { prepare } from './prepare-request.ts'
-export { CLIENT_LINES } from './snippets/index.ts'
+export { CLIENT_SNIPPETS } from './snippets/index.ts'
 export type { Snippet } from './snippets/snippet.ts'
 export {
   nameProgram,

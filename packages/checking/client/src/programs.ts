@@ -6,7 +6,7 @@
 import type { Dialect, DialectName } from '@fourtwelve/protocol'
 import type { ClientPreset } from './accepted-presets.ts'
 import type { VaultPreset } from './client-presets.ts'
-import type { ClientLineName } from './snippets/index.ts'
+import type { ClientSnippetName } from './snippets/index.ts'
 
 export const PROGRAM_NAMES = [
   'hvac',
@@ -75,9 +75,9 @@ interface Program {
    */
   readonly startsBeforeJob?: true
   /** The presets that the program can be configured to match, each with the names of the snippets that configure it. */
-  readonly lines: Readonly<Partial<Record<ClientPreset, readonly ClientLineName[]>>>
+  readonly snippets: Readonly<Partial<Record<ClientPreset, readonly ClientSnippetName[]>>>
   /**
-   * The recommended presets for Vault among those in `lines`. `retry` is the best one that retries, and `index` is the
+   * The recommended presets for Vault among those in `snippets`. `retry` is the best one that retries, and `index` is the
    * best one that also sends X-Vault-Index.
    */
   readonly best?: { readonly retry: RetryPreset; readonly index?: RetryPreset }
@@ -90,12 +90,12 @@ interface Program {
    * The program's own advice and snippet for using a Vault Proxy. `grade` prints them instead of the generic Proxy
    * configuration, unless the program logs in with a TLS certificate.
    */
-  readonly proxyFix?: { readonly advice: string; readonly lines: ClientLineName }
+  readonly proxyFix?: { readonly advice: string; readonly snippet: ClientSnippetName }
   /**
    * The snippet that `grade` prints for each problem on OpenBao. The snippet for `new-token` is also printed for
    * `own-write`.
    */
-  readonly baoFixes?: Readonly<Partial<Record<Trouble, ClientLineName>>>
+  readonly baoFixes?: Readonly<Partial<Record<Trouble, ClientSnippetName>>>
   /**
    * The program's row in the table of well-known clients that `compare` prints: its position, and the setting that
    * helps it on Vault and on OpenBao.
@@ -111,7 +111,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^python-requests|hvac/i,
     preset: 'none',
     keepsConnection: true,
-    lines: {
+    snippets: {
       'hvac-retry': ['hvacRetry'],
       'hvac-retry-5': ['hvacRetry5'],
       'hvac-read-your-writes': ['hvacReadYourWrites'],
@@ -130,7 +130,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     commands: ['vault', 'bao'],
     preset: 'none',
     keepsConnection: false,
-    lines: { go: ['envRetry2'], 'go-retry-5': ['envRetry5'] },
+    snippets: { go: ['envRetry2'], 'go-retry-5': ['envRetry5'] },
     best: { retry: 'go-retry-5' },
     baoFixes: { outage: 'baoEnvRetry5' },
     row: { place: 2, vault: { setting: MAX_RETRIES, mitigation: 'go-retry-5' }, openbao: {} },
@@ -140,7 +140,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^curl\//,
     preset: 'none',
     keepsConnection: false,
-    lines: {
+    snippets: {
       'hvac-retry-5': ['curlRetry'],
       'bao-hvac-forward': ['baoCurlForward'],
       'bao-hvac-await': ['baoCurlAwait'],
@@ -152,7 +152,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^Go-http-client/,
     preset: 'go',
     keepsConnection: true,
-    lines: {
+    snippets: {
       go: ['goRetry2'],
       'go-retry-5': ['goRetry5'],
       'fast-retry': ['goFastRetry'],
@@ -184,7 +184,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     preset: 'read-your-writes',
     keepsConnection: true,
     needsServiceToken: true,
-    lines: { 'read-your-writes-retry-5': ['envRetry5'] },
+    snippets: { 'read-your-writes-retry-5': ['envRetry5'] },
     best: { retry: 'read-your-writes-retry-5', index: 'read-your-writes-retry-5' },
     fixes: ['new-token', 'long-lag', 'outage'],
     baoFixes: { 'long-lag': 'envRetry5', outage: 'envRetry5' },
@@ -196,7 +196,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     preset: 'go-no-retry',
     keepsConnection: true,
     startsBeforeJob: true,
-    lines: {},
+    snippets: {},
     row: { place: 6, vault: {}, openbao: {} },
   },
   ruby: {
@@ -204,7 +204,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^VaultRuby/,
     preset: 'none',
     keepsConnection: true,
-    lines: { 'vault-ruby-retry': ['rubyRetry'], 'vault-ruby-retry-20': ['rubyRetry20'] },
+    snippets: { 'vault-ruby-retry': ['rubyRetry'], 'vault-ruby-retry-20': ['rubyRetry20'] },
     best: { retry: 'vault-ruby-retry-20' },
     fixes: ['new-token'],
   },
@@ -216,7 +216,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     keepsConnection: true,
     batchNote: 'The Secrets Operator needs version 0.7.0 or later for batch tokens.',
     startsBeforeJob: true,
-    lines: { 'go-retry-5': ['operatorRetry5'] },
+    snippets: { 'go-retry-5': ['operatorRetry5'] },
     best: { retry: 'go-retry-5' },
     row: { place: 4, vault: { setting: MAX_RETRIES, mitigation: 'go-retry-5' } },
   },
@@ -226,7 +226,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     preset: 'none',
     // The driver creates a new HttpClient for each request, unless its VaultConfig supplies one.
     keepsConnection: false,
-    lines: { 'java-retry': ['javaRetry'] },
+    snippets: { 'java-retry': ['javaRetry'] },
     best: { retry: 'java-retry' },
     fixes: ['new-token', 'long-lag'],
   },
@@ -235,11 +235,11 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     signs: { userAgent: /Java|Reactor|Jetty|okhttp/, text: /springframework|spring-boot|Spring Boot/ },
     preset: 'none',
     keepsConnection: true,
-    lines: {},
+    snippets: {},
     proxyFix: {
       advice:
         'Spring has no setting for that, so give it a Vault Proxy with enforce_consistency = "always". Without fail-fast, it starts without its secrets after an error.',
-      lines: 'springProxy',
+      snippet: 'springProxy',
     },
   },
   ansible: {
@@ -247,11 +247,11 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     signs: { userAgent: /^python-requests/, text: /(?:^|[ /])ansible(?:-playbook|-pull)? |AnsiballZ/m },
     preset: 'none',
     keepsConnection: false,
-    lines: { 'hvac-retry-5': ['ansibleRetry'] },
+    snippets: { 'hvac-retry-5': ['ansibleRetry'] },
     best: { retry: 'hvac-retry-5' },
     fixes: ['new-token', 'long-lag', 'outage'],
   },
-  other: { title: 'other clients', preset: 'none', keepsConnection: false, lines: {} },
+  other: { title: 'other clients', preset: 'none', keepsConnection: false, snippets: {} },
 }
 
 export const selectPrograms = (isWanted: (program: Program, name: ProgramName) => unknown): readonly ProgramName[] =>

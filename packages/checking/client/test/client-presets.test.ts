@@ -74,6 +74,6 @@ describe('policyFor', () => {
   })
 })
 
-it.each(Object.entries(PROGRAMS))('%s has lines for each preset that is advised for it', (_, { best, lines }) => {
-  expect(Object.keys(lines)).toEqual(expect.arrayContaining(Object.values(best ?? {})))
+it.each(Object.entries(PROGRAMS))('%s has lines for each preset that is advised for it', (_, { best, snippets }) => {
+  expect(Object.keys(snippets)).toEqual(expect.arrayContaining(Object.values(best ?? {})))
 })

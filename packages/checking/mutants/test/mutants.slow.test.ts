@@ -68,10 +68,10 @@ it.each([
   'the baseline of %s has no violations in %d seeds, with liveness: %s',
   { timeout: BASELINE_SEEDS * SEED_MS_MAX },
   async (dialect, count, liveness) => {
-    let played = 0
+    let runCount = 0
     expect(
-      await fuzz({ mutant: null, dialect, liveness, first: FIRST_SEED, count, endsAt: 'any' }, () => void played++),
+      await fuzz({ mutant: null, dialect, liveness, first: FIRST_SEED, count, endsAt: 'any' }, () => void runCount++),
     ).toBeNull()
-    expect(played).toBe(count)
+    expect(runCount).toBe(count)
   },
 )

@@ -1,7 +1,7 @@
 /** Scenarios with several clusters: their names, and where requests and faults go. */
 
 import { describe, expect, test } from 'vitest'
-import { play } from './simulate-text.ts'
+import { simulateText } from './simulate-text.ts'
 import { goodScenario, problemLines } from './read-valid-file.ts'
 
 const TWO = `question: q
@@ -95,7 +95,7 @@ describe('an error in a file with clusters', () => {
 
 describe('requests', () => {
   const sentBy = (keys: string, request: string = ''): readonly string[] =>
-    play(`${TWO}duration: 1s
+    simulateText(`${TWO}duration: 1s
 clients:
   - { name: c, sessions: 1, arrival: { rate: 3/s }, ${keys}, flow: [{ get: sys/leader, token: none${request} }] }
 `).calls.map(({ node }) => node)
@@ -112,7 +112,7 @@ clients:
   })
 
   test('and faults have roles in each cluster', () => {
-    const { run } = play(`${TWO}steps:
+    const { run } = simulateText(`${TWO}steps:
   - { get: sys/leader, token: none, node: west/standby }
   - { kill: west/active }
   - { get: sys/leader, token: none, node: active }

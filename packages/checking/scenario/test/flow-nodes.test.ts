@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { play } from './simulate-text.ts'
+import { simulateText } from './simulate-text.ts'
 
 const withRouting = (routing: string): readonly string[] => {
-  const { calls } = play(`question: q
+  const { calls } = simulateText(`question: q
 topology: { standbys: 2 }
 duration: 1s
 clients:
@@ -36,7 +36,7 @@ describe('a request with `node` in a flow', () => {
   })
 
   test('is retried on the same node until it has caught up', () => {
-    const { calls, replies } = play(`question: q
+    const { calls, replies } = simulateText(`question: q
 topology: { standbys: 2 }
 lag: 2s
 duration: 1s

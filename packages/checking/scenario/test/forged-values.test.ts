@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { decodeIndexState, isIndexStateError, tokenKind, walIndex, type IndexState } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { play } from './simulate-text.ts'
+import { simulateText } from './simulate-text.ts'
 import { goodScenario } from './read-valid-file.ts'
 
 const file = new URL('../../../../scenarios/17-forged-index-and-token.yaml', import.meta.url)
@@ -15,7 +15,7 @@ const stateIn = (value: string | undefined): IndexState => {
 }
 
 test('the values in the scenario of forged headers and tokens are forged as its notes say', () => {
-  const { run, runs, history } = play(text)
+  const { run, runs, history } = simulateText(text)
   expect(run.steps.flatMap(({ failures }) => failures)).toEqual([])
   const cluster = runs[0]?.cluster
   expect(stateIn(values['bad_mac'])).toMatchObject({ clusterId: cluster, localIndex: 1, replicatedIndex: 0 })

@@ -1,6 +1,6 @@
 import { parseScenario } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
-import { play } from './simulate-text.ts'
+import { simulateText } from './simulate-text.ts'
 
 const WRITE = { put: 'secret/data/db', body: { data: { a: '${session}' } }, hand_over: 'db' }
 const READ = { get: 'secret/data/db', after: 'db' }
@@ -16,9 +16,9 @@ const writeFile = (clients, rest = {}) =>
     clients,
     ...rest,
   })
-const countJobs = (played, client) =>
+const countJobs = (result, client) =>
   ['jobs', 'failed_jobs', 'old_value_jobs', 'missed_hand_over_jobs'].map((name) =>
-    played.run.measurements.value({ name, client }, { kind: 'count' }),
+    result.run.measurements.value({ name, client }, { kind: 'count' }),
   )
 const listTimes = ({ calls }, name) => calls.filter(({ session }) => session.startsWith(name)).map(({ t }) => t / 1000)
 
@@ -32,7 +32,7 @@ test.each([
   ['for every fourth write', { arrival: { per_hand_over: 0.25 } }, [5, 0, 0, 5]],
   ['up to flows_max', { flows_max: 2 }, [2, 0, 0, 2]],
 ])('a job reads the write of another %s', (_, reader, counts) => {
-  expect(countJobs(play(writeFile([{ ...READER, ...reader }, WRITER])), 'reader')).toEqual(counts)
+  expect(countJobs(simulateText(writeFile([{ ...READER, ...reader }, WRITER])), 'reader')).toEqual(counts)
 })
 
 test('a reader gets the session and the saved values of its writer, and fails on a secret that is missing', () => {
@@ -42,22 +42,22 @@ test('a reader gets the session and the saved values of its writer, and fails on
     { ...WRITE, put: path, save: { one: 'data.version' } },
   ]
   const read = { get: 'secret/data/${session}-2', after: 'db', expect: { body: { 'data.metadata.version': '${one}' } } }
-  const playAt = (pause) =>
-    play(
+  const simulateAt = (pause) =>
+    simulateText(
       writeFile([
         { ...WRITER, arrival: 'once', flow },
         { ...READER, flow: [{ ...read, pause }] },
       ]),
     )
-  expect([countJobs(playAt('0s'), 'reader'), countJobs(playAt('1s'), 'reader')]).toEqual([
+  expect([countJobs(simulateAt('0s'), 'reader'), countJobs(simulateAt('1s'), 'reader')]).toEqual([
     [1, 1, 0, 0],
     [1, 0, 0, 0],
   ])
 })
 
 test('a reader whose write has failed is not counted, and the run ends', () => {
-  const played = play(writeFile([{ ...WRITER, flow: [{ ...WRITE, token: 'none' }] }, READER]))
-  expect([countJobs(played, 'writer'), countJobs(played, 'reader')]).toEqual([
+  const result = simulateText(writeFile([{ ...WRITER, flow: [{ ...WRITE, token: 'none' }] }, READER]))
+  expect([countJobs(result, 'writer'), countJobs(result, 'reader')]).toEqual([
     [20, 20, 0, 0],
     [0, 0, 0, 0],
   ])
@@ -72,16 +72,16 @@ test('each reader of a chain starts ahead of its writer, and its wait is not par
     flow: [lookup, { put: 'secret/data/other', body: { data: {} }, after: 'db', hand_over: 'other' }],
   }
   const reader = { ...READER, arrival: { per_hand_over: 1, ahead: '2s' }, flow: [lookup, { ...READ, after: 'other' }] }
-  const played = play(writeFile([{ ...WRITER, arrival: 'once' }, relay, reader]))
-  expect(['reader', 'relay', 'writer'].map((name) => listTimes(played, name)[0])).toEqual([0, 2000, 3000])
-  expect(countJobs(played, 'reader')).toEqual([1, 0, 0, 1])
-  expect(played.run.measurements.jobTimes().value({ kind: 'max' })).toBeLessThan(10_000)
+  const result = simulateText(writeFile([{ ...WRITER, arrival: 'once' }, relay, reader]))
+  expect(['reader', 'relay', 'writer'].map((name) => listTimes(result, name)[0])).toEqual([0, 2000, 3000])
+  expect(countJobs(result, 'reader')).toEqual([1, 0, 0, 1])
+  expect(result.run.measurements.jobTimes().value({ kind: 'max' })).toBeLessThan(10_000)
 })
 
 test('one Proxy for the writer and the reader helps, and sticky connections do not', () => {
-  const playBoth = (both) =>
+  const simulateBoth = (both) =>
     countJobs(
-      play(
+      simulateText(
         writeFile([
           { ...WRITER, ...both },
           { ...READER, ...both },
@@ -89,14 +89,14 @@ test('one Proxy for the writer and the reader helps, and sticky connections do n
       ),
       'reader',
     )
-  expect(playBoth({ mitigation: 'proxy-retry' })).toEqual([20, 0, 0, 0])
-  expect(playBoth({ mitigation: 'agent-retry' })).toEqual([20, 0, 0, 20])
-  expect(playBoth({ routing: 'sticky' })[3]).toBeGreaterThan(0)
+  expect(simulateBoth({ mitigation: 'proxy-retry' })).toEqual([20, 0, 0, 0])
+  expect(simulateBoth({ mitigation: 'agent-retry' })).toEqual([20, 0, 0, 20])
+  expect(simulateBoth({ routing: 'sticky' })[3]).toBeGreaterThan(0)
 })
 
 test('a job takes the same position in each list of pauses', () => {
   const flow = [{ get: READ.get }, { get: READ.get, pause: ['1ms', '20ms'] }, { get: READ.get, pause: ['2ms', '40ms'] }]
-  const times = listTimes(play(writeFile([{ ...WRITER, flow }])), 'writer')
+  const times = listTimes(simulateText(writeFile([{ ...WRITER, flow }])), 'writer')
   const pauses = Array.from({ length: 20 }, (_, job) =>
     [1, 2].map((at) => times[3 * job + at] - times[3 * job + at - 1]),
   )
@@ -106,13 +106,13 @@ test('a job takes the same position in each list of pauses', () => {
 test('a wrapped listing hands over its wrapping token', () => {
   const listing = { list: 'secret/metadata', wrap_ttl: '5m', save: { wrapped: 'wrap_info.token' }, hand_over: 'db' }
   const unwrap = { post: 'sys/wrapping/unwrap', after: 'db', body: { token: '${wrapped}' } }
-  const played = play(
+  const result = simulateText(
     writeFile([
       { ...WRITER, flow: [listing] },
       { ...READER, routing: 'n0', flow: [unwrap] },
     ]),
   )
-  expect(countJobs(played, 'reader')).toEqual([20, 0, 0, 0])
+  expect(countJobs(result, 'reader')).toEqual([20, 0, 0, 0])
 })
 
 test.each([

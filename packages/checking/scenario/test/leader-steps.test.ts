@@ -4,7 +4,7 @@
 
 import { micros, seconds } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
-import { loaded, played, rows, script } from './fault-scenarios.ts'
+import { loaded, recordText, rows, script } from './fault-scenarios.ts'
 import { goodScenario } from './read-valid-file.ts'
 import type { Respond } from './recording-cluster.ts'
 
@@ -16,7 +16,7 @@ describe('steps', () => {
       'slow_disk: { node: active, by: 5ms }',
       'wait: 10s',
     )
-    const { done, run } = played(text, { election: 2_000_000 })
+    const { done, run } = recordText(text, { election: 2_000_000 })
     expect(done.map((line) => line.replace(/^\S+ /, ''))).toEqual(['kill n0', 'slow-disk n1', 'restart n0'])
     expect(run.steps.map(({ action, verdict }) => [action, verdict])).toEqual([
       ['kill active for 5s: n0', 'done'],
@@ -28,7 +28,7 @@ describe('steps', () => {
   })
 
   test('wait for an active node, and ignore a paused one', () => {
-    const { run } = played(script('pause: n0', 'wait_until: active', 'wait_until: active, node: n1'), {
+    const { run } = recordText(script('pause: n0', 'wait_until: active', 'wait_until: active, node: n1'), {
       election: 1_000_000,
     })
     expect(run.steps.map(({ verdict }) => verdict)).toEqual(['done', 'done', 'done'])
@@ -42,7 +42,7 @@ describe('steps', () => {
       'step_down: active',
       'get: sys/health, node: active',
     )
-    const { run } = played(text, { election: 400_000_000 })
+    const { run } = recordText(text, { election: 400_000_000 })
     expect(run.steps.map(({ failures }) => failures)).toEqual([
       ['n2 is not active after 5m'],
       [],
@@ -59,7 +59,7 @@ describe('steps', () => {
       'get: sys/health, node: active, mitigation: go, expect: 200',
     )
     const nodes: string[] = []
-    const { run } = played(text, {
+    const { run } = recordText(text, {
       election: 0,
       respond: (node, now, runs) => {
         nodes.push(node)
@@ -77,7 +77,7 @@ describe('clients with the routing `active-only`', () => {
     const text = `question: q\nduration: 4s\ntopology: { standbys: 2 }
 clients: [{ name: c, sessions: 1, arrival: { rate: 1/s }, routing: active-only, flow: [{ get: sys/health }] }]
 faults: [{ at: 1500ms, do: step-down }, { at: 2500ms, do: pause, target: active }]\n`
-    const { records } = played(text)
+    const { records } = recordText(text)
     expect(records.flatMap((each) => (each.kind === 'call' ? [each.node] : []))).toEqual(['n0', 'n0', 'n1', 'n0'])
   })
 })
@@ -93,7 +93,7 @@ describe('metrics', () => {
         'at: 8s, for: 1s, do: forwarding, target: n1, delay: 1s',
       ),
     )
-    expect(played(text).run.measurements.counts()).toMatchObject({
+    expect(recordText(text).run.measurements.counts()).toMatchObject({
       faults: 5,
       faults_skipped: 0,
       kills: 1,
@@ -103,7 +103,7 @@ describe('metrics', () => {
   })
 
   const outage = (respond: Respond, flow: string): number =>
-    played(
+    recordText(
       `question: q\nduration: 10s\nclients: [{ name: c, sessions: 1, arrival: { rate: 10/s }, flow: [${flow}] }]\n`,
       { respond },
     ).run.measurements.writeOutage()

@@ -1,7 +1,7 @@
 /** What lag and faults of the link between two clusters do to reads and writes in the secondary. */
 
 import { expect, test } from 'vitest'
-import { failures, play, type Played } from './simulate-text.ts'
+import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
 const TWO = 'question: q\ntopology: { clusters: { east: { standbys: 1 }, west: { standbys: 2 } } }\n'
 const write = (node: string, v: number, expected: string = '200'): string =>
@@ -9,20 +9,20 @@ const write = (node: string, v: number, expected: string = '200'): string =>
 const read = (node: string, v: number): string =>
   `{ get: secret/data/a, node: ${node}, expect: { status: 200, body: { data.data.v: ${v} } } }`
 
-function run(lag: string, ...steps: readonly string[]): Played {
-  const played = play(
+function run(lag: string, ...steps: readonly string[]): SimulatedText {
+  const result = simulateText(
     `${TWO}lag: { default: 10ms, links: { east->west: ${lag} } }\nsteps:\n  - ${steps.join('\n  - ')}\n`,
   )
-  expect(failures(played)).toEqual([])
-  expect(played.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
-  return played
+  expect(failures(result)).toEqual([])
+  expect(result.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
+  return result
 }
 
 const UNTIL_COPIED = '{ wait_until: applied, node: west/n2 }'
 
 test('a secondary has a write when the lag of its link has passed', () => {
-  const { run: played } = run('300ms', write('active', 1), UNTIL_COPIED, read('west/n2', 1))
-  const [written, , seen] = played.steps
+  const { run: result } = run('300ms', write('active', 1), UNTIL_COPIED, read('west/n2', 1))
+  const [written, , seen] = result.steps
   expect((seen?.at ?? 0) - (written?.at ?? 0)).toBeGreaterThanOrEqual(300_000)
 })
 
@@ -105,7 +105,7 @@ faults:
   - { every: 4s, for: { min: 1s, max: 3s }, do: [cut, hold], target: east->west }
   - { every: 5s, for: 1s, do: [kill, pause], target: west/random }
 `
-  const [first, second] = [play(random), play(random)]
+  const [first, second] = [simulateText(random), simulateText(random)]
   expect(first.calls.length).toBeGreaterThan(200)
   expect(first.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
   expect(JSON.stringify(second.history)).toBe(JSON.stringify(first.history))

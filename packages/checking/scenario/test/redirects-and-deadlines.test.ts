@@ -4,9 +4,10 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { createDeadlines } from '../dist/requests/deadlines.js'
 import { withRetry } from '../dist/run/sessions.js'
-import { failures, play, type Played } from './simulate-text.ts'
+import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
-const countsOf = ({ run }: Played): ReturnType<Played['run']['measurements']['counts']> => run.measurements.counts()
+const countsOf = ({ run }: SimulatedText): ReturnType<SimulatedText['run']['measurements']['counts']> =>
+  run.measurements.counts()
 
 /** n1 is partitioned from n0 and n2, which are a majority. */
 const CUT_OFF = `question: q
@@ -28,19 +29,19 @@ describe('a redirect', () => {
   test.each(['none', 'go', 'go-no-retry'])(
     'is followed by %s: the same request goes to the node that is named',
     (mitigation) => {
-      const played = play(writesThrough(mitigation))
-      expect(played.calls.map(({ op, attempt, node }) => [op, attempt, node])).toEqual(
+      const result = simulateText(writesThrough(mitigation))
+      expect(result.calls.map(({ op, attempt, node }) => [op, attempt, node])).toEqual(
         [1, 2, 3, 4].flatMap((op) => [
           [op, 1, 'n1'],
           [op, 2, 'n0'],
         ]),
       )
-      expect(played.replies.map(({ status }) => status)).toEqual([307, 200, 307, 200, 307, 200, 307, 200])
+      expect(result.replies.map(({ status }) => status)).toEqual([307, 200, 307, 200, 307, 200, 307, 200])
     },
   )
 
   test('is counted as a request and a 307, but not as a retry', () => {
-    expect(countsOf(play(writesThrough('go')))).toMatchObject({
+    expect(countsOf(simulateText(writesThrough('go')))).toMatchObject({
       requests: 8,
       operations: 4,
       ok: 4,
@@ -51,7 +52,7 @@ describe('a redirect', () => {
   })
 
   test('is followed in steps too, and later retries go to its target', () => {
-    const played = play(`question: q
+    const result = simulateText(`question: q
 topology: { standbys: 2 }
 values: { forged: hvs.no }
 steps:
@@ -60,8 +61,8 @@ steps:
   - { put: secret/data/a, node: n1, mitigation: go, index: forged, forward: true, body: { data: { a: b } }, expect: 412 }
 server: { replication: { allow_forwarding_via_header: true } }
 `)
-    expect(failures(played)).toEqual([])
-    expect(played.calls.map(({ attempt, node }) => [attempt, node])).toEqual([
+    expect(failures(result)).toEqual([])
+    expect(result.calls.map(({ attempt, node }) => [attempt, node])).toEqual([
       [1, 'n1'],
       [2, 'n0'],
       [1, 'n1'],
@@ -69,14 +70,14 @@ server: { replication: { allow_forwarding_via_header: true } }
       [3, 'n0'],
       [4, 'n0'],
     ])
-    expect(countsOf(played)).toMatchObject({ http_307: 2, http_412: 3, retries: 2 })
-    expect(played.run.steps[1]?.reply).toMatchObject({ node: 'n1', servedBy: 'n0', attempts: 2, forwarded: null })
+    expect(countsOf(result)).toMatchObject({ http_307: 2, http_412: 3, retries: 2 })
+    expect(result.run.steps[1]?.reply).toMatchObject({ node: 'n1', servedBy: 'n0', attempts: 2, forwarded: null })
   })
 
   test('that is not followed is unexpected', () => {
     const status = (expected: string): number =>
       countsOf(
-        play(`question: q
+        simulateText(`question: q
 duration: 1s
 clients:
   - { name: ci, sessions: 1, arrival: once, routing: n1, flow: [{ get: sys/health${expected} }] }
@@ -99,29 +100,29 @@ steps:
 `
 
   test('ends a request in flight, and ignores its response', () => {
-    const played = play(`${STUCK}
+    const result = simulateText(`${STUCK}
   - { post: secret/data/a, node: n0, mitigation: go, body: { data: { a: b } }, expect: 200 }
   - { wait: 100s }
 `)
-    expect(failures(played)).toEqual(['2: expected a response, but the client timed out'])
-    expect(played.run.steps[1]?.reply).toMatchObject({ took: seconds(60), attempts: 1, status: 0 })
-    expect(played.calls).toHaveLength(1)
-    expect(played.replies).toMatchObject([
+    expect(failures(result)).toEqual(['2: expected a response, but the client timed out'])
+    expect(result.run.steps[1]?.reply).toMatchObject({ took: seconds(60), attempts: 1, status: 0 })
+    expect(result.calls).toHaveLength(1)
+    expect(result.replies).toMatchObject([
       { t: seconds(60), status: 0, errors: ['the client gave up at its own deadline'] },
     ])
-    expect(countsOf(played)).toMatchObject({ requests: 1, operations: 1, lost: 1, http_500: 0 })
+    expect(countsOf(result)).toMatchObject({ requests: 1, operations: 1, lost: 1, http_500: 0 })
   })
 
   test('is optional', () => {
-    const played = play(`${STUCK}
+    const result = simulateText(`${STUCK}
   - { post: secret/data/a, node: n0, mitigation: go-no-retry, body: { data: { a: b } }, expect: 500 }
 `)
-    expect(failures(played)).toEqual([])
-    expect(played.run.steps[1]?.reply?.took).toBe(seconds(90))
+    expect(failures(result)).toEqual([])
+    expect(result.run.steps[1]?.reply?.took).toBe(seconds(90))
   })
 
   test('ends a wait between retries', () => {
-    const played = play(`question: q
+    const result = simulateText(`question: q
 lag: 1h
 duration: 90s
 values: { forged: djE6 }
@@ -135,10 +136,10 @@ clients:
     flow: [{ get: secret/data/a, index: forged, expect: 412 }]
 expect: { must_happen: ['http_412 >= 1'] }
 `)
-    const { measurements } = played.run
+    const { measurements } = result.run
     expect(measurements.latencies().value({ kind: 'max' })).toBe(seconds(60))
-    expect(countsOf(played)).toMatchObject({ operations: 1, unexpected: 1, lost: 0, failed_412: 0 })
-    expect(played.replies.every(({ status }) => status === 412)).toBe(true)
+    expect(countsOf(result)).toMatchObject({ operations: 1, unexpected: 1, lost: 0, failed_412: 0 })
+    expect(result.replies.every(({ status }) => status === 412)).toBe(true)
   })
 })
 

@@ -2,7 +2,7 @@
 
 import { milliseconds, seconds } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
-import { loaded, played, rows, script } from './fault-scenarios.ts'
+import { loaded, recordText, rows, script } from './fault-scenarios.ts'
 import type { Recording } from './recording-cluster.ts'
 
 describe('a fault with `for`', () => {
@@ -20,12 +20,12 @@ describe('a fault with `for`', () => {
     ['do: spike, target: n0->n1, add: 1s', 'spike n0->n1', 'spike n0->n1'],
     ['do: condition, target: n1, condition: sealed', 'condition n1', 'condition n1'],
   ])('%s ends after this time', (row, begin, end) => {
-    expect(played(loaded(rows(`at: 3s, for: 2s, ${row}`))).done).toEqual([`3000 ${begin}`, `5000 ${end}`])
+    expect(recordText(loaded(rows(`at: 3s, for: 2s, ${row}`))).done).toEqual([`3000 ${begin}`, `5000 ${end}`])
   })
 
   test('restores the configured lag', () => {
     const of = (row: string, head = ''): unknown =>
-      played(loaded(`${head}${rows(`at: 1s, for: 1s, ${row}`)}`)).faults[1]?.fault
+      recordText(loaded(`${head}${rows(`at: 1s, for: 1s, ${row}`)}`)).faults[1]?.fault
     expect(of('do: slow-disk, target: n1, by: 1ms')).toEqual({ kind: 'slow-disk', node: 'n1', by: 0 })
     expect(of('do: clock-skew, target: n1, by: -1s')).toEqual({ kind: 'clock-skew', node: 'n1', by: 0 })
     expect(of('do: forwarding, target: n1, delay: 1s')).toEqual({
@@ -48,14 +48,14 @@ describe('a fault with `for`', () => {
 
   test('is not ended again after it was ended or replaced', () => {
     const steps = 'steps:\n  - { wait: 2s }\n  - { restart: n1 }\n'
-    expect(played(loaded(`${rows('at: 1s, for: 5s, do: kill, target: n1')}${steps}`)).done).toEqual([
+    expect(recordText(loaded(`${rows('at: 1s, for: 5s, do: kill, target: n1')}${steps}`)).done).toEqual([
       '1000 kill n1',
       '2000 restart n1',
     ])
     const twice = rows('at: 1s, for: 3s, do: hold, target: n0->n1', 'at: 2s, for: 8s, do: hold, target: n0->n1')
-    expect(played(loaded(twice)).done).toEqual(['1000 hold n0->n1', '2000 hold n0->n1', '10000 release n0->n1'])
+    expect(recordText(loaded(twice)).done).toEqual(['1000 hold n0->n1', '2000 hold n0->n1', '10000 release n0->n1'])
     const paused = rows('at: 1s, for: 9s, do: pause, target: n1', 'at: 2s, for: 1s, do: kill, target: n1')
-    expect(played(loaded(paused)).done).toEqual(['1000 pause n1', '2000 kill n1', '3000 restart n1'])
+    expect(recordText(loaded(paused)).done).toEqual(['1000 pause n1', '2000 kill n1', '3000 restart n1'])
   })
 })
 
@@ -65,12 +65,12 @@ describe('a promotion, and a restore of a backup', () => {
     ['do: promote', ['20000 heal n0->n2']],
     ['do: restore', ['20000 restart n1', '20000 heal n0->n2']],
   ])('%s restarts all nodes, so that they are not restarted at the end', (row, ends) => {
-    expect(played(loaded(`${before}  - { at: 2s, ${row} }\n`)).done.slice(3)).toEqual(ends)
+    expect(recordText(loaded(`${before}  - { at: 2s, ${row} }\n`)).done.slice(3)).toEqual(ends)
   })
 
   test('a restore without a backup has no effect', () => {
     const text = loaded(`${before}  - { at: 500ms, do: backup }\n  - { at: 2s, do: restore }\n`)
-    expect(played(text).done.slice(4)).toEqual(['20000 heal n0->n2'])
+    expect(recordText(text).done.slice(4)).toEqual(['20000 heal n0->n2'])
   })
 })
 
@@ -84,7 +84,7 @@ describe('the target of a fault', () => {
         'at: 7s, do: step-down',
       ),
     )
-    expect(played(text).done).toEqual([
+    expect(recordText(text).done).toEqual([
       '1000 kill n0',
       '3000 slow-disk n1',
       '4000 slow-disk n1',
@@ -97,7 +97,12 @@ describe('the target of a fault', () => {
 
   test('is the active node with the higher term, if there are two', () => {
     const text = loaded(rows('at: 1s, for: 9s, do: pause, target: active', 'at: 2s, do: hold, target: active->n2'))
-    expect(played(text).done).toEqual(['1000 pause n0', '2000 hold n1->n2', '10000 resume n0', '20000 release n1->n2'])
+    expect(recordText(text).done).toEqual([
+      '1000 pause n0',
+      '2000 hold n1->n2',
+      '10000 resume n0',
+      '20000 release n1->n2',
+    ])
   })
 
   test('can be missing: then the fault is skipped and counted', () => {
@@ -110,7 +115,7 @@ describe('the target of a fault', () => {
       ),
       1,
     )
-    const { done, run } = played(text, { election: 30_000_000 })
+    const { done, run } = recordText(text, { election: 30_000_000 })
     expect(done).toEqual(['1000 kill n0', '4000 kill n1', '5000 restart n1', '10000 restart n0'])
     expect(run.measurements.counts()).toMatchObject({ faults: 2, faults_skipped: 2, kills: 2, restarts: 2 })
   })
@@ -124,7 +129,7 @@ describe('the target of a fault', () => {
         'every: 100ms, for: 1ms, do: hold, target: random->active',
       ),
     )
-    const { faults } = played(text)
+    const { faults } = recordText(text)
     const hit = (kind: string): string[] => [
       ...new Set(
         faults.flatMap(({ fault }) =>
@@ -150,23 +155,23 @@ describe('the end of a run', () => {
   const faults = rows(...HOLDING.map((row, at) => `at: ${at + 1}s, ${row}`))
 
   test('ends all active faults before the cooldown', () => {
-    const { done, run } = played(loaded(`cooldown: 3s\n${faults}`))
+    const { done, run } = recordText(loaded(`cooldown: 3s\n${faults}`))
     expect(done.slice(3)).toEqual(['20000 restart n1', '20000 heal n0->n2', '20000 resume n0'])
     expect(run.ended).toBeGreaterThanOrEqual(seconds(23))
   })
 
   test('waits for the steps if they take longer than the duration', () => {
-    const { done } = played(loaded(`cooldown: 1s\n${faults}steps: [{ wait: 30s }]\n`))
+    const { done } = recordText(loaded(`cooldown: 1s\n${faults}steps: [{ wait: 30s }]\n`))
     expect(done.slice(3)).toEqual(['30000 restart n1', '30000 heal n0->n2', '30000 resume n0'])
   })
 
   test('keeps the state after the last step if there are only steps', () => {
-    expect(played(script('kill: n1', 'wait: 1s')).done).toEqual(['0 kill n1'])
-    expect(played(`${script('kill: n1', 'wait: 1s')}cooldown: 1s\n`).done).toEqual(['0 kill n1', '1000 restart n1'])
+    expect(recordText(script('kill: n1', 'wait: 1s')).done).toEqual(['0 kill n1'])
+    expect(recordText(`${script('kill: n1', 'wait: 1s')}cooldown: 1s\n`).done).toEqual(['0 kill n1', '1000 restart n1'])
   })
 
   test('records the final state of all nodes after a cooldown', () => {
-    const { records, run } = played(loaded(`cooldown: 3s\n${faults}`))
+    const { records, run } = recordText(loaded(`cooldown: 3s\n${faults}`))
     const rests = records.filter(({ kind }) => kind === 'final-state')
     const at = run.ended
     expect(rests).toMatchObject([
@@ -174,13 +179,13 @@ describe('the end of a run', () => {
       { node: 'n1', running: true, t: at },
       { node: 'n2', running: true, t: at },
     ])
-    expect(played(loaded(faults)).records.some(({ kind }) => kind === 'final-state')).toBe(false)
+    expect(recordText(loaded(faults)).records.some(({ kind }) => kind === 'final-state')).toBe(false)
   })
 
   test('does not wait forever for clients without a response, and records their number', () => {
     const flow = 'flow: [{ put: secret/data/a, body: {} }]'
     const text = `question: q\nduration: 2s\ncooldown: 1s\nclients: [{ name: c, sessions: 3, arrival: once, mitigation: go-no-retry, ${flow} }]\n`
-    const { records, run } = played(text, { respond: () => null })
+    const { records, run } = recordText(text, { respond: () => null })
     expect(run.ended).toBe(seconds(123))
     expect(records.filter((each) => each.kind === 'final-state').map(({ pending }) => pending)).toEqual([3, 3])
   })
@@ -192,14 +197,14 @@ describe('a repeated fault', () => {
   )
 
   test('is deterministic for a seed', () => {
-    const once = played(loaded(STORM), { seed: 5 })
-    expect(played(loaded(STORM), { seed: 5 }).done).toEqual(once.done)
-    expect(played(loaded(STORM), { seed: 6 }).done).not.toEqual(once.done)
+    const once = recordText(loaded(STORM), { seed: 5 })
+    expect(recordText(loaded(STORM), { seed: 5 }).done).toEqual(once.done)
+    expect(recordText(loaded(STORM), { seed: 6 }).done).not.toEqual(once.done)
   })
 
   test('respects its times, injects one fault at a time, and ends it', () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const { faults } = played(loaded(STORM), { seed })
+      const { faults } = recordText(loaded(STORM), { seed })
       const begun = faults.filter(({ fault }) => !['restart', 'heal', 'resume'].includes(fault.kind))
       expect(begun[0]?.t).toBeGreaterThanOrEqual(milliseconds(2_500))
       expect(begun.at(-1)?.t).toBeLessThan(seconds(15))
@@ -224,7 +229,7 @@ describe('a repeated fault', () => {
   test('selects each of its faults', () => {
     const kinds = new Set<string>()
     for (let seed = 1; seed <= 10; seed++)
-      for (const { fault } of played(loaded(STORM), { seed }).faults) kinds.add(fault.kind)
+      for (const { fault } of recordText(loaded(STORM), { seed }).faults) kinds.add(fault.kind)
     expect([...kinds].toSorted()).toEqual(['cut', 'heal', 'kill', 'pause', 'restart', 'resume', 'step-down'])
   })
 
@@ -247,9 +252,9 @@ describe('a repeated fault', () => {
   }
 
   test('never stops more than a minority of the nodes, unless `keep_quorum` is false', () => {
-    for (let seed = 1; seed <= 10; seed++) expect(mostDown(played(FIVE(true), { seed }))).toBeLessThanOrEqual(2)
-    expect(Math.max(...[1, 2, 3, 4, 5].map((seed) => mostDown(played(FIVE(false), { seed }))))).toBeGreaterThan(2)
-    const { done, run } = played(loaded(rows('every: 1s, for: 1s, do: kill, target: random'), 1))
+    for (let seed = 1; seed <= 10; seed++) expect(mostDown(recordText(FIVE(true), { seed }))).toBeLessThanOrEqual(2)
+    expect(Math.max(...[1, 2, 3, 4, 5].map((seed) => mostDown(recordText(FIVE(false), { seed }))))).toBeGreaterThan(2)
+    const { done, run } = recordText(loaded(rows('every: 1s, for: 1s, do: kill, target: random'), 1))
     expect(done).toEqual([])
     expect(run.measurements.counts().faults_skipped).toBeGreaterThan(5)
   })

@@ -1,12 +1,12 @@
 import type { ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
-import { failures, play, type Played } from './simulate-text.ts'
+import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
 /** The calls and replies of all requests, in order. */
 const exchanges = ({
   calls,
   replies,
-}: Played): { path: string; named: TokenRecord | undefined; made: ReplyRecord['token'] }[] =>
+}: SimulatedText): { path: string; named: TokenRecord | undefined; made: ReplyRecord['token'] }[] =>
   calls.map(({ id, path, bodyToken }) => ({
     path,
     named: bodyToken,
@@ -15,7 +15,7 @@ const exchanges = ({
 
 describe('the history of a run', () => {
   test('has the switches of the servers', () => {
-    const { runs } = play(`question: q
+    const { runs } = simulateText(`question: q
 server: { switches: { storage: consul, multiple_indexes: any } }
 steps: [{ get: sys/health, node: n0, expect: 200 }]
 `)
@@ -25,7 +25,7 @@ steps: [{ get: sys/health, node: n0, expect: 200 }]
   })
 
   test('has the token in the reply to a login or creation, but not to a renewal', () => {
-    const played = play(`question: q
+    const result = simulateText(`question: q
 steps:
   - { post: auth/token/create, node: n0, body: { policies: [default], ttl: 1h }, save: { tok: auth.client_token, acc: auth.accessor }, expect: 200 }
   - { post: auth/token/renew-self, node: n0, token: tok, body: { increment: 2h }, expect: { status: 200, body: { auth.client_token: '\${tok}' } } }
@@ -34,14 +34,14 @@ steps:
   - { get: auth/token/lookup-self, node: n0, token: tok, expect: 200 }
   - { post: auth/token/create, node: n0, token: tok, body: { policies: [default] }, expect: 403 }
 `)
-    expect(failures(played)).toEqual([])
-    const [create, ...others] = exchanges(played)
+    expect(failures(result)).toEqual([])
+    const [create, ...others] = exchanges(result)
     expect(create?.made).toMatchObject({ type: 'service' })
     expect(others.map(({ made }) => made)).toEqual([null, null, null, null, null])
   })
 
   test('has the token in the body or query of requests that check it', () => {
-    const played = play(`question: q
+    const result = simulateText(`question: q
 steps:
   - { post: auth/token/create, node: n0, body: { policies: [default] }, save: { tok: auth.client_token }, expect: 200 }
   - { post: auth/token/lookup, node: n0, body: { token: '\${tok}' }, expect: 200 }
@@ -50,8 +50,8 @@ steps:
   - { put: secret/data/a, node: n0, body: { data: { v: 1 }, token: '\${tok}' }, expect: 200 }
   - { post: auth/token/revoke-orphan, node: n0, body: { token: '\${tok}' }, expect: 204 }
 `)
-    expect(failures(played)).toEqual([])
-    const [create, ...others] = exchanges(played)
+    expect(failures(result)).toEqual([])
+    const [create, ...others] = exchanges(result)
     const tok = create?.made
     expect(others).toEqual([
       { path: 'auth/token/lookup', named: tok, made: null },
@@ -63,7 +63,7 @@ steps:
   })
 
   test('lets the invariants check a 412 for a token in the body', () => {
-    const { invariants, replies } = play(`question: q
+    const { invariants, replies } = simulateText(`question: q
 lag: 400ms
 steps:
   - { post: auth/token/create, node: n0, body: { policies: [default] }, save: { tok: auth.client_token }, expect: 200 }

@@ -1,11 +1,11 @@
 import { NO_BODY } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { requestOf } from '../dist/requests/request.js'
-import { failures, play } from './simulate-text.ts'
+import { failures, simulateText } from './simulate-text.ts'
 import { goodScenario } from './read-valid-file.ts'
 
 test('`values` can be used in paths, queries, bodies, tokens and expected bodies', () => {
-  const played = play(`question: q
+  const result = simulateText(`question: q
 values: { place: app, colour: red, wrong: hvs.no-such-token, version: '1' }
 steps:
   - { put: 'secret/data/\${place}', node: n0, body: { data: { colour: '\${colour}' } }, expect: 200 }
@@ -16,27 +16,27 @@ steps:
   - { get: secret/data/app, node: n0, token: wrong, expect: 403 }
   - { get: secret/data/app, node: n0, expect: { body: { data.metadata.version: '\${second}' } } }
 `)
-  expect(failures(played)).toEqual([])
+  expect(failures(result)).toEqual([])
 })
 
 test('the failure of an expected body has the saved value', () => {
-  const played = play(`question: q
+  const result = simulateText(`question: q
 values: { colour: red }
 steps:
   - { put: secret/data/app, node: n0, body: { data: { colour: blue } }, expect: 200 }
   - { get: secret/data/app, node: n0, expect: { body: { data.data.colour: '\${colour}' } } }
 `)
-  expect(failures(played)).toEqual(['2: expected data.data.colour to be "red", got "blue"'])
+  expect(failures(result)).toEqual(['2: expected data.data.colour to be "red", got "blue"'])
 })
 
 test('an expected body uses the value from before its own request saves the name again', () => {
-  const played = play(`question: q
+  const result = simulateText(`question: q
 values: { made: '0' }
 steps:
   - { put: secret/data/app, node: n0, body: { data: { a: 1 } }, save: { made: data.version }, expect: 200 }
   - { put: secret/data/app, node: n0, body: { data: { a: 2 } }, save: { made: data.version }, expect: { body: { data.version: '\${made}' } } }
 `)
-  expect(failures(played)).toEqual(['2: expected data.version to be 1, got 2'])
+  expect(failures(result)).toEqual(['2: expected data.version to be 1, got 2'])
 })
 
 test('names are replaced in all values of a query', () => {
@@ -56,7 +56,7 @@ steps:
 })
 
 test('a forged X-Vault-Index is sent unchanged', () => {
-  const { calls } = play(`question: q
+  const { calls } = simulateText(`question: q
 values: { forged: 'no state at all', other: '' }
 steps:
   - { get: secret/data/app, node: n0, index: [forged, other], expect: 412 }
@@ -65,20 +65,20 @@ steps:
 })
 
 test('a step is not sent if a name in its expected body is not saved', () => {
-  const played = play(`question: q
+  const result = simulateText(`question: q
 steps:
   - { get: secret/data/none, node: n0, save: { found: data.data }, expect: 404 }
   - { get: secret/data/none, node: n0, expect: { status: 404, body: { data: '\${found}', errors: '\${found}' } } }
 `)
-  expect(failures(played)).toEqual([
+  expect(failures(result)).toEqual([
     '1: cannot save data.data: not in the response',
     '2: not sent: no earlier step has saved found',
   ])
-  expect(played.calls).toHaveLength(1)
+  expect(result.calls).toHaveLength(1)
 })
 
 test('in a flow, ${session} is the name of the session, and `values` are available', () => {
-  const { calls, run } = play(`question: q
+  const { calls, run } = simulateText(`question: q
 values: { colour: red }
 duration: 1s
 clients:

@@ -3,7 +3,7 @@ import { SWITCHES, type JsonObject, type Switches } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play, type Played } from './simulate-text.ts'
+import { simulateText, type SimulatedText } from './simulate-text.ts'
 
 /** Any combination of switches. */
 const switches: fc.Arbitrary<JsonObject> = fc.record(
@@ -12,7 +12,7 @@ const switches: fc.Arbitrary<JsonObject> = fc.record(
 
 const PLAIN = 'question: q\nseed: 1\nsteps: [{ get: sys/health, node: n0, expect: 200 }]\n'
 /** The id of a cluster depends only on the seed. */
-const cluster = play(PLAIN).runs[0]?.cluster ?? ''
+const cluster = simulateText(PLAIN).runs[0]?.cluster ?? ''
 const headerValue = (id: string, local: number): string =>
   Buffer.from(`v1:${id}:${local}:0:${'ab'.repeat(32)}`).toString('base64')
 
@@ -72,8 +72,8 @@ const replication = fc.record({
   allow_forwarding_via_token: fc.constantFrom('', 'new_token'),
 })
 
-const played = (server: JsonObject, steps: readonly JsonObject[]): Played =>
-  play(
+const result = (server: JsonObject, steps: readonly JsonObject[]): SimulatedText =>
+  simulateText(
     JSON.stringify({
       question: 'q',
       seed: 1,
@@ -93,7 +93,7 @@ describe('servers with any configuration', () => {
     const checks = new Map<string, number>()
     fc.assert(
       fc.property(switches, replication, script, (turned, stanza, steps) => {
-        const { invariants } = played({ switches: turned, replication: stanza }, steps)
+        const { invariants } = result({ switches: turned, replication: stanza }, steps)
         for (const { name, checked, counterexample } of invariants) {
           expect(counterexample?.explanation).toBeUndefined()
           checks.set(name, (checks.get(name) ?? 0) + checked)
@@ -139,7 +139,7 @@ describe('servers with any configuration', () => {
       '412-justified',
     ],
   ])('are checked with their own switches: %j allows what %j does not', (own, others, last, invariant) => {
-    const { history, invariants, run } = played({ switches: own }, [
+    const { history, invariants, run } = result({ switches: own }, [
       { put: 'secret/data/a', node: 'n0', body: { data: {} }, save: { i0: 'index' } },
       { wait: '200ms' },
       { put: 'secret/data/a', node: 'n0', body: { data: {} }, save: { i1: 'index' } },

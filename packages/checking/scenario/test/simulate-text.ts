@@ -7,7 +7,7 @@ import { givenRequests } from '@fourtwelve/scenario/simulated'
 import { createSimulation, createFakeCrypto } from '@fourtwelve/simulation'
 import { goodScenario } from './read-valid-file.ts'
 
-export interface Played {
+export interface SimulatedText {
   readonly run: ScenarioRun
   readonly history: readonly HistoryRecord[]
   readonly runs: readonly RunRecord[]
@@ -19,7 +19,7 @@ export interface Played {
 /** More than any of these runs has. */
 const EVENTS_MAX = 1_000_000
 
-export function play(text: string): Played {
+export function simulateText(text: string): SimulatedText {
   const scenario: Scenario = goodScenario(text)
   const history: HistoryRecord[] = []
   const checks = createHistoryChecker()
@@ -61,5 +61,5 @@ export function play(text: string): Played {
 }
 
 /** The failures of all steps: `step: failure`. */
-export const failures = ({ run }: Played): readonly string[] =>
+export const failures = ({ run }: SimulatedText): readonly string[] =>
   run.steps.flatMap(({ step, failures: wrong }) => wrong.map((text) => `${step}: ${text}`))

@@ -1,7 +1,7 @@
 /** The active node is the referee: a read on a held standby is stale exactly if its answer differs from that node's. */
 
 import { expect, test } from 'vitest'
-import { play } from './simulate-text.ts'
+import { simulateText } from './simulate-text.ts'
 
 const GIVEN = {
   policies: { app: 'path "secret/*" { capabilities = ["read"] }' },
@@ -17,7 +17,7 @@ const GIVEN = {
 }
 const put = (path, body = {}) => ({ put: path, body })
 const putSecret = (name) => put(`secret/data/${name}`, { data: { color: 'red' } })
-const playFile = (file) => play(JSON.stringify({ topology: { standbys: 1 }, given: GIVEN, ...file })).run
+const simulateFile = (file) => simulateText(JSON.stringify({ topology: { standbys: 1 }, given: GIVEN, ...file })).run
 
 test.each([
   [putSecret('app/a'), { get: 'secret/data/app/a' }, true],
@@ -50,7 +50,7 @@ test.each([
     { node: 'n1', ...read },
     { node: 'n0', ...read },
   ]
-  const run = playFile({ lag: '1m', steps })
+  const run = simulateFile({ lag: '1m', steps })
   const [written, onStandby, onActive] = run.steps.map(({ reply }) => reply)
   expect([written.status < 300, onStandby.servedBy]).toEqual([true, 'n1'])
   expect(JSON.stringify(onStandby.body?.data) !== JSON.stringify(onActive.body?.data)).toBe(isStale)
@@ -61,7 +61,7 @@ const READ = { get: 'secret/data/app/a' }
 
 test('a read is not stale before the write is acknowledged, or once the standby has it', () => {
   // The write waits on n1 until that node has applied it, while n2 lags longer.
-  const { measurements } = playFile({
+  const { measurements } = simulateFile({
     topology: { standbys: 2 },
     lag: { default: '1s', links: { 'n0->n2': '3s' } },
     duration: '1s',
@@ -82,7 +82,7 @@ test('over Consul, no read is stale', () => {
     { node: 'n0', ...putSecret('app/a') },
     { node: 'n1', ...READ },
   ]
-  const run = playFile({ lag: '1m', server: { switches: { storage: 'consul' } }, steps })
+  const run = simulateFile({ lag: '1m', server: { switches: { storage: 'consul' } }, steps })
   expect(run.measurements.counts().stale_reads).toBe(0)
 })
 
@@ -92,7 +92,7 @@ test.each([
   ['west/n1', READ, '2s', 0],
   ['west/n1', { list: 'auth/token/accessors' }, '0s', 0],
 ])('in a secondary, %s answers %j after %s with %i stale reads', (node, read, wait, stale) => {
-  const run = playFile({
+  const run = simulateFile({
     topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } },
     lag: { links: { 'east->west': '1s' } },
     server: { replication: { allow_forwarding_via_header: true } },
@@ -117,6 +117,6 @@ test.each([
     { node: 'n0', ...write },
     { node: 'n1', ...read },
   ]
-  const run = playFile({ lag: '1m', duration: '1s', clients: [{ name: 'job', arrival: 'once', flow }] })
+  const run = simulateFile({ lag: '1m', duration: '1s', clients: [{ name: 'job', arrival: 'once', flow }] })
   expect(run.measurements.counts()).toMatchObject({ old_value_jobs: old, wrong_jobs: old, missed_hand_over_jobs: 0 })
 })

@@ -1,7 +1,7 @@
 /** The switches `invalid_token: accepted` and `kv_preflight` (docs/vault/requests.md#wrong-hmac). */
 
 import { expect, test } from 'vitest'
-import { failures, play } from './simulate-text.ts'
+import { failures, simulateText } from './simulate-text.ts'
 
 const CREATE = {
   node: 'n0',
@@ -12,12 +12,12 @@ const CREATE = {
 const given = { policies: { app: 'path "secret/*" { capabilities = ["read"] }' } }
 
 function check(server: object, steps: readonly object[], values = {}) {
-  const played = play(
+  const result = simulateText(
     JSON.stringify({ topology: { standbys: 1 }, lag: '1s', given, values, server, steps: [CREATE, ...steps] }),
   )
-  expect(failures(played)).toEqual([])
-  expect(played.invariants.flatMap(({ counterexample }) => counterexample?.explanation ?? [])).toEqual([])
-  return played
+  expect(failures(result)).toEqual([])
+  expect(result.invariants.flatMap(({ counterexample }) => counterexample?.explanation ?? [])).toEqual([])
+  return result
 }
 
 test.each([

@@ -1,6 +1,6 @@
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { failures, play, type Played } from './simulate-text.ts'
+import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
 const HOUR = 3_600 * MICROS_PER_SECOND
 /** Without heartbeats, which would be millions of events in a year. */
@@ -8,7 +8,7 @@ const QUIET = 'server: { election_timeout: 8760h }\n'
 const WRITE = `  - { put: secret/data/a, node: n0, body: { data: { a: b } }, expect: 200 }`
 
 /** The time from the apply to the end of the wait. */
-function late({ run, history }: Played): number {
+function late({ run, history }: SimulatedText): number {
   const applied = history.findLast((record) => record.kind === 'apply' && record.node === 'n1')?.t ?? Number.NaN
   return run.ended - applied
 }
@@ -18,24 +18,26 @@ test.each([
   ['2h', 2 * HOUR],
   ['8760h', 8_760 * HOUR],
 ])('waits for a lag of %s, and ends within a thousandth of it or a millisecond', (lag, micros) => {
-  const played = play(`question: q\n${QUIET}lag: ${lag}\nsteps:\n${WRITE}\n  - { wait_until: applied, node: n1 }\n`)
-  expect(failures(played)).toEqual([])
-  expect(played.run.ended).toBeGreaterThanOrEqual(micros)
-  expect(late(played)).toBeGreaterThanOrEqual(0)
-  expect(late(played)).toBeLessThanOrEqual(Math.max(1_000, micros / 1_000 + 1_000))
+  const result = simulateText(
+    `question: q\n${QUIET}lag: ${lag}\nsteps:\n${WRITE}\n  - { wait_until: applied, node: n1 }\n`,
+  )
+  expect(failures(result)).toEqual([])
+  expect(result.run.ended).toBeGreaterThanOrEqual(micros)
+  expect(late(result)).toBeGreaterThanOrEqual(0)
+  expect(late(result)).toBeLessThanOrEqual(Math.max(1_000, micros / 1_000 + 1_000))
 })
 
 test('fails after twice the longest lag, with few polls', () => {
-  const played = play(
+  const result = simulateText(
     `question: q\n${QUIET}steps:\n  - { hold: n0->n1 }\n${WRITE}\n  - { wait_until: applied, node: n1 }\n`,
   )
-  expect(failures(played)).toEqual([
+  expect(failures(result)).toEqual([
     '3: n1 has not caught up after 17520h: is it killed or paused, or its link held or cut?',
   ])
 })
 
 test('waits for entries that were committed at its start, not for uncommitted ones', () => {
-  const played = play(`question: q
+  const result = simulateText(`question: q
 topology: { standbys: 1 }
 clients:
   - { name: stuck, sessions: 1, arrival: once, routing: n0, flow: [{ put: secret/data/a, body: { data: { a: b } } }] }
@@ -46,11 +48,11 @@ steps:
   - { wait_until: applied, node: n1 }
   - { get: sys/health, node: n1, expect: 473 }
 `)
-  expect(failures(played)).toEqual([])
+  expect(failures(result)).toEqual([])
   const indexOf = (kind: 'entry' | 'commit'): number => {
-    const last = played.history.findLast((record) => record.kind === kind)
+    const last = result.history.findLast((record) => record.kind === kind)
     return last?.kind === kind ? last.index : Number.NaN
   }
   expect(indexOf('entry')).toBeGreaterThan(indexOf('commit'))
-  expect(played.run.steps[2]?.at).toBe(MICROS_PER_SECOND)
+  expect(result.run.steps[2]?.at).toBe(MICROS_PER_SECOND)
 })

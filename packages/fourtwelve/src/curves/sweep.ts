@@ -7,7 +7,7 @@ import {
   isSampleTooSmall,
   nextValues,
   countRunsInRound,
-  playRun,
+  simulateRun,
   rateOf,
   type Axis,
   type AxisName,
@@ -87,9 +87,9 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {
-  let totals = await playRun(scenario, 0, run)
+  let totals = await simulateRun(scenario, 0, run)
   for (let nth = 1; isSampleTooSmall(nth, totals.jobs) || nth % countRunsInRound(scenario) > 0; nth += 1)
-    totals = addTotals(totals, await playRun(scenario, nth, run))
+    totals = addTotals(totals, await simulateRun(scenario, nth, run))
   return totals
 }
 

@@ -91,14 +91,14 @@ const describeShrinking = ({ tries, cut_short }: FileFinding): string =>
 function describeRuns(result: FileResult): readonly string[] {
   const { seeds_run, seeds_failed, jobs, operations, shard, lag, faults, finding } = result
   if (seeds_run === 0) return []
-  const played = jobs === 0 ? count(operations, 'operation') : count(jobs, 'job')
+  const work = jobs === 0 ? count(operations, 'operation') : count(jobs, 'job')
   const part = shard === null ? '' : ` of part ${shard.place}/${shard.of}`
   const drawn = `random lags of ${lag} and ${faults.length === 0 ? 'no added faults' : `random faults (${faults.join(', ')})`}`
   const failed =
     finding === null
       ? ''
       : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}, which broke ${finding.expectation}.`
-  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${played}, under ${drawn}.${failed}`]
+  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}, under ${drawn}.${failed}`]
 }
 
 const listWarnings = ({ finding, verdict, on_standbys }: FileResult): readonly string[] => [

@@ -12,7 +12,7 @@ import { platformOption } from './platform-option.ts'
 import { listFlags, type WorkloadOptions } from './workload.ts'
 
 /** The options of a workload, and the mitigations to simulate. */
-export interface PlayedWorkload extends WorkloadOptions {
+export interface ComparedWorkloadOptions extends WorkloadOptions {
   readonly only?: readonly Mitigation[]
 }
 
@@ -61,7 +61,7 @@ function readMitigations(text: string, before: readonly Mitigation[] = []): read
 export function workloadWords(
   command: string,
   file: string | undefined,
-  options: PlayedWorkload,
+  options: ComparedWorkloadOptions,
   rest: readonly string[],
 ): string {
   const { flow, stalls, only, set = [] } = options

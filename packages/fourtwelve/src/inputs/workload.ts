@@ -5,7 +5,7 @@ import {
   DEFAULT_FLOWS,
   prepareWorkload,
   readDialect,
-  rehearse,
+  dryRun,
   type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
@@ -113,7 +113,7 @@ const nameFlag = (problem: string): string =>
 /** Throws UserError if Vault rejects the `given` data, before any thread has started. */
 export function checkGiven(workload: Workload): void {
   try {
-    rehearse(workload)
+    dryRun(workload)
   } catch (error) {
     throw error instanceof GivenError ? new UserError(error.message) : error
   }

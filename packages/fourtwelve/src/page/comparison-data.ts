@@ -91,9 +91,9 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       busy: row.active_busy,
       standbyBusy: row.standby_busy,
       code: row.code,
-      price:
+      cost:
         results[at]?.mitigation.changes
-          .map(({ price }) => price(scenario))
+          .map(({ cost }) => cost(scenario))
           .join(' ')
           .trim() ?? '',
       limit: row.verdict === 'unconfirmed' ? 'unconfirmed' : row.holds_at_any_lag ? 'any' : row.holds_up_to_ms,
@@ -179,8 +179,8 @@ function chooseJob(lead: Recording | undefined, recordings: readonly Recording[]
   const jobs = worst.length > 0 ? worst : (recordings[0]?.jobs ?? [])
   const candidates = jobs.slice(0, Math.min(CANDIDATES_MAX, Math.ceil(jobs.length / 2)))
   const scores = candidates.map((candidate) =>
-    recordings.reduce((sum, { jobs: played, ended }) => {
-      const job = played.find((one) => isSameJob(one, candidate))
+    recordings.reduce((sum, { jobs: recordedJobs, ended }) => {
+      const job = recordedJobs.find((one) => isSameJob(one, candidate))
       return job === undefined
         ? sum - SEVERITY.failed * ended
         : sum + SEVERITY[job.outcome] * ended + job.ended - job.began
@@ -232,7 +232,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         busy: loads.length < rows.length ? null : Math.max(...loads),
         standbyBusy: Math.max(...rows.map((row) => row.standby_busy ?? 0)),
         code: [],
-        price: '',
+        cost: '',
         limit: null,
         picture: null,
         fullSpans: listFullSpans({ mitigation, points }, axis),

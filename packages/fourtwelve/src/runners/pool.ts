@@ -5,7 +5,7 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { setFlagsFromString } from 'node:v8'
 import { Tinypool } from 'tinypool'
-import { playWorkload, type WorkloadResult } from './workload-worker.ts'
+import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
 
 export interface WorkloadRunner {
   /** Rejects with UserError if the workload is invalid. */
@@ -30,7 +30,7 @@ export function createWorkloadPool(threads: number): WorkloadRunner {
   setFlagsFromString(COMPILE_SOONER)
   const pool = new Tinypool({
     filename: ENTRY.href,
-    name: 'playWorkload',
+    name: 'simulateWorkload',
     minThreads: threads,
     maxThreads: threads,
     maxQueue: QUEUED_RUNS_MAX,
@@ -63,5 +63,5 @@ const COMPILE_EAGERLY = '--interrupt-budget=5000'
 export function runInThisThread(): WorkloadRunner {
   setFlagsFromString(COMPILE_SOONER)
   if (process.versions.node.startsWith('20.')) setFlagsFromString(COMPILE_EAGERLY)
-  return { run: async (scenario) => unwrap(playWorkload(scenario)), stop: () => Promise.resolve() }
+  return { run: async (scenario) => unwrap(simulateWorkload(scenario)), stop: () => Promise.resolve() }
 }

@@ -7,7 +7,7 @@ import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
 
-export function playWorkload(scenario: Scenario): WorkloadResult {
+export function simulateWorkload(scenario: Scenario): WorkloadResult {
   try {
     return { totals: totalsOf(runWorkload(scenario, { isLean: true }), scenario) }
   } catch (error) {

@@ -8,7 +8,7 @@ export {
   findObstacle,
   isAlwaysShown,
   isBaseline,
-  isContender,
+  isEligible,
   lineOf,
   listParts,
   listPlatformObstacles,
@@ -48,7 +48,7 @@ export type { Weakness } from './lag-limits/limit-test.ts'
 export { thinSample } from './measuring/thin-sample.ts'
 export { shareRuns } from './measuring/share-runs.ts'
 export { measureShortlist } from './recommending/shortlist.ts'
-export { countRunsInRound, playRun, type RunWorkload } from './measuring/sample.ts'
+export { countRunsInRound, simulateRun, type RunWorkload } from './measuring/sample.ts'
 export { findLagLimit, SEARCHED_LAG_MAX } from './lag-limits/lag-limit.ts'
 export { findWorstLag } from './workloads/worst-lag.ts'
 export { fitJobs, RATE_MAX } from './measuring/fit-jobs.ts'
@@ -97,13 +97,13 @@ export {
   type JobTotals,
 } from './measuring/results.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
-export { hasStep, rehearse } from './measuring/dry-run.ts'
+export { hasStep, dryRun } from './measuring/dry-run.ts'
 export {
-  LINES,
-  writeBatchRoleLines,
-  writeChildBatchLines,
-  writeSidecarLines,
-  writeWalWaitLines,
+  SNIPPETS,
+  writeBatchRoleSnippet,
+  writeChildBatchSnippet,
+  writeSidecarSnippet,
+  writeWalWaitSnippet,
 } from './snippets/index.ts'
 export {
   CLUSTER_COSTS,

@@ -103,7 +103,7 @@ describe('the situation', () => {
 
   it('keeps a library on one node behind a TCP load balancer, but not a command', async () => {
     const { clients } = await run(load('job', { lag: '1s', client: 'hvac,cli', balancing: 'connection' }))
-    expect(Object.values(clients).map(({ jobs: played, failed }) => [played, failed > 0])).toEqual([
+    expect(Object.values(clients).map(({ jobs: jobCount, failed }) => [jobCount, failed > 0])).toEqual([
       [50, false],
       [50, true],
     ])

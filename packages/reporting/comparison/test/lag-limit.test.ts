@@ -1,11 +1,11 @@
-import { findLagLimit, rehearse } from '@fourtwelve/comparison'
+import { findLagLimit, dryRun } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { expect, it } from 'vitest'
 import { jobs, load, LOGIN, READ, run } from './run-comparison.ts'
 
 function findLimit(file) {
   const workload = load(file)
-  return findLagLimit(workload, { jobTime: rehearse(workload).time, run })
+  return findLagLimit(workload, { jobTime: dryRun(workload).time, run })
 }
 
 const client = (name, flow, rest = {}) => ({ name, flow, arrival: { rate: '1/s' }, routing: 'random', ...rest })

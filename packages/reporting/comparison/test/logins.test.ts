@@ -52,7 +52,7 @@ it('chooses a TTL that covers the job, and is never longer than that of the role
 })
 
 it('names the price for jobs that hold leases', () => {
-  expect(CHANGES.batch.price(load(DATABASE_JOBS))).toContain('The leases of these jobs')
+  expect(CHANGES.batch.cost(load(DATABASE_JOBS))).toContain('The leases of these jobs')
 })
 
 const jwtJobs = (role) =>
@@ -73,30 +73,30 @@ const JWT = signToken('ES256', KEY.privateKey, { sub: 'app', job_id: '1', projec
 const jwtLogin = (role) => ({ ...LOGIN, post: 'auth/jwt/login', body: { role, jwt: JWT } })
 
 it('counts a write and a wait for each batch login whose role maps a claim of the job', async () => {
-  const play = async (claim, flags) => {
+  const runOnce = async (claim, flags) => {
     const workload = load(jwtJobs({ claim_mappings: { [claim]: 'mapped' } }), flags)
     const { activeLoad, times } = await run(CHANGES.batch.apply(workload))
-    return { activeLoad, slowest: times.at(-1), price: CHANGES.batch.price(workload) }
+    return { activeLoad, slowest: times.at(-1), cost: CHANGES.batch.cost(workload) }
   }
-  const [same, changing] = [await play('project'), await play('job_id')]
+  const [same, changing] = [await runOnce('project'), await runOnce('job_id')]
   expect(changing.activeLoad).toBeGreaterThan(3 * same.activeLoad)
   expect([same.slowest < 100_000, changing.slowest > 100_000]).toEqual([true, true])
-  expect(changing.price).toMatch(/Every login still writes.*job_id/)
-  expect(same.price).not.toContain('Every login')
-  expect(await play('job_id', { 'server.switches.alias_metadata': 'compared' })).toEqual(same)
+  expect(changing.cost).toMatch(/Every login still writes.*job_id/)
+  expect(same.cost).not.toContain('Every login')
+  expect(await runOnce('job_id', { 'server.switches.alias_metadata': 'compared' })).toEqual(same)
 })
 
 it('says that logins write when two roles share an alias, and nothing of the kind for userpass', () => {
   const file = jwtJobs({})
   file.clients.push({ ...file.clients[0], name: 'deploy', flow: [jwtLogin('cd'), READ] })
-  expect(CHANGES.batch.price(load(file))).toContain('share an alias')
-  expect(CHANGES.batch.price(load(jobs([READ])))).not.toContain('alias')
+  expect(CHANGES.batch.cost(load(file))).toContain('share an alias')
+  expect(CHANGES.batch.cost(load(jobs([READ])))).not.toContain('alias')
 })
 
 it('warns of the preflight of vault kv only where the CLI may be in use', () => {
-  const priceFor = (name, client) => CHANGES[name].price(load('job', { client }))
+  const costFor = (name, client) => CHANGES[name].cost(load('job', { client }))
   for (const name of ['go-retry-5', 'retry-per-client']) {
-    expect(priceFor(name, 'cli')).toContain('kv_preflight')
-    expect(priceFor(name, 'go')).not.toContain('kv_preflight')
+    expect(costFor(name, 'cli')).toContain('kv_preflight')
+    expect(costFor(name, 'go')).not.toContain('kv_preflight')
   }
 })

@@ -4,10 +4,10 @@ import { applyMitigation, findObstacle, parseMitigation, strandsClients, writeCo
 import { expect, test } from 'vitest'
 import { compare, jobs, load } from './run-comparison.ts'
 
-function describeLines(name, flags) {
+function describeSnippets(name, flags) {
   const [mitigation, workload] = [parseMitigation(name), load('write-and-read', flags)]
   const code = writeCode(mitigation, workload).map(({ where, tested, text }) => `${where} ${tested} ${text}`)
-  return findObstacle(mitigation, workload) ?? [...code, mitigation.changes[0].price(workload)].join(' ')
+  return findObstacle(mitigation, workload) ?? [...code, mitigation.changes[0].cost(workload)].join(' ')
 }
 
 test.each([
@@ -41,7 +41,7 @@ test.each([
   ['sticky', { platform: 'kubernetes' }, /^the Helm charts have no value/],
   ['sticky', { platform: 'aws' }, /^an ALB needs cookies/],
   ['sticky', { platform: 'aws', balancing: 'connection' }, /source_ip/],
-])('%s with %j gives %s', (name, flags, expected) => expect(describeLines(name, flags)).toMatch(expected))
+])('%s with %j gives %s', (name, flags, expected) => expect(describeSnippets(name, flags)).toMatch(expected))
 
 test('what the platform cannot do is not recommended, not even if nothing else is compared', async () => {
   const flags = { platform: 'nginx', lag: '100ms', duration: '1s' }

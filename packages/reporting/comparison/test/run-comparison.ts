@@ -36,7 +36,7 @@ export const withoutLosers = ({ recommendation, ...rest }) => ({
 export async function compare(source, { only, runs = 1, ...flags } = {}) {
   const workload = load(source, flags)
   const mitigations = only?.split(',').map(parseMitigation) ?? listMitigations(workload)
-  const options = { mitigations, runs, run: shareRuns(run), onlyContenders: only === undefined }
+  const options = { mitigations, runs, run: shareRuns(run), onlyEligible: only === undefined }
   const comparison = await compareMitigations(workload, options)
   // The shortlist shares the runs, so checking it in every situation costs little.
   const short = await compareMitigations(workload, { ...options, onlyMain: true })

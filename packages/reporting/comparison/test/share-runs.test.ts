@@ -13,7 +13,7 @@ function workload(name: string, lag: string): Scenario {
 }
 
 /** Plays the same workload under each mitigation. Returns those that had a run of their own. */
-async function played(names: readonly string[], lag: string): Promise<readonly string[]> {
+async function listSimulated(names: readonly string[], lag: string): Promise<readonly string[]> {
   const ran: Scenario[] = []
   const run = shareRuns(async (scenario) => {
     ran.push(scenario)
@@ -30,10 +30,16 @@ describe('shareRuns', () => {
   it('runs a workload once for clients that needed no more retries', async () => {
     const names = ['go', 'go-retry-5', 'read-your-writes', 'agent-retry', 'sticky', 'go+sticky', 'fast-retry']
     // Agent differs from the Go client, because it ignores Retry-After.
-    expect(await played(names, '1500ms')).toEqual(['go', 'read-your-writes', 'agent-retry', 'sticky', 'fast-retry'])
+    expect(await listSimulated(names, '1500ms')).toEqual([
+      'go',
+      'read-your-writes',
+      'agent-retry',
+      'sticky',
+      'fast-retry',
+    ])
   })
 
   it('runs it for each client where jobs failed', async () => {
-    expect(await played(['none', 'go', 'go-retry-5'], '4s')).toEqual(['none', 'go', 'go-retry-5'])
+    expect(await listSimulated(['none', 'go', 'go-retry-5'], '4s')).toEqual(['none', 'go', 'go-retry-5'])
   })
 })

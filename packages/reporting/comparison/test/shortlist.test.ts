@@ -32,14 +32,14 @@ it('gives the advice of all results, whatever they are', async () => {
         const { time, limit, ...counts } = drawn[at]
         const times = Array(100 - counts.failed).fill(time)
         const totals = { ...NO_JOBS, ...counts, jobs: 100, operations: 100, times }
-        return { mitigation, totals, limit: counts.failed > 0 ? null : limit, unluckyLimit: limit }
+        return { mitigation, totals, limit: counts.failed > 0 ? null : limit, worstCaseLimit: limit }
       })
       const short = await measureShortlist(
         results,
         workload,
         {
           measure: async (result) => result,
-          screen: async ({ unluckyLimit }) => unluckyLimit,
+          screen: async ({ worstCaseLimit }) => worstCaseLimit,
           preview: async ({ totals: { times } }, runs) =>
             runs > 1 ? null : [...Array(100 - times.length).fill(0), ...times.map((time) => 0.95 * time)],
         },

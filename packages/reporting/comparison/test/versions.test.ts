@@ -58,9 +58,9 @@ test.each([
 })
 
 test('disable_standby_reads comes with a warning for the versions that lose it among several files', () => {
-  const [{ price }] = parseMitigation('disable-standby-reads').changes
-  const prices = [bao(), bao('2.6.2'), bao('2.7.0')].map((flags) => price(load('job', flags)))
-  expect(prices.map((text) => text.includes('more than one configuration file'))).toEqual([true, true, false])
+  const [{ cost }] = parseMitigation('disable-standby-reads').changes
+  const costs = [bao(), bao('2.6.2'), bao('2.7.0')].map((flags) => cost(load('job', flags)))
+  expect(costs.map((text) => text.includes('more than one configuration file'))).toEqual([true, true, false])
 })
 
 test('HCP does not run OpenBao', () => {

@@ -60,7 +60,7 @@ export function createApp(data: OfflineData, simulator: AdvisingClient | null): 
       return {
         view: <RunReportView state={state} />,
         start() {
-          playRun(state)
+          enablePlayback(state)
           keepRun(state)
           if (simulator !== null) askWhatIf(state, simulator)
         },
@@ -72,7 +72,7 @@ export function createApp(data: OfflineData, simulator: AdvisingClient | null): 
       return {
         view: <ComparisonReportView state={state} opened={opened} />,
         start() {
-          effect(() => (opened.run.value === null ? undefined : playRun(opened.run.value)))
+          effect(() => (opened.run.value === null ? undefined : enablePlayback(opened.run.value)))
           keepComparison(state, opened)
           if (simulator !== null) keepComparing(state, simulator)
         },
@@ -81,7 +81,7 @@ export function createApp(data: OfflineData, simulator: AdvisingClient | null): 
   }
 }
 
-function playRun(state: RunState): () => void {
+function enablePlayback(state: RunState): () => void {
   const job = (): RecordedJob | undefined => state.recording.peek().jobs[state.job.peek()]
   return playWithSpace({
     cursor: () => state.cursor.peek(),

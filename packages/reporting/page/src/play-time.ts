@@ -1,6 +1,6 @@
 /** The space bar starts and stops the playback of a timeline, at real speed from the time cursor. */
 
-export interface Played {
+export interface Playback {
   /** All times are in milliseconds of the run. */
   readonly cursor: () => number
   readonly end: () => number
@@ -13,7 +13,7 @@ export interface Played {
 const USES_SPACE = 'a, button:not([role=slider]), summary, select, textarea, input:not([type=radio], [type=range])'
 
 /** Returns a function that gives Space its usual meaning again. */
-export function playWithSpace({ cursor, end, steps, moveTo }: Played): () => void {
+export function playWithSpace({ cursor, end, steps, moveTo }: Playback): () => void {
   let frame: number | null = null
   const stop = (): void => {
     if (frame !== null) cancelAnimationFrame(frame)

@@ -24,7 +24,7 @@ const row = (mitigation: string, failed: number): ComparisonData['rows'][number]
   busy: 1,
   jobs: 100,
   code: [],
-  price: '',
+  cost: '',
   limit: null,
   picture: drawJob(recording, recording.jobs[1], zones, 1500),
   curve: [],

@@ -52,7 +52,7 @@ it('says what a limit covers, and that the search ends at 45 s', () => {
   expect(describeLimit('any', 'stale values')).toBe('stale values, but no failures at any lag')
 })
 
-function play(lag: string, handle?: number): Exclude<ReturnType<typeof simulate>, { problems: unknown }> {
+function run(lag: string, handle?: number): Exclude<ReturnType<typeof simulate>, { problems: unknown }> {
   const settings = [
     ['lag', lag],
     ['duration', '1s'],
@@ -66,11 +66,11 @@ it.each([
   ['raft', 100],
   ['{ dist: lognormal, median: 28ms, sigma: 0.59 }', 28],
 ])('plays %s as it is written while the handle is at %d ms', (lag, handle) => {
-  expect(play(lag, handle).identity).toEqual(play(lag).identity)
+  expect(run(lag, handle).identity).toEqual(run(lag).identity)
 })
 
 it.each([2, 28, 1500, 20_000])('draws a lag of %d ms as a visible part of the picture', (lag) => {
-  const { recording } = play(`${lag}ms`)
+  const { recording } = run(`${lag}ms`)
   const [job] = recording.jobs
   if (job === undefined) throw new Error('there is no job')
   const share = lag / fitJob(recording, job, measureLag(recording, lag), 7100).length
@@ -79,5 +79,5 @@ it.each([2, 28, 1500, 20_000])('draws a lag of %d ms as a visible part of the pi
 })
 
 it('measures the lag of a history, which states none', () => {
-  expect(measureLag(play('28ms').recording, 0)).toBeCloseTo(28, -1)
+  expect(measureLag(run('28ms').recording, 0)).toBeCloseTo(28, -1)
 })

@@ -58,5 +58,5 @@ it('starts with the run, the lines and the limits that the simulator finds', asy
   expect(
     [DATA.identity, DATA.facts],
     'playground.json is stale: node packages/reporting/page/playground-data.js',
-  ).toEqual([RUN.identity, await findFacts(RUN.played)])
+  ).toEqual([RUN.identity, await findFacts(RUN.simulated)])
 })

@@ -43,7 +43,7 @@ function open(recording: Recording, scenario: RunData['scenario'] = null): RunSt
   return createRunState({ ...texts, ...run, view: 'run', unit: 'job', zones, scenario, recording }, null)
 }
 
-function play(clients: string): RunState {
+function runOnce(clients: string): RunState {
   const parsed = parseScenario(HEAD + clients, { file: 's' })
   if ('problems' in parsed) throw new Error(JSON.stringify(parsed.problems))
   const run = simulate({ scenario: parsed.scenario, mitigation: null })
@@ -62,22 +62,22 @@ it.each([
   ['reader', 'missed-hand-over', OLD_VALUE + HAND_OVER],
   ['new', 'failed', OLD_VALUE + HAND_OVER + NOT_FOUND],
 ])('opens on a job of %s with the outcome %s, at its stale read', (name, outcome, clients) => {
-  const { part, request } = play(clients)
+  const { part, request } = runOnce(clients)
   expect(part.value?.job).toMatchObject({ client: name, outcome })
   expect(request.value?.missed?.kind).toBe(name === 'reader' ? 'hand-over' : 'own')
 })
 
 it('names each outcome', () => {
-  const { jobs } = play(OLD_VALUE + HAND_OVER + NOT_FOUND).recording.value
+  const { jobs } = runOnce(OLD_VALUE + HAND_OVER + NOT_FOUND).recording.value
   expect(resultText(jobs, 'job')).toBe('2 of 10 jobs failed, 2 read a stale value and 2 missed a hand-over.')
   expect(Array.from(listFates(jobs)).toSorted().join('')).toBe('....hhooxx')
-  expect(resultText(play(HAND_OVER).recording.value.jobs, 'job')).toBe(
+  expect(resultText(runOnce(HAND_OVER).recording.value.jobs, 'job')).toBe(
     'None of 6 jobs failed, but 2 missed a hand-over.',
   )
 })
 
 it('draws the write that a job missed', () => {
-  const state = play(HAND_OVER)
+  const state = runOnce(HAND_OVER)
   const recording = state.recording.value
   const wrote = recording.requests.find(({ method }) => method === 'POST')?.wrote
   const { flags, zones, marks } = draw(state)
@@ -90,14 +90,14 @@ it('draws the write that a job missed', () => {
 })
 
 it('counts a stale read that no job depends on, but not as a problem', () => {
-  const { recording } = play(BYSTANDER)
+  const { recording } = runOnce(BYSTANDER)
   const { jobs, requests, staleReads } = recording.value
   expect([staleReads, listFates(jobs)]).toEqual([2, '......'])
   expect(requests.flatMap(({ missed }) => missed?.kind ?? [])).toEqual(['harmless', 'harmless'])
 })
 
 it('keeps its job under an answer that has fewer jobs before it', () => {
-  const state = play(HAND_OVER)
+  const state = runOnce(HAND_OVER)
   const before = state.job.value
   showAnswer(state, 'active', { jobs: state.asItRan.jobs.slice(1), hasSteps: false })
   expect(state.job.value).toBe(before - 1)

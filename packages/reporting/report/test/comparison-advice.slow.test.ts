@@ -201,13 +201,13 @@ test('the price of active-only includes a failover, and names a choice that keep
   const { json, advice } = await advise('job', { only: 'none,active-only,agent-retry' })
   const { today_ms: today, recommended_ms: then, keeps_reads: other } = json.recommendation.failover
   expect([then > 5000, then > 3 * today, other]).toEqual([true, true, { mitigation: 'agent-retry', ms: today }])
-  expect(advice.price).toMatch(/replace machines.* reads stop for about \d+ s; today .* use agent-retry/)
+  expect(advice.cost).toMatch(/replace machines.* reads stop for about \d+ s; today .* use agent-retry/)
 })
 
 test('with one standby, a crash takes the majority, and with none there is no failover', async () => {
-  const play = (standbys) => advise('job', { only: 'active-only', standbys })
-  expect((await play('1')).advice.price).toContain('reads stop until it is back')
-  expect((await play('0')).json.recommendation.failover).toBeNull()
+  const run = (standbys) => advise('job', { only: 'active-only', standbys })
+  expect((await run('1')).advice.cost).toContain('reads stop until it is back')
+  expect((await run('0')).json.recommendation.failover).toBeNull()
 })
 
 test('the table names the clients of the file, however many there are', async () => {

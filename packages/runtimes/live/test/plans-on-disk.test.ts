@@ -16,7 +16,7 @@ import { runs } from '../../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs } from '../../simulation/test/model/known-logs.ts'
 import { observeNodes } from '../../simulation/test/model/node-observer.ts'
 import { configOf, constant, GIVEN, lagOf, type Plan } from '../../simulation/test/plan.ts'
-import { playActions } from '../../simulation/test/run-actions.ts'
+import { runActions } from '../../simulation/test/run-actions.ts'
 import { plans, plansWithNodeFaults } from '../../simulation/test/random-plans.ts'
 import { createLogWriter, type LogWriter } from '../dist/storage/log-writer.js'
 import { packRow } from '../dist/storage/rows.js'
@@ -99,7 +99,7 @@ const TURN = milliseconds(2)
 /** For one plan. */
 const TURNS_MAX = 5_000
 
-async function playOnDisks(
+async function runOnDisks(
   plan: Plan,
   every: number,
 ): Promise<{ readonly nodes: readonly StoredNode[]; readonly logs: KnownLogs }> {
@@ -134,7 +134,7 @@ async function playOnDisks(
     crypto: (random) => createFakeCrypto('disks', random),
     observe: logs.observe,
   })
-  const actions = playActions(plan, simulation)
+  const actions = runActions(plan, simulation)
   for (let turn = 0; turn < TURNS_MAX; turn++) {
     if (simulation.now() > actions.last && actions.results.size === actions.sent()) break
     simulation.run(micros(simulation.now() + TURN), () => false)
@@ -194,7 +194,7 @@ test('a crash between any two writes leaves exactly the state at some index', as
       fc.integer({ min: 4, max: 40 }),
       fc.array(fc.nat(), { minLength: 2, maxLength: 2 }),
       async (plan, every, crashes) => {
-        const { nodes, logs } = await playOnDisks(plan, every)
+        const { nodes, logs } = await runOnDisks(plan, every)
         for (const crash of crashes) {
           const stored = nodes[crash % nodes.length]
           if (stored === undefined) continue
@@ -215,7 +215,7 @@ test('a crash between any two writes leaves exactly the state at some index', as
 })
 
 test('a disk that loses one write is detected', async () => {
-  const { nodes, logs } = await playOnDisks(WRITES, 1_000)
+  const { nodes, logs } = await runOnDisks(WRITES, 1_000)
   const [stored] = nodes
   if (stored === undefined) throw new Error('a cluster must have a node')
   const { disk, state } = stored

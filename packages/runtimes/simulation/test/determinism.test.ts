@@ -9,23 +9,23 @@ import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { plans } from './random-plans.ts'
-import { historyText, play } from './simulate-plan.ts'
+import { historyText, simulatePlan } from './simulate-plan.ts'
 
 test('another seed gives another history and another fingerprint', () => {
   const actions: Plan['actions'] = [{ at: 5, node: 0, request: 'write', token: 0 }]
-  const played = [1, 2, -1, 2 ** 32 + 1].map((seed) => play({ seed, standbys: 1, actions }))
-  expect(new Set(played.map(historyText)).size).toBe(played.length)
-  expect(new Set(played.map(({ simulation }) => simulation.fingerprint())).size).toBe(played.length)
+  const outcome = [1, 2, -1, 2 ** 32 + 1].map((seed) => simulatePlan({ seed, standbys: 1, actions }))
+  expect(new Set(outcome.map(historyText)).size).toBe(outcome.length)
+  expect(new Set(outcome.map(({ simulation }) => simulation.fingerprint())).size).toBe(outcome.length)
 })
 
 test('replies affect the fingerprint, even if nothing else differs', () => {
-  const played = [
+  const outcome = [
     vaultRequest('GET', 'sys/health'),
     vaultRequest('GET', 'sys/health', { query: { perfstandbyok: 'true' } }),
     vaultRequest('POST', 'secret/data/a'),
     vaultRequest('GET', 'sys/seal-status'),
   ].map((request) => {
-    const { simulation } = play({ seed: 1, standbys: 1, actions: [] })
+    const { simulation } = simulatePlan({ seed: 1, standbys: 1, actions: [] })
     let status = 0
     simulation.send(nodeId(1), 1, request, (result) => {
       if (result.kind === 'reply') status = result.value.reply.status
@@ -33,15 +33,15 @@ test('replies affect the fingerprint, even if nothing else differs', () => {
     simulation.run(micros(simulation.now() + 1_000_000), () => false)
     return { status, events: simulation.events(), fingerprint: simulation.fingerprint() }
   })
-  expect(played.map(({ status }) => status)).toEqual([473, 200, 403, 200])
-  expect(new Set(played.map(({ events }) => events)).size).toBe(1)
-  expect(new Set(played.map(({ fingerprint }) => fingerprint)).size).toBe(played.length)
+  expect(outcome.map(({ status }) => status)).toEqual([473, 200, 403, 200])
+  expect(new Set(outcome.map(({ events }) => events)).size).toBe(1)
+  expect(new Set(outcome.map(({ fingerprint }) => fingerprint)).size).toBe(outcome.length)
 })
 
 test('any plan has the same result twice', () => {
   fc.assert(
     fc.property(plans, (plan) => {
-      const [first, second] = [play(plan), play(plan)]
+      const [first, second] = [simulatePlan(plan), simulatePlan(plan)]
       expect(historyText(second)).toBe(historyText(first))
       expect(second.simulation.fingerprint()).toBe(first.simulation.fingerprint())
       expect(second.simulation.events()).toBe(first.simulation.events())

@@ -6,7 +6,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play } from './simulate-plan.ts'
+import { simulatePlan } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 
 const RUNS = runs(40)
@@ -17,18 +17,18 @@ const UNCHECKED: ReadonlySet<string> = new Set(['convergence'])
 
 test(`${RUNS} random plans with faults of nodes violate no invariant`, () => {
   const checks = new Map<string, number>()
-  let played = 0
+  let runCount = 0
   fc.assert(
     fc.property(plansWithNodeFaults, (plan) => {
-      const { verdicts } = play(plan)
-      played++
+      const { verdicts } = simulatePlan(plan)
+      runCount++
       for (const { name, checked } of verdicts) checks.set(name, (checks.get(name) ?? 0) + checked)
       const violated = verdicts.filter(({ verdict }) => verdict === 'violated')
       expect(violated.map(({ name, counterexample }) => `${name}: ${counterexample?.explanation}`)).toEqual([])
     }),
     { numRuns: RUNS },
   )
-  if (played < RUNS_FOR_ALL) return
+  if (runCount < RUNS_FOR_ALL) return
   const unchecked = [...checks].filter(([name, checked]) => checked === 0 && !UNCHECKED.has(name))
   expect(unchecked.map(([name]) => name)).toEqual([])
 })

@@ -7,10 +7,10 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
-import { play, type PlayedPlan } from './simulate-plan.ts'
+import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 
-function expectValid(plan: Plan, { verdicts, results, sent, simulation }: PlayedPlan): void {
+function expectValid(plan: Plan, { verdicts, results, sent, simulation }: SimulatedPlan): void {
   const violated = verdicts.filter(({ verdict }) => verdict === 'violated')
   expect(violated.map(({ name, counterexample }) => `${name}: ${counterexample?.explanation}`)).toEqual([])
   expect(results.size).toBe(sent)
@@ -45,7 +45,7 @@ const RUNS = runs(150)
 
 test(`${RUNS} random plans violate no invariant`, () => {
   fc.assert(
-    fc.property(plans, (plan) => expectValid(plan, play(plan))),
+    fc.property(plans, (plan) => expectValid(plan, simulatePlan(plan))),
     { numRuns: RUNS },
   )
 })

@@ -32,7 +32,7 @@ type Reply = Extract<Effect, { readonly kind: 'reply' }>
 type Choose = (reply: Reply['response'], role: Parameters<ChangeEffect>[1]) => boolean
 
 /** Runs a plan with wrong replies, and counts them and those that the model detects. */
-function playWrongly(
+function simulateWithBug(
   plan: Plan,
   wrong: VaultReply,
   choose: Choose,
@@ -65,7 +65,7 @@ describe.each([200, 403])('instead of a %i, without faults,', (status) => {
     let all = 0
     fc.assert(
       fc.property(plansWithoutFaults, (plan) => {
-        const { wrong, detected } = playWrongly(plan, reply, (answer) => answer.reply.status === status)
+        const { wrong, detected } = simulateWithBug(plan, reply, (answer) => answer.reply.status === status)
         all += wrong
         expect(detected).toBe(wrong)
       }),
@@ -81,7 +81,7 @@ test.each(Object.entries(WRONG_REPLIES))(
     let all = 0
     fc.assert(
       fc.property(modeledPlansWithNodeFaults, (plan) => {
-        const { wrong, detected } = playWrongly(plan, reply, isOwnRead)
+        const { wrong, detected } = simulateWithBug(plan, reply, isOwnRead)
         all += wrong
         expect(detected).toBe(wrong)
       }),

@@ -4,7 +4,7 @@ import type { RandomStream } from '@fourtwelve/simulation'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { play, type PlayedPlan } from './simulate-plan.ts'
+import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 
 const KEYS = {
@@ -20,7 +20,7 @@ const real = createRealCrypto(KEYS, (length) => {
 })
 
 /** The results without ids. */
-const resultsOf = ({ results }: PlayedPlan): unknown =>
+const resultsOf = ({ results }: SimulatedPlan): unknown =>
   [...results].map(([id, result]) =>
     result.kind === 'lost'
       ? [id, result.reason]
@@ -30,14 +30,16 @@ const resultsOf = ({ results }: PlayedPlan): unknown =>
 test('a plan has the same replies with fake and real cryptography', () => {
   fc.assert(
     fc.property(plans, (plan) => {
-      const withReal = play(plan, {
+      const withReal = simulatePlan(plan, {
         crypto(random) {
           source = random
           return real
         },
       })
-      expect(resultsOf(withReal)).toEqual(resultsOf(play(plan)))
-      expect(withReal.simulation.state().map(withoutChain)).toEqual(play(plan).simulation.state().map(withoutChain))
+      expect(resultsOf(withReal)).toEqual(resultsOf(simulatePlan(plan)))
+      expect(withReal.simulation.state().map(withoutChain)).toEqual(
+        simulatePlan(plan).simulation.state().map(withoutChain),
+      )
     }),
     { numRuns: runs(10) },
   )

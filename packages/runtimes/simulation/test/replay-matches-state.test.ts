@@ -11,7 +11,7 @@ import { runs } from '../../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs, type Prefix } from './model/known-logs.ts'
 import { observeNodes, type NodeObserver } from './model/node-observer.ts'
 import type { Plan } from './plan.ts'
-import { play } from './simulate-plan.ts'
+import { simulatePlan } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 import * as fc from 'fast-check'
 
@@ -78,7 +78,7 @@ function checkStates(plan: Plan, every: number): number {
   }
   observeNodes(observer)
   try {
-    play(plan, { stopWhenAnswered: true, watch: logs.observe })
+    simulatePlan(plan, { stopWhenAnswered: true, watch: logs.observe })
   } finally {
     observeNodes(null)
   }
@@ -132,7 +132,7 @@ test('a value that is not in the log is detected', () => {
     },
   })
   try {
-    play(plan, { stopWhenAnswered: true, watch: logs.observe })
+    simulatePlan(plan, { stopWhenAnswered: true, watch: logs.observe })
   } finally {
     observeNodes(null)
   }

@@ -22,7 +22,7 @@ import {
 import { lagOf, type LinkFault, type NodeFault, type Plan, type RequestAction } from './plan.ts'
 import { REQUESTS, type RequestKind } from './request-kinds.ts'
 
-export interface PlayedActions {
+export interface ActionResults {
   /** By request. */
   readonly results: ReadonlyMap<number, SendResult>
   /** The number of requests so far. */
@@ -31,7 +31,7 @@ export interface PlayedActions {
   readonly last: Micros
 }
 
-export function playActions(plan: Plan, cluster: Cluster): PlayedActions {
+export function runActions(plan: Plan, cluster: Cluster): ActionResults {
   const results = new Map<number, SendResult>()
   const tokens: string[] = [cluster.rootToken]
   const indexes: string[] = []

@@ -5,9 +5,9 @@ import { createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
 import { micros, seconds, type CryptoPort, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import { createSimulation, createFakeCrypto, type Simulation, type RandomStream } from '@fourtwelve/simulation'
 import { configOf, constant, GIVEN, lagOf, type Plan } from './plan.ts'
-import { playActions } from './run-actions.ts'
+import { runActions } from './run-actions.ts'
 
-export interface PlayedPlan {
+export interface SimulatedPlan {
   readonly simulation: Simulation
   readonly history: readonly HistoryRecord[]
   readonly verdicts: readonly InvariantResult[]
@@ -19,7 +19,7 @@ export interface PlayedPlan {
 /** From the last action to the end: longer than any wait or lag. */
 const SETTLE_TIME: Micros = seconds(200)
 
-export interface PlayOptions {
+export interface SimulateOptions {
   /** Fake by default. */
   readonly crypto?: (random: RandomStream) => CryptoPort
   /** Called with every record of the history. */
@@ -28,10 +28,10 @@ export interface PlayOptions {
   readonly stopWhenAnswered?: boolean
 }
 
-export function play(
+export function simulatePlan(
   plan: Plan,
-  { crypto = fakeCrypto, watch, stopWhenAnswered = false }: PlayOptions = {},
-): PlayedPlan {
+  { crypto = fakeCrypto, watch, stopWhenAnswered = false }: SimulateOptions = {},
+): SimulatedPlan {
   const checks = createHistoryChecker()
   const history: HistoryRecord[] = []
   const cost = micros(plan.cost ?? 0)
@@ -57,7 +57,7 @@ export function play(
       watch?.(record)
     },
   })
-  const { results, sent, last } = playActions(plan, simulation)
+  const { results, sent, last } = runActions(plan, simulation)
   simulation.run(
     micros(last + SETTLE_TIME),
     () => stopWhenAnswered && simulation.now() > last && results.size === sent(),
@@ -67,5 +67,5 @@ export function play(
 
 const fakeCrypto = (random: RandomStream): CryptoPort => createFakeCrypto('plan', random)
 
-export const historyText = ({ history }: PlayedPlan): string =>
+export const historyText = ({ history }: SimulatedPlan): string =>
   history.map((record) => JSON.stringify(record)).join('\n')

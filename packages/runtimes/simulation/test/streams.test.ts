@@ -3,7 +3,7 @@
 import { linkId, micros, milliseconds, nodeId, type ApplyRecord, type CommitRecord } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
 import { sampled, type Action, type Plan } from './plan.ts'
-import { play, type PlayedPlan } from './simulate-plan.ts'
+import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 
 const uniform = (
   max: number,
@@ -25,7 +25,7 @@ const plan = (more: readonly Action[], rest: Partial<Plan> = {}): Plan => ({
 })
 
 /** How long each commit took to be applied on a standby, in the order of the log. */
-function lagsOn({ history }: PlayedPlan, ordinal: number): readonly number[] {
+function lagsOn({ history }: SimulatedPlan, ordinal: number): readonly number[] {
   const commits = new Map<number, number>()
   const lags: number[] = []
   for (const record of history) {
@@ -38,7 +38,7 @@ function lagsOn({ history }: PlayedPlan, ordinal: number): readonly number[] {
 }
 
 describe('the lags of a link', () => {
-  const base = play(plan([]))
+  const base = simulatePlan(plan([]))
 
   test('differ for each commit', () => {
     expect(lagsOn(base, 1)).toHaveLength(WRITES.length)
@@ -64,35 +64,35 @@ describe('the lags of a link', () => {
       node: n % 3,
       request: 'read',
     }))
-    const busy = play(plan(readers, rising))
+    const busy = simulatePlan(plan(readers, rising))
     for (const ordinal of [1, 2]) expect(lagsOn(busy, ordinal).slice(1)).toEqual(exact)
   })
 
   test('do not depend on the network and the disks', () => {
-    const other = play(plan([], { ...rising, delivery: uniform(900), flush: uniform(700), client: uniform(2) }))
+    const other = simulatePlan(plan([], { ...rising, delivery: uniform(900), flush: uniform(700), client: uniform(2) }))
     for (const ordinal of [1, 2]) expect(lagsOn(other, ordinal).slice(1)).toEqual(exact)
   })
 
   test('do not depend on other links', () => {
     for (const fault of [{ holdAfter: 0 }, 'cut', { lag: 500 }] as const) {
-      const faulty = play(plan([{ at: 30, link: 1, fault }]))
+      const faulty = simulatePlan(plan([{ at: 30, link: 1, fault }]))
       expect(lagsOn(faulty, 1)).toEqual(lagsOn(base, 1))
       expect(lagsOn(faulty, 2)).not.toEqual(lagsOn(base, 2))
     }
   })
 
   test('do not depend on the number of standbys', () => {
-    expect(lagsOn(play(plan([], { standbys: 4 })), 1)).toEqual(lagsOn(base, 1))
+    expect(lagsOn(simulatePlan(plan([], { standbys: 4 })), 1)).toEqual(lagsOn(base, 1))
   })
 
   test('depend on the seed', () => {
-    expect(lagsOn(play(plan([], { seed: 8 })), 1)).not.toEqual(lagsOn(base, 1))
+    expect(lagsOn(simulatePlan(plan([], { seed: 8 })), 1)).not.toEqual(lagsOn(base, 1))
   })
 })
 
 test('the streams of clients do not affect the cluster', () => {
-  const { simulation } = play(plan([]))
-  const again = play(plan([])).simulation
+  const { simulation } = simulatePlan(plan([]))
+  const again = simulatePlan(plan([])).simulation
   const drawnFirst = simulation.random('somebody').unit()
   simulation.random('somebody else').unit()
   again.random('somebody else').unit()

@@ -29,8 +29,8 @@ test('a failed job is slower than every other', () => {
 
 test('without lag, a simulated read gets a 412 only if the client is nearer than the active node', () => {
   for (const mitigation of MITIGATIONS.slice(0, 3)) {
-    const play = { mitigation, lagMs: 0, standbys: 2, rate: 300, jobs: 10 }
-    expect([simulateJobs(play).rejections, simulateJobs(play, 0.2).rejections]).toEqual([1, 0])
+    const settings = { mitigation, lagMs: 0, standbys: 2, rate: 300, jobs: 10 }
+    expect([simulateJobs(settings).rejections, simulateJobs(settings, 0.2).rejections]).toEqual([1, 0])
   }
 })
 

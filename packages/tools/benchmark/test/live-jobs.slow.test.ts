@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
-import { playJobs, startJobCluster, stopJobCluster } from '../dist/forwarding/live-jobs.js'
+import { runLiveJobs, startJobCluster, stopJobCluster } from '../dist/forwarding/live-jobs.js'
 
 const BIN = fileURLToPath(new URL('../../../../node_modules/.bin/fourtwelve', import.meta.url))
 
@@ -13,7 +13,7 @@ test('jobs that start faster than the cluster serves them create their tokens ov
   subscribe('undici:client:sendHeaders', record)
   onTestFinished(() => void unsubscribe('undici:client:sendHeaders', record))
 
-  const rows = await playJobs(() => cluster, { rate: 1e9, jobs: 20 })
+  const rows = await runLiveJobs(() => cluster, { rate: 1e9, jobs: 20 })
   expect(rows.at(-1)).toMatchObject([{ name: 'active node only' }, { failed: 0 }])
   expect(sockets.size).toBe(64)
 })

@@ -1,6 +1,6 @@
 /** Finds the cause of a failed trial, and the advice and code snippet that fix it. */
 
-import { CLIENT_LINES, PROGRAMS, type Snippet, type Trouble } from '@fourtwelve/client'
+import { CLIENT_SNIPPETS, PROGRAMS, type Snippet, type Trouble } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'
 import type { FailureCause, GradedClient, GradeFix, TrialName } from '@fourtwelve/report'
 import { findProgram } from './recognize-client.ts'
@@ -191,11 +191,11 @@ function findSnippet(trouble: Trouble | null, { client, failed, isGo }: Sender, 
     return client === 'cli' && needsIndex ? CLI_PROXY : own
   }
   if (trouble === null) return null
-  const { lines, best, fixes = [], baoFixes } = PROGRAMS[findProgram(client)]
+  const { snippets, best, fixes = [], baoFixes } = PROGRAMS[findProgram(client)]
   const retry = needsIndex ? (best?.index ?? best?.retry) : best?.retry
   const preset = trouble === 'own-write' ? best?.index : fixes.includes(trouble) ? retry : undefined
-  const name = dialect === 'openbao' ? baoFixes?.[trouble] : preset && lines[preset]?.[0]
-  return name === undefined ? null : CLIENT_LINES[name]
+  const name = dialect === 'openbao' ? baoFixes?.[trouble] : preset && snippets[preset]?.[0]
+  return name === undefined ? null : CLIENT_SNIPPETS[name]
 }
 
 /** Returns the advice and the snippet that fix a failed trial, or null for `baseline`. */
@@ -221,7 +221,12 @@ export function findFix(trial: TrialName, cause: FailureCause, sender: Sender, d
   }
   const { proxyFix } = PROGRAMS[findProgram(client)]
   if (proxyFix !== undefined)
-    return { ...heading, advice: `${advice} ${proxyFix.advice}`, lines: CLIENT_LINES[proxyFix.lines], by_proxy: true }
+    return {
+      ...heading,
+      advice: `${advice} ${proxyFix.advice}`,
+      lines: CLIENT_SNIPPETS[proxyFix.snippet],
+      by_proxy: true,
+    }
   const unknown = client === 'other' ? ' To see the code for a known client, name it with --client.' : ''
   return {
     ...heading,

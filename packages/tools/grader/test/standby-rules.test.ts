@@ -128,7 +128,7 @@ describe.each(Object.entries(CONFIGS))('%s', (_, config) => {
           ...index.map((value) => ['x-vault-index', value]),
           ...inconsistent.map((value) => ['x-vault-inconsistent', value]),
         ]
-        const pretended = decideOnNode(
+        const emulated = decideOnNode(
           {
             config,
             cluster,
@@ -148,17 +148,17 @@ describe.each(Object.entries(CONFIGS))('%s', (_, config) => {
           group.settle()
         }
         const response = group.responseTo(id)
-        return [describeDecision(pretended), response === null ? 'hangs' : describeReply(path, response)]
+        return [describeDecision(emulated), response === null ? 'hangs' : describeReply(path, response)]
       }
 
       const differences: string[] = []
       for (const ordinal of [0, 1])
         for (const [age, token] of Object.entries({ old: group.rootToken, new: newToken }))
           for (const headers of HEADERS) {
-            const [pretended, simulated] = decideOnBoth(ordinal, token, headers)
-            if (pretended !== simulated)
+            const [emulated, simulated] = decideOnBoth(ordinal, token, headers)
+            if (emulated !== simulated)
               differences.push(
-                `n${ordinal}, ${age} token, ${JSON.stringify(headers)}: ${pretended}, but the node ${simulated}`,
+                `n${ordinal}, ${age} token, ${JSON.stringify(headers)}: ${emulated}, but the node ${simulated}`,
               )
           }
       expect(differences).toEqual([])

@@ -1,7 +1,7 @@
 /** Reads the user's files, writes a scenario, and simulates it once to check that it works. */
 
 import type { SavedProbe } from '@fourtwelve/probe'
-import { describeRead, listReadsWithinLag, rehearse } from '@fourtwelve/comparison'
+import { describeRead, listReadsWithinLag, dryRun } from '@fourtwelve/comparison'
 import { DIALECTS, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
@@ -103,7 +103,7 @@ function findHolding(dialect: DialectName, probe: SavedProbe | null): Holding {
 
 function listWarnings({ dialect, log, clients, config, probe }: Sources): readonly string[] {
   const folded = clients.reduce((sum, { others }) => sum + others.length, 0)
-  const unplayed = listHandOvers(clients).filter(({ isPlayed }) => !isPlayed).length
+  const unsimulatedHandOvers = listHandOvers(clients).filter(({ isSimulated }) => !isSimulated).length
   const polling = clients
     .filter(
       ({ kind, observed }) => countStale(observed) > 0 && kind.wait === null && !kind.traits.includes('reads-back'),
@@ -134,8 +134,8 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
     polling.length > 0 &&
       `The stale reads of ${polling.join(', ')} do not count as failures, because no hand-over was found for them. ` +
         'If those jobs need the latest write, mark it with `hand_over` in the scenario, and their read with `after`.',
-    unplayed > 0 &&
-      `The scenario lacks ${count(unplayed, 'hand-over')}, so \`compare\` may call a choice safe that is not. Raise --clients.`,
+    unsimulatedHandOvers > 0 &&
+      `The scenario lacks ${count(unsimulatedHandOvers, 'hand-over')}, so \`compare\` may call a choice safe that is not. Raise --clients.`,
     folded > 0 &&
       `Similar clients stand in for ${count(folded, 'smaller kind')} of jobs, so \`compare\` will not name their roles. To keep more kinds, raise --clients.`,
   ]
@@ -152,7 +152,7 @@ function checkScenario(text: string): readonly string[] {
   const explain = (problem: string): readonly string[] => [`Edit the scenario before you compare: ${problem}`]
   if ('problems' in parsed) return explain(parsed.problems.map(formatProblem).join('; '))
   try {
-    const { error } = rehearse(parsed.scenario)
+    const { error } = dryRun(parsed.scenario)
     if (error !== null) return explain(`even without lag, a job fails with ${error}`)
     return listReadsWithinLag(parsed.scenario)
       .slice(0, 1)

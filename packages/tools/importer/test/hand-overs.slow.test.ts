@@ -19,7 +19,7 @@ import {
 } from './made-up-log.ts'
 
 /** Plays the scenario on standbys that lag by this time, and tells whether the thresholds hold. */
-async function play(text: string, lag: string, ...flags: string[]) {
+async function run(text: string, lag: string, ...flags: string[]) {
   const argv = ['run', 'mine.yaml', '--dialect', 'openbao', '--set', `lag=${lag}`, '--set', 'duration=20s', '--json']
   const { code, out, err } = await command([...argv, ...flags], { files: { 'mine.yaml': text } })
   if (out === '') throw new Error(err)
@@ -101,12 +101,12 @@ test.each<[string, string[], object]>([
   ],
 ])('a hand-over with %s is found, and lag makes its scenario fail', async (_, lines, expected) => {
   const { clients, text } = await importLines(lines)
-  expect(listHandOvers(clients)).toMatchObject([{ ...expected, isPlayed: true }])
+  expect(listHandOvers(clients)).toMatchObject([{ ...expected, isSimulated: true }])
   expect(text).toContain('Hand-over: ')
-  const { code, metrics } = await play(text, '300ms')
+  const { code, metrics } = await run(text, '300ms')
   expect(code).toBe(3)
   expect(metrics['missed_hand_over_jobs']).toBeGreaterThan(0)
-  expect((await play(text, '5ms')).code).toBe(0)
+  expect((await run(text, '5ms')).code).toBe(0)
 })
 
 test('several readers of one write each get a client, with their own number of jobs', async () => {
@@ -184,7 +184,7 @@ test.each([1, 7])(
   async (keys) => {
     const random = makeRandom(2)
     const { text } = await importLines(writePolls(drawTimes(random, 200, 500), drawTimes(random, 1000, 100), keys))
-    const { code, metrics } = await play(text, '400ms', '--set', 'duration=100s')
+    const { code, metrics } = await run(text, '400ms', '--set', 'duration=100s')
     expect(code).toBe(0)
     // Two of three reads reach a standby, and the log has 8.8 reads and 1.8 writes a second.
     const expected = 880 * (2 / 3) * (1 - Math.exp((-0.4 * 1.8) / keys))
@@ -209,7 +209,7 @@ test('on OpenBao, a new token does not save a job that reads back at once', asyn
     const standbys = [{ address: 'a', samples: 99, lag_ms: { p50: lag, p90: lag, p99: lag, max: lag } }]
     const probe = { kind: 'fourtwelve-probe', format: 1, product: 'openbao', version: '2.7.2', standby_count: 2 }
     const { text } = await importTexts(lines.join('\n'), JSON.stringify({ ...probe, standbys, lag: `${lag}ms` }))
-    const { wrong_jobs: wrong = NaN, jobs = NaN } = (await play(text, `${lag}ms`, '--set', 'duration=100s')).metrics
+    const { wrong_jobs: wrong = NaN, jobs = NaN } = (await run(text, `${lag}ms`, '--set', 'duration=100s')).metrics
     return wrong / jobs
   }
   expect(await predict(70)).toBeCloseTo(2 / 3, 0.7)

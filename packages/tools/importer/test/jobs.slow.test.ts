@@ -137,7 +137,7 @@ test('a token from a gap is old, and no login is missing', async () => {
 })
 
 test('transit is played with its own requests, also on old values and new keys', async () => {
-  const play = (role: string, paths: readonly string[], creates = '') => {
+  const run = (role: string, paths: readonly string[], creates = '') => {
     const token = makeToken(role, { at: 0 })
     const steps = paths.flatMap((path, at) => {
       const operation = path === creates ? 'create' : 'update'
@@ -146,9 +146,9 @@ test('transit is played with its own requests, also on old values and new keys',
     return [...logIn(token, 0), ...steps]
   }
   const { text, replaced, clients } = await importLines([
-    ...play('reader', ['decrypt/a', 'rewrap/a', 'verify/b/sha2-256', 'keys/a/trim']),
-    ...play('rotator', ['keys/b/rotate', 'sign/b', 'verify/b', 'datakey/wrapped/a', 'sign/a']),
-    ...play('tenant', ['encrypt/c', 'decrypt/c'], 'encrypt/c'),
+    ...run('reader', ['decrypt/a', 'rewrap/a', 'verify/b/sha2-256', 'keys/a/trim']),
+    ...run('rotator', ['keys/b/rotate', 'sign/b', 'verify/b', 'datakey/wrapped/a', 'sign/a']),
+    ...run('tenant', ['encrypt/c', 'decrypt/c'], 'encrypt/c'),
   ])
   expect(text).toMatch(/post: transit\/decrypt\/a,.*vault:v1:.*# an old ciphertext/)
   expect(text).toMatch(/post: transit\/verify\/b,.*signature: "\$\{signature1\}"/)

@@ -22,7 +22,7 @@ function track(confirmations = 1) {
 }
 
 /** A write every 500 ms, and a standby that is polled every 20 to 30 ms. */
-function play(seconds: number, lagAt: (time: number, chance: number) => number) {
+function run(seconds: number, lagAt: (time: number, chance: number) => number) {
   const random = createRandom()
   const record = createLagRecord()
   const tracker = createTracker({ confirmations: 1, intervalMs: 20, onSample: record.add })
@@ -44,7 +44,7 @@ test('a percentile is within one percent, and the maximum is exact', () => {
   expect(histogram.quantile(1)).toBe(10_000)
 })
 
-function writeRange({ all, usual }: ReturnType<typeof play>) {
+function writeRange({ all, usual }: ReturnType<typeof run>) {
   const [p50, p90, p99, max] = [0.5, 0.9, 0.99, 1].map((share) => all.quantile(share))
   const standby = {
     address: '',
@@ -60,7 +60,7 @@ const readRange = (range: string) =>
 
 describe('the lag of a scenario', () => {
   test.each([20, 100, 1000])('is a narrow range around %d ms, despite the noise of polling', (lag) => {
-    const record = play(30, () => lag)
+    const record = run(30, () => lag)
     expect(Math.abs(record.all.quantile(0.5) - lag)).toBeLessThan(5 + lag / 100)
     const [min, max] = readRange(writeRange(record))
     expect(min).toBeLessThan(lag)
@@ -70,13 +70,13 @@ describe('the lag of a scenario', () => {
   })
 
   test('is a range for a uniform lag', () => {
-    const [min, max] = readRange(writeRange(play(300, (_, chance) => 100 + 300 * chance)))
+    const [min, max] = readRange(writeRange(run(300, (_, chance) => 100 + 300 * chance)))
     expect(Math.abs(min - 130)).toBeLessThan(30)
     expect(Math.abs(max - 400)).toBeLessThan(30)
   })
 
   test('ends just above the longest of a skewed lag, and can be read again', () => {
-    const lag = writeRange(play(300, (_, chance) => (chance < 0.95 ? 50 : 400)))
+    const lag = writeRange(run(300, (_, chance) => (chance < 0.95 ? 50 : 400)))
     expect(readRange(lag)[1]).toBeGreaterThan(400)
     expect(readRange(lag)[1]).toBeLessThan(430)
     const saved = { kind: 'fourtwelve-probe', format: 1, product: 'vault', version: '', standbys: [], lag }
@@ -86,7 +86,7 @@ describe('the lag of a scenario', () => {
 
 test('two hours have a short timeline, and their stalls stay out of the usual lag', () => {
   // The first stall comes before there is a median.
-  const record = play(7_200, (time) => Math.max(100, 5_100 - (time % 1_800_000)))
+  const record = run(7_200, (time) => Math.max(100, 5_100 - (time % 1_800_000)))
   expect(record.stalls.map(({ at }) => at)).toEqual([0, 1_800_000, 3_600_000, 5_400_000])
   expect(fitStalls(record, 7_200_000)).toBe('5s/30m')
   expect(record.usual.lag.quantile(1)).toBeLessThan(130)

@@ -15,7 +15,7 @@ import { keepObservable } from './plan/observable.ts'
 import { checkToken } from './remote/check-token.ts'
 import { requireNodes, type Connection } from './remote/connect.ts'
 import { Operator } from './remote/operator.ts'
-import { play, stopAfterQuota, StoppedError, type Played } from './remote/run-remotely.ts'
+import { runRemotely, stopAfterQuota, StoppedError, type RemoteRun } from './remote/run-remotely.ts'
 import { setUp, type RunContext } from './remote/set-up.ts'
 import { Inventory, type Remains } from './remote/inventory.ts'
 import { collectResult, type AgainstResult, type Outcome } from './result/against-result.ts'
@@ -67,7 +67,7 @@ export async function prepareRealRun(
   return {
     describePlan: (width) => describePlan(plan, { connection, namespace: user.namespace, requests, width }),
     async perform(onProgress) {
-      let played: Played | string
+      let remoteRun: RemoteRun | string
       try {
         onProgress('setting up')
         stopAfterQuota(connection)
@@ -78,19 +78,19 @@ export async function prepareRealRun(
         // The requests of the setup count for the rate during one second, and must not delay those of the scenario.
         if (connection.nodes.some(({ endpoint }) => endpoint.countRequests() + requests > connection.rate))
           await sleep(1000, null, { signal })
-        played = await play(context, observable, senders, { signal, onProgress })
-        wrongJobs = played.wrongJobs
+        remoteRun = await runRemotely(context, observable, senders, { signal, onProgress })
+        wrongJobs = remoteRun.wrongJobs
       } catch (error) {
         if (signal.aborted) return null
         const stop = error instanceof UserError ? connection.readQuotaStop() : null
-        if (stop !== null) played = `it was stopped, because ${describeQuotaStop(stop)}`
-        else if (error instanceof StoppedError) played = `it was stopped, because ${error.message}`
+        if (stop !== null) remoteRun = `it was stopped, because ${describeQuotaStop(stop)}`
+        else if (error instanceof StoppedError) remoteRun = `it was stopped, because ${error.message}`
         else throw error
       } finally {
         onProgress('removing')
         await inventory.remove(operator)
       }
-      return collectResult({ ...described, simulated, observable, played, connection, plan, remains: listRemains() })
+      return collectResult({ ...described, simulated, observable, remoteRun, connection, plan, remains: listRemains() })
     },
     listWrongJobs: () => wrongJobs,
     describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), inventory.error)),

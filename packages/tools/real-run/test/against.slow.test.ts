@@ -171,13 +171,13 @@ describe.concurrent('run --against', () => {
       await using cluster = await startRealCluster(BAO, { delayable: true, waitsForVoters: false })
       const { token, stock, before } = await checkServer(context, cluster, BAO)
       cluster.standby.delay(300)
-      const play = (...words: string[]) =>
+      const run = (...words: string[]) =>
         against(writeJobs('1s'), [cluster.addresses.join(), ...FAST, '--json', ...words], { BAO_TOKEN: token })
-      const today = await play()
+      const today = await run()
       expect(today.json, today.text).toMatchObject({ verdict: 'threshold-missed', server: { product: 'openbao' } })
       expect(today.json.simulation.repro).toContain('openbao')
       expect(today.json.real?.counters.old_value_jobs).toBeGreaterThan(0)
-      expect(await play('--mitigation', 'go-strong')).toMatchObject({
+      expect(await run('--mitigation', 'go-strong')).toMatchObject({
         code: 0,
         json: { real: { counters: { jobs: 20 } } },
       })

@@ -131,7 +131,7 @@ test('a policy with wildcards reaches only the run, and gets no sudo on tokens',
 
 test('the manual lists the shipped scenarios that can be run', () => {
   const folder = new URL('../../../../scenarios/', import.meta.url)
-  const playable = readdirSync(folder).flatMap((name) => {
+  const runnable = readdirSync(folder).flatMap((name) => {
     try {
       return /^\d.*\.yaml$/.test(name) && check(readFileSync(new URL(name, folder), 'utf8')) ? name.split('-')[0] : []
     } catch {
@@ -139,7 +139,7 @@ test('the manual lists the shipped scenarios that can be run', () => {
     }
   })
   const manual = readFileSync(new URL('../../../../docs/against-reference.md', import.meta.url), 'utf8')
-  expect(/can be run:\s([^.]+)\./.exec(manual)?.[1]?.match(/\d+/g)).toEqual(playable)
+  expect(/can be run:\s([^.]+)\./.exec(manual)?.[1]?.match(/\d+/g)).toEqual(runnable)
 })
 
 test.each([

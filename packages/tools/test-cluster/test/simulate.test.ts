@@ -111,13 +111,13 @@ describe('the cluster', () => {
   })
 
   test('gives the same run for the same options, also to concurrent clients and simulations', async () => {
-    const play = (seed: number) =>
+    const run = (seed: number) =>
       simulate({ seed, given }, async (cluster) => {
         const job = async () => sleep(Math.random() * 100).then(() => readAsNewUser(cluster.url, 5))
         await Promise.all([job(), job(), job()])
         return [cluster.token, cluster.requests(), await cluster.history()]
       })
-    const [first, other, again] = await Promise.all([play(1), play(2), play(1)])
+    const [first, other, again] = await Promise.all([run(1), run(2), run(1)])
     expect(again).toEqual(first)
     expect(other).not.toEqual(first)
   })

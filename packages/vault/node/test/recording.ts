@@ -48,7 +48,7 @@ export function readSteps(suite: string): Steps {
   return (JSON.parse(readFileSync(file, 'utf8')) as { readonly steps: Steps }).steps
 }
 
-export interface PlayedStep {
+export interface StepOutcome {
   /** Its name, numbered if the suite has several of that name: `login`, `login (2)`. */
   readonly label: string
   /** Where the reply differs from the expected one; empty if it does not. */
@@ -56,13 +56,13 @@ export interface PlayedStep {
 }
 
 /** `wanted` turns a recorded reply into the one that this node must return. */
-export function playSteps(
+export function runSteps(
   node: OneNode,
   steps: Steps,
   wanted: (step: RecordedStep) => RecordedAnswer,
-): readonly PlayedStep[] {
+): readonly StepOutcome[] {
   const saved = new Map([['root', node.rootToken]])
-  const played: PlayedStep[] = []
+  const result: StepOutcome[] = []
   const times = new Map<string, number>()
   for (const step of steps) {
     if ('sleep' in step) {
@@ -82,9 +82,9 @@ export function playSteps(
     const time = (times.get(step.name) ?? 0) + 1
     times.set(step.name, time)
     const label = time === 1 ? step.name : `${step.name} (${time})`
-    played.push({ label, differences: compare(wanted(step), reply, saved) })
+    result.push({ label, differences: compare(wanted(step), reply, saved) })
   }
-  return played
+  return result
 }
 
 function requestOf(recorded: RecordedRequest, saved: ReadonlyMap<string, string>): VaultRequest {

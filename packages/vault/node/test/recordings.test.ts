@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { oneNode } from './one-node.ts'
 import { RECORDED_DIFFERENCES, wantedAnswer } from './recorded-differences.ts'
-import { playSteps, readSteps } from './recording.ts'
+import { runSteps, readSteps } from './recording.ts'
 
 const SUITES = [
   'token-create',
@@ -19,12 +19,12 @@ const SUITES = [
 const rowsUsed = new Set<string>()
 
 describe.each(SUITES)('recorded suite %s', (suite) => {
-  const played = playSteps(oneNode(undefined, 'recorded-root'), readSteps(suite), (step) => {
+  const result = runSteps(oneNode(undefined, 'recorded-root'), readSteps(suite), (step) => {
     const { response, rows } = wantedAnswer(step)
     for (const row of rows) rowsUsed.add(row)
     return response
   })
-  test.each(played.map((one) => [one.label, one] as const))('%s', (_, { differences }) => {
+  test.each(result.map((one) => [one.label, one] as const))('%s', (_, { differences }) => {
     expect(differences).toEqual([])
   })
 })

@@ -135,7 +135,7 @@ class Watched {
     this.head = Math.max(this.head, last)
   }
 
-  play(what: Happening): void {
+  runCommand(what: Happening): void {
     const at = (permille: number): number => Math.round((permille * this.log.length) / 1_000)
     switch (what.what) {
       case 'entries': {
@@ -193,18 +193,18 @@ test('entries that arrive in any order, repeated and in any batches lead to the 
         const watched = new Watched(entries, founded)
         for (const what of happenings) {
           const before = watched.head
-          watched.play(what)
+          watched.runCommand(what)
           watched.check()
           if (what.what === 'entries' && watched.head === before) refused += 1
         }
         // Everything again, in order, one by one.
         for (let index = 1; index <= entries.length; index++) watched.arrive(index, index)
-        for (const what of ['flushed', 'commit', 'apply'] as const) watched.play({ what, through: 1_000 })
+        for (const what of ['flushed', 'commit', 'apply'] as const) watched.runCommand({ what, through: 1_000 })
         watched.check()
         expect(watched.node.raft.log.applied).toBe(entries.length)
         const inOrder = new Watched(entries, founded)
         inOrder.arrive(founded + 1, entries.length)
-        for (const what of ['apply', 'commit', 'flushed'] as const) inOrder.play({ what, through: 1_000 })
+        for (const what of ['apply', 'commit', 'flushed'] as const) inOrder.runCommand({ what, through: 1_000 })
         expect(new Map(watched.node.store.entries())).toEqual(new Map(inOrder.node.store.entries()))
       },
     ),

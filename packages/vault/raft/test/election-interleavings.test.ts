@@ -8,7 +8,7 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import { NodeGroup } from '../../node/test/node-group.ts'
-import { configs, plans, play, recover } from './random-plans.ts'
+import { configs, plans, runCommand, recover } from './random-plans.ts'
 
 const contents = (group: NodeGroup, at: number): unknown => new Map(group.node(at).store.entries())
 
@@ -38,7 +38,7 @@ describe.each([1, 2, 3, 5])('in a cluster of %i nodes', (nodes) => {
     fc.assert(
       fc.property(configs, plans, (config, plan) => {
         const group = new NodeGroup({ standbys: nodes - 1, config })
-        for (const command of plan) play(group, command)
+        for (const command of plan) runCommand(group, command)
         recover(group)
         checkWhole(group)
       }),

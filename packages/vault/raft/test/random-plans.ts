@@ -96,7 +96,7 @@ export const configs: fc.Arbitrary<ServerConfig> = fc
     ),
   )
 
-export function play(group: NodeGroup, command: Command): void {
+export function runCommand(group: NodeGroup, command: Command): void {
   const size = group.ids.length
   switch (command.do) {
     case 'ask': {
@@ -124,11 +124,11 @@ export function play(group: NodeGroup, command: Command): void {
     }
     case 'cut':
     case 'heal':
-      return playLink(group, command.do, command.from % size, command.to % size, command.both)
+      return changeLink(group, command.do, command.from % size, command.to % size, command.both)
     case 'isolate':
     case 'rejoin':
       for (let other = 0; other < size; other++)
-        playLink(group, command.do === 'isolate' ? 'cut' : 'heal', chosen(group, command), other, true)
+        changeLink(group, command.do === 'isolate' ? 'cut' : 'heal', chosen(group, command), other, true)
       return
     case 'burst': {
       const on = leading(group, command.on)
@@ -169,11 +169,11 @@ function usurp(group: NodeGroup, on: number, ms: number): void {
   const [back] = others.slice(unheard.length)
   if (back === undefined) return
   for (const one of unheard) {
-    for (let at = 0; at < size; at++) playLink(group, unheard.includes(at) ? 'heal' : 'cut', one, at, true)
+    for (let at = 0; at < size; at++) changeLink(group, unheard.includes(at) ? 'heal' : 'cut', one, at, true)
   }
   group.live(seconds(11))
   group.restart(back)
-  for (const one of unheard) playLink(group, 'heal', one, back, true)
+  for (const one of unheard) changeLink(group, 'heal', one, back, true)
   group.live(milliseconds(ms))
 }
 
@@ -200,7 +200,7 @@ function leading(group: NodeGroup, on: number): number {
   return on % size
 }
 
-function playLink(group: NodeGroup, what: 'cut' | 'heal', a: number, b: number, both: boolean): void {
+function changeLink(group: NodeGroup, what: 'cut' | 'heal', a: number, b: number, both: boolean): void {
   if (a === b || group.isDead(a) || group.isDead(b)) return
   if (what === 'cut') {
     if (!group.isCut(a, b) || !group.isCut(b, a)) group.cut(a, b)

@@ -106,7 +106,7 @@ interface SentRequest {
   readonly head: WalIndex
 }
 
-function play(group: NodeGroup, command: Command, sent: SentRequest[]): void {
+function runCommand(group: NodeGroup, command: Command, sent: SentRequest[]): void {
   const size = group.ids.length
   switch (command.do) {
     case 'ask': {
@@ -143,11 +143,11 @@ function play(group: NodeGroup, command: Command, sent: SentRequest[]): void {
     case 'cut':
     case 'heal':
     case 'restart':
-      if (size > 1) playLink(group, command, 1 + (command.standby % (size - 1)))
+      if (size > 1) changeLink(group, command, 1 + (command.standby % (size - 1)))
   }
 }
 
-function playLink(group: NodeGroup, command: Extract<Command, { standby: number }>, standby: number): void {
+function changeLink(group: NodeGroup, command: Extract<Command, { standby: number }>, standby: number): void {
   switch (command.do) {
     case 'deliver':
       group.deliver(command.back ? standby : 0, command.back ? 0 : standby, command.count)
@@ -242,7 +242,7 @@ describe.each([1, 2, 3, 5])('in a cluster of %i nodes', (nodes) => {
         const group = new NodeGroup({ standbys: nodes - 1, config, given })
         const sent: SentRequest[] = []
         for (const command of script) {
-          play(group, command, sent)
+          runCommand(group, command, sent)
           check(group)
         }
         end(group)

@@ -2,7 +2,7 @@
 
 import type { Snippet } from './snippet.ts'
 
-export const FRAMEWORK_LINES: Readonly<Record<'ansibleRetry' | 'javaRetry' | 'springProxy', Snippet>> = {
+export const FRAMEWORK_SNIPPETS: Readonly<Record<'ansibleRetry' | 'javaRetry' | 'springProxy', Snippet>> = {
   // The snippet lists the statuses, because a plain number of retries would not retry a 429. Ansible's lookups read the
   // variable under `vars`, and its modules read `module_defaults`.
   ansibleRetry: {

@@ -47,7 +47,7 @@ type Name =
   | 'envRetry5'
   | 'operatorRetry5'
 
-export const GO_LINES: Readonly<Record<Name, Snippet>> = {
+export const GO_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   goRetry2: configure('cfg.MaxRetries = 2'),
   goRetry5: configure('cfg.MaxRetries = 5'),
   goFastRetry: configure(FAST_RETRY),

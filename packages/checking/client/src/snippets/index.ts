@@ -3,21 +3,21 @@
  * snippet with the real tool.
  */
 
-import { FRAMEWORK_LINES } from './frameworks.ts'
-import { GO_LINES } from './go.ts'
-import { OPENBAO_LINES } from './openbao.ts'
-import { SCRIPT_LINES } from './scripts.ts'
+import { FRAMEWORK_SNIPPETS } from './frameworks.ts'
+import { GO_SNIPPETS } from './go.ts'
+import { OPENBAO_SNIPPETS } from './openbao.ts'
+import { SCRIPT_SNIPPETS } from './scripts.ts'
 import type { Snippet } from './snippet.ts'
 
-export type ClientLineName =
-  | keyof typeof GO_LINES
-  | keyof typeof FRAMEWORK_LINES
-  | keyof typeof SCRIPT_LINES
-  | keyof typeof OPENBAO_LINES
+export type ClientSnippetName =
+  | keyof typeof GO_SNIPPETS
+  | keyof typeof FRAMEWORK_SNIPPETS
+  | keyof typeof SCRIPT_SNIPPETS
+  | keyof typeof OPENBAO_SNIPPETS
 
-export const CLIENT_LINES: Readonly<Record<ClientLineName, Snippet>> = {
-  ...GO_LINES,
-  ...FRAMEWORK_LINES,
-  ...SCRIPT_LINES,
-  ...OPENBAO_LINES,
+export const CLIENT_SNIPPETS: Readonly<Record<ClientSnippetName, Snippet>> = {
+  ...GO_SNIPPETS,
+  ...FRAMEWORK_SNIPPETS,
+  ...SCRIPT_SNIPPETS,
+  ...OPENBAO_SNIPPETS,
 }

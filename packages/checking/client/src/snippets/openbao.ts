@@ -56,7 +56,7 @@ type Name =
   | 'baoCurlForward'
   | 'baoCurlAwait'
 
-export const OPENBAO_LINES: Readonly<Record<Name, Snippet>> = {
+export const OPENBAO_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   baoGoStrong: {
     where: 'Go, between cfg := api.DefaultConfig() and api.NewClient(cfg)',
     text: 'cfg.DefaultStrongConsistency = true',

@@ -48,7 +48,7 @@ end`,
 
 type Name = 'hvacRetry' | 'hvacRetry5' | 'hvacReadYourWrites' | 'rubyRetry' | 'rubyRetry20' | 'curlRetry' | 'sleep'
 
-export const SCRIPT_LINES: Readonly<Record<Name, Snippet>> = {
+export const SCRIPT_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   hvacRetry: changeHvac(`import urllib3
 for adapter in client.session.adapters.values():
     adapter.max_retries = urllib3.Retry(

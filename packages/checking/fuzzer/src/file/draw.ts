@@ -54,17 +54,17 @@ export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Condi
   }
 }
 
-const UNLUCKY_RUNS = 6
+const WORST_CASE_RUNS = 6
 
 /**
  * Returns several sets of conditions with fixed routes that are likely to expose lag, at least half of them with the
  * highest lag. Returns none if no client may get a fixed route, or if the scenario has no threshold that a single job
  * can break, because other thresholds are not checked with fixed routes.
  */
-export function drawUnlucky(dice: Dice, scenario: Scenario, bounds: Bounds): readonly Conditions[] {
+export function drawWorstCases(dice: Dice, scenario: Scenario, bounds: Bounds): readonly Conditions[] {
   const balanced = listBalanced(scenario)
   if (balanced.length === 0 || !scenario.expect.thresholds.some(isAbsolute)) return []
-  return Array.from({ length: UNLUCKY_RUNS }, (_, nth) => {
+  return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {
     const lag = nth % 2 === 0 ? { min: bounds.lag.max, max: bounds.lag.max } : bounds.lag
     const routes = balanced.map((client) => [client.name, drawRoute(dice, scenario, client)] as const)
     return { ...drawLags(dice, scenario, { ...bounds, lag }), routes: Object.fromEntries(routes) }

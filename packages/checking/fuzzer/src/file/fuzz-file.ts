@@ -5,7 +5,7 @@ import { findJobRate, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
-import { drawFaults, drawLags, drawUnlucky } from './draw.ts'
+import { drawFaults, drawLags, drawWorstCases } from './draw.ts'
 import { isAbsolute, simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
 
 /** The scenario that is being fuzzed, and the settings that are the same for all seeds. */
@@ -78,7 +78,7 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
  * The approximate number of jobs in a run with fixed routes. A few are enough, because jobs with the same route behave
  * alike.
  */
-const UNLUCKY_JOBS = 20
+const WORST_CASE_JOBS = 20
 
 /**
  * Runs the scenario for one seed, and stops at the first run of full length that breaks an expectation. It tries short
@@ -95,9 +95,9 @@ export function simulateSeed(subject: Subject, seed: number, streams: Streams): 
     return simulated
   }
   const rate = scenario.clients.reduce((sum, client) => sum + findJobRate(client, scenario.clients), 0)
-  const short = Math.ceil((UNLUCKY_JOBS / rate) * MICROS_PER_SECOND)
+  const short = Math.ceil((WORST_CASE_JOBS / rate) * MICROS_PER_SECOND)
   const shorter: JsonObject = short < (scenario.duration ?? 0) ? { duration: formatDuration(micros(short)) } : {}
-  for (const conditions of drawUnlucky(diceOf(streams('unlucky')), scenario, bounds)) {
+  for (const conditions of drawWorstCases(diceOf(streams('unlucky')), scenario, bounds)) {
     const first = simulateWith(conditions, shorter)
     // Confirm a failure at full length. A job can fail just because the run is short, for example a reader whose writer
     // has not started yet.

@@ -28,7 +28,7 @@ import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
-import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../../inputs/workload-options.ts'
+import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
 
 const NAME_WIDTH = 29
@@ -57,7 +57,7 @@ ${MITIGATIONS.openbao.map(describeMitigation).join('\n')}
 
 `
 
-interface CompareOptions extends PlayedWorkload {
+interface CompareOptions extends ComparedWorkloadOptions {
   readonly jobs: number
   readonly runs?: number
   readonly all?: true
@@ -126,7 +126,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
           runs: wanted,
           run: live?.run ?? simulate,
           simulate,
-          onlyContenders: isShort,
+          onlyEligible: isShort,
           onlyMain: isShort,
           isBrief: isShort && options.verbose !== true,
           onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),

@@ -36,7 +36,7 @@ export function createLiveRunner(): WorkloadRunner {
   const runs: Promise<JobTotals>[] = []
   let running = 0
 
-  const play = async (scenario: Scenario): Promise<JobTotals> => {
+  const runOnce = async (scenario: Scenario): Promise<JobTotals> => {
     if (running >= CLUSTERS_MAX) await new Promise<void>((resolve) => void waiting.push(resolve))
     running += 1
     try {
@@ -50,7 +50,7 @@ export function createLiveRunner(): WorkloadRunner {
   }
   return {
     run(scenario) {
-      const run = play(scenario)
+      const run = runOnce(scenario)
       runs.push(run)
       return run
     },

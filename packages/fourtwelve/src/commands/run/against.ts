@@ -131,9 +131,12 @@ async function prepareFile(
   const { scenario, set, notes } = createTwin(source, connection.server)
   const simulated = simulateScenario(scenario, { realCrypto: await realCryptoFor(scenario) })
   const mitigation = source.mitigation?.name ?? null
-  const played = reproCommand({ file: source.file, seed: scenario.seed, set })
+  const simulateCommand = reproCommand({ file: source.file, seed: scenario.seed, set })
   const addresses = connection.nodes.map(({ endpoint }) => endpoint.address).join(',')
-  const repro = mitigation === null ? played : `${played} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
+  const repro =
+    mitigation === null
+      ? simulateCommand
+      : `${simulateCommand} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
   const lagErrors = checkCoverage(source.scenario)
   const described = { mitigation, notes, repro, lagErrors }
   return { simulated, run: await prepareRealRun(simulated, connection, { env, signal, ...described }) }

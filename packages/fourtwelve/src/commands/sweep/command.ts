@@ -4,7 +4,7 @@ import {
   AXES,
   findObstacle,
   getSituation,
-  isContender,
+  isEligible,
   listMitigations,
   listPlatformObstacles,
   shareRuns,
@@ -23,7 +23,7 @@ import { PARTS } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
-import { addWorkloadOptions, workloadWords, type PlayedWorkload } from '../../inputs/workload-options.ts'
+import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import { createWorkloadPool } from '../../runners/pool.ts'
 import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
@@ -54,7 +54,7 @@ A range of lags takes a minute or two on two cores, for each number of standbys 
 With --save, repeat the command to continue a sweep that was stopped. \`fourtwelve merge\` joins the parts of several machines.
 `
 
-interface SweepOptions extends PlayedWorkload {
+interface SweepOptions extends ComparedWorkloadOptions {
   readonly over: readonly Axis[]
   readonly jobs: number
   readonly shard?: Shard
@@ -240,7 +240,7 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
 const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
   const { programs, canChange, platform } = getSituation(workload)
   if (workload.server.dialect === 'openbao')
-    return listMitigations(workload).filter((one) => isContender(one, workload) && findObstacle(one, workload) === null)
+    return listMitigations(workload).filter((one) => isEligible(one, workload) && findObstacle(one, workload) === null)
   return programs.length === 0 && canChange.length === PARTS.length && platform === undefined
     ? DEFAULT_MITIGATIONS.map(defaultMitigation)
     : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)

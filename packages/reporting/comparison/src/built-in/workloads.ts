@@ -3,7 +3,7 @@
 import type { Spikes } from '@fourtwelve/runtime-contract'
 import type { DialectName } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
-import { playClaimsOfJobs } from '../mitigations/alias-changes.ts'
+import { modelClaimsOfJobs } from '../mitigations/alias-changes.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from '../measuring/fit-jobs.ts'
 import { fitToCores, hasOwnServiceTimes, scaleServiceTimes } from '../measuring/service-times.ts'
@@ -195,7 +195,7 @@ export function prepareWorkload(written: Workload, settings: readonly Setting[],
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
   const isStated = settings.some(([path]) => path === 'server.switches.alias_metadata')
   const situated = fitToVersion(
-    applySituation(fitToCores({ ...(isStated ? written : playClaimsOfJobs(written)), lag, crypto: 'fake' })),
+    applySituation(fitToCores({ ...(isStated ? written : modelClaimsOfJobs(written)), lag, crypto: 'fake' })),
   )
   if (situated.situation?.cores !== undefined && hasOwnServiceTimes(situated))
     return { problems: ['cores and server.service_time both say how fast a node is: remove one'] }

@@ -13,7 +13,7 @@ import {
   type Measurements,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { planRehearsal } from '../measuring/dry-run.ts'
+import { planDryRun } from '../measuring/dry-run.ts'
 
 /**
  * A write and a read that depends on it. Each number is the index of a request in a client's flow (its list of
@@ -54,7 +54,7 @@ let lastRun: { readonly key: string; readonly flowSteps: Measurements['flowSteps
 function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
   const known = RECORDED.get(scenario)
   if (known !== undefined) return known
-  const planned = sendToStandby(planRehearsal(scenario))
+  const planned = sendToStandby(planDryRun(scenario))
   const key = JSON.stringify(planned)
   if (lastRun?.key !== key) lastRun = { key, flowSteps: runWorkload(planned).measurements.flowSteps }
   RECORDED.set(scenario, lastRun.flowSteps)

@@ -8,7 +8,7 @@ import { micros, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, namesUsedBy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import type { LimitTest } from './limit-test.ts'
-import { rehearse } from '../measuring/dry-run.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
 import { APART, listPrepared, putOff, separate, startLagAt } from './worst-case-jobs.ts'
 
@@ -62,7 +62,7 @@ function planInterruption(
   chooseRoute: (client: ClientLoad) => Route,
   lag: Micros,
 ): Scenario {
-  const phase = rehearse(scenario).time + APART
+  const phase = dryRun(scenario).time + APART
   const first = findFirstWriter(reader, scenario.clients)
   const copy = (client: ClientLoad, route: Route, nth: number): ClientLoad =>
     separate(

@@ -8,7 +8,7 @@ import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
-import { rehearse, removeFaults } from '../measuring/dry-run.ts'
+import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
 
 const JOBS_TOGETHER = 3
@@ -66,7 +66,7 @@ function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
 
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
 function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | null {
-  const steps = rehearse(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
   if (steps.some((step) => step.kind === 'login' && step.ttl < steps.length * GAP_MAX)) return 'timing'
   const given = new Set(scenario.given.requests.map(({ path, body }) => JSON.stringify([path, body])))
   const isFirst = client.flow.some(
@@ -82,7 +82,7 @@ function planJobs(
   jobs: number,
   lag: Micros,
 ): Scenario {
-  const jobTime = micros(rehearse(scenario).time + GAP_MIN)
+  const jobTime = micros(dryRun(scenario).time + GAP_MIN)
   const planned = clients.map((client) => {
     const sessions = client.sessions === null ? null : Math.min(client.sessions, PARALLEL_JOBS_MAX)
     return {

@@ -13,7 +13,7 @@ import type { LimitTest, Weakness } from './limit-test.ts'
 import { listOutageTests } from './outage-jobs.ts'
 import type { JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
-import { planUnluckyJobs } from './worst-case-jobs.ts'
+import { planWorstCaseJobs } from './worst-case-jobs.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
 export type LagLimit = Micros | 'any'
@@ -83,7 +83,7 @@ export async function findLimitOfOneJob(
   // The jobs must also work after a step-down, which can leave clients connected to a standby.
   const afterStepDown = applyStepDown(scenario)
   const holdsAt = async (lag: Micros): Promise<boolean> => {
-    for (const planned of planUnluckyJobs(afterStepDown, jobTime, lag))
+    for (const planned of planWorstCaseJobs(afterStepDown, jobTime, lag))
       if (countHarm(await run(planned), allowsStale) > 0) return false
     return true
   }

@@ -8,7 +8,7 @@ import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
-import { rehearse, removeFaults } from '../measuring/dry-run.ts'
+import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
 import { putOff } from './worst-case-jobs.ts'
 
@@ -77,7 +77,7 @@ function listOutages(scenario: Scenario): readonly (readonly TimedFault[])[] {
     if (step.kind === 'wait') waited += step.for
     if (step.kind === 'fault') timed.push({ ...step, kind: 'once', at: micros(waited) })
   }
-  const at = micros(rehearse(scenario).time + JUST_AFTER)
+  const at = micros(dryRun(scenario).time + JUST_AFTER)
   const repeated = scenario.faults.flatMap((row) =>
     row.kind === 'once'
       ? []

@@ -1,7 +1,7 @@
 /** Lists the ways in which a load balancer can divide a job's requests between the active node and a standby. */
 
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { rehearse } from '../measuring/dry-run.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { pinJob } from './worst-case-jobs.ts'
 
 /** The requests from the index `from` up to, but not including, `until` go to the standby. */
@@ -24,7 +24,7 @@ export function restrictRoutes({ routing }: ClientLoad, wanted: readonly Route[]
  * two reads that do not depend on each other is left out.
  */
 export function listRoutes(scenario: Scenario, client: ClientLoad, reads: readonly number[] = []): readonly Route[] {
-  const steps = rehearse(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
   const isPlainRead = (at: number): boolean => steps[at]?.kind === 'read' && client.flow[at]?.save.length === 0
   const switches = [...client.flow.keys()].filter((at) => at > 0 && !(isPlainRead(at - 1) && isPlainRead(at)))
   return restrictRoutes(client, [

@@ -19,7 +19,7 @@ import {
 } from '@fourtwelve/scenario'
 import { findDependencies, findSharedReads, type Dependencies } from './dependencies.ts'
 import type { JobStep } from '../measuring/job-steps.ts'
-import { planRehearsal, playOnce, rehearse, removeFaults } from '../measuring/dry-run.ts'
+import { planDryRun, limitToOneJob, dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 import { changeLags } from '../workloads/workload.ts'
 
@@ -30,7 +30,7 @@ export const APART: Micros = milliseconds(250)
  * One worst case for a job: when the standby starts to lag, and when the job switches to it. `lagsFrom` and `movesAt`
  * are indexes of requests in a flow.
  */
-interface BadLuck {
+interface WorstCase {
   /**
    * The index of the request at which the standby starts to lag. The standby has applied everything that was written
    * before this request.
@@ -49,16 +49,16 @@ interface BadLuck {
  * Returns scenarios that run every worst-case job of each client at the given lag. One ordinary job per client runs
  * before the lag begins, because a standby would forward a user's first login, which would hide the lag.
  */
-export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros): readonly Scenario[] {
-  const { jobs } = rehearse(scenario)
+export function planWorstCaseJobs(scenario: Scenario, jobTime: Micros, lag: Micros): readonly Scenario[] {
+  const { jobs } = dryRun(scenario)
   const dependencies = findDependencies(scenario)
   const cases = scenario.clients.flatMap((client, at) =>
-    listBadLuck(
+    listWorstCases(
       client,
       jobs[at] ?? [],
       dependencies[at] ?? { own: [], handed: [] },
       listChain(client, scenario.clients).length,
-    ).map((luck) => ({ client, luck })),
+    ).map((worstCase) => ({ client, worstCase })),
   )
   // The cases wait in the middle of their jobs, where another case's write would make a check-and-set fail.
   const conflicting = scenario.clients.filter(
@@ -77,25 +77,25 @@ export function planUnluckyJobs(scenario: Scenario, jobTime: Micros, lag: Micros
 /** `lead` is the time for the ordinary jobs, and for the requests of each case that come before the lag. */
 function planCases(
   scenario: Scenario,
-  cases: readonly { readonly client: ClientLoad; readonly luck: BadLuck }[],
+  cases: readonly { readonly client: ClientLoad; readonly worstCase: WorstCase }[],
   lead: Micros,
   lag: Micros,
 ): Scenario {
   const prepared = listPrepared(scenario)
   const spread = (cases.length + 1) * APART
   const begins = micros(lead + spread)
-  const unlucky = cases.flatMap(({ client, luck }, nth) => {
-    const pinned = pinJob(scenario, loseIndex(client), luck.movesAt)
-    const before = client.flow.slice(0, luck.lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
+  const worstCaseJobs = cases.flatMap(({ client, worstCase }, nth) => {
+    const pinned = pinJob(scenario, loseIndex(client), worstCase.movesAt)
+    const before = client.flow.slice(0, worstCase.lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
     const jobsOfCase =
       client.arrival.kind === 'per-hand-over'
-        ? addWriters(scenario, client, pinned, luck, begins + nth * APART)
-        : [putOff(putOff(pinned, 0, Math.max(0, lead - before) + nth * APART), luck.lagsFrom, spread)]
+        ? addWriters(scenario, client, pinned, worstCase, begins + nth * APART)
+        : [putOff(putOff(pinned, 0, Math.max(0, lead - before) + nth * APART), worstCase.lagsFrom, spread)]
     return jobsOfCase.map((job) => separate(job, nth, prepared.has(findFirstWriter(client, scenario.clients).name)))
   })
   return {
     ...startLagAt(scenario, begins, lag),
-    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...unlucky],
+    clients: [...scenario.clients.map((client) => pinJob(scenario, client, client.flow.length)), ...worstCaseJobs],
   }
 }
 
@@ -128,7 +128,7 @@ export function listPrepared(scenario: Scenario): ReadonlySet<string> {
   if (!usesSession) return new Set()
   const known = PREPARED.get(scenario)
   if (known !== undefined) return known
-  const { measurements } = runWorkload(planRehearsal(eachClient(scenario, (client) => separate(client, 0, false))))
+  const { measurements } = runWorkload(planDryRun(eachClient(scenario, (client) => separate(client, 0, false))))
   const failing = clients.filter(
     ({ name }) => measurements.value({ name: 'failed_jobs', client: `${name} 0` }, { kind: 'count' }) > 0,
   )
@@ -167,7 +167,7 @@ function addWriters(
   scenario: Scenario,
   client: ClientLoad,
   reader: ClientLoad,
-  { lagsFrom, writer }: BadLuck,
+  { lagsFrom, writer }: WorstCase,
   untilLag: number,
 ): readonly ClientLoad[] {
   const chain = listChain(client, scenario.clients).map((one) => pinJob(scenario, one, Infinity))
@@ -194,12 +194,12 @@ function loseIndex(client: ClientLoad): ClientLoad {
  * write, not only at the login: a standby that has the token but lacks a later write can return stale data, whereas a
  * standby that lacks the token may forward the request.
  */
-function listBadLuck(
+function listWorstCases(
   { routing, flow }: ClientLoad,
   steps: readonly JobStep[],
   { own, handed }: Dependencies,
   writers: number,
-): readonly BadLuck[] {
+): readonly WorstCase[] {
   const listMoves = (wanted: readonly number[]): readonly number[] => {
     if (routing.kind === 'active-only') return [flow.length]
     if (routing.kind === 'sticky' || routing.kind === 'node') return [0]
@@ -218,7 +218,7 @@ function listBadLuck(
   const waitsAt = flow.findIndex(({ after }) => after !== undefined)
   const firstWrites = Array.from({ length: writers }, (_, writer) => ({ writer, write: 0, read: waitsAt }))
   const ofWriter = [...firstWrites, ...handed].flatMap(({ writer, write, read }) =>
-    listMoves([read]).map((movesAt): BadLuck => ({ lagsFrom: write, writer, movesAt })),
+    listMoves([read]).map((movesAt): WorstCase => ({ lagsFrom: write, writer, movesAt })),
   )
   return [...ofOwn, ...ofWriter]
 }
@@ -237,7 +237,7 @@ export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: numb
   const waits =
     retry.kind === 'none' ? [] : retry.kind === 'listed' ? retry.waits.map(({ min }) => min) : [retry.minWait]
   return {
-    ...playOnce(client),
+    ...limitToOneJob(client),
     retry: waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) },
     flow: client.flow.map(pin),
   }

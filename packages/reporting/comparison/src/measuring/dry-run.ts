@@ -8,7 +8,7 @@ import { classifyStep, type JobStep } from './job-steps.ts'
 import { findMainError, totalsOf } from './results.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 
-interface Rehearsal {
+interface DryRun {
   /** The steps of each client, in the order of the clients. */
   readonly jobs: readonly (readonly JobStep[])[]
   /** How long the slowest job takes, with its wait for a hand-over. */
@@ -43,7 +43,7 @@ export function removeLag(scenario: Scenario): Scenario {
 }
 
 /** Reduces a client to one job. That job keeps the name of the client's first session, because paths may contain it. */
-export const playOnce = (client: ClientLoad): ClientLoad => ({
+export const limitToOneJob = (client: ClientLoad): ClientLoad => ({
   ...client,
   arrival: client.arrival.kind === 'per-hand-over' ? { ...client.arrival, count: 1, ahead: [] } : { kind: 'once' },
   flowsMax: 1,
@@ -51,8 +51,8 @@ export const playOnce = (client: ClientLoad): ClientLoad => ({
 })
 
 /** Reduces a client to one job with its longest pauses, so that the dry run's duration covers every job. */
-function playSlowest(client: ClientLoad): ClientLoad {
-  const once = playOnce(client)
+function limitToSlowestJob(client: ClientLoad): ClientLoad {
+  const once = limitToOneJob(client)
   const { arrival } = client
   return {
     ...once,
@@ -65,30 +65,30 @@ function playSlowest(client: ClientLoad): ClientLoad {
   }
 }
 
-export const planRehearsal = (scenario: Scenario): Scenario => ({
-  ...eachClient(removeLag(scenario), playSlowest),
+export const planDryRun = (scenario: Scenario): Scenario => ({
+  ...eachClient(removeLag(scenario), limitToSlowestJob),
   duration: SETTLING_TIME,
 })
 
-const REHEARSALS = new WeakMap<Scenario, Rehearsal>()
+const DRY_RUNS = new WeakMap<Scenario, DryRun>()
 
 /** Throws GivenError if Vault rejects the `given` data. */
-export function rehearse(scenario: Scenario): Rehearsal {
-  const known = REHEARSALS.get(scenario)
+export function dryRun(scenario: Scenario): DryRun {
+  const known = DRY_RUNS.get(scenario)
   if (known !== undefined) return known
-  const once = planRehearsal(scenario)
+  const once = planDryRun(scenario)
   const run = runWorkload(once)
   const totals = totalsOf(run, once)
-  const rehearsal = {
+  const result = {
     jobs: scenario.clients.map(({ name, flow }) =>
       flow.map((_, at) => classifyStep(run.measurements.flowSteps.find(name, at).example, scenario.given)),
     ),
     time: hasHandOver(scenario.clients) ? run.ended : (totals.times.at(-1) ?? run.ended),
     error: totals.failed === 0 ? null : findMainError(totals),
   }
-  REHEARSALS.set(scenario, rehearsal)
-  return rehearsal
+  DRY_RUNS.set(scenario, result)
+  return result
 }
 
 export const hasStep = (scenario: Scenario, kind: JobStep['kind']): boolean =>
-  rehearse(scenario).jobs.some((steps) => steps.some((step) => step.kind === kind))
+  dryRun(scenario).jobs.some((steps) => steps.some((step) => step.kind === kind))

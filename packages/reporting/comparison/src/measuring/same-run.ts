@@ -11,9 +11,9 @@ import type { JobTotals } from './results.ts'
 export const withoutMitigations = (scenario: Scenario): string =>
   JSON.stringify({ ...scenario, clients: scenario.clients.map((client) => ({ ...client, mitigation: null })) })
 
-/** Whether `other` would run exactly as `played` did. `withoutMitigations` must give the same key for both. */
-export function isSameRun(played: Scenario, { failed }: JobTotals, other: Scenario): boolean {
-  const { clients, faults, steps } = played
+/** Whether `other` would run exactly as `earlier` did. `withoutMitigations` must give the same key for both. */
+export function isSameRun(earlier: Scenario, { failed }: JobTotals, other: Scenario): boolean {
+  const { clients, faults, steps } = earlier
   // Without expectations, a job fails unless each of its responses is a success. With a fault, a client may follow
   // redirects, and presets differ in how many.
   if (failed > 0 || faults.length + steps.length > 0 || clients.some(({ flow }) => flow.some(({ expect }) => expect)))

@@ -4,7 +4,7 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { NO_JOBS, type JobTotals } from './results.ts'
 import { isSameRun, withoutMitigations } from './same-run.ts'
 
-interface Played {
+interface StartedRun {
   readonly scenario: Scenario
   readonly totals: Promise<JobTotals>
 }
@@ -13,9 +13,9 @@ interface Played {
 const WORKLOADS_MAX = 1_000
 
 export function shareRuns(run: (scenario: Scenario) => Promise<JobTotals>): typeof run {
-  const played = new Map<string, Played[]>()
+  const started = new Map<string, StartedRun[]>()
 
-  const totalsOf = async (scenario: Scenario, similar: readonly Played[]): Promise<JobTotals> => {
+  const totalsOf = async (scenario: Scenario, similar: readonly StartedRun[]): Promise<JobTotals> => {
     const equal = similar.find(({ scenario: { clients } }) =>
       clients.every(({ mitigation }, at) => mitigation === scenario.clients[at]?.mitigation),
     )
@@ -31,10 +31,10 @@ export function shareRuns(run: (scenario: Scenario) => Promise<JobTotals>): type
 
   return (scenario) => {
     const key = withoutMitigations(scenario)
-    const similar = played.get(key) ?? []
+    const similar = started.get(key) ?? []
     const totals = totalsOf(scenario, similar)
-    if (played.size >= WORKLOADS_MAX) played.clear()
-    played.set(key, [...similar, { scenario, totals }])
+    if (started.size >= WORKLOADS_MAX) started.clear()
+    started.set(key, [...similar, { scenario, totals }])
     return totals
   }
 }

@@ -2,7 +2,7 @@
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import { rehearse } from '../measuring/dry-run.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 
 /** The claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes that differ from one job to the next. */
 const CLAIM_OF_A_JOB =
@@ -24,7 +24,7 @@ const findClaimOfJob = ({ given }: Scenario): string | undefined =>
  * Makes every login change its alias if a role stores a per-job claim. A scenario has one JWT for all jobs, so the
  * switch `alias_metadata` must stand in for the differing claims.
  */
-export function playClaimsOfJobs<S extends Scenario>(scenario: S): S {
+export function modelClaimsOfJobs<S extends Scenario>(scenario: S): S {
   if (findClaimOfJob(scenario) === undefined) return scenario
   const { server } = scenario
   return { ...scenario, server: { ...server, switches: { ...server.switches, alias_metadata: 'always-new' } } }
@@ -36,7 +36,7 @@ const WRITES = 'writes on the active node, and a standby waits for that write'
  * Returns a sentence for the cost of batch tokens, or an empty text if the user's own jobs only log in with userpass.
  */
 export function describeAliasWrites(scenario: Scenario, isExample: boolean): string {
-  const logins = rehearse(scenario).jobs.flatMap((steps) => steps.filter((step) => step.kind === 'login'))
+  const logins = dryRun(scenario).jobs.flatMap((steps) => steps.filter((step) => step.kind === 'login'))
   if (!isExample && logins.every(({ role }) => role?.type === 'userpass')) return ''
   if (scenario.server.switches.alias_metadata === 'always-new') {
     const claim = findClaimOfJob(scenario)

@@ -8,8 +8,8 @@ import { DIALECT_NAMES, formatDuration, seconds, type Micros } from '@fourtwelve
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeAliasWrites } from './alias-changes.ts'
 import { CLIENT_CHANGES } from './client-changes.ts'
-import { LINES, writeChildBatchLines, writeWalWaitLines } from '../snippets/index.ts'
-import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchLines } from './login-changes.ts'
+import { SNIPPETS, writeChildBatchSnippet, writeWalWaitSnippet } from '../snippets/index.ts'
+import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchSnippets } from './login-changes.ts'
 import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type NotApplicable } from './mitigation.ts'
 import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
@@ -49,8 +49,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     effort: EFFORT.setting,
     decides: 'forwarding of new tokens',
     line: 'allow_forwarding_via_token',
-    code: () => [LINES.newTokenForwarding],
-    price: () => `${RESTART} Clients that send X-Vault-Index, such as Terraform, still get a 412.`,
+    code: () => [SNIPPETS.newTokenForwarding],
+    cost: () => `${RESTART} Clients that send X-Vault-Index, such as Terraform, still get a 412.`,
     apply: (scenario) => withReplication(scenario, { allow_forwarding_via_token: 'new_token' }),
   },
 
@@ -61,8 +61,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     effort: EFFORT.restructuring,
     decides: 'forwarding of new tokens',
     line: 'disable_performance_standby',
-    code: () => [LINES.disablePerformanceStandby],
-    price: (scenario) =>
+    code: () => [SNIPPETS.disablePerformanceStandby],
+    cost: (scenario) =>
       `${RESTART} ${ALL_ON_ACTIVE} Standbys then answer sys/health with 429, not 473. ${warnOfHealthCheck(scenario)}`.trimEnd(),
     apply: (scenario) => ({ ...scenario, server: { ...scenario.server, disable_performance_standby: true } }),
   },
@@ -74,8 +74,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     effort: EFFORT.restructuring,
     decides: 'the wait of standbys',
     line: 'a longer wait for the WAL',
-    code: () => [writeWalWaitLines(formatDuration(WAL_WAIT))],
-    price: () => `${RESTART} A login or a write on a standby takes as long as the lag.`,
+    code: () => [writeWalWaitSnippet(formatDuration(WAL_WAIT))],
+    cost: () => `${RESTART} A login or a write on a standby takes as long as the lag.`,
     apply: (scenario) => withReplication(scenario, { best_effort_wal_wait_duration: WAL_WAIT }),
   },
 
@@ -86,8 +86,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     decides: 'routing',
     line: 'balance source',
     code: (scenario) => routeBySource(scenario).code,
-    price: (scenario) =>
-      `Tokens that another machine created can get a 412. Jobs from one address all go to the same node. ${routeBySource(scenario).price}`.trimEnd(),
+    cost: (scenario) =>
+      `Tokens that another machine created can get a 412. Jobs from one address all go to the same node. ${routeBySource(scenario).cost}`.trimEnd(),
     onPlatform: routeBySource,
     apply: (scenario) => withRouting(scenario, 'sticky'),
   },
@@ -100,7 +100,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     decides: 'routing',
     line: 'httpchk GET /v1/sys/health',
     code: (scenario) => routeToActive(scenario).code,
-    price: (scenario) => `${ALL_ON_ACTIVE} ${routeToActive(scenario).price}`.trimEnd(),
+    cost: (scenario) => `${ALL_ON_ACTIVE} ${routeToActive(scenario).cost}`.trimEnd(),
     onPlatform: routeToActive,
     apply: (scenario) => withRouting(scenario, 'active-only'),
   },
@@ -112,8 +112,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     effort: EFFORT.workaround,
     decides: 'a pause',
     line: 'sleep 5',
-    code: () => [LINES.sleep],
-    price: () => 'Every job takes 5 s longer, and fails when the lag is longer.',
+    code: () => [SNIPPETS.sleep],
+    cost: () => 'Every job takes 5 s longer, and fails when the lag is longer.',
     apply: (scenario) => pauseAfterLogin(scenario, SLEEP),
   },
 
@@ -125,8 +125,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     losesRevocation: true,
     decides: 'the type of token',
     line: 'token_type=batch',
-    code: writeBatchLines,
-    price: (scenario) =>
+    code: writeBatchSnippets,
+    cost: (scenario) =>
       [
         `A batch token cannot be revoked or renewed: its new TTL of ${chooseBatchTtl(scenario)} must cover a whole job, and revoke-self fails.`,
         'To stop a leaked one, disable its entity.',
@@ -150,9 +150,9 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
     losesRevocation: true,
     decides: 'the type of token',
     line: 'vault token create -type=batch',
-    code: (scenario) => [LINES.childBatchPolicy, writeChildBatchLines(chooseBatchTtl(scenario))],
-    price: () => 'A standby that does not have the parent token yet returns 403, which no client retries.',
-    apply: (scenario) => childBatchTokens(scenario, LINES.childBatchPolicy.text),
+    code: (scenario) => [SNIPPETS.childBatchPolicy, writeChildBatchSnippet(chooseBatchTtl(scenario))],
+    cost: () => 'A standby that does not have the parent token yet returns 403, which no client retries.',
+    apply: (scenario) => childBatchTokens(scenario, SNIPPETS.childBatchPolicy.text),
   },
 
   ...OPENBAO_CHANGES,

@@ -10,7 +10,7 @@ import {
 } from '@fourtwelve/client'
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { LINES, writeSidecarLines, type Snippet } from '../snippets/index.ts'
+import { SNIPPETS, writeSidecarSnippet, type Snippet } from '../snippets/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { findOwner, listPrograms } from '../workloads/situation.ts'
 import type { Feature } from '../workloads/versions.ts'
@@ -30,13 +30,13 @@ function addForwarding(preset: ClientPreset, change: Change): Change {
     ...change,
     parts: [...change.parts, 'servers'],
     effort: change.effort + EFFORT.setting,
-    code: (workload) => [...change.code(workload), LINES.forwardingByHeader],
+    code: (workload) => [...change.code(workload), SNIPPETS.forwardingByHeader],
     apply: (workload) => change.apply(withReplication(workload, { allow_forwarding_via_header: true })),
   }
 }
 
 interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' | 'isInferior' | 'coversOneCluster'> {
-  readonly price: string
+  readonly cost: string
 }
 
 /** See docs/vault/requests.md#kv-preflight. */
@@ -48,12 +48,12 @@ const mayUseCli = ({ clients }: Scenario): boolean => clients.some(({ program = 
 /**
  * Finds the programs that have snippets for their preset. If a workload has none of them, `usual`'s snippet is shown.
  */
-export function offerLines(
+export function offerSnippets(
   presetOf: (program: ProgramName) => ClientPreset,
   usual?: ProgramName,
 ): Pick<Change, 'programs' | 'code'> {
   const linesOf = (program: ProgramName): readonly Snippet[] =>
-    (PROGRAMS[program].lines[presetOf(program)] ?? []).map((name) => LINES[name])
+    (PROGRAMS[program].snippets[presetOf(program)] ?? []).map((name) => SNIPPETS[name])
   const programs = selectPrograms((_, name) => linesOf(name).length > 0)
   return {
     programs,
@@ -72,14 +72,14 @@ function findNeed(preset: ClientPreset): Feature {
   return index.kind === 'forget' && forward === 'never' ? 'token-index' : 'index'
 }
 
-const changeJobs = (preset: ClientPreset, { price, ...change }: JobChange): Change =>
+const changeJobs = (preset: ClientPreset, { cost, ...change }: JobChange): Change =>
   addForwarding(preset, {
     ...change,
-    ...offerLines(() => preset, findOwner(preset)),
+    ...offerSnippets(() => preset, findOwner(preset)),
     needs: findNeed(preset),
     parts: ['jobs'],
     decides: 'retries',
-    price: (workload) => (preset in PROGRAMS.cli.lines && mayUseCli(workload) ? `${price} ${KV_PREFLIGHT}` : price),
+    cost: (workload) => (preset in PROGRAMS.cli.snippets && mayUseCli(workload) ? `${cost} ${KV_PREFLIGHT}` : cost),
     apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),
   })
 
@@ -105,8 +105,8 @@ function enforcer(kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): 
     coversOneCluster: true,
     decides: 'retries',
     line: `when_inconsistent="${when}"`,
-    code: () => [writeSidecarLines(kind, when)],
-    price: (workload) =>
+    code: () => [writeSidecarSnippet(kind, when)],
+    cost: (workload) =>
       isShared
         ? `All jobs depend on the Proxy, and each waits for the newest write of any of them.${listPrograms(workload).includes('gitlab') ? GITLAB_ADDRESS : ''}`
         : 'Each job needs one more process.',
@@ -129,7 +129,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     decides: 'retries',
     line: 'nothing',
     code: () => [],
-    price: () => '',
+    cost: () => '',
     apply: (workload) => workload,
   },
 
@@ -138,7 +138,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     line: 'Retry(total=3) of urllib3',
     isInferior: true,
     effort: EFFORT.retryCode,
-    price: 'The retries end after 0.6 s, and a POST is not retried.',
+    cost: 'The retries end after 0.6 s, and a POST is not retried.',
   }),
 
   'vault-ruby-retry': changeJobs('vault-ruby-retry', {
@@ -146,21 +146,21 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     line: 'with_retries { ... }',
     isInferior: true,
     effort: EFFORT.retryCode,
-    price: 'The retries end after 0.15 s.',
+    cost: 'The retries end after 0.15 s.',
   }),
 
   'vault-ruby-retry-20': changeJobs('vault-ruby-retry-20', {
     phrase: 'make vault-ruby retry a 412 up to 20 times',
     line: 'with_retries(attempts: 20)',
     effort: EFFORT.retryCode,
-    price: 'The retries end after 15 to 31 s.',
+    cost: 'The retries end after 15 to 31 s.',
   }),
 
   'java-retry': changeJobs('java-retry', {
     phrase: 'make the Java driver retry five times',
     line: 'withRetries(5, 1000)',
     effort: EFFORT.retryCode,
-    price: 'The retries end after 5 s. They also repeat a request after a 5xx.',
+    cost: 'The retries end after 5 s. They also repeat a request after a 5xx.',
   }),
 
   go: changeJobs('go', {
@@ -168,21 +168,21 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     like: 'the Go client, Vault Secrets Operator, the CSI provider, Concourse',
     line: 'VAULT_MAX_RETRIES=2',
     effort: EFFORT.variable,
-    price: TWO_RETRIES,
+    cost: TWO_RETRIES,
   }),
 
   'go-retry-5': changeJobs('go-retry-5', {
     phrase: 'retry five times, as the Go client does',
     line: 'VAULT_MAX_RETRIES=5',
     effort: EFFORT.variable,
-    price: FIVE_RETRIES,
+    cost: FIVE_RETRIES,
   }),
 
   'hvac-retry-5': changeJobs('hvac-retry-5', {
     phrase: 'retry a 412 five times, for every method',
     line: 'Retry(total=5) of urllib3',
     effort: EFFORT.retryCode,
-    price: 'The retries end after 15 s.',
+    cost: 'The retries end after 15 s.',
   }),
 
   'hvac-read-your-writes': changeJobs('hvac-read-your-writes', {
@@ -190,14 +190,14 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     line: 'X-Vault-Index with hvac',
     effort: EFFORT.indexCode,
     coversOneCluster: true,
-    price: 'The retries end after 36.5 s.',
+    cost: 'The retries end after 36.5 s.',
   }),
 
   'fast-retry': changeJobs('fast-retry', {
     phrase: 'retry early and often',
     line: 'MaxRetries = 40, from 50 ms',
     effort: EFFORT.retryCode,
-    price: FAST_RETRIES,
+    cost: FAST_RETRIES,
   }),
 
   'read-your-writes': changeJobs('read-your-writes', {
@@ -205,35 +205,35 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     like: "Terraform's provider",
     line: 'ReadYourWrites',
     effort: EFFORT.indexCode,
-    price: TWO_RETRIES,
+    cost: TWO_RETRIES,
   }),
 
   'read-your-writes-retry-5': changeJobs('read-your-writes-retry-5', {
     phrase: 'send X-Vault-Index and retry five times',
     line: 'ReadYourWrites, 5 retries',
     effort: EFFORT.indexCode,
-    price: FIVE_RETRIES,
+    cost: FIVE_RETRIES,
   }),
 
   'fast-read-your-writes': changeJobs('fast-read-your-writes', {
     phrase: 'send X-Vault-Index, retry early and often',
     line: 'ReadYourWrites, MaxRetries',
     effort: EFFORT.indexCode,
-    price: FAST_RETRIES,
+    cost: FAST_RETRIES,
   }),
 
   'conditional-forward': changeJobs('conditional-forward', {
     phrase: 'send X-Vault-Index, let standbys forward what they lack',
     line: 'ForwardInconsistent()',
     effort: EFFORT.indexCode,
-    price: 'The longer the lag, the more requests go to the active node.',
+    cost: 'The longer the lag, the more requests go to the active node.',
   }),
 
   'unconditional-forward': changeJobs('unconditional-forward', {
     phrase: 'have every request forwarded',
     line: 'ForwardAlways()',
     effort: EFFORT.indexCode,
-    price: 'The standbys no longer take load off the active node.',
+    cost: 'The standbys no longer take load off the active node.',
   }),
 
   'agent-fail': enforcer('agent', 'fail'),

@@ -4,15 +4,15 @@ import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type 
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import type { FlowRequest, Given, Scenario } from '@fourtwelve/scenario'
 import { formatMountPath, USERS_MOUNT, type Login } from '../measuring/job-steps.ts'
-import { writeBatchRoleLines, type LoginRole, type Snippet } from '../snippets/index.ts'
+import { writeBatchRoleSnippet, type LoginRole, type Snippet } from '../snippets/index.ts'
 import type { NotApplicable } from './mitigation.ts'
-import { hasStep, rehearse } from '../measuring/dry-run.ts'
+import { hasStep, dryRun } from '../measuring/dry-run.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 const NO_LOGIN: NotApplicable = { reason: 'no job logs in successfully' }
 
 const listServiceLogins = (scenario: Scenario): readonly Login[] =>
-  rehearse(scenario).jobs.flatMap((steps) =>
+  dryRun(scenario).jobs.flatMap((steps) =>
     steps.flatMap((step) => (step.kind === 'login' && !step.isBatch ? [step] : [])),
   )
 
@@ -25,7 +25,7 @@ type ChangeRequest = (
 ) => readonly FlowRequest[]
 
 function changeFlows(scenario: Scenario, change: ChangeRequest): Scenario {
-  const { jobs } = rehearse(scenario)
+  const { jobs } = dryRun(scenario)
   const clients = scenario.clients.map((client, nth) => {
     const isLogin = (at: number): boolean => jobs[nth]?.[at]?.kind === 'login'
     return {
@@ -52,17 +52,17 @@ const BATCH_TTL_STEP: Micros = seconds(600)
  * Chooses a TTL that covers a job twice. It never exceeds the role's current TTL, since the token cannot be revoked.
  */
 export function chooseBatchTtl(scenario: Scenario): string {
-  const wanted = Math.max(1, Math.ceil((2 * rehearse(scenario).time) / BATCH_TTL_STEP)) * BATCH_TTL_STEP
+  const wanted = Math.max(1, Math.ceil((2 * dryRun(scenario).time) / BATCH_TTL_STEP)) * BATCH_TTL_STEP
   return formatDuration(micros(Math.min(wanted, ...listServiceLogins(scenario).map(({ ttl }) => ttl || wanted))))
 }
 
-export function writeBatchLines(workload: Workload): readonly Snippet[] {
+export function writeBatchSnippets(workload: Workload): readonly Snippet[] {
   const generalize = (role: LoginRole): LoginRole =>
     role.type === 'userpass'
       ? { ...role, type: 'approle', mount: 'approle', role: 'YOUR_ROLE' }
       : { ...role, role: 'YOUR_ROLE' }
   return listRoles(workload).map((role) =>
-    writeBatchRoleLines(workload.isBuiltIn === true ? generalize(role) : role, chooseBatchTtl(workload)),
+    writeBatchRoleSnippet(workload.isBuiltIn === true ? generalize(role) : role, chooseBatchTtl(workload)),
   )
 }
 
@@ -95,8 +95,8 @@ function tryBatchTokens(scenario: Scenario, change: (ttl: string) => Scenario): 
   if (listServiceLogins(scenario).length === 0) return { reason: 'the jobs have batch tokens already' }
   const changed = change(chooseBatchTtl(scenario))
   try {
-    const { error } = rehearse(changed)
-    if (error === null || rehearse(scenario).error !== null) return changed
+    const { error } = dryRun(changed)
+    if (error === null || dryRun(scenario).error !== null) return changed
     if (hasStep(scenario, 'renewal')) return { reason: 'jobs renew their token, which a batch token does not allow' }
     if (hasStep(scenario, 'child')) return { reason: 'jobs create child tokens, which a batch token cannot' }
     return { reason: `with a batch token, jobs fail with ${error}` }

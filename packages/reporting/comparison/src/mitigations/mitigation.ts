@@ -81,7 +81,7 @@ export interface Change {
   /** Returns instructions in words for the programs for which `code` has no snippet. The text may be empty. */
   readonly instructions?: (workload: Workload) => string
   /** Returns sentences about the costs that a run's figures do not show. The text may be empty. */
-  readonly price: (workload: Workload) => string
+  readonly cost: (workload: Workload) => string
   /** Returns the value of `line` for the workload's platform, or why the change is impossible there. */
   readonly onPlatform?: (workload: Workload) => Pick<Routing, 'line' | 'obstacle'>
   /** Returns the same workload with this change. */
@@ -185,6 +185,6 @@ export function findObstacle(mitigation: Mitigation, workload: Workload): string
 }
 
 /** Whether the mitigation could be recommended for these programs, if the user could change every part. */
-export const isContender = (mitigation: Mitigation, workload: Workload): boolean =>
+export const isEligible = (mitigation: Mitigation, workload: Workload): boolean =>
   mitigation.changes.every(({ isInferior }) => isInferior !== true) &&
   findObstacle(mitigation, { ...workload, situation: { ...getSituation(workload), canChange: PARTS } }) === null

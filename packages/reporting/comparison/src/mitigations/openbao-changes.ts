@@ -3,14 +3,14 @@
 import type { OpenBaoPreset } from '@fourtwelve/client'
 import { formatDuration, seconds, type ListenerStanza, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import { offerLines, setPreset } from './client-changes.ts'
-import { LINES } from '../snippets/index.ts'
+import { offerSnippets, setPreset } from './client-changes.ts'
+import { SNIPPETS } from '../snippets/index.ts'
 import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change } from './mitigation.ts'
 import { describeOwnCode, needsOwnCode, OWN_CODE_PROGRAMS } from './own-code.ts'
 import { warnOfDroppedSetting } from '../workloads/versions.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 
-/** This wait must match `LINES.baoLongerIndexWait`. It is ten times the lag of a healthy standby. */
+/** This wait must match `SNIPPETS.baoLongerIndexWait`. It is ten times the lag of a healthy standby. */
 const INDEX_WAIT: Micros = seconds(1)
 
 const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Scenario => ({
@@ -18,7 +18,7 @@ const withListener = (scenario: Scenario, listener: Partial<ListenerStanza>): Sc
   server: { ...scenario.server, listener: { ...scenario.server.listener, ...listener } },
 })
 
-interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInferior' | 'price'> {
+interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInferior' | 'cost'> {
   readonly go: OpenBaoPreset
   /**
    * The preset for all programs except Go, which are assumed not to retry. It defaults to the value of the field `go`.
@@ -31,7 +31,7 @@ interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInfer
  * in words, because any program can send two headers.
  */
 function offerCode(go: OpenBaoPreset, others: OpenBaoPreset): Pick<Change, 'programs' | 'code' | 'instructions'> {
-  const { programs = [], code } = offerLines((program) => (program === 'go' ? go : others))
+  const { programs = [], code } = offerSnippets((program) => (program === 'go' ? go : others))
   if (others === go) return { programs, code }
   const listNamed = ({ clients }: Scenario): Scenario['clients'] =>
     clients.filter(({ program }) => program !== undefined)
@@ -74,8 +74,8 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     effort: EFFORT.restructuring,
     decides: 'what standbys forward',
     line: 'disable_standby_reads',
-    code: () => [LINES.baoDisableStandbyReads],
-    price: (scenario) => `${RESTART} ${ALL_ON_ACTIVE} ${warnOfDroppedSetting(scenario)}`.trimEnd(),
+    code: () => [SNIPPETS.baoDisableStandbyReads],
+    cost: (scenario) => `${RESTART} ${ALL_ON_ACTIVE} ${warnOfDroppedSetting(scenario)}`.trimEnd(),
     apply: (scenario) => ({ ...scenario, server: { ...scenario.server, disable_performance_standby: true } }),
   },
 
@@ -87,8 +87,8 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     effort: EFFORT.restructuring + EFFORT.healthCheck,
     decides: 'what standbys forward',
     line: '..._missing_header_forward',
-    code: () => [LINES.baoMissingHeaderForward],
-    price: () =>
+    code: () => [SNIPPETS.baoMissingHeaderForward],
+    cost: () =>
       `${RESTART} A standby then forwards sys/health and sys/leader too, and answers as if it were active: every health check needs the header X-Vault-Inconsistent: fail. A sealed node answers even "bao status" and "bao operator unseal" with 503, so keep a second listener without the option.`,
     apply: (scenario) => withListener(scenario, { consistency_missing_header_forward: true }),
   },
@@ -101,8 +101,8 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     effort: EFFORT.setting,
     decides: 'the wait of standbys',
     line: 'a longer wait',
-    code: () => [LINES.baoLongerIndexWait],
-    price: () => `${RESTART} A request after a write takes as long as the lag, up to ${formatDuration(INDEX_WAIT)}.`,
+    code: () => [SNIPPETS.baoLongerIndexWait],
+    cost: () => `${RESTART} A request after a write takes as long as the lag, up to ${formatDuration(INDEX_WAIT)}.`,
     apply: (scenario) =>
       withListener(scenario, {
         consistency_max_index_wait: INDEX_WAIT,
@@ -115,7 +115,7 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     line: 'DefaultStrongConsistency',
     go: 'bao-strong',
     effort: EFFORT.variable,
-    price: () => MORE_ON_ACTIVE,
+    cost: () => MORE_ON_ACTIVE,
   }),
 
   'go-strong-shared': changeJobs({
@@ -124,7 +124,7 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     go: 'bao-strong-shared',
     isInferior: true,
     effort: EFFORT.indexCode,
-    price: () => 'A late response replaces the index with an older one, so some reads are still old.',
+    cost: () => 'A late response replaces the index with an older one, so some reads are still old.',
   }),
 
   'index-forward': changeJobs({
@@ -133,7 +133,7 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     go: 'bao-forward',
     others: 'bao-hvac-forward',
     effort: EFFORT.indexCode,
-    price: () => MORE_ON_ACTIVE,
+    cost: () => MORE_ON_ACTIVE,
   }),
 
   'index-retry': changeJobs({
@@ -141,7 +141,7 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     line: 'X-Vault-Inconsistent: fail',
     go: 'bao-retry',
     effort: EFFORT.indexCode,
-    price: () => 'Each 429 costs a second, because the client obeys Retry-After. The retries end after 2 s.',
+    cost: () => 'Each 429 costs a second, because the client obeys Retry-After. The retries end after 2 s.',
   }),
 
   'await-state': changeJobs({
@@ -150,6 +150,6 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     go: 'bao-await',
     others: 'bao-hvac-await',
     effort: EFFORT.indexCode,
-    price: () => '',
+    cost: () => '',
   }),
 }

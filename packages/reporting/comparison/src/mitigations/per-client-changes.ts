@@ -25,7 +25,7 @@ function changeEachClient(
         .filter((client) => !needsOwnCode(client))
         .flatMap((client) => CLIENT_CHANGES[findPreset(client) ?? 'none'].code({ ...workload, clients: [client] })),
     instructions: ({ clients }) => describeOwnCode(clients, OWN_CODE_PRESETS[kind]),
-    price({ clients }) {
+    cost({ clients }) {
       const left = clients.filter((client) => findPreset(client) === undefined)
       const titles = new Set(left.map(({ program, name }) => (program === undefined ? name : PROGRAMS[program].title)))
       return [

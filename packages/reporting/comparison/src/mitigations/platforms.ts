@@ -5,7 +5,7 @@
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeCure } from '../workloads/kept-connections.ts'
-import { LINES, type Snippet } from '../snippets/index.ts'
+import { SNIPPETS, type Snippet } from '../snippets/index.ts'
 import { pointClients } from '../snippets/platforms.ts'
 import { findPlatform } from '../workloads/situation.ts'
 import { getSituation } from '../workloads/workload.ts'
@@ -13,7 +13,7 @@ import { getSituation } from '../workloads/workload.ts'
 export interface Routing {
   readonly code: readonly Snippet[]
   /** Sentences about the extra costs and caveats of this routing on this platform. */
-  readonly price: string
+  readonly cost: string
   /**
    * A few words that name the setting to change, for the comparison table. It is absent for HAProxy, for which the
    * mitigation's default text is used.
@@ -22,7 +22,7 @@ export interface Routing {
   readonly obstacle?: string
 }
 
-const refuse = (obstacle: string): Routing => ({ code: [], price: '', line: 'not on this platform', obstacle })
+const refuse = (obstacle: string): Routing => ({ code: [], cost: '', line: 'not on this platform', obstacle })
 
 /**
  * The warning for a health check that only the active node passes. An Auto Scaling group that used such a check would
@@ -41,8 +41,8 @@ export const warnOfHealthCheck = (scenario: Scenario): string =>
  * Returns the HAProxy snippet with the given name. If the load balancer picks a node per connection, it most likely
  * passes TLS through, so the variant for TLS passthrough is used.
  */
-const pickHaproxyLines = (name: 'activeOnly' | 'sticky' | 'baoActiveOnly', scenario: Scenario): Snippet =>
-  LINES[getSituation(scenario).balancing === 'connection' ? (`${name}Passthrough` as const) : name]
+const pickHaproxySnippet = (name: 'activeOnly' | 'sticky' | 'baoActiveOnly', scenario: Scenario): Snippet =>
+  SNIPPETS[getSituation(scenario).balancing === 'connection' ? (`${name}Passthrough` as const) : name]
 
 export function routeToActive(scenario: Scenario): Routing {
   const isOpenBao = scenario.server.dialect === 'openbao'
@@ -56,18 +56,19 @@ export function routeToActive(scenario: Scenario): Routing {
           pointClients(isOpenBao ? 'openbao' : 'vault', activeAddress),
           // If the address of the active Service is known, the Service already exists, so the Helm values that enable
           // it are not needed.
-          ...(activeAddress === undefined ? [isOpenBao ? LINES.baoHelmActiveService : LINES.helmActiveService] : []),
+          ...(activeAddress === undefined
+            ? [isOpenBao ? SNIPPETS.baoHelmActiveService : SNIPPETS.helmActiveService]
+            : []),
         ],
-        price:
-          `${describeCure(scenario)} The Service needs service_registration "kubernetes", and the servers' certificate must name it. Do not set externalVaultAddr in their release: the chart would remove them.`.trimStart(),
+        cost: `${describeCure(scenario)} The Service needs service_registration "kubernetes", and the servers' certificate must name it. Do not set externalVaultAddr in their release: the chart would remove them.`.trimStart(),
       }
     case 'nginx':
       return refuse('open-source nginx has no health checks that find the active node')
     case 'aws':
       return {
         line: 'health check /v1/sys/health',
-        code: [LINES.awsActiveOnly],
-        price: [
+        code: [SNIPPETS.awsActiveOnly],
+        cost: [
           'For about 10 s after a failover, standbys may get requests.',
           describeCure(scenario),
           'Give an Auto Scaling group the health check type EC2 first, or it replaces the standbys.',
@@ -78,8 +79,8 @@ export function routeToActive(scenario: Scenario): Routing {
       }
     default: {
       return {
-        code: [pickHaproxyLines(isOpenBao ? 'baoActiveOnly' : 'activeOnly', scenario)],
-        price: STANDBYS_FAIL_CHECK,
+        code: [pickHaproxySnippet(isOpenBao ? 'baoActiveOnly' : 'activeOnly', scenario)],
+        cost: STANDBYS_FAIL_CHECK,
       }
     }
   }
@@ -92,18 +93,18 @@ export function routeBySource(scenario: Scenario): Routing {
     case 'nginx':
       return {
         line: 'hash $remote_addr',
-        code: [LINES.nginxSticky],
-        price: 'A sealed node keeps its clients, because nginx does not check it.',
+        code: [SNIPPETS.nginxSticky],
+        cost: 'A sealed node keeps its clients, because nginx does not check it.',
       }
     case 'aws':
       return getSituation(scenario).balancing === 'connection'
         ? {
             line: 'stickiness by source_ip',
-            code: [LINES.awsSticky],
-            price: 'It needs a TCP listener: a TLS listener has no sticky sessions.',
+            code: [SNIPPETS.awsSticky],
+            cost: 'It needs a TCP listener: a TLS listener has no sticky sessions.',
           }
         : refuse("an ALB needs cookies for it, which Vault's clients do not keep (for an NLB: --balancing connection)")
     default:
-      return { code: [pickHaproxyLines('sticky', scenario)], price: '' }
+      return { code: [pickHaproxySnippet('sticky', scenario)], cost: '' }
   }
 }

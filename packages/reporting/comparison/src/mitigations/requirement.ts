@@ -6,7 +6,7 @@ import { withRetry, type ClientLoad } from '@fourtwelve/scenario'
 import type { JobStep } from '../measuring/job-steps.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { applyMitigation, listNeeds, type Mitigation } from './mitigation.ts'
-import { rehearse } from '../measuring/dry-run.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { readsOnStandbys } from './standby-reads.ts'
 import { describeRequirement, type Feature } from '../workloads/versions.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -17,7 +17,7 @@ import type { Workload } from '../workloads/workload.ts'
  */
 export function findRequirement(mitigation: Mitigation, workload: Workload): string | null {
   const changed = applyStepDown(applyMitigation(mitigation, workload) ?? workload)
-  const { jobs } = rehearse(changed)
+  const { jobs } = dryRun(changed)
   const used = changed.clients.flatMap((client, at) => findUsedFeature(client, jobs[at] ?? [], changed) ?? [])
   return describeRequirement(workload, [...listNeeds(mitigation, workload), ...used])
 }

@@ -60,7 +60,7 @@ export const WRITERS_INDEX: Change = {
       return `${INDEX_FROM_EVENTS} Set syncConfig.instantUpdates. We have not run that.`
     return `${send}, and retry a 412. ${INDEX_FROM_EVENTS} ${RETRIES.instructions?.(workload) ?? ''}`.trimEnd()
   },
-  price(workload) {
+  cost(workload) {
     if (hasOperator(workload))
       return 'Secrets Operator 1.5.0 lacks this: check the changelog of a later release. The CSI provider is not covered.'
     return isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'

@@ -94,8 +94,8 @@ export async function compareAcrossClusters(
   const jobs = jobsInTwoClusters(mitigations, switches)
   const results = await Promise.all(jobs.map(({ workload }) => run(workload)))
   const right = jobs.filter((_, at) => {
-    const { jobs: played, failed, oldValue, missedHandOver } = results[at] ?? NO_JOBS
-    return played > 0 && failed + oldValue + missedHandOver === 0
+    const { jobs: jobCount, failed, oldValue, missedHandOver } = results[at] ?? NO_JOBS
+    return jobCount > 0 && failed + oldValue + missedHandOver === 0
   })
   const namesOf = (client: keyof AcrossClusters): ReadonlySet<string> =>
     new Set(right.flatMap(({ mitigation, workload }) => (workload.clients[0]?.name === client ? [mitigation] : [])))

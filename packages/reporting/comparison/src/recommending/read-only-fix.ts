@@ -6,12 +6,12 @@
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
 import { JOBS_MIN } from '../measuring/fit-jobs.ts'
 import { findLagLimit, findLimitOfOneJob } from '../lag-limits/lag-limit.ts'
-import { applyMitigation, findObstacle, isContender, type Mitigation } from '../mitigations/mitigation.ts'
+import { applyMitigation, findObstacle, isEligible, type Mitigation } from '../mitigations/mitigation.ts'
 import { rank } from './rank.ts'
-import { addEffort, isFlawless, judge, recommend, type ComparedMitigation } from './recommend.ts'
-import { rehearse } from '../measuring/dry-run.ts'
+import { addEffort, isSafeWithoutDrawback, judge, recommend, type ComparedMitigation } from './recommend.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { NO_JOBS } from '../measuring/results.ts'
-import { playRun, type RunWorkload } from '../measuring/sample.ts'
+import { simulateRun, type RunWorkload } from '../measuring/sample.ts'
 import { thinSample } from '../measuring/thin-sample.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -21,7 +21,7 @@ import type { Workload } from '../workloads/workload.ts'
  * leaves no job.
  */
 function keepLoginAndReads(workload: Workload): Workload | null {
-  const { jobs } = rehearse(workload)
+  const { jobs } = dryRun(workload)
   const clients = workload.clients.flatMap((client, nth) => {
     const kinds = (jobs[nth] ?? []).map(({ kind }) => kind)
     const end = kinds.findIndex((kind, at) => kind !== (at === 0 ? 'login' : 'read'))
@@ -50,26 +50,26 @@ export async function findReadOnlyFix(
     whole.situation?.guessed?.includes('nodes') === true ||
     whole.clients.some(({ observed }) => observed !== undefined)
   const workload = hasLog ? null : keepLoginAndReads(whole)
-  if (workload === null || rehearse(workload).error !== null) return null
+  if (workload === null || dryRun(workload).error !== null) return null
   const measureEffort = (mitigation: Mitigation): number => addEffort({ mitigation }, workload)
   const candidates = mitigations
-    .filter((one) => isContender(one, workload) && findObstacle(one, workload) === null)
+    .filter((one) => isEligible(one, workload) && findObstacle(one, workload) === null)
     .toSorted((a, b) => measureEffort(a) - measureEffort(b))
   const results: ComparedMitigation[] = []
   for (const mitigation of candidates) {
     const effort = measureEffort(mitigation)
-    if (results.some((one) => isFlawless(one, workload) && measureEffort(one.mitigation) < effort)) break
+    if (results.some((one) => isSafeWithoutDrawback(one, workload) && measureEffort(one.mitigation) < effort)) break
     const losesRevocation = mitigation.changes.some((change) => change.losesRevocation)
-    if (losesRevocation && results.some((one) => isFlawless(one, workload))) continue
+    if (losesRevocation && results.some((one) => isSafeWithoutDrawback(one, workload))) continue
     const changed = applyMitigation(mitigation, workload)
     if (changed === null) continue
     const isSafe = (limit: ComparedMitigation['limit']): boolean =>
       judge({ mitigation, totals: NO_JOBS, limit }, workload) === 'safe'
-    const search = { jobTime: rehearse(workload).time, run }
+    const search = { jobTime: dryRun(workload).time, run }
     if (!isSafe(await findLimitOfOneJob(changed, search, isSafe))) continue
     const found = await findLagLimit(changed, search)
     if (found.isLimitUnknown === true || !isSafe(found.limit)) continue
-    results.push({ mitigation, ...found, totals: await playRun(thinSample(changed, JOBS_MIN), 0, run) })
+    results.push({ mitigation, ...found, totals: await simulateRun(thinSample(changed, JOBS_MIN), 0, run) })
   }
   const recommendation = recommend(rank(results), workload)
   return recommendation?.verdict === 'safe' ? recommendation.best.mitigation : null

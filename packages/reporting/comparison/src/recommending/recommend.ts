@@ -12,7 +12,7 @@ import {
   findObstacle,
   isAlwaysShown,
   isBaseline,
-  isContender,
+  isEligible,
   listFixedParts,
   listPlatformObstacles,
   listParts,
@@ -121,7 +121,7 @@ function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
  * Whether a result is safe, leaves the active node spare capacity, and keeps tokens revocable. No mitigation that needs
  * more effort or batch tokens can beat it.
  */
-export const isFlawless = (result: ComparedMitigation, workload: Workload): boolean =>
+export const isSafeWithoutDrawback = (result: ComparedMitigation, workload: Workload): boolean =>
   judge(result, workload) === 'safe' && estimateBusy(result, workload) <= BUSY_MAX && !losesRevocation(result)
 
 /** Returns null if every result needs a change that the user or the platform rules out. */
@@ -171,7 +171,7 @@ export function recommend(
         )
       : null
   const outOfReach =
-    verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isContender(mitigation, workload)))
+    verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isEligible(mitigation, workload)))
   const putInOrder = (among: Results): Results => [...takeInTurn(among, (rest) => choose(rest, workload))]
   const first = new Set([baseline ?? best, best])
   const rows = first.size + ALTERNATIVES_MAX
@@ -202,9 +202,9 @@ function* takeInTurn(results: Results, chooseBest: (among: Results) => Results):
 }
 
 function choose(results: Results, workload: Workload): Results {
-  const roomy = keepRoomy(keepCorrect(results, workload), workload)
+  const withHeadroom = keepWithHeadroom(keepCorrect(results, workload), workload)
   // Overloaded results share the verdict `no-margin`, whether or not they have a margin of lag.
-  const lasting = keepLowest(roomy, (result) =>
+  const lasting = keepLowest(withHeadroom, (result) =>
     Number(isOverloaded(result, workload) && judgeLag(result, workload) !== 'safe'),
   )
   const revocable = keepLowest(lasting, (result) => Number(losesRevocation(result)))
@@ -235,7 +235,7 @@ function keepCorrect(results: Results, workload: Workload): Results {
  * Prefers the results that leave the active node spare capacity, or else those that load it least. Batch tokens compete
  * with revocable ones only if they take enough work off a busy node.
  */
-function keepRoomy(results: Results, workload: Workload): Results {
+function keepWithHeadroom(results: Results, workload: Workload): Results {
   const hasRoom = (result: ComparedMitigation): boolean => estimateBusy(result, workload) <= BUSY_MAX
   const findLeast = (among: Results): number => Math.min(...among.map(({ totals }) => totals.activeLoad))
   const revocable = results.filter((result) => !losesRevocation(result))

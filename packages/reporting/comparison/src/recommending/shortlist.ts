@@ -1,13 +1,13 @@
 /**
  * Simulates only the mitigations that can appear in the advice. The others take part in the choice with the best result
- * that they could still have. If that loses to a result for which `isFlawless` is true, the real one would, too.
+ * that they could still have. If that loses to a result for which `isSafeWithoutDrawback` is true, the real one would, too.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import type { IsEnough, LagLimit } from '../lag-limits/lag-limit.ts'
 import { findObstacle, isAlwaysShown, isBaseline, type Mitigation } from '../mitigations/mitigation.ts'
 import { rank } from './rank.ts'
-import { isFlawless, judge, recommend, type ComparedMitigation, type RecommendOptions } from './recommend.ts'
+import { isSafeWithoutDrawback, judge, recommend, type ComparedMitigation, type RecommendOptions } from './recommend.ts'
 import { NO_JOBS, type JobTotals } from '../measuring/results.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -92,7 +92,7 @@ function findOpen(
     if (dependsOnEarlier && leading.size + needed.size > 0) return
     const [winner] = chosen
     for (const result of chosen.filter(isAssumed)) leading.add(result)
-    if (winner !== undefined && !chosen.some(isAssumed) && !isFlawless(winner, workload))
+    if (winner !== undefined && !chosen.some(isAssumed) && !isSafeWithoutDrawback(winner, workload))
       for (const result of among.filter(isAssumed)) needed.add(result)
   }
   recommend(rank(results), workload, { onChoice, isBrief })

@@ -19,7 +19,7 @@ export interface LoginRole {
  * The snippet reads the role first, because a write to a mistyped name would create a role. The JWT and OIDC methods
  * reset some settings that a write leaves out, so their snippet writes back all that it read.
  */
-export function writeBatchRoleLines({ type, mount, role, namespace }: LoginRole, ttl: string): Snippet {
+export function writeBatchRoleSnippet({ type, mount, role, namespace }: LoginRole, ttl: string): Snippet {
   const path = `auth/${mount}/${type === 'userpass' ? 'users' : 'role'}/${role}`
   const target = namespace === '' ? '"$role"' : '-ns="$ns" "$role"'
   const update =
@@ -46,7 +46,7 @@ export const CHILD_BATCH_POLICY: Snippet = {
 }
 
 /** The `export` has its own line, because `export X=$(...)` hides a failure even under `set -e`. */
-export const writeChildBatchLines = (ttl: string): Snippet => ({
+export const writeChildBatchSnippet = (ttl: string): Snippet => ({
   where: 'your script, after the login',
   text: `batch=$(vault token create -type=batch -ttl=${shellQuote(ttl)} -field=token) || exit
 export VAULT_TOKEN="$batch"`,

@@ -24,7 +24,7 @@ type Name =
   | 'baoMissingHeaderForward'
   | 'baoLongerIndexWait'
 
-export const CONFIGURATION_LINES: Readonly<Record<Name, Snippet>> = {
+export const CONFIGURATION_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   forwardingByHeader: configureServers('replication { allow_forwarding_via_header = true }'),
   newTokenForwarding: configureServers('replication { allow_forwarding_via_token = "new_token" }'),
   disablePerformanceStandby: configureServers('disable_performance_standby = true'),
@@ -34,11 +34,11 @@ export const CONFIGURATION_LINES: Readonly<Record<Name, Snippet>> = {
 consistency_fallback_behavior = "forward-active-node"`),
 }
 
-export const writeWalWaitLines = (duration: string): Snippet =>
+export const writeWalWaitSnippet = (duration: string): Snippet =>
   configureServers(`replication { best_effort_wal_wait_duration = ${JSON.stringify(duration)} }`)
 
 /** With `forward`, the servers also need the snippet `forwardingByHeader`. */
-export const writeSidecarLines = (kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Snippet => ({
+export const writeSidecarSnippet = (kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Snippet => ({
   where: `${kind}.hcl, with a listener that the jobs use as VAULT_ADDR`,
   text: `api_proxy {
   enforce_consistency = "always"

@@ -42,7 +42,7 @@ const configureHaproxy = (check: readonly string[], tls: readonly string[], serv
 
 type Name = `${'activeOnly' | 'sticky' | 'baoActiveOnly'}${'' | 'Passthrough'}`
 
-export const HAPROXY_LINES: Readonly<Record<Name, Snippet>> = {
+export const HAPROXY_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   activeOnly: configureHaproxy(ACTIVE_ONLY, TERMINATING),
   activeOnlyPassthrough: configureHaproxy(ACTIVE_ONLY, PASSING_THROUGH),
   sticky: configureHaproxy(STICKY, TERMINATING),

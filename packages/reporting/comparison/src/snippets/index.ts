@@ -3,25 +3,25 @@
  * execute each of them with the real tool, unless it is labeled as not run.
  */
 
-import { CLIENT_LINES } from '@fourtwelve/client'
-import { CONFIGURATION_LINES } from './configuration.ts'
-import { HAPROXY_LINES } from './haproxy.ts'
-import { PLATFORM_LINES } from './platforms.ts'
+import { CLIENT_SNIPPETS } from '@fourtwelve/client'
+import { CONFIGURATION_SNIPPETS } from './configuration.ts'
+import { HAPROXY_SNIPPETS } from './haproxy.ts'
+import { PLATFORM_SNIPPETS } from './platforms.ts'
 import { CHILD_BATCH_POLICY } from './batch-tokens.ts'
 
 export type { Snippet } from '@fourtwelve/client'
-export { writeBatchRoleLines, writeChildBatchLines, type LoginRole } from './batch-tokens.ts'
-export { writeSidecarLines, writeWalWaitLines } from './configuration.ts'
+export { writeBatchRoleSnippet, writeChildBatchSnippet, type LoginRole } from './batch-tokens.ts'
+export { writeSidecarSnippet, writeWalWaitSnippet } from './configuration.ts'
 
-type Lines = typeof CLIENT_LINES &
-  typeof HAPROXY_LINES &
-  typeof PLATFORM_LINES &
-  typeof CONFIGURATION_LINES & { readonly childBatchPolicy: typeof CHILD_BATCH_POLICY }
+type Snippets = typeof CLIENT_SNIPPETS &
+  typeof HAPROXY_SNIPPETS &
+  typeof PLATFORM_SNIPPETS &
+  typeof CONFIGURATION_SNIPPETS & { readonly childBatchPolicy: typeof CHILD_BATCH_POLICY }
 
-export const LINES: Lines = {
-  ...CLIENT_LINES,
-  ...HAPROXY_LINES,
-  ...PLATFORM_LINES,
-  ...CONFIGURATION_LINES,
+export const SNIPPETS: Snippets = {
+  ...CLIENT_SNIPPETS,
+  ...HAPROXY_SNIPPETS,
+  ...PLATFORM_SNIPPETS,
+  ...CONFIGURATION_SNIPPETS,
   childBatchPolicy: CHILD_BATCH_POLICY,
 }

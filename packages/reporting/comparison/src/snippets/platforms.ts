@@ -56,7 +56,7 @@ type Name =
   | 'awsActiveOnly'
   | 'awsSticky'
 
-export const PLATFORM_LINES: Readonly<Record<Name, Snippet>> = {
+export const PLATFORM_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   helmActiveService: keepActiveService('0.34.1'),
   baoHelmActiveService: keepActiveService('0.29.2'),
   activeServiceAddress: pointClients('vault'),

@@ -1,6 +1,6 @@
 /** Chooses the mitigations that take part in a comparison. */
 
-import { isContender, tryMitigation, type Mitigation } from '../mitigations/mitigation.ts'
+import { isEligible, tryMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 export interface Candidate {
@@ -12,7 +12,7 @@ export interface Candidate {
 export interface CandidateOptions {
   readonly mitigations: readonly Mitigation[]
   /** Leaves out the mitigations that are never recommended for these clients. The other results stay the same. */
-  readonly onlyContenders?: boolean
+  readonly onlyEligible?: boolean
 }
 
 export interface Exclusion {
@@ -22,14 +22,14 @@ export interface Exclusion {
 
 export function chooseCandidates(
   workload: Workload,
-  { mitigations, onlyContenders = false }: CandidateOptions,
+  { mitigations, onlyEligible = false }: CandidateOptions,
 ): { readonly candidates: readonly Candidate[]; readonly notApplicable: readonly Exclusion[] } {
   const candidates: Candidate[] = []
   const notApplicable: Exclusion[] = []
   for (const mitigation of mitigations) {
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) notApplicable.push({ mitigation: mitigation.name, reason: changed.reason })
-    else if (!onlyContenders || isContender(mitigation, workload)) candidates.push({ mitigation, changed })
+    else if (!onlyEligible || isEligible(mitigation, workload)) candidates.push({ mitigation, changed })
   }
   return { candidates, notApplicable }
 }

@@ -5,7 +5,7 @@ import { isUnconfirmed, type Evidence } from './check-evidence.ts'
 import { findLagLimit, findLimitOfOneJob, type IsEnough, type LagLimit } from '../lag-limits/lag-limit.ts'
 import { rank } from '../recommending/rank.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
-import { rehearse } from '../measuring/dry-run.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import { measureShortlist } from '../recommending/shortlist.ts'
@@ -28,7 +28,7 @@ export async function findLimits(
   workload: Workload,
   { samples, evidence, simulate, onlyMain, isBrief }: LimitInputs,
 ): Promise<readonly ComparedMitigation[]> {
-  const search = { jobTime: rehearse(workload).time, run: simulate }
+  const search = { jobTime: dryRun(workload).time, run: simulate }
   const measure = async (candidate: Candidate): Promise<ComparedMitigation> => {
     const { mitigation, changed } = candidate
     const totals = await samples.getTotals(candidate)

@@ -71,7 +71,7 @@ function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOuta
   const { clients, topology } = changed
   const client = clients.find((one) => readsOnStandbys(one, changed)) ?? clients[0]
   if (client === undefined || topology[0].standbys === 0) return null
-  const outages = Array.from({ length: CRASHES }, (_, nth) => playCrash(planCrash(changed, client, nth)))
+  const outages = Array.from({ length: CRASHES }, (_, nth) => simulateCrash(planCrash(changed, client, nth)))
   if (outages.every(({ lasts }) => lasts)) return 'lasting'
   return micros(Math.round(outages.reduce((sum, { time }) => sum + time, 0) / CRASHES))
 }
@@ -116,7 +116,7 @@ function planCrash(scenario: Scenario, { routing, mitigation }: ClientLoad, nth:
   }
 }
 
-function playCrash(scenario: Scenario): { readonly time: number; readonly lasts: boolean } {
+function simulateCrash(scenario: Scenario): { readonly time: number; readonly lasts: boolean } {
   const jobs: FinishedJob[] = []
   runWorkload(scenario, { onJob: (job) => jobs.push(job), isLean: true })
   const failed = jobs.filter(({ outcome }) => outcome === 'failed')

@@ -4,11 +4,11 @@ import { micros, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { Candidate } from './choose-candidates.ts'
 import { JOBS_MIN } from '../measuring/fit-jobs.ts'
-import { isBaseline, isContender } from '../mitigations/mitigation.ts'
+import { isBaseline, isEligible } from '../mitigations/mitigation.ts'
 import { isUncertain, rank } from '../recommending/rank.ts'
 import { addEffort } from '../recommending/recommend.ts'
 import { addTotals, NO_JOBS, type JobTotals } from '../measuring/results.ts'
-import { countRunsInRound, playRun, type RunWorkload } from '../measuring/sample.ts'
+import { countRunsInRound, simulateRun, type RunWorkload } from '../measuring/sample.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 export interface SampleOptions {
@@ -73,7 +73,7 @@ function createSampler({ run, onProgress }: SampleOptions): Sampler {
   const samples = new Map<object, { runs: number; totals: Promise<JobTotals> }>()
   let [done, planned] = [0, 0]
   const addRun = async (earlier: Promise<JobTotals>, workload: Workload, nth: number): Promise<JobTotals> => {
-    const sum = addTotals(await earlier, await playRun(workload, nth, run))
+    const sum = addTotals(await earlier, await simulateRun(workload, nth, run))
     done += 1
     onProgress?.(done, planned)
     return sum
@@ -100,9 +100,9 @@ async function countRuns(
   isLazy: boolean,
 ): Promise<number> {
   const inRound = countRunsInRound(workload)
-  const contenders = candidates.filter(({ mitigation }) => isContender(mitigation, workload))
+  const eligible = candidates.filter(({ mitigation }) => isEligible(mitigation, workload))
   // The smallest changes come first, because they are the most likely to be shown.
-  const deciding = (contenders.length > 0 ? contenders : candidates).toSorted(
+  const deciding = (eligible.length > 0 ? eligible : candidates).toSorted(
     (a, b) => addEffort(a, workload) - addEffort(b, workload),
   )
   const batch = isLazy ? CANDIDATES_PER_BATCH : deciding.length

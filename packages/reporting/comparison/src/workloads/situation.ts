@@ -23,8 +23,8 @@ export function applySituation(scenario: Scenario): Scenario {
  * Returns the program that a preset implies. Most presets of Vault's Go client imply none, as other programs use it.
  */
 export function findOwner(preset: ClientPreset): ProgramName | undefined {
-  if (preset in PROGRAMS.go.lines) return preset === 'go' || preset.startsWith('bao-') ? 'go' : undefined
-  return selectPrograms(({ lines }) => preset in lines)[0]
+  if (preset in PROGRAMS.go.snippets) return preset === 'go' || preset.startsWith('bao-') ? 'go' : undefined
+  return selectPrograms(({ snippets }) => preset in snippets)[0]
 }
 
 /** A guess never contradicts the programs that the user has named. */

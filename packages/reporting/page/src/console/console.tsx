@@ -7,7 +7,7 @@ import { Bar } from '../frame/bar.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import { FaultForm, LastingFaults } from './fault-form.tsx'
 import { figuresOf, lastRequests, tellState, type NodeFigures, type Sentence } from './figures.ts'
-import { LiveLoom } from './live-timeline.tsx'
+import { LiveTimeline } from './live-timeline.tsx'
 import { NodeTable, type NodeTableProps } from './node-table.tsx'
 import { GRID_REQUESTS, RequestGrid, RequestList } from './requests.tsx'
 import type { Console } from './store.ts'
@@ -47,7 +47,7 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
         </header>
         {keepsHistory ? (
           <section ref={element} class="picture" aria-label="The last seconds">
-            <LiveLoom
+            <LiveTimeline
               recording={recording}
               status={status}
               hasPlainStandbys={state.data.hasPlainStandbys}

@@ -16,7 +16,7 @@ const LIVE = { ...DESKTOP, top: 4, lane: 40, gap: 76, axis: 54 }
 const LIVE_PHONE = { ...PHONE, top: 18 }
 const PHONE_WIDTH = 700
 
-export interface LiveLoomProps {
+export interface LiveTimelineProps {
   readonly recording: Recording
   readonly status: ClusterStatus
   readonly hasPlainStandbys: boolean
@@ -27,7 +27,15 @@ export interface LiveLoomProps {
   readonly label: string
 }
 
-export function LiveLoom({ recording, status, hasPlainStandbys, now, lost, width, label }: LiveLoomProps): JSX.Element {
+export function LiveTimeline({
+  recording,
+  status,
+  hasPlainStandbys,
+  now,
+  lost,
+  width,
+  label,
+}: LiveTimelineProps): JSX.Element {
   const isPhone = width <= PHONE_WIDTH
   const left = isPhone ? 0 : HEAD_WIDTH
   const size = { ...(isPhone ? LIVE_PHONE : LIVE), width: width - left }
@@ -38,7 +46,7 @@ export function LiveLoom({ recording, status, hasPlainStandbys, now, lost, width
   const missing = missingAt(threads, now)
   return (
     <svg
-      class="loom live"
+      class="timeline live"
       role="img"
       aria-label={label}
       width={width}

@@ -47,18 +47,18 @@ export interface Figures extends SweepResult, WrongJobs {
 /** Shares have the same precision as in `compare --json`, so that both round to the same percentage. */
 const SHARE_DIGITS = 10_000
 
-interface PlayedRun {
+interface FinishedRun {
   readonly recording: Recording
   readonly totals: JobTotals
-  readonly played: Workload
+  readonly simulated: Workload
 }
 
-export function sweepResult({ recording: { jobs }, totals, played }: PlayedRun): SweepResult {
+export function sweepResult({ recording: { jobs }, totals, simulated }: FinishedRun): SweepResult {
   const time = jobTime(totals, 95)
   return {
     fates: listFates(jobs),
     time: time === null ? null : Math.round(time / MICROS_PER_MS),
-    busy: Math.round((getSituation(played).activeBusy + totals.activeLoad) * SHARE_DIGITS) / SHARE_DIGITS,
+    busy: Math.round((getSituation(simulated).activeBusy + totals.activeLoad) * SHARE_DIGITS) / SHARE_DIGITS,
     ...(totals.strata === undefined
       ? {}
       : {

@@ -8,16 +8,16 @@ import { fitJobs, rateOf, thinSample, type Workload } from '@fourtwelve/comparis
 export function withLag(workload: Workload, lag: number | undefined): Workload {
   if (lag === undefined) return workload
   const median = micros(Math.round(lag * MICROS_PER_MS))
-  const { stated, ...played } = workload
+  const { stated, ...simulated } = workload
   if (stated === undefined) return { ...workload, lag: withMedianLag(workload.lag, median) }
   // `fitJobs` sizes a run for its lag, so the jobs get their original rate back and are sized again.
-  const pace = (rateOf(played) ?? stated.rate) / stated.rate
-  const clients = played.clients.map(({ arrival, ...client }) => ({
+  const pace = (rateOf(simulated) ?? stated.rate) / stated.rate
+  const clients = simulated.clients.map(({ arrival, ...client }) => ({
     ...client,
     arrival: 'per' in arrival ? { ...arrival, per: micros(Math.round(arrival.per * pace)) } : arrival,
   }))
   const jobs = clients.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0)
   const duration = micros(Math.floor((jobs / stated.rate) * MICROS_PER_SECOND))
-  const fitted = fitJobs({ ...played, clients, duration, lag: withMedianLag(stated.lag, median) })
+  const fitted = fitJobs({ ...simulated, clients, duration, lag: withMedianLag(stated.lag, median) })
   return workload.isThinned === true ? thinSample(fitted) : fitted
 }

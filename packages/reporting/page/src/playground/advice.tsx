@@ -10,12 +10,12 @@ export const Badge = ({ advice }: { readonly advice: PageAdvice }): JSX.Element 
   <span class={advice.isSafe ? 'badge ok' : 'badge old'}>{advice.isSafe ? 'recommended' : 'best here'}</span>
 )
 
-export const LinesAndPrice = ({
+export const SnippetsAndCost = ({
   code,
-  price,
+  cost,
 }: {
   readonly code: readonly Snippet[]
-  readonly price: string
+  readonly cost: string
 }): JSX.Element => (
   <>
     {code.map(({ where, tested, text }) => (
@@ -26,9 +26,9 @@ export const LinesAndPrice = ({
         <pre tabIndex={0}>{text}</pre>
       </figure>
     ))}
-    {price === '' ? null : (
-      <p class="price">
-        <b>Cost:</b> {price}
+    {cost === '' ? null : (
+      <p class="cost">
+        <b>Cost:</b> {cost}
       </p>
     )}
   </>
@@ -64,7 +64,7 @@ export const AdviceBody = ({ advice }: { readonly advice: PageAdvice }): JSX.Ele
     <p>{`${advice.text} ${advice.scope} ${JOB_TERMS}`}</p>
     <Reasons advice={advice} />
     <OwnClients {...advice.ownClients} />
-    <LinesAndPrice {...advice} />
+    <SnippetsAndCost {...advice} />
     {advice.warnings.map((warning) => (
       <p key={warning} class="warning">
         {warning}

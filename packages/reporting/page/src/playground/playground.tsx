@@ -2,13 +2,13 @@
 
 import type { DialectName } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
-import { AdviceBody, Doubt, LinesAndPrice } from './advice.tsx'
+import { AdviceBody, Doubt, SnippetsAndCost } from './advice.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { formatLag } from '../frame/format.ts'
 import { DESKTOP, PHONE, type Geometry } from '../timeline/geometry.ts'
 import { endsTooEarly } from '../timeline/fit-window.ts'
 import { JobSteps } from '../timeline/job-steps.tsx'
-import { Loom } from '../timeline/timeline.tsx'
+import { Timeline } from '../timeline/timeline.tsx'
 import { HEAD_WIDTH, TARGET } from '../timeline/shapes.tsx'
 import type { Zone } from '../timeline/marks.ts'
 import type { Story } from '../timeline/story.ts'
@@ -122,7 +122,7 @@ function Picture({ state }: { readonly state: Playground }): JSX.Element {
   const moveTo = (time: number): void => moveCursor(state, time)
   return (
     <section ref={element} class={isStale ? 'picture stale' : 'picture'} aria-label="One job">
-      <Loom
+      <Timeline
         id="job"
         recording={state.recording.value}
         job={job}
@@ -150,7 +150,7 @@ function Picture({ state }: { readonly state: Playground }): JSX.Element {
             />
           </>
         )}
-      </Loom>
+      </Timeline>
       <JobSteps
         recording={state.recording.value}
         job={job}
@@ -272,7 +272,7 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
         </p>
       ) : null}
       {facts?.obstacle ? <p class="warning">Not recommended: {facts.obstacle}.</p> : null}
-      {facts === undefined ? null : <LinesAndPrice {...facts} />}
+      {facts === undefined ? null : <SnippetsAndCost {...facts} />}
       <hr />
       {option === null ? null : (
         <>

@@ -45,7 +45,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
           ...result,
           ...task,
           plan: result.lag,
-          hasHandOver: hasHandOver(result.played.clients),
+          hasHandOver: hasHandOver(result.simulated.clients),
           hasAllJobs: true,
         }
         if (task.scenario !== null) showOwn(state, task, result)

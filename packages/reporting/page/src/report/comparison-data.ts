@@ -87,7 +87,7 @@ export interface ComparedRow extends RowFigures {
   /** The change of configuration or code, in short. */
   readonly change: string
   readonly code: readonly Snippet[]
-  readonly price: string
+  readonly cost: string
   /** The lag up to which the row's figures that are 0 remain 0. */
   readonly limit: Limit
   /** The timeline of one job, which is the same job in every row. It is null in a sweep, and in a folded row. */

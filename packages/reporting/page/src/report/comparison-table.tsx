@@ -3,11 +3,11 @@
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { Badge, LinesAndPrice } from '../playground/advice.tsx'
+import { Badge, SnippetsAndCost } from '../playground/advice.tsx'
 import { formatRoundTime, formatShare } from '../frame/format.ts'
 import { endsTooEarly } from '../timeline/fit-window.ts'
 import { SMALL } from '../timeline/geometry.ts'
-import { Loom } from '../timeline/timeline.tsx'
+import { Timeline } from '../timeline/timeline.tsx'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
@@ -139,7 +139,7 @@ interface RowProps {
 function Row({ row, state, width }: RowProps): JSX.Element {
   const { range, again, advice, scenarios } = state.data
   const { mitigation, phrase, change, curve } = row
-  const [showsLines, setShowsLines] = useState(false)
+  const [showsSnippets, setShowsSnippets] = useState(false)
   const claim = chooseClaim([row], 'right')
   /** The badge appears only at the compared lag, because another lag may have another recommendation. */
   const isRecommended = mitigation === advice?.mitigation && state.isAsCompared.value
@@ -157,8 +157,8 @@ function Row({ row, state, width }: RowProps): JSX.Element {
             <button
               type="button"
               class="jump lines"
-              aria-expanded={showsLines}
-              onClick={() => setShowsLines(!showsLines)}
+              aria-expanded={showsSnippets}
+              onClick={() => setShowsSnippets(!showsSnippets)}
             >
               How to apply it, and its cost
             </button>
@@ -200,10 +200,10 @@ function Row({ row, state, width }: RowProps): JSX.Element {
           isEstimate={state.isEstimate(row)}
         />
       </tr>
-      {showsLines ? (
+      {showsSnippets ? (
         <tr class="pasted">
           <td colSpan={again === null ? 6 : 7}>
-            <LinesAndPrice {...row} />
+            <SnippetsAndCost {...row} />
           </td>
         </tr>
       ) : null}
@@ -230,7 +230,7 @@ function SmallPicture({ row, state }: Omit<RowProps, 'width'>): JSX.Element | nu
   const isStale = !isFromCommand && later?.lag !== lag
   return (
     <div class={isStale ? 'stale' : ''}>
-      <Loom
+      <Timeline
         id={`small-${row.mitigation}`}
         recording={recording}
         job={job}

@@ -40,7 +40,7 @@ export function simulateOpenedRun({ data, opened }: ComparisonState, simulator: 
     const point = choice.row.curve.find(({ at }) => at === choice.at)
     const figures = point ?? (choice.at === data.lag?.time ? choice.row : null)
     // The table adds up several runs, and a rare problem need not be in the first.
-    const play = (nth: number): void => {
+    const runOnce = (nth: number): void => {
       const seeded = nth === 0 ? source : withSeed(source, source.scenario.seed + nth)
       own.run({ scenario: seeded.scenario, mitigation: source.mitigation, hasTexts: true }, (result) => {
         if ('problems' in result) {
@@ -48,13 +48,13 @@ export function simulateOpenedRun({ data, opened }: ComparisonState, simulator: 
           return
         }
         const isLast = nth + 1 >= RUNS_SEARCHED_MAX
-        if (!isLast && figures !== null && lacksProblem(result.recording, figures)) return play(nth + 1)
+        if (!isLast && figures !== null && lacksProblem(result.recording, figures)) return runOnce(nth + 1)
         const state = createRunState(runData(data, seeded, result), own)
         run.value = state
         askWhatIf(state, own)
       })
     }
-    play(0)
+    runOnce(0)
   })
   return { run, problem }
 }

@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks'
 import { Bar } from '../frame/bar.tsx'
 import { PHONE, REPORT } from '../timeline/geometry.ts'
 import { JobSteps } from '../timeline/job-steps.tsx'
-import { Loom } from '../timeline/timeline.tsx'
+import { Timeline } from '../timeline/timeline.tsx'
 import { HEAD_WIDTH } from '../timeline/shapes.tsx'
 import { TimeAxis } from '../timeline/time-axis.tsx'
 import { CopyLink } from '../frame/copy-link.tsx'
@@ -206,7 +206,7 @@ function Picture({ state, job }: { readonly state: RunState; readonly job: Recor
   }
   return (
     <section ref={element} class={state.isStale.value ? 'picture stale' : 'picture'} aria-label="One job">
-      <Loom
+      <Timeline
         id="run"
         recording={recording}
         job={job}
@@ -235,7 +235,7 @@ function Picture({ state, job }: { readonly state: RunState; readonly job: Recor
             />
           </>
         )}
-      </Loom>
+      </Timeline>
       <JobSteps
         recording={recording}
         job={job}

@@ -7,7 +7,7 @@ import {
   findReadOnlyFix,
   listMitigations,
   parseMitigation,
-  rehearse,
+  dryRun,
   shareRuns,
   tryMitigation,
   writeCode,
@@ -25,7 +25,7 @@ import {
 import type { Limit } from '../lag/sweep-data.ts'
 import { listAnswers, type AnswerKey } from './answers.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
-import { playWorkload } from './simulate.ts'
+import { simulateWorkload } from './simulate.ts'
 
 export interface PageAdvice extends Advice {
   /** Null if nothing is recommended. */
@@ -44,7 +44,7 @@ export const writePageAdvice = (report: ComparisonReport): PageAdvice => ({
 
 interface AnswerFacts {
   readonly code: readonly Snippet[]
-  readonly price: string
+  readonly cost: string
   /** Why the user cannot apply the mitigation, or null. */
   readonly obstacle: string | null
   /** The lag up to which even the worst-case job does not fail. */
@@ -82,7 +82,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
   const run = shareRuns((workload) => {
     runs += 1
     onRun?.(runs)
-    return playWorkload(workload)
+    return simulateWorkload(workload)
   })
   const mitigations = listMitigations(scenario)
   const comparison = await compareMitigations(scenario, {
@@ -90,7 +90,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
     // The page shows one run, and the advice beside it must quote the same figures.
     runs: 1,
     run,
-    onlyContenders: true,
+    onlyEligible: true,
     onlyMain: true,
   })
   return writePageAdvice({
@@ -105,7 +105,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
 }
 
 export async function findFacts(workload: Workload): Promise<Facts> {
-  const { time, error } = rehearse(workload)
+  const { time, error } = dryRun(workload)
   // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
   const hasLimits =
     error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
@@ -116,14 +116,14 @@ export async function findFacts(workload: Workload): Promise<Facts> {
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) continue
     const found = hasLimits
-      ? await findLagLimit(changed, { jobTime: time, run: playWorkload, allowsStale: true })
+      ? await findLagLimit(changed, { jobTime: time, run: simulateWorkload, allowsStale: true })
       : null
     const limit = found === null || found.isLimitUnknown === true ? null : found.limit
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),
-      price: mitigation.changes
-        .map(({ price }) => price(workload))
+      cost: mitigation.changes
+        .map(({ cost }) => cost(workload))
         .join(' ')
         .trim(),
       limit: typeof limit === 'number' ? limit / MICROS_PER_MS : limit,

@@ -3,7 +3,7 @@
 import {
   applyMitigation,
   getStatedLag,
-  playRun,
+  simulateRun,
   type RunWorkload,
   type Workload,
   parseMitigation,
@@ -36,7 +36,7 @@ export type SimulationResult =
       readonly recording: Recording
       readonly totals: JobTotals
       /** The workload with the mitigation. */
-      readonly played: Workload
+      readonly simulated: Workload
       readonly zones: ZoneKinds
       readonly identity: RunIdentity
       readonly lag: LagPlan
@@ -61,7 +61,7 @@ export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTa
     return {
       recording: recorder.recording(),
       totals,
-      played: changed,
+      simulated: changed,
       zones: zoneKindsOf(changed),
       identity: { seed: changed.seed, fingerprint: run.fingerprint },
       lag: getStatedLag(changed),
@@ -71,7 +71,7 @@ export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTa
   }
 }
 
-export const playWorkload: RunWorkload = async (workload) => totalsOf(runWorkload(workload), workload)
+export const simulateWorkload: RunWorkload = async (workload) => totalsOf(runWorkload(workload), workload)
 
 /**
  * Like `simulate`, but corrects for rare stalls. A run has them more often than they happen, so its totals are weighted
@@ -80,9 +80,9 @@ export const playWorkload: RunWorkload = async (workload) => totalsOf(runWorkloa
 export async function simulateSample(task: SimulationTask): Promise<SimulationResult> {
   const result = simulate(task)
   if ('problems' in result) return result
-  const { played, totals } = result
-  const run: RunWorkload = async (workload) => (workload.lag === played.lag ? totals : playWorkload(workload))
-  return { ...result, totals: await playRun(played, 0, run) }
+  const { simulated, totals } = result
+  const run: RunWorkload = async (workload) => (workload.lag === simulated.lag ? totals : simulateWorkload(workload))
+  return { ...result, totals: await simulateRun(simulated, 0, run) }
 }
 
 function withMitigation(scenario: Workload, name: string): Workload | null {

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 
-export interface LoomSize {
+export interface TimelineSize {
   /** The width of the lanes, without the labels to their left. */
   readonly width: number
   readonly top: number
@@ -13,10 +13,10 @@ export interface LoomSize {
   readonly names: number
 }
 
-export const DESKTOP: Omit<LoomSize, 'width'> = { top: 22, lane: 34, gap: 68, axis: 46, names: 0 }
-export const PHONE: Omit<LoomSize, 'width'> = { top: 22, lane: 26, gap: 52, axis: 46, names: 74 }
-export const REPORT: Omit<LoomSize, 'width'> = { top: 22, lane: 40, gap: 80, axis: 66, names: 0 }
-export const SMALL: Omit<LoomSize, 'width'> = { top: 0, lane: 13, gap: 19, axis: 0, names: 0 }
+export const DESKTOP: Omit<TimelineSize, 'width'> = { top: 22, lane: 34, gap: 68, axis: 46, names: 0 }
+export const PHONE: Omit<TimelineSize, 'width'> = { top: 22, lane: 26, gap: 52, axis: 46, names: 74 }
+export const REPORT: Omit<TimelineSize, 'width'> = { top: 22, lane: 40, gap: 80, axis: 66, names: 0 }
+export const SMALL: Omit<TimelineSize, 'width'> = { top: 0, lane: 13, gap: 19, axis: 0, names: 0 }
 
 /** With more than two standbys, all are drawn below the active node, with the sizes of MANY or VERY_MANY. */
 const MANY = { lane: 26, gap: 46 }
@@ -63,7 +63,7 @@ export function createGeometry(
   nodes: readonly NodeId[],
   active: NodeId,
   { from, to }: TimeWindow,
-  size: LoomSize,
+  size: TimelineSize,
 ): Geometry {
   const lanes = nodes.length <= 3 ? besideActive(nodes, active, size) : belowActive(nodes, active, size)
   const bottom = Math.max(...lanes.map(({ top, height }) => top + height))
@@ -92,7 +92,7 @@ export function wayBetween(writer: Lane, lane: Lane): Way {
     : { source: writer.top, edge: lane.top + lane.height }
 }
 
-function besideActive(nodes: readonly NodeId[], active: NodeId, { top, lane, gap }: LoomSize): readonly Lane[] {
+function besideActive(nodes: readonly NodeId[], active: NodeId, { top, lane, gap }: TimelineSize): readonly Lane[] {
   const standbys = nodes.filter((node) => node !== active)
   const [above, below] = standbys.length === 2 ? standbys : [undefined, standbys[0]]
   const activeTop = above === undefined ? Math.max(top, FLAG_ROOM) : top + lane + gap
@@ -121,7 +121,7 @@ function besideActive(nodes: readonly NodeId[], active: NodeId, { top, lane, gap
   ]
 }
 
-function belowActive(nodes: readonly NodeId[], active: NodeId, size: LoomSize): readonly Lane[] {
+function belowActive(nodes: readonly NodeId[], active: NodeId, size: TimelineSize): readonly Lane[] {
   const top = Math.max(size.top, FLAG_ROOM)
   const standbys = nodes.filter((node) => node !== active)
   const { lane, gap } = standbys.length <= STANDBYS_IN_ROOM ? MANY : VERY_MANY

@@ -6,7 +6,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { activeAt, type RecordedJob, type RecordedRequest, type Recording } from '../recording/recording.ts'
-import { createGeometry, type Geometry, type LoomSize, type TimeWindow } from './geometry.ts'
+import { createGeometry, type Geometry, type TimelineSize, type TimeWindow } from './geometry.ts'
 import { LaneName, Lanes } from './lanes.tsx'
 import { MARK_RADIUS, type ZoneKinds } from './marks.ts'
 import { FlagShape, MarkShape, Others, ZoneShape } from './shapes.tsx'
@@ -17,7 +17,7 @@ export interface StillProps {
   readonly recording: Recording
   readonly job: RecordedJob | undefined
   readonly window: TimeWindow
-  readonly size: LoomSize
+  readonly size: TimelineSize
   readonly kinds: ZoneKinds
   /** A lag in milliseconds to draw instead of the recorded one, as a preview while that lag is being simulated. */
   readonly lag?: number | null

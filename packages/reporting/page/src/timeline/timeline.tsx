@@ -15,7 +15,7 @@ import { useStill, type StillProps } from './still.tsx'
 import type { Story } from './story.ts'
 import { darknessOf, missingAt, pathOf, type Thread } from './threads.ts'
 
-export interface LoomProps extends StillProps {
+export interface TimelineProps extends StillProps {
   /** The time cursor, in milliseconds of the run. */
   readonly cursor: ReadonlySignal<number>
   /** Moves the time cursor. Without this callback, the timeline ignores the pointer's position. */
@@ -30,7 +30,7 @@ export interface LoomProps extends StillProps {
   readonly children?: (geometry: Geometry, story: Story, cursor: ReadonlySignal<number>) => JSX.Element | null
 }
 
-export function Loom(props: LoomProps): JSX.Element {
+export function Timeline(props: TimelineProps): JSX.Element {
   const { recording, lag = null, heads = 'left', hasWords = true, label, id } = props
   const { cursor, listen } = usePointedTime(props.cursor, props.onMove)
   const { geometry, story, threads, allThreads, lanes, marks } = useStill(props)
@@ -39,7 +39,7 @@ export function Loom(props: LoomProps): JSX.Element {
   const { width, height } = geometry
   return (
     <svg
-      class="loom"
+      class="timeline"
       role="img"
       aria-label={label}
       width={width + left}

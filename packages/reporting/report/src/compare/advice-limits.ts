@@ -33,13 +33,13 @@ export function describeScope(
   const dependencies = findDependencies(scenario)
   const sendsSavedToken = scenario.clients.some(({ flow }) => flow.some(({ token }) => token.kind === 'saved'))
   const [closest] = (scenario.unsimulatedReads ?? []).toSorted((a, b) => a.pause - b.pause)
-  const kinds: readonly (readonly [words: string, isPlayed: boolean])[] = [
+  const kinds: readonly (readonly [words: string, isSimulated: boolean])[] = [
     ['new tokens', sendsSavedToken && (hasStep(scenario, 'login') || hasStep(scenario, 'child'))],
     ['jobs that read their own writes', dependencies.some(({ own }) => own.length > 0)],
     ["jobs that read another job's write", dependencies.some(({ handed }) => handed.length > 0)],
   ]
   const list = (wanted: boolean): readonly string[] =>
-    kinds.flatMap(([words, isPlayed]) => (isPlayed === wanted ? [words] : []))
+    kinds.flatMap(([words, isSimulated]) => (isSimulated === wanted ? [words] : []))
   const how = scenario.isBuiltIn === true ? '--flow hand-over' : 'add a hand_over'
   const hint = hasHandOver(scenario.clients) ? '' : ` (${how})`
   const idle = scenario.clients.filter(

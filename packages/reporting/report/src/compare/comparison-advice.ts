@@ -73,7 +73,7 @@ export interface Advice {
    * Sentences about the cost of the recommended mitigation, including its effect during a failover. The text is empty
    * if there is no recommendation.
    */
-  readonly price: string
+  readonly cost: string
   readonly warnings: readonly string[]
 }
 
@@ -99,7 +99,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       text,
       scope: '',
       code: [],
-      price: '',
+      cost: '',
       warnings: [],
     }
   }
@@ -131,7 +131,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       .join(' '),
     scope: verdict === 'not-enough' ? '' : describeScope(report, recommendation),
     code: writeCode(mitigation, scenario),
-    price: describePrice(report, recommendation),
+    cost: describeCost(report, recommendation),
     warnings: listWarnings(report, recommendation),
   }
 }
@@ -161,7 +161,7 @@ function listReasons(report: ComparisonReport, recommendation: Recommendation): 
   const requirement = findRequirement(mitigation, scenario)
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
-    ...mitigation.changes.map(({ price }) => price(scenario)),
+    ...mitigation.changes.map((change) => change.cost(scenario)),
     describeCapacity(best, scenario),
     summarizeFailover(report),
   )
@@ -241,11 +241,11 @@ function explainChange({ results, scenario }: ComparisonReport, { best }: Recomm
 const OTHER_LOAD_BALANCERS =
   'In any other load balancer, accept only a 200 from /v1/sys/health and close connections to standbys, or use --platform.'
 
-function describePrice(report: ComparisonReport, recommendation: Recommendation): string {
+function describeCost(report: ComparisonReport, recommendation: Recommendation): string {
   const { scenario } = report
   const { best, whenBusy } = recommendation
   return [
-    ...best.mitigation.changes.map(({ price }) => price(scenario)),
+    ...best.mitigation.changes.map((change) => change.cost(scenario)),
     best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
     describeCapacity(best, scenario),
     whenBusy === null ? '' : `If your active node is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`,

@@ -120,12 +120,14 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
     command,
   } = report
   const { canChange, balancing, activeBusy } = getSituation(scenario)
-  const [played, stated] = [scenario.lag.default, getStatedLag(scenario).default]
+  const [simulated, stated] = [scenario.lag.default, getStatedLag(scenario).default]
   return {
     workload,
     dialect: dialectOf(scenario.server).name,
     runtime,
-    lag: formatLag(played.kind === 'raft' || stated.kind === 'raft' ? played : { ...played, spikes: stated.spikes }),
+    lag: formatLag(
+      simulated.kind === 'raft' || stated.kind === 'raft' ? simulated : { ...simulated, spikes: stated.spikes },
+    ),
     // Programs may compare this value, so it names a link as scenarios do.
     lag_text: describeWholeLag(scenario, (link) => link),
     measured_lag_ms: lagPercentilesMs(results),
@@ -169,13 +171,13 @@ function formatRecommendation(
   report: ComparisonReport,
   { best, verdict, equal, whenBusy, keepsReads, alternatives, order }: Recommendation,
 ): RecommendationJson {
-  const { doubt, text, scope, code, price, warnings } = writeAdvice(report)
+  const { doubt, text, scope, code, cost, warnings } = writeAdvice(report)
   const loading = order.find((result) => isLoading(result) && result.limit === 'any')
   const isNamed = loading === best || alternatives.some(({ result }) => result === loading)
   return {
     mitigation: best.mitigation.name,
     verdict,
-    text: restoreReleasedWording([doubt, text, scope, price, ...warnings].filter((part) => part !== '').join(' ')),
+    text: restoreReleasedWording([doubt, text, scope, cost, ...warnings].filter((part) => part !== '').join(' ')),
     code,
     equal: equal.map(({ mitigation }) => mitigation.name),
     when_busy: whenBusy?.mitigation.name ?? null,

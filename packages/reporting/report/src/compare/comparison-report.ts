@@ -100,10 +100,10 @@ const formatRate = (rate: number): string =>
   rate < 0.1 ? `${Number((rate * 3600).toPrecision(3))}/h` : `${Number(rate.toPrecision(3))}/s`
 
 export function workloadText({ workload, scenario, runtime }: ComparisonReport): string {
-  const [rate, played] = [rateOf(scenario), rateOf({ clients: scenario.clients })].map((one) =>
+  const [rate, simulated] = [rateOf(scenario), rateOf({ clients: scenario.clients })].map((one) =>
     one === null ? null : formatRate(one),
   )
-  const sampled = played === rate ? '' : ` (${runtime === 'live' ? 'run' : 'simulated'} at ${played})`
+  const sampled = simulated === rate ? '' : ` (${runtime === 'live' ? 'run' : 'simulated'} at ${simulated})`
   const arrivals = rate === null ? 'The' : `They arrive at ${rate}${sampled}, and the`
   const standbys = scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
   return `${jobText(workload)} ${arrivals} ${runtime === 'live' ? 'live ' : ''}cluster has ${count(standbys, 'standby')}.`

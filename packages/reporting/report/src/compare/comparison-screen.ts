@@ -161,7 +161,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
     ...(view.isVerbose
       ? [
           [...wrapAll([describeSetup(report), JOB_TERMS]), `Repeat it: ${report.command}`],
-          wrapAll(recommendation === null ? [] : [`${advice.text} ${advice.scope}`, `Cost: ${advice.price}`]),
+          wrapAll(recommendation === null ? [] : [`${advice.text} ${advice.scope}`, `Cost: ${advice.cost}`]),
         ]
       : []),
   ]

@@ -96,7 +96,7 @@ export function formatCells(
  * is in a collapsed section.
  */
 export function comparisonMarkdown(report: ComparisonReport): string {
-  const { headline, doubt, text, scope, code, price, warnings } = writeAdvice(report)
+  const { headline, doubt, text, scope, code, cost, warnings } = writeAdvice(report)
   const formatResults = (results: readonly ComparedMitigation[], figures: readonly Figure[]): string =>
     formatMarkdownTable(
       figures,
@@ -110,7 +110,7 @@ export function comparisonMarkdown(report: ComparisonReport): string {
     formatMarkdownTable(own.columns, own.cells),
     escapeMarkdown(own.legend),
     ...code.flatMap((snippet) => [escapeMarkdown(`In ${introduce(snippet)}`), formatCodeBlock(snippet.text)]),
-    ...[price === '' ? '' : `Cost: ${price}`, ...warnings].map(escapeMarkdown),
+    ...[cost === '' ? '' : `Cost: ${cost}`, ...warnings].map(escapeMarkdown),
     formatResults(listMainResults(report), mainFigures),
     escapeMarkdown(`${JOB_TERMS} ${describeSetup(report)}`),
     '<details><summary>All mitigations</summary>',

@@ -4,7 +4,7 @@ import type { NodeId, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
 import type { Effect, NodeEvent } from '@fourtwelve/vault-node'
 import type * as fc from 'fast-check'
 import { configOf, type Plan } from '../plan.ts'
-import { play, type PlayedPlan } from '../simulate-plan.ts'
+import { simulatePlan, type SimulatedPlan } from '../simulate-plan.ts'
 import { plans, plansWithNodeFaults } from '../random-plans.ts'
 import type { Moment } from './token-validity.ts'
 import { createKnownLogs } from './known-logs.ts'
@@ -23,7 +23,7 @@ export interface Handling {
   readonly resigns: boolean
 }
 
-export interface WatchedPlan extends PlayedPlan {
+export interface WatchedPlan extends SimulatedPlan {
   readonly config: ServerConfig
   readonly handled: ReadonlyMap<number, readonly Handling[]>
 }
@@ -53,14 +53,14 @@ export function watchPlan(plan: Plan, change: ChangeEffect = (effect) => effect)
     },
   })
   try {
-    const played = play(plan, {
+    const result = simulatePlan(plan, {
       stopWhenAnswered: true,
       watch(record) {
         if (record.kind === 'run') cluster = record.cluster
         logs.observe(record)
       },
     })
-    return { ...played, config, handled }
+    return { ...result, config, handled }
   } finally {
     observeNodes(null)
   }

@@ -5,8 +5,8 @@
 
 import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
 import type { Host } from './host.ts'
-import { playJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
-import type { Play } from './mitigations.ts'
+import { runLiveJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
+import type { JobSettings } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
@@ -38,22 +38,22 @@ export async function measureFirstRead(
   const warmUpMs = Math.min(WARM_UP_MS_MAX, (WARM_UP_ROWS * 1000 * jobs) / rate)
   const usual = await startJobCluster(bin, standbys, false, warmUpMs)
   const forwarding = await startJobCluster(bin, standbys, true, warmUpMs)
-  const played: (readonly [Play, LiveFigures])[] = []
+  const measured: (readonly [JobSettings, LiveFigures])[] = []
   for (const lagMs of lags) {
     onStage(`first read: a lag of ${lagMs} ms`)
     for (const { process } of [usual, forwarding]) await process.inject('lag', { link: 'all', lag: `${lagMs}ms` })
-    const rows = await playJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
-    for (const [mitigation, live] of rows) played.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
+    const rows = await runLiveJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
+    for (const [mitigation, live] of rows) measured.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
   for (const cluster of [usual, forwarding]) await stopJobCluster(cluster)
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
-  return { standbys, rate, jobs, rows: played.map(([play, live]) => addSimulation(play, live)) }
+  return { standbys, rate, jobs, rows: measured.map(([settings, live]) => addSimulation(settings, live)) }
 }
 
-function addSimulation(play: Play, live: LiveFigures): FirstReadRow {
-  const shorter = { ...play, jobs: Math.min(play.jobs, SIMULATED_JOBS_MAX) }
+function addSimulation(settings: JobSettings, live: LiveFigures): FirstReadRow {
+  const shorter = { ...settings, jobs: Math.min(settings.jobs, SIMULATED_JOBS_MAX) }
   const simulated = simulateJobs(shorter)
-  const row = { mitigation: play.mitigation.name, lagMs: play.lagMs, ...live, simulated }
+  const row = { mitigation: settings.mitigation.name, lagMs: settings.lagMs, ...live, simulated }
   return isGap(live, simulated) ? { ...row, distant: simulateJobs(shorter, DISTANT_CLIENT_MS) } : row
 }

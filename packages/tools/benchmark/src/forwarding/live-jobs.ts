@@ -31,7 +31,7 @@ import {
   MITIGATIONS,
   SECRET_PATH,
   type Mitigation,
-  type Play,
+  type JobSettings,
 } from './mitigations.ts'
 import { findThread } from './node-threads.ts'
 import type { LiveFigures } from './result.ts'
@@ -97,7 +97,7 @@ export async function startJobCluster(
   const warmUp = async (): Promise<void> => {
     while (hasTime())
       for (const mitigation of MITIGATIONS)
-        await playJob(cluster, mitigation, { ...CLIENT_PRESETS[mitigation.preset], retry: { kind: 'none' } })
+        await runLiveJob(cluster, mitigation, { ...CLIENT_PRESETS[mitigation.preset], retry: { kind: 'none' } })
   }
   await Promise.all(Array.from({ length: CONNECTIONS / 4 }, warmUp))
   return cluster
@@ -122,7 +122,7 @@ const send = (transport: Transport, node: NodeId, request: VaultRequest): Promis
     }),
   )
 
-async function playJob(cluster: JobCluster, mitigation: Mitigation, policy: ClientPolicy): Promise<Job> {
+async function runLiveJob(cluster: JobCluster, mitigation: Mitigation, policy: ClientPolicy): Promise<Job> {
   const { creations, reads, active } = cluster
   const body = { kind: 'json', value: describeToken(mitigation) } as const
   const created = await send(creations, ACTIVE, vaultRequest('POST', CREATE_PATH, { token: active.token, body }))
@@ -189,9 +189,9 @@ async function sleepUntil(time: number): Promise<void> {
  * The active node's CPU time is attributed to the current turn, which is correct because the retries of earlier turns
  * reach only the standby.
  */
-export async function playJobs(
+export async function runLiveJobs(
   clusterOf: (mitigation: Mitigation) => JobCluster,
-  { rate, jobs }: Pick<Play, 'rate' | 'jobs'>,
+  { rate, jobs }: Pick<JobSettings, 'rate' | 'jobs'>,
 ): Promise<readonly (readonly [Mitigation, LiveFigures])[]> {
   const rows = MITIGATIONS.map((mitigation) => ({ mitigation, cluster: clusterOf(mitigation), tally: new Tally() }))
   const jobsEachTurn = Math.ceil((rate * TURN_MS) / 1000)
@@ -204,7 +204,7 @@ export async function playJobs(
       const due = next
       tally.started += 1
       running.push(
-        playJob(cluster, mitigation, CLIENT_PRESETS[mitigation.preset]).then(
+        runLiveJob(cluster, mitigation, CLIENT_PRESETS[mitigation.preset]).then(
           (job) => tally.add(job, due),
           (error: unknown) => errors.push(error),
         ),

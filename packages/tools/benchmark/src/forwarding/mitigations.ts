@@ -56,7 +56,7 @@ export const describeReplication = (forwardsNewTokens = false): object => ({
 })
 
 /** The settings for one row of the first-read table: a number of jobs with one mitigation at one lag. */
-export interface Play {
+export interface JobSettings {
   readonly mitigation: Mitigation
   readonly lagMs: number
   readonly standbys: number

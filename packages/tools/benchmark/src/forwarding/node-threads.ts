@@ -4,7 +4,7 @@
  */
 
 import { watchThreads } from '../measuring/cpu-time.ts'
-import { forRequests, playRound, type Server } from '../measuring/load.ts'
+import { forRequests, runRound, type Server } from '../measuring/load.ts'
 
 const REQUESTS = 100
 /**
@@ -21,7 +21,7 @@ const ATTEMPTS_MAX = 5
 export async function findThread(node: Server): Promise<Server> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const countWrites = watchThreads({ pid: node.pid }, 'io', /syscw: (\d+)/)
-    await playRound(node, { path: 'sys/leader', body: null }, forRequests(REQUESTS), 1)
+    await runRound(node, { path: 'sys/leader', body: null }, forRequests(REQUESTS), 1)
     const [found, another] = Array.from(countWrites()).filter(([, writes]) => writes >= REQUESTS)
     if (found !== undefined && another === undefined) return { ...node, thread: found[0] }
   }

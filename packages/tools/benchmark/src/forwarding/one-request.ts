@@ -7,7 +7,7 @@ import { startClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { hasVault } from '../servers/dev-vault.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { ask, forMs, playRound, type Server } from '../measuring/load.ts'
+import { ask, forMs, runRound, type Server } from '../measuring/load.ts'
 import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../servers/real-cluster.ts'
 import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
 import { median } from '../measuring/result.ts'
@@ -88,23 +88,23 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
   ).flat()
   onStage('one request: measuring')
   const results = await takeTurns(rounds, contestants, async ({ node, active }) => {
-    const { latencies } = await playRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
+    const { latencies } = await runRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
     const readCpu = watchCpu(active)
-    const many = await playRound(node, LOOKUP, forMs(MANY_CONNECTIONS_MS))
+    const many = await runRound(node, LOOKUP, forMs(MANY_CONNECTIONS_MS))
     return { latencies, perSecond: many.perSecond, cpuMicros: divideCpu(readCpu(), many.latencies.count) }
   })
   return contestants.map(({ server, way }, at) => {
-    const played = results[at] ?? []
+    const measured = results[at] ?? []
     const latencies = new Latencies()
-    for (const round of played) latencies.addAll(round.latencies)
+    for (const round of measured) latencies.addAll(round.latencies)
     return {
       server,
       way,
       p50Ms: latencies.percentile(50),
       p99Ms: latencies.percentile(99),
-      perSecond: median(played.map(({ perSecond }) => perSecond)),
+      perSecond: median(measured.map(({ perSecond }) => perSecond)),
       activeCpuMicros: combineCpu(
-        played.map(({ cpuMicros }) => cpuMicros),
+        measured.map(({ cpuMicros }) => cpuMicros),
         median,
       ),
     }
@@ -112,6 +112,6 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
 }
 
 async function warmUp(contestants: readonly Contestant[], ms: number): Promise<readonly Contestant[]> {
-  for (const { node } of contestants) await playRound(node, LOOKUP, forMs(ms))
+  for (const { node } of contestants) await runRound(node, LOOKUP, forMs(ms))
   return contestants
 }

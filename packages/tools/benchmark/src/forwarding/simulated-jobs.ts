@@ -4,14 +4,14 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { Latencies } from '../measuring/latencies.ts'
-import { CREATE_PATH, describeReplication, describeToken, GIVEN, SECRET_PATH, type Play } from './mitigations.ts'
+import { CREATE_PATH, describeReplication, describeToken, GIVEN, SECRET_PATH, type JobSettings } from './mitigations.ts'
 import type { JobFigures } from './result.ts'
 
 /**
  * Simulates the jobs of one row, and returns their median time in milliseconds and their 412s per job. `clientMs` is
  * the one-way network delay between the client and a node.
  */
-export function simulateJobs({ mitigation, lagMs, standbys, rate, jobs }: Play, clientMs?: number): JobFigures {
+export function simulateJobs({ mitigation, lagMs, standbys, rate, jobs }: JobSettings, clientMs?: number): JobFigures {
   const flow = [
     { post: CREATE_PATH, node: 'n0', body: describeToken(mitigation), save: { job: 'auth.client_token' } },
     { get: SECRET_PATH, node: mitigation.reader ?? 'n1', token: 'job' },

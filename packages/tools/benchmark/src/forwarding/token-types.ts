@@ -6,7 +6,7 @@
 import { count } from '@fourtwelve/text'
 import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
-import { forRequests, playRound, type Server } from '../measuring/load.ts'
+import { forRequests, runRound, type Server } from '../measuring/load.ts'
 import { BATCH, SERVICE } from '../measuring/requests.ts'
 import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
@@ -54,7 +54,7 @@ async function createTokens(
   const [entries, bytes] = [await cluster.countEntries(), cluster.fileBytes('n0')]
   const watches = nodes.map(watchCpu)
   const began = performance.now()
-  await Promise.all(nodes.map((node) => playRound(node, type === 'service' ? SERVICE : BATCH, forRequests(each))))
+  await Promise.all(nodes.map((node) => runRound(node, type === 'service' ? SERVICE : BATCH, forRequests(each))))
   const seconds = (performance.now() - began) / 1000
   const cpuMicros = watches.map((readCpu) => divideCpu(readCpu(), tokens))
   return {

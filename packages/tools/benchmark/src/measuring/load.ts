@@ -47,7 +47,7 @@ export interface Round {
 }
 
 /** Each connection sends its next request when the last one has its response. Throws for an error status. */
-export async function playRound(
+export async function runRound(
   server: Server,
   request: Request,
   continues: Continues,

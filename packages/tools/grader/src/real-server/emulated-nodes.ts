@@ -26,7 +26,7 @@ import { isOutdated } from './old-answer.ts'
 import { omitHeaders, type ServerRequest } from './server-api.ts'
 import type { ServerProcess } from './server-process.ts'
 import type { OldState, Servers } from './servers.ts'
-import { decideOnNode, type PretendedNode } from './standby-rules.ts'
+import { decideOnNode, type EmulatedNode } from './standby-rules.ts'
 
 export type NodeCondition = Parameters<Stage['setCondition']>[1] | 'killed'
 
@@ -49,7 +49,7 @@ const VAULT_CLUSTER_HEADERS = ['x-vault-index', 'x-vault-inconsistent', 'x-vault
 const FIRST_INDEX = 1
 
 /** The cluster nodes that the gateway imitates in front of one real server. Each reset creates a new instance. */
-export class PretendedNodes {
+export class EmulatedNodes {
   active: NodeId
   readonly conditions: Map<NodeId, NodeCondition> = new Map()
   /**
@@ -115,7 +115,7 @@ export class PretendedNodes {
     return this.#answerFromOldState(node, hold, passed, path, response)
   }
 
-  #describe(node: NodeId, hold: Hold | undefined): PretendedNode {
+  #describe(node: NodeId, hold: Hold | undefined): EmulatedNode {
     return {
       config: this.#config,
       cluster: this.#servers.clusterId as ClusterId,

@@ -18,7 +18,7 @@ import { unescape } from 'node:querystring'
 import { parseBody } from '../gateway/exchanges.ts'
 import { setRateLimit } from '../gateway/rate-limit.ts'
 import type { Stage } from '../gateway/stage.ts'
-import { PretendedNodes } from './emulated-nodes.ts'
+import { EmulatedNodes } from './emulated-nodes.ts'
 import { findRefusal } from './refusals.ts'
 import type { ServerRequest } from './server-api.ts'
 import type { ServerSetup } from './server-process.ts'
@@ -67,7 +67,7 @@ export async function withRealStage<Result>(
     }
     const setup = { ...options, apiAddress: addresses.get(first) ?? '' }
     const servers = await startServers(setup, rootToken, warn)
-    let nodes = new PretendedNodes(servers, config, first)
+    let nodes = new EmulatedNodes(servers, config, first)
     undo.push(() => nodes.close().finally(() => servers.stop()))
     const refusals = new Set<string>()
     serve = async (node, request) => {
@@ -84,7 +84,7 @@ export async function withRealStage<Result>(
     let savedVersion: JsonValue = null
     const startAgain = async (): Promise<void> => {
       await nodes.close()
-      nodes = new PretendedNodes(servers, config, first)
+      nodes = new EmulatedNodes(servers, config, first)
       savedVersion = await servers.current.readStorageVersion()
     }
     const findSuccessor = (node: NodeId): NodeId =>

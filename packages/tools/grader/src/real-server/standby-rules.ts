@@ -25,7 +25,7 @@ import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 import { findPathTraits, type PathTraits } from './path-traits.ts'
 
 /** The state of a cluster node that the gateway imitates in front of a real server. */
-export interface PretendedNode {
+export interface EmulatedNode {
   readonly config: ServerConfig
   readonly cluster: ClusterId
   readonly role: 'active' | 'performance-standby'
@@ -52,7 +52,7 @@ export type NodeDecision = VaultReply | ForwardCause | null
 const FORWARD = 'forward-active-node'
 const reject = (status: number, error: string): VaultReply => ({ status, index: null, body: { errors: [error] } })
 
-export function decideOnNode(node: PretendedNode, request: ReceivedRequest): NodeDecision {
+export function decideOnNode(node: EmulatedNode, request: ReceivedRequest): NodeDecision {
   const decide = node.config.dialect === 'openbao' ? decideAsOpenBao : decideAsVault
   const path = findPathTraits(request.path)
   const decision = decide(node, request, path)
@@ -60,7 +60,7 @@ export function decideOnNode(node: PretendedNode, request: ReceivedRequest): Nod
   return isForwarded && path.neverForward === true ? reject(400, 'cannot forward local-only request') : decision
 }
 
-function decideAsVault(node: PretendedNode, { headers, body }: ReceivedRequest, path: PathTraits): NodeDecision {
+function decideAsVault(node: EmulatedNode, { headers, body }: ReceivedRequest, path: PathTraits): NodeDecision {
   if (path.nodeLocal === true) return null
   const { replication } = node.config
   const { behind } = dialectOf(node.config)
@@ -81,7 +81,7 @@ function decideAsVault(node: PretendedNode, { headers, body }: ReceivedRequest, 
   return path.unauthenticated === true ? null : behind
 }
 
-function decideAsOpenBao(node: PretendedNode, { headers }: ReceivedRequest, path: PathTraits): NodeDecision {
+function decideAsOpenBao(node: EmulatedNode, { headers }: ReceivedRequest, path: PathTraits): NodeDecision {
   const { index, inconsistent } = headers
   const byHeaders = checkConsistencyHeaders(node, node.role, { index, ...inconsistentFields(inconsistent) })
   if (byHeaders?.kind === 'reject') return reject(byHeaders.status, byHeaders.error)
@@ -99,14 +99,14 @@ function decideAsOpenBao(node: PretendedNode, { headers }: ReceivedRequest, path
  * Returns whether the node has applied the index in an X-Vault-Index value. Returns false if the value is malformed,
  * forged, or from another cluster.
  */
-function hasIndex({ signer, cluster, localIndex }: PretendedNode, value: string): boolean {
+function hasIndex({ signer, cluster, localIndex }: EmulatedNode, value: string): boolean {
   const state = decodeIndexState(value)
   if (isIndexStateError(state) || !hasValidIndexMac(signer, state)) return false
   return state.clusterId === cluster && state.localIndex <= localIndex
 }
 
-const lacksToken = ({ findTokenIndex, localIndex }: PretendedNode, token: unknown): boolean =>
+const lacksToken = ({ findTokenIndex, localIndex }: EmulatedNode, token: unknown): boolean =>
   typeof token === 'string' && findTokenIndex(token) > localIndex
 
-const lacksBodyToken = (node: PretendedNode, body: ReceivedRequest['body'], { bodyToken }: PathTraits): boolean =>
+const lacksBodyToken = (node: EmulatedNode, body: ReceivedRequest['body'], { bodyToken }: PathTraits): boolean =>
   bodyToken !== undefined && lacksToken(node, fieldOf(parseBody(body), bodyToken))

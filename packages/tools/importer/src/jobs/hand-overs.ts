@@ -32,7 +32,7 @@ export interface HandOver {
    * Whether the scenario simulates this dependency. It is false if the reading jobs were merged into a client that
    * waits for no write.
    */
-  readonly isPlayed: boolean
+  readonly isSimulated: boolean
 }
 
 export function listHandOvers(clients: readonly Client[]): readonly HandOver[] {
@@ -45,25 +45,25 @@ function describeKind(kind: Kind, client: Client): HandOver | null {
   const { wait, role, delays, steps } = kind
   if (wait === null) return null
   const { writer, write, read, need } = wait.link
-  const played = kind === client.kind ? client.writer : null
+  const simulatedWriter = kind === client.kind ? client.writer : null
   const gaps = Times.pool(
     delays.map(({ handOver }) => handOver),
     null,
   )
   // Prefer the client's pauses in the scenario to the logged gaps, because the logged gaps include the time for which a
   // standby delayed the response to the write.
-  const waited = played === null ? gaps : Float64Array.from(client.pauses[wait.at] ?? gaps).toSorted()
+  const waited = simulatedWriter === null ? gaps : Float64Array.from(client.pauses[wait.at] ?? gaps).toSorted()
   return {
-    writer: played?.kind.role ?? writer,
+    writer: simulatedWriter?.kind.role ?? writer,
     reader: role,
     client: client.name,
     need,
-    write: read.action === 'login' ? write : (played?.kind.steps[played.at]?.operation ?? write),
+    write: read.action === 'login' ? write : (simulatedWriter?.kind.steps[simulatedWriter.at]?.operation ?? write),
     read: steps.find(({ follows }) => follows === wait.link)?.operation ?? read,
     jobs: gaps.length,
     gap: waited[waited.length >> 1] ?? 0,
     logsInAfter: steps[wait.at]?.operation.action === 'login',
-    isPlayed: client.writer !== null,
+    isSimulated: client.writer !== null,
   }
 }
 

@@ -76,10 +76,10 @@ export function findWorkload(log: RequestLog, clientsMax: number, holding: Holdi
   const factor = peak / PEAK.window / (rows.length / logTime)
   const peakFactor = factor >= PEAK.factorMin && peak >= PEAK.requestsMin ? factor : 1
   const { clients, addedWriters } = chooseClients(kinds.list(), { logTime, gaps, peakFactor, clientsMax, holding })
-  const played = [...clients, ...addedWriters]
+  const simulatedLoad = [...clients, ...addedWriters]
     .flatMap(({ kind, rate }) => kind.steps.map(({ operation }) => rate * estimateWork(operation.action)))
     .reduce((sum, load) => sum + load, 0)
-  const otherLoad = Math.max(0, (1_000 * work * peakFactor) / logTime - played)
+  const otherLoad = Math.max(0, (1_000 * work * peakFactor) / logTime - simulatedLoad)
   const failed = Object.values(settled.failures).reduce((sum, count) => sum + count, 0)
   const counts = { requests: rows.length + failed, failed, jobs: starts.length, gaps: gaps.length }
   const hasStandby = settled.forwarded + settled.forwardedAway + countStale(observed) > 0

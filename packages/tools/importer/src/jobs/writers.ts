@@ -54,7 +54,7 @@ export function findWriters(
   chosen: readonly Group[],
   kinds: readonly Kind[],
 ): { readonly groups: readonly Group[]; readonly writers: ReadonlyMap<Kind, Writer> } {
-  const played = new Set(chosen.map(({ kind }) => kind))
+  const simulatedKinds = new Set(chosen.map(({ kind }) => kind))
   const writers = new Map<Kind, Writer>()
   const dependsOn = (kind: Kind | undefined, other: Kind): boolean =>
     kind !== undefined && (kind === other || dependsOn(writers.get(kind)?.kind, other))
@@ -69,7 +69,7 @@ export function findWriters(
         other.at === at &&
         ((link.need === 'secret-id' && reader.wait?.link !== link) || usesUpWrite(wanting) || usesUpWrite(reader)),
     )
-  for (const reader of played) {
+  for (const reader of simulatedKinds) {
     if (reader.wait === null) continue
     const { link } = reader.wait
     const writer = kinds
@@ -79,11 +79,11 @@ export function findWriters(
           one.at >= 0 && canServe(one, reader, link) && !dependsOn(one.kind, reader) && !isTaken(one, reader, link),
       )
     writers.set(reader, writer ?? makeUpWriter(reader, link))
-    if (writer !== undefined) played.add(writer.kind)
+    if (writer !== undefined) simulatedKinds.add(writer.kind)
   }
-  const groups = [...played].map((kind) => ({
+  const groups = [...simulatedKinds].map((kind) => ({
     kind,
-    others: chosen.find((group) => group.kind === kind)?.others.filter((other) => !played.has(other)) ?? [],
+    others: chosen.find((group) => group.kind === kind)?.others.filter((other) => !simulatedKinds.has(other)) ?? [],
   }))
   return { groups, writers }
 }

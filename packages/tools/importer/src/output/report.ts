@@ -135,7 +135,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
     dialect: imported.dialect,
     files: imported.files,
     clients: log === null ? [] : clients.map(toClientJson),
-    hand_overs: listHandOvers(clients).map(({ writer, reader, client, write, read, jobs, gap, isPlayed }) => ({
+    hand_overs: listHandOvers(clients).map(({ writer, reader, client, write, read, jobs, gap, isSimulated }) => ({
       writer,
       reader,
       client,
@@ -143,7 +143,7 @@ export function toImportJson(imported: Imported, output: string | null): object 
       read_path: formatPath(read),
       jobs,
       median_gap_ms: Math.round(gap),
-      played: isPlayed,
+      played: isSimulated,
     })),
     added_clients: imported.madeUp,
     log: log && {

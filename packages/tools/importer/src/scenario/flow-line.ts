@@ -4,7 +4,7 @@ import type { JsonObject } from '@fourtwelve/protocol'
 import type { Operation } from '../log/operation.ts'
 import type { Need } from '../reads/prerequisites.ts'
 
-export interface PlayedKey {
+export interface SimulatedKey {
   readonly name: string
   /** Whether each job creates its own transit key. */
   readonly isOwn: boolean
@@ -20,7 +20,7 @@ export interface Place {
    */
   readonly folder: string | null
   /** The transit key that the request writes or encrypts with, if any. */
-  readonly key?: PlayedKey
+  readonly key?: SimulatedKey
   /**
    * The variable in which the request saves the version from its response. The next four fields likewise name the
    * variables for other values of the response.

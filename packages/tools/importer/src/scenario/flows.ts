@@ -167,12 +167,12 @@ function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
  * the log. A polling client waits for no write, but its share of stale reads depends on that rate.
  */
 function findOtherWrites(flows: readonly Flow[], logSeconds: number, setup: Setup): readonly OtherWrites[] {
-  const played = new Map<string, number>()
+  const simulatedRates = new Map<string, number>()
   for (const { client, lines } of flows)
     for (const path of lines.flatMap(({ wrote }) =>
       wrote === undefined ? [] : [wrote.path, wrote.folder ?? []].flat(),
     ))
-      played.set(path, (played.get(path) ?? 0) + client.rate)
+      simulatedRates.set(path, (simulatedRates.get(path) ?? 0) + client.rate)
   const wanted = flows.flatMap(({ client: { name, kind, observed }, lines }) =>
     lines.flatMap(({ shared, at }) => {
       const writes = kind.steps[at ?? -1]?.pathWrites ?? 0
@@ -183,9 +183,9 @@ function findOtherWrites(flows: readonly Flow[], logSeconds: number, setup: Setu
   const names = new Set(flows.map(({ client }) => client.name))
   const added: OtherWrites[] = []
   for (const { path, write, reader, rate: all } of wanted.toSorted((a, b) => b.rate - a.rate)) {
-    const rate = all - (played.get(path) ?? 0)
+    const rate = all - (simulatedRates.get(path) ?? 0)
     if (rate < Math.max(OTHER_WRITES.rateMin, all / 3) || added.length === OTHER_WRITES.clientsMax) continue
-    played.set(path, all)
+    simulatedRates.set(path, all)
     const { post = '', ...rest } = write
     const request = { post, token: setup.addOldToken(), ...rest }
     added.push({ name: takeName(reader, '-writer', names), reader, rate, request })

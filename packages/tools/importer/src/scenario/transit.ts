@@ -5,7 +5,7 @@ import { createCipheriv } from 'node:crypto'
 import type { Kind, TypicalStep } from '../jobs/kinds.ts'
 import { isWrite, readTransitRequest, type Action } from '../log/operation.ts'
 import { cleanName, ID } from '../log/safe-text.ts'
-import type { Place, PlayedKey, Written } from './flow-line.ts'
+import type { Place, SimulatedKey, Written } from './flow-line.ts'
 import type { Setup } from './setup.ts'
 
 export interface TransitState {
@@ -15,7 +15,7 @@ export interface TransitState {
   readonly transitKeys: Map<string, UsedKey>
 }
 
-interface UsedKey extends PlayedKey {
+interface UsedKey extends SimulatedKey {
   /** Maps each field of a response that the job has saved to the name of the saved value. */
   readonly saved: Map<string, string>
 }

@@ -283,7 +283,7 @@ function describeClient(client: Client): string {
   const reason = adjusted === 'raised' ? 'so that a short run has some' : 'because lag cannot hurt these jobs'
   return [
     `${count(kind.starts.length, 'job')}: ${describeJob(kind)}.`,
-    ...listHandOvers([client]).flatMap((one) => (one.isPlayed ? `Hand-over: ${describeHandOver(one)}` : [])),
+    ...listHandOvers([client]).flatMap((one) => (one.isSimulated ? `Hand-over: ${describeHandOver(one)}` : [])),
     ...(others.length === 0
       ? []
       : [`It also stands in for ${similar} of ${roles.slice(0, ROLES_NAMED_MAX).join(', ')}${more}.`]),

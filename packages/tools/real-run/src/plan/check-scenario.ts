@@ -76,7 +76,7 @@ export function checkScenario(scenario: Scenario): Plan {
   ): SandboxedRequest | null => {
     if (template.remoteAddress !== null) refusals.push(`${place}: remote_address: a real server sees the real address`)
     const moved = check(place, template.path, requestOf(template, saved, ROOT), false)
-    pretendToSave(template, moved, saved, state)
+    savePlaceholders(template, moved, saved, state)
     return moved
   }
 
@@ -163,7 +163,7 @@ function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
  * Saves placeholders for the values that a request would save. A refused request is treated as if it had issued a
  * token, so that later requests do not report the same mistake again.
  */
-function pretendToSave(
+function savePlaceholders(
   { save }: RequestTemplate,
   moved: SandboxedRequest | null,
   saved: Map<string, JsonValue>,

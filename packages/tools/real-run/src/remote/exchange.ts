@@ -23,7 +23,7 @@ import type { WriteOrder } from './write-order.ts'
 /** This timeout exceeds the longest wait on a standby that `compare` recommends. */
 const SCENARIO_RESPONSE_MS_MAX = 15_000
 
-export interface Player extends RunContext {
+export interface ExchangeContext extends RunContext {
   readonly senders: Senders
   readonly order: WriteOrder
   readonly now: () => number
@@ -33,25 +33,29 @@ export interface Player extends RunContext {
 }
 
 /** Sends a request of the scenario to a real node. If the sandbox forbids it, throws Refusal and sends nothing. */
-export function exchange(player: Player, target: RemoteNode, request: VaultRequest): Promise<SendResult> {
-  const moved = moveRequest(request, player.state, false)
+export function exchange(
+  exchangeContext: ExchangeContext,
+  target: RemoteNode,
+  request: VaultRequest,
+): Promise<SendResult> {
+  const moved = moveRequest(request, exchangeContext.state, false)
   if (moved === null) throw new Error('only a row of `given` needs no request')
-  return send(player, target, request, moved)
+  return send(exchangeContext, target, request, moved)
 }
 
 async function send(
-  player: Player,
+  exchangeContext: ExchangeContext,
   target: RemoteNode,
   request: VaultRequest,
   moved: SandboxedRequest,
 ): Promise<SendResult> {
-  const { state, inventory, operator, order, now } = player
+  const { state, inventory, operator, order, now } = exchangeContext
   const sentAt = now()
   const [settle, findShown] = [inventory.note(moved), order.begin(request.method, moved)]
   const answer = await target.endpoint.send({
-    ...writeRequest(player, request, moved),
+    ...writeRequest(exchangeContext, request, moved),
     isNewConnection: target.isShared,
-    onDelay: player.onDelay,
+    onDelay: exchangeContext.onDelay,
   })
   settle(answer)
   if (moved.unwraps !== undefined && isSuccess(answer) && moved.unwraps !== ROOT)
@@ -61,8 +65,8 @@ async function send(
   const hasWritten = isSuccess(answer) && request.method !== 'GET' && request.method !== 'LIST'
   if (hasWritten) operator.lastIndex = answer.index ?? operator.lastIndex
   const { status, index, retryAfter, location } = answer
-  const next = player.connection.nodes.find(({ endpoint }) => location?.startsWith(`${endpoint.address}/`))
-  if (location !== null && next === undefined) player.onForeignRedirect()
+  const next = exchangeContext.connection.nodes.find(({ endpoint }) => location?.startsWith(`${endpoint.address}/`))
+  if (location !== null && next === undefined) exchangeContext.onForeignRedirect()
   const reply: VaultReply = {
     status,
     index,
@@ -74,7 +78,7 @@ async function send(
   // for a result: they are the times of WriteOrder, and the path. `keepObservable` drops every check of the others.
   const served: ServeInfo = {
     node: target.node,
-    servedBy: player.connection.nodes[0]?.node ?? target.node,
+    servedBy: exchangeContext.connection.nodes[0]?.node ?? target.node,
     applied: walIndex(shown),
     nodeApplied: NO_INDEX,
     required: NO_INDEX,
@@ -88,7 +92,7 @@ async function send(
 }
 
 function writeRequest(
-  { state, senders, operator, isOver }: Player,
+  { state, senders, operator, isOver }: ExchangeContext,
   request: VaultRequest,
   moved: SandboxedRequest,
 ): Request {

@@ -34,12 +34,12 @@ const IS_GONE = /invalid accessor|No auth engine at|^404 .*unsupported path/
 export type Ask = (order: Omit<Order, 'isRepeatable'>) => Promise<Answer | null>
 
 /**
- * Calls `playRound` repeatedly until no failed request is worth retrying, or the time is up. `playRound` must try to
+ * Calls `runRound` repeatedly until no failed request is worth retrying, or the time is up. `runRound` must try to
  * remove the objects that remain. Returns the first error that remains, or null.
  */
 export async function removeInRounds(
   operator: Operator,
-  playRound: (ask: Ask) => Promise<void>,
+  runRound: (ask: Ask) => Promise<void>,
 ): Promise<string | null> {
   const errors = new Map<string, string>()
   const refused = new Set<string>()
@@ -70,7 +70,7 @@ export async function removeInRounds(
 
   for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs)) {
     round = { repeats: false, quotaWaitMs: 0 }
-    await playRound(ask)
+    await runRound(ask)
     const waitMs = Math.max(pauseMs, round.quotaWaitMs - PAUSE_MS_MAX)
     const end = progressAt + (round.quotaWaitMs > 0 ? QUOTA_WAIT_MS_MAX : REMOVAL_MS_MAX)
     if (!round.repeats || isSilent || performance.now() + waitMs > end) return [...errors.values()][0] ?? null

@@ -17,7 +17,7 @@ import { OPEN_REQUESTS_MAX, REQUESTS_MAX } from '../plan/load.ts'
 import { Refusal } from '../sandbox/refusal.ts'
 import { ROOT } from '../sandbox/state.ts'
 import type { Connection, RemoteNode } from './connect.ts'
-import { exchange, type Player } from './exchange.ts'
+import { exchange, type ExchangeContext } from './exchange.ts'
 import { awaitNodes, type Senders, type RunContext } from './set-up.ts'
 import { WriteOrder } from './write-order.ts'
 
@@ -33,7 +33,7 @@ export function stopAfterQuota({ readQuotaStop }: Connection): void {
   if (stop !== null) throw new StoppedError(describeQuotaStop(stop))
 }
 
-export interface Played {
+export interface RemoteRun {
   readonly run: ScenarioRun
   readonly wrongJobs: readonly WrongJob[]
   /** Responses which say that the node is behind. */
@@ -45,12 +45,12 @@ export interface Played {
 }
 
 /** Throws StoppedError, UserError for a request that is refused, or the reason of the signal. */
-export async function play(
+export async function runRemotely(
   context: RunContext,
   scenario: Scenario,
   senders: Senders,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (time: Micros) => void },
-): Promise<Played> {
+): Promise<RemoteRun> {
   const { nodes, look } = context.connection
   const began = performance.now()
   const now = (): Micros => micros(Math.round((performance.now() - began) * MICROS_PER_MS))
@@ -62,7 +62,15 @@ export async function play(
   const counts = { sent: 0, behind: 0, delayed: 0, foreignRedirects: 0, hasFailedOver: false }
   const onDelay = (): void => void (counts.delayed += 1)
   const onForeignRedirect = (): void => void (counts.foreignRedirects += 1)
-  const player: Player = { ...context, senders, order: new WriteOrder(), now, isOver, onForeignRedirect, onDelay }
+  const exchangeContext: ExchangeContext = {
+    ...context,
+    senders,
+    order: new WriteOrder(),
+    now,
+    isOver,
+    onForeignRedirect,
+    onDelay,
+  }
   const streams = createRandomStreams(scenario.seed)
   const collector = collectWrongJobs()
 
@@ -107,7 +115,7 @@ export async function play(
       const target = findNode(node)
       admit()
       try {
-        track(exchange(player, target, request), (result) => {
+        track(exchange(exchangeContext, target, request), (result) => {
           if (result.kind === 'reply' && isBehind(result.value.reply)) counts.behind += 1
           onResult(result)
         })

@@ -27,7 +27,7 @@ import {
 import type { Plan } from '../plan/check-scenario.ts'
 import { isSeen, listUnchecked } from '../plan/observable.ts'
 import type { Connection } from '../remote/connect.ts'
-import type { Played } from '../remote/run-remotely.ts'
+import type { RemoteRun } from '../remote/run-remotely.ts'
 import type { Remains } from '../remote/inventory.ts'
 import { findCaveat } from './caveat.ts'
 
@@ -111,7 +111,7 @@ export interface Outcome {
   /** The scenario as it ran on the real cluster, without what only a simulation can do or check. */
   readonly observable: Scenario
   /** The finished run, or the reason why it was stopped. */
-  readonly played: Played | string
+  readonly remoteRun: RemoteRun | string
   readonly connection: Connection
   readonly plan: Plan
   readonly mitigation: string | null
@@ -122,14 +122,14 @@ export interface Outcome {
 }
 
 export function collectResult(outcome: Outcome): AgainstResult {
-  const { simulated, played, connection, plan, mitigation, remains } = outcome
+  const { simulated, remoteRun, connection, plan, mitigation, remains } = outcome
   const { server, nodes } = connection
-  const real = typeof played === 'string' ? null : describeRun(outcome, played)
+  const real = typeof remoteRun === 'string' ? null : describeRun(outcome, remoteRun)
   return {
     scenario: simulated.scenario.name,
     runtime: 'real',
     verdict: real?.verdict ?? 'inconclusive',
-    reason: typeof played === 'string' ? played : (real?.reason ?? ''),
+    reason: typeof remoteRun === 'string' ? remoteRun : (real?.reason ?? ''),
     caveat: findCaveat(outcome, real),
     server: { name: nameServer(server), product: server.product, version: server.version },
     nodes: nodes.map(({ node, endpoint }) => ({ node, address: endpoint.address })),
@@ -138,13 +138,16 @@ export function collectResult(outcome: Outcome): AgainstResult {
     real,
     simulation: runJson(simulated, outcome.repro),
     lag_errors: lagErrorsJson(outcome.lagErrors),
-    notes: [...outcome.notes, ...(typeof played === 'string' || real === null ? [] : listNotes(outcome, played, real))],
+    notes: [
+      ...outcome.notes,
+      ...(typeof remoteRun === 'string' || real === null ? [] : listNotes(outcome, remoteRun, real)),
+    ],
     remains,
   }
 }
 
-function describeRun({ simulated, observable, plan }: Outcome, played: Played): RealRun {
-  const { run } = played
+function describeRun({ simulated, observable, plan }: Outcome, remoteRun: RemoteRun): RealRun {
+  const { run } = remoteRun
   const { measurements } = run
   const { steps, expect } = simulated.scenario
   const evaluation = evaluateRun(observable, run, [], true)
@@ -157,7 +160,7 @@ function describeRun({ simulated, observable, plan }: Outcome, played: Played): 
     .filter(({ metric }) => !isSeen(metric.name))
     .map(({ text }) => text)
   const report = { ...simulated, scenario: observable, run, evaluation }
-  const doubt = findDoubt(report, played, unchecked.length > 0) ?? findEmptyPass(report, plan)
+  const doubt = findDoubt(report, remoteRun, unchecked.length > 0) ?? findEmptyPass(report, plan)
   return {
     verdict: doubt === null ? evaluation.verdict : 'inconclusive',
     reason: doubt ?? explainVerdict(report),
@@ -180,7 +183,7 @@ function describeRun({ simulated, observable, plan }: Outcome, played: Played): 
     thresholds: evaluation.thresholds.map(describe),
     must_happen: evaluation.mustHappen.map(describe),
     unchecked,
-    behind: played.behind,
+    behind: remoteRun.behind,
     counters: Object.fromEntries(Object.entries(measurements.counts()).filter(([name]) => isSeen(name as CountName))),
     clients: observable.clients.map(({ name: client }) => {
       const read = (name: CountName): number => measurements.value({ name, client }, { kind: 'count' })
@@ -204,7 +207,7 @@ const hasChecks = ({ run, evaluation }: RunReport): boolean =>
   run.steps.some(({ verdict }) => verdict === 'pass' || verdict === 'fail')
 
 /** Returns why the run is inconclusive, or null if its responses, checks and delays give no reason for that. */
-function findDoubt(report: RunReport, { delayed }: Played, hasUnchecked: boolean): string | null {
+function findDoubt(report: RunReport, { delayed }: RemoteRun, hasUnchecked: boolean): string | null {
   const { requests, lost, jobs, failed_jobs: failed } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return 'no request got a response'
   if (!hasChecks(report))
@@ -249,7 +252,7 @@ export function explainVerdict(report: RunReport): string {
   return verdict === 'threshold-missed' && jobs > 0 ? ofJobs : verdictReason(report)
 }
 
-function listNotes(outcome: Outcome, played: Played, real: RealRun): readonly string[] {
+function listNotes(outcome: Outcome, remoteRun: RemoteRun, real: RealRun): readonly string[] {
   const { simulated, connection, plan } = outcome
   const unjudged = new Set([...plan.unjudgedReads.values()].flatMap((paths) => Object.values(paths).flat()))
   const { scenario, evaluation } = simulated
@@ -261,7 +264,7 @@ function listNotes(outcome: Outcome, played: Played, real: RealRun): readonly st
   ])
   const notes: readonly (readonly [boolean, string])[] = [
     [
-      jobs > 0 && played.behind + wrong + unjudged.size === 0 && findCaveat(outcome, real) === null,
+      jobs > 0 && remoteRun.behind + wrong + unjudged.size === 0 && findCaveat(outcome, real) === null,
       'No job showed any lag. That proves a mitigation only if jobs go wrong on this cluster without it.',
     ],
     [
@@ -277,15 +280,15 @@ function listNotes(outcome: Outcome, played: Played, real: RealRun): readonly st
     [unjudged.size > 0, `Only the simulation counts old values of ${[...unjudged].join(', ')}.`],
     [keys.size + real.unchecked.length > 0, `Only the simulation checks ${[...keys, ...real.unchecked].join(', ')}.`],
     [
-      played.behind > 0,
-      `${count(played.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,
+      remoteRun.behind > 0,
+      `${count(remoteRun.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,
     ],
-    [played.delayed > 0, `--rate delayed ${count(played.delayed, 'request')}.`],
+    [remoteRun.delayed > 0, `--rate delayed ${count(remoteRun.delayed, 'request')}.`],
     [
-      played.foreignRedirects > 0,
-      `${count(played.foreignRedirects, 'redirect')} named an address that was not given. The run follows no such redirect.`,
+      remoteRun.foreignRedirects > 0,
+      `${count(remoteRun.foreignRedirects, 'redirect')} named an address that was not given. The run follows no such redirect.`,
     ],
-    [played.hasFailedOver, 'Another node became active during the run.'],
+    [remoteRun.hasFailedOver, 'Another node became active during the run.'],
   ]
   return notes.flatMap(([applies, text]) => (applies ? text : []))
 }

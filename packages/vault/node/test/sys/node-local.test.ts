@@ -6,7 +6,7 @@ import { NodeGroup } from '../node-group.ts'
 import { oneNode } from '../one-node.ts'
 
 /** A single node acts as a standby, though it has no active node to follow. */
-function playRole({ raft }: NodeState, role: Role): void {
+function setRole({ raft }: NodeState, role: Role): void {
   if (role === 'active') return
   raft.role = 'follower'
   raft.isCatchingUp = role === 'standby'
@@ -14,7 +14,7 @@ function playRole({ raft }: NodeState, role: Role): void {
 
 const ask = (role: Role, path: string, query: Record<string, string | readonly string[]> = {}): VaultReply => {
   const node = oneNode()
-  playRole(node.state, role)
+  setRole(node.state, role)
   return node.send(vaultRequest('GET', path, { query }))
 }
 
@@ -92,7 +92,7 @@ describe('sys/health', () => {
 
 const askIn = (condition: NodeCondition, role: Role, path: string, query: Record<string, string> = {}): VaultReply => {
   const node = oneNode()
-  playRole(node.state, role)
+  setRole(node.state, role)
   node.happen({ kind: 'condition', condition })
   return node.send(vaultRequest('GET', path, { query }))
 }

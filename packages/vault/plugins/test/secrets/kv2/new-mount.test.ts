@@ -1,7 +1,7 @@
 /** docs/vault/secrets.md#new-kv2-mount */
 
 import { expect, test } from 'vitest'
-import { failures, play } from '../../../../../checking/scenario/test/simulate-text.ts'
+import { failures, simulateText } from '../../../../../checking/scenario/test/simulate-text.ts'
 
 const WAITS = { status: 400, error: 'Waiting for the primary to upgrade' }
 const APPLIED = { wait: '100ms' }
@@ -57,5 +57,5 @@ test.each([
     { server: { switches: { new_kv2_mount: 'ready' } } },
   ],
 ])('a standby %s', (_, steps, more = {}) => {
-  expect(failures(play(JSON.stringify({ topology: { standbys: 2 }, lag: '20ms', steps, ...more })))).toEqual([])
+  expect(failures(simulateText(JSON.stringify({ topology: { standbys: 2 }, lag: '20ms', steps, ...more })))).toEqual([])
 })
