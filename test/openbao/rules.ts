@@ -1,4 +1,4 @@
-/** OpenBao's rules for standbys, as 2.7 follows them. Each is played on the real server, and on both runtimes. */
+/** OpenBao's rules for standbys, as 2.7 follows them. Each is run on the real server, and on both runtimes. */
 
 import { APP_POLICY, type Reply, type Request, type Rule, type Stage, type Variant } from './twin.ts'
 
@@ -795,7 +795,9 @@ async function createInlineLogin(stage: Stage, fields: object = {}): Promise<Mor
   return { token: null, login: { path: 'auth/role/login', body: await (await createRole(stage, fields))() } }
 }
 
-/** Sends a request with an inline login to a standby that knows the role's entity, but lacks the secret's last write. */
+/**
+ * Sends a request with an inline login to a standby that knows the role's entity, but lacks the secret's last write.
+ */
 const inline =
   (fields: object, line?: string, more: More = {}): Rule['perform'] =>
   async (stage) => {

@@ -77,8 +77,8 @@ interface Program {
   /** The presets that the program can be configured to match, each with the names of the snippets that configure it. */
   readonly snippets: Readonly<Partial<Record<ClientPreset, readonly ClientSnippetName[]>>>
   /**
-   * The recommended presets for Vault among those in `snippets`. `retry` is the best one that retries, and `index` is the
-   * best one that also sends X-Vault-Index.
+   * The recommended presets for Vault among those in `snippets`. `retry` is the best one that retries, and `index` is
+   * the best one that also sends X-Vault-Index.
    */
   readonly best?: { readonly retry: RetryPreset; readonly index?: RetryPreset }
   /**

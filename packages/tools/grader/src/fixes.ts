@@ -181,7 +181,9 @@ function explainGoRedirect(client: GradedClient): string {
   return `${fault} This tool is built on it, so the fault is not in your code. Use the address of the active node and read back important writes. To accept the risk, add --skip redirect.`
 }
 
-/** Returns the snippet that solves a problem for this client. A client without one of `grade` gets that of `compare`. */
+/**
+ * Returns the snippet that solves a problem for this client. A client without one of `grade` gets that of `compare`.
+ */
 function findSnippet(trouble: Trouble | null, { client, failed, isGo }: Sender, dialect: DialectName): Snippet | null {
   const needsIndex = failed.includes('own-write')
   const own = RETRY_SNIPPETS[dialect][client]

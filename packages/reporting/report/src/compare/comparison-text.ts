@@ -51,7 +51,7 @@ export function groupByReason(
 
 /**
  * Returns sentences that list the mitigations that do not apply to the scenario, and the shown mitigations that the
- * user cannot adopt or that lack a tick despite a flawless sample, with the reasons.
+ * user cannot adopt or that lack a tick despite a sample without failures, with the reasons.
  */
 export function listExclusions(
   { notApplicable, scenario, recommendation }: ComparisonReport,
