@@ -1,4 +1,6 @@
-/** `--save` continues the parts that releases have saved for their bundled scenarios, whose wording has changed since. */
+/**
+ * `--save` continues the parts that releases have saved for their bundled scenarios, whose wording has changed since.
+ */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -56,7 +56,8 @@ export class TrackedFiles {
       this.ours.delete(path)
       setEntry(this.users, path, now.get(path))
     }
-    // A new lock on a state that our commands write is theirs, as when a Terraform that we have killed is still exiting.
+    // A new lock on a state that our commands write is theirs, as when a Terraform that we have killed is still
+    // exiting.
     const candidates = paths.filter((path) => this.#locked.has(path) || !hasWritten(path, undefined))
     this.#locked = listLocked(candidates, runs)
     return changedByOthers

@@ -27,9 +27,13 @@ import type { Workload } from '../workloads/workload.ts'
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */
   readonly limit: LagLimit | null
-  /** The limit of the simulated jobs, if a read that is not simulated has lowered `limit`. The verdict uses this one. */
+  /**
+   * The limit of the simulated jobs, if a read that is not simulated has lowered `limit`. The verdict uses this one.
+   */
   readonly simulatedLimit?: LagLimit
-  /** Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in check-evidence.ts decides this. */
+  /**
+   * Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in check-evidence.ts decides this.
+   */
   readonly isUnconfirmed?: boolean
 }
 
@@ -74,8 +78,8 @@ type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean) => 
 export interface RecommendOptions {
   readonly onChoice?: OnChoice
   /**
-   * Leaves out `whenBusy` if there is a `keepsReads`. The brief advice then names only the latter, and finding the former
-   * can take a sample of every mitigation.
+   * Leaves out `whenBusy` if there is a `keepsReads`. The brief advice then names only the latter, and finding the
+   * former can take a sample of every mitigation.
    */
   readonly isBrief?: boolean
 }

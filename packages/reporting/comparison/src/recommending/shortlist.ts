@@ -1,6 +1,7 @@
 /**
  * Simulates only the mitigations that can appear in the advice. The others take part in the choice with the best result
- * that they could still have. If that loses to a result for which `isSafeWithoutDrawback` is true, the real one would, too.
+ * that they could still have. If that loses to a result for which `isSafeWithoutDrawback` is true, the real one would,
+ * too.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'

@@ -95,7 +95,10 @@ function grantLogin(turn: Turn, request: RequestId, draft: LoginDraft, entityId:
   return plan.kind === 'error' ? plan : grantToken(turn, request, plan.token, plan.warnings)
 }
 
-/** Creates the token of an inline login without storing it. Throws WriteOnStandby if a standby's identity data is outdated. */
+/**
+ * Creates the token of an inline login without storing it. Throws WriteOnStandby if a standby's identity data is
+ * outdated.
+ */
 export function grantInlineLogin(turn: Turn, request: RequestId, draft: LoginDraft): UnstoredToken | ErrorResult {
   const plan = rejectPolicies(draft) ?? planLogin(turn, draft, refreshIdentity(turn, request, draft))
   return plan.kind === 'error' ? plan : grantUnstoredToken(turn, plan.token)
